@@ -1,8 +1,8 @@
 package dev.converge.node;
 
-import dev.converge.node.actors.EntitiesBinding;
 import com.typesafe.config.Config;
 import dev.converge.node.actors.ActorCluster;
+import dev.converge.node.actors.EntitiesBinding;
 import dev.converge.node.cluster.ClusterView;
 import dev.converge.node.cluster.Faults;
 import dev.converge.node.config.LoadedConfig;
@@ -341,7 +341,8 @@ public final class ConvergeNode implements RunningNode, AutoCloseable {
               config.name(),
               new NodeRequests(wiring.storage().partitions()),
               wiring.services().store()::nodes,
-              ActorSettings.ofProgram(config, settings).withFallback(wiring.storage().clusterJournal()),
+              ActorSettings.ofProgram(config, settings)
+                  .withFallback(wiring.storage().clusterJournal()),
               system -> {
                 bind(system);
                 program.accept(system);

@@ -91,7 +91,9 @@ final class PluginActors {
             node.name(),
             new NodeRequests(wiring.storage().partitions()),
             wiring.services().store()::nodes,
-            own.get().withFallback(plugins.settings()).withFallback(wiring.storage().clusterJournal()),
+            own.get()
+                .withFallback(plugins.settings())
+                .withFallback(wiring.storage().clusterJournal()),
             system -> plugins.start(system, node),
             wiring.types().plugins(),
             ended);

@@ -1,9 +1,8 @@
 package dev.converge.node;
 
-import dev.converge.node.config.DatabaseConfig;
-import dev.converge.pekko.journal.DatabaseAddress;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import dev.converge.node.config.DatabaseConfig;
 import dev.converge.node.config.NetworkConfig;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.entity.DocumentSettings;
@@ -20,6 +19,7 @@ import dev.converge.node.storage.StoredLayout;
 import dev.converge.pekko.Entities;
 import dev.converge.pekko.ReplicaHome;
 import dev.converge.pekko.SharedResources;
+import dev.converge.pekko.journal.DatabaseAddress;
 import dev.converge.pekko.journal.JournalBinding;
 import dev.converge.pekko.journal.JournalGroup;
 import dev.converge.pekko.memory.MemoryBudget;
@@ -42,8 +42,8 @@ import org.slf4j.LoggerFactory;
  * The journals of a node's partitions, and the threads and the actor system that use them. No
  * partition is open yet.
  *
- * @param clusterJournal the persistence settings for the Pekko cluster of a plain node; empty unless
- *     all nodes share a journal
+ * @param clusterJournal the persistence settings for the Pekko cluster of a plain node; empty
+ *     unless all nodes share a journal
  * @param worker present if the node is a worker of a region
  */
 @SuppressWarnings("deprecation") // the wiring is deprecated for applications only
@@ -59,7 +59,11 @@ record StorageWiring(
 
   /** Opens the journals of a node that hosts all its partitions. */
   static StorageWiring ofNode(
-      NodeSetup setup, NetworkConfig network, PartitionLayout layout, OpenTelemetry telemetry, Lifetime lifetime)
+      NodeSetup setup,
+      NetworkConfig network,
+      PartitionLayout layout,
+      OpenTelemetry telemetry,
+      Lifetime lifetime)
       throws StartupException {
     StoredLayout.require(setup.config(), layout);
     SharedResources shared = startShared(setup, layout, Optional.empty(), telemetry, lifetime);
@@ -90,13 +94,15 @@ record StorageWiring(
         Optional.empty());
   }
 
-  private static Config jdbcJournal(NodeConfig config, NetworkConfig network) throws StartupException {
+  private static Config jdbcJournal(NodeConfig config, NetworkConfig network)
+      throws StartupException {
     DatabaseConfig database = network.actorsDatabase().orElse(config.database());
     if (database.kind() != DatabaseConfig.Kind.POSTGRESQL) {
       throw new StartupException("converge.actors.journal " + NetworkConfig.JDBC_NEEDS);
     }
     return RegionProvider.load("converge.actors.journal = jdbc")
-        .actorJournal(DatabaseAddress.postgresql(database.url(), database.user(), database.password()));
+        .actorJournal(
+            DatabaseAddress.postgresql(database.url(), database.user(), database.password()));
   }
 
   /** Prepares a worker, which opens a journal when the region assigns its partition. */

@@ -4,24 +4,25 @@ import static dev.converge.node.CountingNode.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
+
+import com.typesafe.config.ConfigFactory;
 import dev.converge.node.LocalPartitionsTest.Notes;
+import dev.converge.node.cli.local.FreePorts;
 import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.config.InvalidConfigException;
 import dev.converge.node.config.LoadedConfig;
-import com.typesafe.config.ConfigFactory;
 import dev.converge.node.region.TestPostgres;
-import dev.converge.node.cli.local.FreePorts;
-import java.util.Random;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.Statement;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.pekko.actor.ActorRef;
-import org.apache.pekko.actor.Props;
 import org.apache.pekko.actor.ExtendedActorSystem;
+import org.apache.pekko.actor.Props;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -46,10 +47,12 @@ class JdbcActorJournalTest {
   }
 
   @Test
-  void anActorPersistsInTheNodesDatabaseAndRecoversInTheClusterOfANodeThatSharesIt() throws Exception {
+  void anActorPersistsInTheNodesDatabaseAndRecoversInTheClusterOfANodeThatSharesIt()
+      throws Exception {
     String url = TestPostgres.newDatabase();
     String database = "database { url = \"" + url + "\", user = postgres }";
-    LoadedConfig own = config("own", "actors.journal = jdbc, database.kind = postgresql, " + database);
+    LoadedConfig own =
+        config("own", "actors.journal = jdbc, database.kind = postgresql, " + database);
     List<String> stored = new CopyOnWriteArrayList<>();
     try (ConvergeNode node = ConvergeNode.builder(own).withoutHttp().start()) {
       notes(node.system(), stored).tell("a", ActorRef.noSender());
@@ -57,7 +60,8 @@ class JdbcActorJournalTest {
     }
     try (Connection connection = DriverManager.getConnection(url, "postgres", "");
         Statement query = connection.createStatement();
-        ResultSet row = query.executeQuery("SELECT persistence_id FROM public_actors.event_journal")) {
+        ResultSet row =
+            query.executeQuery("SELECT persistence_id FROM public_actors.event_journal")) {
       assertThat(row.next()).isTrue();
       assertThat(row.getString(1)).isEqualTo("notes");
     }
@@ -74,7 +78,8 @@ class JdbcActorJournalTest {
   void aJournalWithoutItsDatabaseIsRejected() {
     assertThatThrownBy(() -> config("a", "actors.journal = jdbc"))
         .hasMessageContainingAll("converge.actors.journal", "kind = postgresql");
-    assertThatThrownBy(() -> config("a", "actors.database { url = \"jdbc:postgresql://db/a\", user = a }"))
+    assertThatThrownBy(
+            () -> config("a", "actors.database { url = \"jdbc:postgresql://db/a\", user = a }"))
         .hasMessageContaining("applies only to converge.actors.journal = jdbc");
     assertThatThrownBy(() -> config("a", "actors { journal = jdbc, database.user = a }"))
         .hasMessageContaining("converge.actors.database.url");

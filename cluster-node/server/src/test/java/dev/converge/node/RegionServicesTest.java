@@ -1,10 +1,5 @@
 package dev.converge.node;
 
-import java.util.concurrent.TimeUnit;
-import org.apache.pekko.stream.javadsl.Sink;
-import org.apache.pekko.persistence.query.Offset;
-import org.apache.pekko.persistence.query.PersistenceQuery;
-import dev.converge.projection.query.ConvergeReadJournal;
 import static dev.converge.node.RuledNode.LIMIT;
 import static dev.converge.node.RuledNode.OPERATOR;
 import static dev.converge.node.ServedRegions.ALARM;
@@ -34,6 +29,7 @@ import dev.converge.node.json.Json;
 import dev.converge.node.region.TestRegion;
 import dev.converge.pekko.EntityKey;
 import dev.converge.pekko.EntityType;
+import dev.converge.projection.query.ConvergeReadJournal;
 import dev.converge.telemetry.Reading;
 import dev.converge.telemetry.Segment;
 import dev.converge.telemetry.TelemetryType;
@@ -52,8 +48,12 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.pekko.persistence.query.Offset;
+import org.apache.pekko.persistence.query.PersistenceQuery;
+import org.apache.pekko.stream.javadsl.Sink;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -375,13 +375,20 @@ class RegionServicesTest {
     Offset offset = Offset.noOffset();
     for (int worker = 1; worker <= 2; worker++) {
       var system = eu.node(worker).system();
-      ConvergeReadJournal journal = PersistenceQuery.get(system).getReadJournalFor(ConvergeReadJournal.class, ConvergeReadJournal.IDENTIFIER);
+      ConvergeReadJournal journal =
+          PersistenceQuery.get(system)
+              .getReadJournalFor(ConvergeReadJournal.class, ConvergeReadJournal.IDENTIFIER);
       var half = journal.currentEventsBySlices(type, 0, 1023, offset).take(worker == 1 ? 20 : 999);
-      for (var envelope : half.runWith(Sink.seq(), system).toCompletableFuture().orTimeout(LIMIT.toSeconds(), TimeUnit.SECONDS).join()) {
+      for (var envelope :
+          half.runWith(Sink.seq(), system)
+              .toCompletableFuture()
+              .orTimeout(LIMIT.toSeconds(), TimeUnit.SECONDS)
+              .join()) {
         numbers.add(envelope.sequenceNr());
         offset = envelope.offset();
       }
-      var byId = journal.currentEventsByPersistenceId(id, 0, Long.MAX_VALUE).runWith(Sink.seq(), system);
+      var byId =
+          journal.currentEventsByPersistenceId(id, 0, Long.MAX_VALUE).runWith(Sink.seq(), system);
       assertThat(byId).succeedsWithin(LIMIT).matches(events -> events.size() == 40);
     }
     assertThat(numbers).hasSize(40).isSorted().doesNotHaveDuplicates();

@@ -91,8 +91,11 @@ class ProjectionTest extends Scenario {
                     + " WHERE total <> state"))
         .as("changes whose state is not the sum of the changes up to them")
         .isEmpty();
-    assertThat(rows("SELECT count(*) || ' ' || count(DISTINCT amount) FROM stock")).containsExactly(writes + " " + writes);
-    assertThat(rows("SELECT id FROM stock GROUP BY id HAVING max(sequence) <> count(*)")).as("entities whose sequence numbers have gaps").isEmpty();
+    assertThat(rows("SELECT count(*) || ' ' || count(DISTINCT amount) FROM stock"))
+        .containsExactly(writes + " " + writes);
+    assertThat(rows("SELECT id FROM stock GROUP BY id HAVING max(sequence) <> count(*)"))
+        .as("entities whose sequence numbers have gaps")
+        .isEmpty();
     assertThat(rows("SELECT DISTINCT node FROM stock")).hasSizeGreaterThan(1);
   }
 
@@ -256,8 +259,10 @@ class ProjectionTest extends Scenario {
     nodes.await(
         when + ": the projection '" + projection + "' has " + expected,
         () -> rows(sums).equals(expected));
-    String stock = "SELECT id || ' ' || sum(amount) FROM stock GROUP BY id ORDER BY id COLLATE \"C\"";
-    nodes.await(when + ": the stock projection has " + expected, () -> rows(stock).equals(expected));
+    String stock =
+        "SELECT id || ' ' || sum(amount) FROM stock GROUP BY id ORDER BY id COLLATE \"C\"";
+    nodes.await(
+        when + ": the stock projection has " + expected, () -> rows(stock).equals(expected));
   }
 
   private List<String> rows(String sql) throws SQLException {

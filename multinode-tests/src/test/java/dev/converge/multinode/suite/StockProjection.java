@@ -23,8 +23,8 @@ import org.apache.pekko.projection.jdbc.javadsl.JdbcProjection;
 /** A projection of the counters that uses nothing of Converge but the id of its read journal. */
 final class StockProjection {
   /**
-   * Pekko does not fence a runner that outlives its singleton, so the table has a key. An event that
-   * the journal emits twice then stops the projection for good, which the test notices.
+   * Pekko does not fence a runner that outlives its singleton, so the table has a key. An event
+   * that the journal emits twice then stops the projection for good, which the test notices.
    */
   static final String TABLE =
       "CREATE TABLE stock (id TEXT, sequence BIGINT, node TEXT, amount BIGINT, PRIMARY KEY (id, sequence))";
@@ -67,11 +67,15 @@ final class StockProjection {
     Projection<EventEnvelope<Added>> projection =
         JdbcProjection.<Offset, EventEnvelope<Added>, Session>exactlyOnce(
             ProjectionId.of("stock", "0-1023"),
-            EventSourcedProvider.<Added>eventsBySlices(system, ConvergeReadJournal.IDENTIFIER, "counter", 0, 1023),
+            EventSourcedProvider.<Added>eventsBySlices(
+                system, ConvergeReadJournal.IDENTIFIER, "counter", 0, 1023),
             () -> Session.open(connections),
             () -> new Insert(node),
             system);
-    ClusterSingleton.get(system).init(SingletonActor.of(ProjectionBehavior.create(projection), "stock").withStopMessage(ProjectionBehavior.stopMessage()));
+    ClusterSingleton.get(system)
+        .init(
+            SingletonActor.of(ProjectionBehavior.create(projection), "stock")
+                .withStopMessage(ProjectionBehavior.stopMessage()));
   }
 
   private static final class Insert extends JdbcHandler<EventEnvelope<Added>, Session> {
@@ -83,7 +87,8 @@ final class StockProjection {
 
     @Override
     public void process(Session session, EventEnvelope<Added> envelope) throws SQLException {
-      try (PreparedStatement insert = session.connection().prepareStatement("INSERT INTO stock VALUES (?, ?, ?, ?)")) {
+      try (PreparedStatement insert =
+          session.connection().prepareStatement("INSERT INTO stock VALUES (?, ?, ?, ?)")) {
         insert.setString(1, envelope.persistenceId().substring("counter|".length()));
         insert.setLong(2, envelope.sequenceNr());
         insert.setString(3, node);

@@ -1,10 +1,10 @@
 package dev.converge.pekko;
 
-import dev.converge.pekko.feed.LowestFinalTime;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.pekko.feed.FeedCursor;
 import dev.converge.pekko.feed.FeedScope;
 import dev.converge.pekko.feed.FinalRows;
+import dev.converge.pekko.feed.LowestFinalTime;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;

@@ -1,10 +1,7 @@
 package dev.converge.pekko;
 
-import dev.converge.pekko.feed.LowestFinalTime;
-import dev.converge.pekko.feed.MergedRows;
-import java.util.function.Consumer;
-import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.Dot;
+import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.pekko.FeedPageBuilder.Failed;
 import dev.converge.pekko.FeedPageBuilder.Lookup;
@@ -16,6 +13,8 @@ import dev.converge.pekko.entity.repair.EntityMaintenance;
 import dev.converge.pekko.feed.FeedCursor;
 import dev.converge.pekko.feed.FinalRows;
 import dev.converge.pekko.feed.FinalRows.FinalRow;
+import dev.converge.pekko.feed.LowestFinalTime;
+import dev.converge.pekko.feed.MergedRows;
 import dev.converge.pekko.feed.WholeBatches;
 import dev.converge.pekko.threads.Failures;
 import dev.converge.pekko.wire.BatchMark;
@@ -31,6 +30,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -444,7 +444,8 @@ public final class FinalFeed {
      * Fails with a {@link dev.converge.pekko.feed.FeedGoneException} if compaction has removed an
      * event of the wanted entities that is later than a final time. Reads each from the journal.
      */
-    public CompletionStage<Void> requireEventsAfter(HybridTimestamp time, String type, Predicate<EntityKey> wanted) {
+    public CompletionStage<Void> requireEventsAfter(
+        HybridTimestamp time, String type, Predicate<EntityKey> wanted) {
       return source.withReplicas(
           all -> {
             CompletionStage<Void> done = CompletableFuture.allOf();
@@ -461,7 +462,8 @@ public final class FinalFeed {
           });
     }
 
-    private static CompletionStage<Void> eachKey(FeedReplica replica, String prefix, String after, Consumer<String> action) {
+    private static CompletionStage<Void> eachKey(
+        FeedReplica replica, String prefix, String after, Consumer<String> action) {
       return CompletableFuture.supplyAsync(
               () -> {
                 List<String> keys = replica.keys(prefix, after, KEYS);
@@ -469,7 +471,11 @@ public final class FinalFeed {
                 return keys;
               },
               replica.blocking())
-          .thenCompose(keys -> keys.size() < KEYS ? CompletableFuture.allOf() : eachKey(replica, prefix, keys.get(KEYS - 1), action));
+          .thenCompose(
+              keys ->
+                  keys.size() < KEYS
+                      ? CompletableFuture.allOf()
+                      : eachKey(replica, prefix, keys.get(KEYS - 1), action));
     }
   }
 }

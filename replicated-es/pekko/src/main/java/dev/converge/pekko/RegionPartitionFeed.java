@@ -1,10 +1,9 @@
 package dev.converge.pekko;
 
-import dev.converge.pekko.feed.LowestFinalTime;
-import java.util.concurrent.CompletableFuture;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.pekko.feed.FeedCursor;
 import dev.converge.pekko.feed.FeedScope;
+import dev.converge.pekko.feed.LowestFinalTime;
 import dev.converge.pekko.partition.PartitionId;
 import java.util.List;
 import java.util.concurrent.CompletionStage;

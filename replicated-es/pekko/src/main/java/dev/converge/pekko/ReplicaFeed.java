@@ -1,6 +1,5 @@
 package dev.converge.pekko;
 
-import dev.converge.pekko.feed.LowestFinalTime;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
@@ -16,6 +15,7 @@ import dev.converge.pekko.feed.EventIndex;
 import dev.converge.pekko.feed.FeedCursor;
 import dev.converge.pekko.feed.FeedScope;
 import dev.converge.pekko.feed.FinalRows;
+import dev.converge.pekko.feed.LowestFinalTime;
 import dev.converge.pekko.feed.MergedRows;
 import dev.converge.pekko.replication.ReplicaState.Frontier;
 import dev.converge.pekko.wire.Keys;

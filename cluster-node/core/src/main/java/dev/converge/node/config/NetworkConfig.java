@@ -1,11 +1,11 @@
 package dev.converge.node.config;
 
-import java.util.Optional;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigResolveOptions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The settings of {@code converge.link} and {@code converge.actors}. Immutable.
@@ -60,15 +60,23 @@ public final class NetworkConfig {
       section.finish();
       return Optional.empty();
     }
-    String url = section.text("url", StorageKeys::isPostgresqlUrl, "must be a JDBC URL such as jdbc:postgresql://host:5432/name", "");
+    String url =
+        section.text(
+            "url",
+            StorageKeys::isPostgresqlUrl,
+            "must be a JDBC URL such as jdbc:postgresql://host:5432/name",
+            "");
     return Optional.of(StorageKeys.server(section, url, DatabaseConfig.Durability.POWER));
   }
 
   /** Reports a journal that the node's database cannot provide. */
   void checkJournal(Section actors, DatabaseConfig own, boolean isWorker) {
     if (isWorker && actorsDatabase.isPresent()) {
-      actors.problem("database", "does not apply to a worker, which uses its region's first database");
-    } else if (usesJdbcJournal() && actorsDatabase.isEmpty() && own.kind() != DatabaseConfig.Kind.POSTGRESQL) {
+      actors.problem(
+          "database", "does not apply to a worker, which uses its region's first database");
+    } else if (usesJdbcJournal()
+        && actorsDatabase.isEmpty()
+        && own.kind() != DatabaseConfig.Kind.POSTGRESQL) {
       actors.problem("journal", JDBC_NEEDS);
     }
   }

@@ -1,8 +1,8 @@
 package dev.converge.node.extension;
 
-import dev.converge.node.actors.EntitiesBinding;
 import com.typesafe.config.Config;
 import dev.converge.node.ConvergeNode;
+import dev.converge.node.actors.EntitiesBinding;
 import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.config.InvalidConfigException;
 import dev.converge.node.config.LoadedConfig;
@@ -61,7 +61,8 @@ public final class Converge implements Extension {
     int firstNodes = settings.hasPath(FIRST_NODES) ? settings.getInt(FIRST_NODES) : 1;
     Config own = settings.withOnlyPath("converge").withoutPath(FIRST_NODES);
     NodeConfig node = load(own).node();
-    EntitiesBinding.of(system).bind(started.thenApply(it -> new EntitiesBinding.Node(it.entities(), it.terminated())));
+    EntitiesBinding.of(system)
+        .bind(started.thenApply(it -> new EntitiesBinding.Node(it.entities(), it.terminated())));
     if (own.hasPath(REGION)) {
       start(system, own, List.of());
     } else {

@@ -1,8 +1,5 @@
 package dev.converge.node.storage;
 
-import java.util.function.Function;
-import dev.converge.pekko.migration.JdbcOldEvents;
-import dev.converge.pekko.migration.ReplicatedMigration;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.RegionSettings;
 import dev.converge.node.lifecycle.StartupException;
@@ -10,6 +7,7 @@ import dev.converge.pekko.EntityType;
 import dev.converge.pekko.NodeClock;
 import dev.converge.pekko.journal.JournalDatabase;
 import dev.converge.pekko.journal.JournalGroup;
+import dev.converge.pekko.migration.JdbcOldEvents;
 import dev.converge.pekko.migration.JournalTarget;
 import dev.converge.pekko.migration.Migration;
 import dev.converge.pekko.migration.MigrationAdapter;
@@ -17,12 +15,14 @@ import dev.converge.pekko.migration.MigrationProgress;
 import dev.converge.pekko.migration.MigrationTarget;
 import dev.converge.pekko.migration.OldEvent;
 import dev.converge.pekko.migration.OldEvents;
+import dev.converge.pekko.migration.ReplicatedMigration;
 import dev.converge.pekko.partition.PartitionLayout;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /** Migrates an old journal into the database of a stopped node. */
 public final class OfflineMigration {
@@ -93,7 +93,9 @@ public final class OfflineMigration {
       throws StartupException, InterruptedException {
     try (OfflineAccess access = OfflineAccess.begin(node);
         OfflineJournals journals = open(node, region, layout, access)) {
-      return new ReplicatedMigration<>(from, mapping(adapter, prefix), targets(journals, layout, type), PATIENCE).all(prefix, progress);
+      return new ReplicatedMigration<>(
+              from, mapping(adapter, prefix), targets(journals, layout, type), PATIENCE)
+          .all(prefix, progress);
     }
   }
 

@@ -1,26 +1,26 @@
 package dev.converge.projection.query;
 
-import org.apache.pekko.persistence.query.javadsl.PersistenceIdsQuery;
-import org.apache.pekko.persistence.query.javadsl.CurrentPersistenceIdsQuery;
-import org.apache.pekko.persistence.query.javadsl.PagedPersistenceIdsQuery;
-import org.apache.pekko.persistence.query.javadsl.EventsByPersistenceIdQuery;
-import org.apache.pekko.persistence.query.javadsl.CurrentEventsByPersistenceIdQuery;
-import org.apache.pekko.persistence.query.typed.javadsl.EventsBySliceQuery;
-import org.apache.pekko.persistence.query.typed.javadsl.CurrentEventsBySliceQuery;
-import org.apache.pekko.persistence.query.typed.javadsl.EventTimestampQuery;
-import org.apache.pekko.persistence.query.typed.javadsl.LoadEventQuery;
-import org.apache.pekko.stream.javadsl.Source;
-import org.apache.pekko.NotUsed;
-import org.apache.pekko.persistence.query.EventEnvelope;
-import org.apache.pekko.persistence.query.Offset;
-import java.util.Optional;
+import dev.converge.node.ConvergeNode;
+import dev.converge.node.actors.EntitiesBinding;
 import java.time.Instant;
 import java.util.List;
-import org.apache.pekko.japi.Pair;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import dev.converge.node.ConvergeNode;
+import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
-import dev.converge.node.actors.EntitiesBinding;
+import org.apache.pekko.japi.Pair;
+import org.apache.pekko.persistence.query.EventEnvelope;
+import org.apache.pekko.persistence.query.Offset;
+import org.apache.pekko.persistence.query.javadsl.CurrentEventsByPersistenceIdQuery;
+import org.apache.pekko.persistence.query.javadsl.CurrentPersistenceIdsQuery;
+import org.apache.pekko.persistence.query.javadsl.EventsByPersistenceIdQuery;
+import org.apache.pekko.persistence.query.javadsl.PagedPersistenceIdsQuery;
+import org.apache.pekko.persistence.query.javadsl.PersistenceIdsQuery;
+import org.apache.pekko.persistence.query.typed.javadsl.CurrentEventsBySliceQuery;
+import org.apache.pekko.persistence.query.typed.javadsl.EventTimestampQuery;
+import org.apache.pekko.persistence.query.typed.javadsl.EventsBySliceQuery;
+import org.apache.pekko.persistence.query.typed.javadsl.LoadEventQuery;
+import org.apache.pekko.stream.javadsl.Source;
 
 /**
  * A Pekko Persistence Query read journal over a node's replicated entities. Thread-safe.
@@ -38,7 +38,16 @@ import dev.converge.node.actors.EntitiesBinding;
  * <p>A stream fails with a {@link dev.converge.pekko.feed.FeedGoneException} if compaction has
  * removed events that it wants, unless the plugin's setting {@code skip-compacted} is on.
  */
-public final class ConvergeReadJournal implements PersistenceIdsQuery, CurrentPersistenceIdsQuery, PagedPersistenceIdsQuery, EventsByPersistenceIdQuery, CurrentEventsByPersistenceIdQuery, EventsBySliceQuery, CurrentEventsBySliceQuery, EventTimestampQuery, LoadEventQuery {
+public final class ConvergeReadJournal
+    implements PersistenceIdsQuery,
+        CurrentPersistenceIdsQuery,
+        PagedPersistenceIdsQuery,
+        EventsByPersistenceIdQuery,
+        CurrentEventsByPersistenceIdQuery,
+        EventsBySliceQuery,
+        CurrentEventsBySliceQuery,
+        EventTimestampQuery,
+        LoadEventQuery {
   /** The plugin id, which is also the name of its section in the configuration. */
   public static final String IDENTIFIER = "converge-read-journal";
 
@@ -76,25 +85,34 @@ public final class ConvergeReadJournal implements PersistenceIdsQuery, CurrentPe
 
   /** Emits an entity's events as they become final. Fails if the entity is erased. */
   @Override
-  public Source<EventEnvelope, NotUsed> eventsByPersistenceId(String persistenceId, long fromSequenceNr, long toSequenceNr) {
+  public Source<EventEnvelope, NotUsed> eventsByPersistenceId(
+      String persistenceId, long fromSequenceNr, long toSequenceNr) {
     return queries.byId(persistenceId, fromSequenceNr, toSequenceNr, true);
   }
 
   /** Emits the events that this node has of an entity, and waits until they are final. */
   @Override
-  public Source<EventEnvelope, NotUsed> currentEventsByPersistenceId(String persistenceId, long fromSequenceNr, long toSequenceNr) {
+  public Source<EventEnvelope, NotUsed> currentEventsByPersistenceId(
+      String persistenceId, long fromSequenceNr, long toSequenceNr) {
     return queries.byId(persistenceId, fromSequenceNr, toSequenceNr, false);
   }
 
   /** Emits events in the order of the feed, after {@code NoOffset} or a {@link FeedOffset}. */
   @Override
-  public <E> Source<org.apache.pekko.persistence.query.typed.EventEnvelope<E>, NotUsed> eventsBySlices(String entityType, int minSlice, int maxSlice, Offset offset) {
+  public <E>
+      Source<org.apache.pekko.persistence.query.typed.EventEnvelope<E>, NotUsed> eventsBySlices(
+          String entityType, int minSlice, int maxSlice, Offset offset) {
     return queries.<E>bySlices(entityType, minSlice, maxSlice, offset, true);
   }
 
-  /** Works like {@link #eventsBySlices} for the events that this node has, and waits until they are final. */
+  /**
+   * Works like {@link #eventsBySlices} for the events that this node has, and waits until they are
+   * final.
+   */
   @Override
-  public <E> Source<org.apache.pekko.persistence.query.typed.EventEnvelope<E>, NotUsed> currentEventsBySlices(String entityType, int minSlice, int maxSlice, Offset offset) {
+  public <E>
+      Source<org.apache.pekko.persistence.query.typed.EventEnvelope<E>, NotUsed>
+          currentEventsBySlices(String entityType, int minSlice, int maxSlice, Offset offset) {
     return queries.<E>bySlices(entityType, minSlice, maxSlice, offset, false);
   }
 
@@ -113,9 +131,13 @@ public final class ConvergeReadJournal implements PersistenceIdsQuery, CurrentPe
     return queries.timestampOf(persistenceId, sequenceNr);
   }
 
-  /** Loads one event. Its offset is its sequence number, from which no query by slice can resume. */
+  /**
+   * Loads one event. Its offset is its sequence number, from which no query by slice can resume.
+   */
   @Override
-  public <E> CompletionStage<org.apache.pekko.persistence.query.typed.EventEnvelope<E>> loadEnvelope(String persistenceId, long sequenceNr) {
+  public <E>
+      CompletionStage<org.apache.pekko.persistence.query.typed.EventEnvelope<E>> loadEnvelope(
+          String persistenceId, long sequenceNr) {
     return queries.load(persistenceId, sequenceNr);
   }
 }

@@ -4,13 +4,17 @@ import com.typesafe.config.Config;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.persistence.query.ReadJournalProvider;
 
-/** The plugin class that {@code reference.conf} names. It is not part of the API. */
+/** The plugin class that {@code reference.conf} names. Other sections may name it too. */
 public final class ConvergeReadJournalProvider implements ReadJournalProvider {
   private final Queries queries;
 
   /** Called by Pekko. */
   public ConvergeReadJournalProvider(ExtendedActorSystem system, Config config) {
-    this.queries = new Queries(system, config);
+    this.queries =
+        new Queries(
+            system,
+            config.withFallback(
+                system.settings().config().getConfig(ConvergeReadJournal.IDENTIFIER)));
   }
 
   @Override

@@ -6,9 +6,9 @@ import dev.converge.pekko.wire.Keys;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
-import java.util.concurrent.Executor;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 
 /** The persistence ids of the entities that a node has, by type and then by id. */
 final class CurrentIds implements Pager<String> {

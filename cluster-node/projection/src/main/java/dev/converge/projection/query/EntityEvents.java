@@ -3,18 +3,18 @@ package dev.converge.projection.query;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.engine.fold.Folded;
 import dev.converge.engine.fold.HistoryPage;
-import dev.converge.pekko.EntityRef;
 import dev.converge.pekko.Entities;
+import dev.converge.pekko.EntityRef;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.FinalFeed;
 import dev.converge.pekko.feed.FeedGoneException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
+import java.util.concurrent.CompletionStage;
 import org.apache.pekko.persistence.query.EventEnvelope;
 import org.apache.pekko.persistence.query.Offset;
+import org.jspecify.annotations.Nullable;
 
 /** The final events of one entity, from its history. */
 final class EntityEvents implements Pager<EventEnvelope> {
@@ -37,10 +37,20 @@ final class EntityEvents implements Pager<EventEnvelope> {
   private boolean isDone;
 
   /** Prepares a query for the sequence numbers {@code from} to {@code to}, both included. */
-  EntityEvents(Entities entities, EntityType<?, ?, ?> type, String id, long from, long to, boolean isLive, boolean skipsCompacted) {
+  EntityEvents(
+      Entities entities,
+      EntityType<?, ?, ?> type,
+      String id,
+      long from,
+      long to,
+      boolean isLive,
+      boolean skipsCompacted) {
     this.persistenceId = type.key(id);
     this.entity = entities.get(type, id);
-    this.feed = entities.feed().partition(entities.partitions().map(all -> all.layout().partitionOf(id)).orElse(0));
+    this.feed =
+        entities
+            .feed()
+            .partition(entities.partitions().map(all -> all.layout().partitionOf(id)).orElse(0));
     this.position = Math.max(1, from) - 1;
     this.to = to;
     this.isLive = isLive;
@@ -85,7 +95,13 @@ final class EntityEvents implements Pager<EventEnvelope> {
       }
       position++;
       if (Histories.counts(outcome)) {
-        envelopes.add(new EventEnvelope(Offset.sequence(position), persistenceId, position, outcome.effect().orElseThrow(), time.millis()));
+        envelopes.add(
+            new EventEnvelope(
+                Offset.sequence(position),
+                persistenceId,
+                position,
+                outcome.effect().orElseThrow(),
+                time.millis()));
       }
     }
     isDone = !isLive && !page.hasMore();

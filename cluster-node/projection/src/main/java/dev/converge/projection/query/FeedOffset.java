@@ -1,11 +1,11 @@
 package dev.converge.projection.query;
 
-import dev.converge.pekko.feed.MergedRows;
-import dev.converge.pekko.feed.FeedCursor;
 import dev.converge.crdt.clock.HybridTimestamp;
+import dev.converge.pekko.feed.FeedCursor;
+import dev.converge.pekko.feed.MergedRows;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 import org.apache.pekko.persistence.query.Offset;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The offset of an event in a query by slice. It is valid on every node and across restarts, and
@@ -37,7 +37,8 @@ public final class FeedOffset extends Offset {
   public static FeedOffset parse(String text) {
     FeedCursor cursor = text.matches("[0-3].+") ? FeedCursor.parse(text.substring(1)) : null;
     if (cursor == null || cursor.last() == null || !MergedRows.hasIssued(cursor)) {
-      throw new IllegalArgumentException("'" + text + "' is not an offset of Converge's read journal");
+      throw new IllegalArgumentException(
+          "'" + text + "' is not an offset of Converge's read journal");
     }
     int flags = text.charAt(0) - '0';
     return new FeedOffset(cursor, (flags & PROVISIONAL) != 0, (flags & ENDS_TIME) != 0);
@@ -68,7 +69,9 @@ public final class FeedOffset extends Offset {
 
   @Override
   public boolean equals(@Nullable Object other) {
-    return other instanceof FeedOffset offset && cursor.equals(offset.cursor) && flags == offset.flags;
+    return other instanceof FeedOffset offset
+        && cursor.equals(offset.cursor)
+        && flags == offset.flags;
   }
 
   @Override

@@ -46,9 +46,11 @@ public final class FeedOffsetSerializer extends SerializerWithStringManifest {
   @Override
   public Object fromBinary(byte[] bytes, String manifest) throws NotSerializableException {
     if (!manifest.equals(MANIFEST) || bytes.length == 0) {
-      throw new NotSerializableException("the offset has the unknown format '" + manifest + "'; upgrade converge-projection");
+      throw new NotSerializableException(
+          "the offset has the unknown format '" + manifest + "'; upgrade converge-projection");
     }
     byte[] cursor = Arrays.copyOfRange(bytes, 1, bytes.length);
-    return FeedOffset.parse((char) bytes[0] + Base64.getUrlEncoder().withoutPadding().encodeToString(cursor));
+    return FeedOffset.parse(
+        (char) bytes[0] + Base64.getUrlEncoder().withoutPadding().encodeToString(cursor));
   }
 }

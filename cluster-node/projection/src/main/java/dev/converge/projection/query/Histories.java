@@ -2,15 +2,13 @@ package dev.converge.projection.query;
 
 import dev.converge.engine.event.ReplicatedEvent;
 import dev.converge.engine.fold.Folded;
-import dev.converge.engine.fold.HistoryPage;
-import dev.converge.pekko.EntityRef;
 import dev.converge.pekko.EntityErasedException;
+import dev.converge.pekko.EntityRef;
+import dev.converge.pekko.threads.Failures;
 import java.util.List;
 import java.util.OptionalInt;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import dev.converge.pekko.threads.Failures;
+import java.util.concurrent.CompletionStage;
 
 /**
  * Finds events in their entity's history. The position of a final event is the same on every node
@@ -25,14 +23,16 @@ final class Histories {
   private Histories() {}
 
   /** Returns the zero-based position of a final event; empty if compaction has removed it. */
-  static CompletionStage<OptionalInt> positionOf(EntityRef<?, ?, ?> entity, ReplicatedEvent<?> event) {
+  static CompletionStage<OptionalInt> positionOf(
+      EntityRef<?, ?, ?> entity, ReplicatedEvent<?> event) {
     // The event follows all that its author had seen, and usually few others.
     int guess = (int) Math.min(event.context().size(), Integer.MAX_VALUE - 1);
     return search(entity, event, 0, Integer.MAX_VALUE, guess);
   }
 
   /** Searches from {@code low} up to, but excluding, {@code high}. */
-  private static CompletionStage<OptionalInt> search(EntityRef<?, ?, ?> entity, ReplicatedEvent<?> event, int low, int high, int guess) {
+  private static CompletionStage<OptionalInt> search(
+      EntityRef<?, ?, ?> entity, ReplicatedEvent<?> event, int low, int high, int guess) {
     if (low >= high) {
       return CompletableFuture.completedFuture(OptionalInt.empty());
     }
@@ -46,7 +46,9 @@ final class Histories {
                   return CompletableFuture.completedFuture(OptionalInt.of(page.from() + i));
                 }
               }
-              boolean isLater = !events.isEmpty() && ReplicatedEvent.TOTAL_ORDER.compare(event, events.get(0).event()) > 0;
+              boolean isLater =
+                  !events.isEmpty()
+                      && ReplicatedEvent.TOTAL_ORDER.compare(event, events.get(0).event()) > 0;
               int from = isLater ? page.next() : low;
               int to = Math.min(isLater ? high : guess, page.total());
               return search(entity, event, from, to, (from + to) >>> 1);

@@ -3,18 +3,18 @@ package dev.converge.projection.query;
 import dev.converge.pekko.Entities;
 import dev.converge.pekko.EntityKey;
 import dev.converge.pekko.EntityType;
-import dev.converge.pekko.FinalFeed;
 import dev.converge.pekko.FinalEvent;
-import dev.converge.pekko.FirstStates;
-import dev.converge.pekko.FinalFeed.Result;
+import dev.converge.pekko.FinalFeed;
 import dev.converge.pekko.FinalFeed.FeedEvent;
+import dev.converge.pekko.FinalFeed.Result;
+import dev.converge.pekko.FirstStates;
 import dev.converge.pekko.wire.Keys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 
 /**
  * The persistence ids of the entities at a cut of the feed, and then of each entity whose first
@@ -50,7 +50,9 @@ final class LiveIds implements Pager<String> {
                 .thenApply(
                     page -> {
                       advance(page.next(), page.atEnd(), moved);
-                      return page.entries().stream().map(one -> Keys.key(one.entity().type(), one.entity().id())).toList();
+                      return page.entries().stream()
+                          .map(one -> Keys.key(one.entity().type(), one.entity().id()))
+                          .toList();
                     });
           }
           return feed.read(feed.cursor(cursor), PAGE, this::isHosted)
@@ -74,13 +76,16 @@ final class LiveIds implements Pager<String> {
   private CompletionStage<List<String>> created(Result read) {
     if (!read.unreadable().isEmpty()) {
       FinalFeed.Unreadable first = read.unreadable().get(0);
-      throw new IllegalStateException("the query of persistence ids cannot read %s: %s".formatted(first.entity(), first.reason()));
+      throw new IllegalStateException(
+          "the query of persistence ids cannot read %s: %s"
+              .formatted(first.entity(), first.reason()));
     }
     List<CompletableFuture<Optional<String>>> ids = new ArrayList<>();
     for (FeedEvent one : read.page().events()) {
       // Several events can be written without having seen another; only one of them is the first.
       if (one.event().outcome().event().context().isEmpty()) {
-        ids.add(Histories.unlessErased(ifFirst(one.event()), Optional.empty()).toCompletableFuture());
+        ids.add(
+            Histories.unlessErased(ifFirst(one.event()), Optional.empty()).toCompletableFuture());
       }
     }
     return CompletableFuture.allOf(ids.toArray(CompletableFuture<?>[]::new))
@@ -90,6 +95,8 @@ final class LiveIds implements Pager<String> {
   private CompletionStage<Optional<String>> ifFirst(FinalEvent<?> event) {
     EntityType<?, ?, ?> type = Objects.requireNonNull(entities.hostedTypes().get(event.type()));
     return Histories.positionOf(entities.get(type, event.id()), event.outcome().event())
-        .thenApply(position -> position.orElse(-1) == 0 ? Optional.of(type.key(event.id())) : Optional.empty());
+        .thenApply(
+            position ->
+                position.orElse(-1) == 0 ? Optional.of(type.key(event.id())) : Optional.empty());
   }
 }

@@ -1,34 +1,33 @@
 package dev.converge.projection.query;
 
-import org.apache.pekko.stream.javadsl.Source;
-import org.apache.pekko.NotUsed;
+import com.typesafe.config.Config;
+import dev.converge.engine.fold.Folded;
 import dev.converge.node.actors.EntitiesBinding;
-import dev.converge.pekko.threads.Failures;
 import dev.converge.pekko.Entities;
 import dev.converge.pekko.EntityType;
-import dev.converge.engine.fold.Folded;
+import dev.converge.pekko.threads.Failures;
 import dev.converge.pekko.wire.Keys;
-import com.typesafe.config.Config;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.WeakHashMap;
-import java.util.Optional;
 import java.util.NoSuchElementException;
-import java.util.concurrent.CompletionStage;
+import java.util.Optional;
+import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.japi.Pair;
 import org.apache.pekko.persistence.Persistence;
+import org.apache.pekko.persistence.query.NoOffset;
+import org.apache.pekko.persistence.query.Offset;
+import org.apache.pekko.persistence.query.typed.EventEnvelope;
 import org.apache.pekko.stream.KillSwitches;
 import org.apache.pekko.stream.SharedKillSwitch;
-import org.jspecify.annotations.Nullable;
-import org.apache.pekko.persistence.query.Offset;
-import org.apache.pekko.persistence.query.NoOffset;
-import org.apache.pekko.persistence.query.typed.EventEnvelope;
+import org.apache.pekko.stream.javadsl.Source;
 
 /** The queries behind the Java and the Scala read journal. Thread-safe. */
 final class Queries {
@@ -37,7 +36,9 @@ final class Queries {
   private final Executor blocking;
   private final Settings settings;
 
-  /** Ends the streams of a node that stops, which would otherwise wait for ever. Guarded by this. */
+  /**
+   * Ends the streams of a node that stops, which would otherwise wait for ever. Guarded by this.
+   */
   private final Map<EntitiesBinding.Node, SharedKillSwitch> switches = new WeakHashMap<>();
 
   /** The plugin's settings; see {@code reference.conf}. */
@@ -47,7 +48,8 @@ final class Queries {
     this.binding = EntitiesBinding.of(system);
     this.persistence = Persistence.get(system);
     this.blocking = system.dispatchers().lookup("pekko.actor.default-blocking-io-dispatcher");
-    this.settings = new Settings(config.getBoolean("skip-compacted"), config.getBoolean("deliver-erasures"));
+    this.settings =
+        new Settings(config.getBoolean("skip-compacted"), config.getBoolean("deliver-erasures"));
   }
 
   /** Returns the extension that defines the slices. */
@@ -60,30 +62,55 @@ final class Queries {
   }
 
   Source<String, NotUsed> currentIds(Optional<String> after, long limit) {
-    return this.<String>source(entities -> new CurrentIds(entities, after.orElse(""), blocking)).take(limit);
+    return this.<String>source(entities -> new CurrentIds(entities, after.orElse(""), blocking))
+        .take(limit);
   }
 
-  Source<org.apache.pekko.persistence.query.EventEnvelope, NotUsed> byId(String persistenceId, long from, long to, boolean isLive) {
-    return source(entities -> new EntityEvents(entities, typeOf(entities, persistenceId), Keys.idOf(persistenceId), from, to, isLive, settings.skipsCompacted()));
+  Source<org.apache.pekko.persistence.query.EventEnvelope, NotUsed> byId(
+      String persistenceId, long from, long to, boolean isLive) {
+    return source(
+        entities ->
+            new EntityEvents(
+                entities,
+                typeOf(entities, persistenceId),
+                Keys.idOf(persistenceId),
+                from,
+                to,
+                isLive,
+                settings.skipsCompacted()));
   }
 
-  <E> Source<EventEnvelope<E>, NotUsed> bySlices(String type, int minSlice, int maxSlice, Offset offset, boolean isLive) {
+  <E> Source<EventEnvelope<E>, NotUsed> bySlices(
+      String type, int minSlice, int maxSlice, Offset offset, boolean isLive) {
     if (minSlice < 0 || minSlice > maxSlice || maxSlice >= persistence.numberOfSlices()) {
-      throw new IllegalArgumentException("the slices must be a range within 0 to %d, but were %d to %d".formatted(persistence.numberOfSlices() - 1, minSlice, maxSlice));
+      throw new IllegalArgumentException(
+          "the slices must be a range within 0 to %d, but were %d to %d"
+              .formatted(persistence.numberOfSlices() - 1, minSlice, maxSlice));
     }
     if (!(offset instanceof FeedOffset) && !offset.equals(NoOffset.getInstance())) {
-      throw new IllegalArgumentException("the offset " + offset + " is not from a query by slice of Converge's read journal; clear it, or rename the projection");
+      throw new IllegalArgumentException(
+          "the offset "
+              + offset
+              + " is not from a query by slice of Converge's read journal; clear it, or rename the projection");
     }
     FeedOffset from = offset instanceof FeedOffset own ? own : null;
     return source(
         entities -> {
-          SlicePages<E> pages = new SlicePages<>(entities, hosted(entities, type), minSlice, maxSlice, persistence::sliceForPersistenceId, settings);
+          SlicePages<E> pages =
+              new SlicePages<>(
+                  entities,
+                  hosted(entities, type),
+                  minSlice,
+                  maxSlice,
+                  persistence::sliceForPersistenceId,
+                  settings);
           return new SliceEvents<>(entities.feed(), pages, from, isLive, settings.skipsCompacted());
         });
   }
 
   CompletionStage<Optional<Instant>> timestampOf(String persistenceId, long sequence) {
-    return find(persistenceId, sequence).thenApply(found -> found.map(it -> Instant.ofEpochMilli(it.event().time().millis())));
+    return find(persistenceId, sequence)
+        .thenApply(found -> found.map(it -> Instant.ofEpochMilli(it.event().time().millis())));
   }
 
   @SuppressWarnings("unchecked") // as in every read journal, the caller names the event type
@@ -91,8 +118,20 @@ final class Queries {
     return find(persistenceId, sequence)
         .thenApply(
             found -> {
-              Folded<?> outcome = found.orElseThrow(() -> new NoSuchElementException("%s has no final event with an effect at sequence number %d".formatted(persistenceId, sequence)));
-              return EventEnvelope.create(Offset.sequence(sequence), persistenceId, sequence, (E) outcome.effect().orElseThrow(), outcome.event().time().millis(), Keys.typeOf(persistenceId), persistence.sliceForPersistenceId(persistenceId));
+              Folded<?> outcome =
+                  found.orElseThrow(
+                      () ->
+                          new NoSuchElementException(
+                              "%s has no final event with an effect at sequence number %d"
+                                  .formatted(persistenceId, sequence)));
+              return EventEnvelope.create(
+                  Offset.sequence(sequence),
+                  persistenceId,
+                  sequence,
+                  (E) outcome.effect().orElseThrow(),
+                  outcome.event().time().millis(),
+                  Keys.typeOf(persistenceId),
+                  persistence.sliceForPersistenceId(persistenceId));
             });
   }
 
@@ -109,14 +148,24 @@ final class Queries {
                     node.entities()
                         .get(typeOf(node.entities(), persistenceId), Keys.idOf(persistenceId))
                         .history(position, 1)
-                        .thenApply(page -> page.events().stream().<Folded<?>>map(one -> one).filter(one -> page.from() == position && one.isFinal() && Histories.counts(one)).findFirst()));
+                        .thenApply(
+                            page ->
+                                page.events().stream()
+                                    .<Folded<?>>map(one -> one)
+                                    .filter(
+                                        one ->
+                                            page.from() == position
+                                                && one.isFinal()
+                                                && Histories.counts(one))
+                                    .findFirst()));
     return Histories.unlessErased(found, Optional.empty());
   }
 
   private static EntityType<?, ?, ?> typeOf(Entities entities, String persistenceId) {
     String type = Keys.typeOf(persistenceId);
     if (type.isEmpty()) {
-      throw new IllegalArgumentException("a persistence id must have the form TYPE|ID, but was '" + persistenceId + "'");
+      throw new IllegalArgumentException(
+          "a persistence id must have the form TYPE|ID, but was '" + persistenceId + "'");
     }
     return hosted(entities, type);
   }
@@ -124,7 +173,9 @@ final class Queries {
   private static EntityType<?, ?, ?> hosted(Entities entities, String name) {
     EntityType<?, ?, ?> type = entities.hostedTypes().get(name);
     if (type == null) {
-      throw new IllegalArgumentException("entity type '%s' is not hosted on this node, which has %s".formatted(name, entities.hostedTypes().keySet()));
+      throw new IllegalArgumentException(
+          "entity type '%s' is not hosted on this node, which has %s"
+              .formatted(name, entities.hostedTypes().keySet()));
     }
     return type;
   }
@@ -133,12 +184,18 @@ final class Queries {
     CompletionStage<EntitiesBinding.Node> node = binding.node();
     return node != null
         ? node
-        : CompletableFuture.failedFuture(new IllegalStateException("this actor system belongs to no Converge node; call ConvergeReadJournal.bind(system, node)"));
+        : CompletableFuture.failedFuture(
+            new IllegalStateException(
+                "this actor system belongs to no Converge node; call ConvergeReadJournal.bind(system, node)"));
   }
 
   /** Returns a source that creates a pager each time that it is run. */
   private <T> Source<T, NotUsed> source(Function<Entities, Pager<T>> open) {
-    return Source.<T, NotUsed>lazyCompletionStageSource(() -> node().thenApply(node -> pages(open.apply(node.entities())).via(switchOf(node).<T>flow())))
+    return Source.<T, NotUsed>lazyCompletionStageSource(
+            () ->
+                node()
+                    .thenApply(
+                        node -> pages(open.apply(node.entities())).via(switchOf(node).<T>flow())))
         .mapError(CompletionException.class, Failures::cause)
         .mapMaterializedValue(started -> NotUsed.getInstance());
   }
@@ -146,7 +203,10 @@ final class Queries {
   private static <T> Source<T, NotUsed> pages(Pager<T> pager) {
     return Source.<Pager<T>, List<T>>unfoldAsync(
             pager,
-            it -> it.isDone() ? CompletableFuture.completedFuture(Optional.empty()) : it.next().thenApply(page -> Optional.of(Pair.create(it, page))))
+            it ->
+                it.isDone()
+                    ? CompletableFuture.completedFuture(Optional.empty())
+                    : it.next().thenApply(page -> Optional.of(Pair.create(it, page))))
         .mapConcat(page -> page);
   }
 
@@ -155,7 +215,11 @@ final class Queries {
         node,
         missing -> {
           SharedKillSwitch streams = KillSwitches.shared("converge-node");
-          node.terminated().whenComplete((done, error) -> streams.abort(new IllegalStateException("the Converge node has stopped", error)));
+          node.terminated()
+              .whenComplete(
+                  (done, error) ->
+                      streams.abort(
+                          new IllegalStateException("the Converge node has stopped", error)));
           return streams;
         });
   }

@@ -1,24 +1,20 @@
 package dev.converge.projection.query;
 
 import dev.converge.crdt.clock.HybridTimestamp;
-import dev.converge.pekko.Entities;
-import dev.converge.pekko.EntityKey;
-import dev.converge.pekko.EntityType;
 import dev.converge.pekko.FinalFeed;
 import dev.converge.pekko.FinalFeed.Result;
 import dev.converge.pekko.feed.FeedCursor;
 import dev.converge.pekko.feed.FeedGoneException;
 import dev.converge.pekko.feed.MergedRows;
+import dev.converge.pekko.threads.Failures;
 import java.util.List;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
+import org.apache.pekko.persistence.query.typed.EventEnvelope;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import dev.converge.pekko.threads.Failures;
-import org.apache.pekko.persistence.query.typed.EventEnvelope;
 
 /**
  * The final events of some entities of one type, from the feed.
@@ -56,7 +52,12 @@ final class SliceEvents<E> implements Pager<EventEnvelope<E>> {
   private boolean isDone;
 
   /** Prepares a query that begins after {@code from}, or at the start if that is null. */
-  SliceEvents(FinalFeed feed, SlicePages<E> pages, @Nullable FeedOffset from, boolean isLive, boolean skipsCompacted) {
+  SliceEvents(
+      FinalFeed feed,
+      SlicePages<E> pages,
+      @Nullable FeedOffset from,
+      boolean isLive,
+      boolean skipsCompacted) {
     this.feed = feed;
     this.control = feed.control();
     this.pages = pages;
@@ -79,8 +80,10 @@ final class SliceEvents<E> implements Pager<EventEnvelope<E>> {
         ready -> {
           // Both before the read, so that no notification and no event is missed.
           CompletionStage<Void> moved = feed.moved();
-          CompletionStage<Boolean> isEndFinal = end == null ? CompletableFuture.completedFuture(false) : control.makeFinal(end);
-          return isEndFinal.thenCompose(isLast -> read().thenCompose(page -> emit(page, isLast, moved)));
+          CompletionStage<Boolean> isEndFinal =
+              end == null ? CompletableFuture.completedFuture(false) : control.makeFinal(end);
+          return isEndFinal.thenCompose(
+              isLast -> read().thenCompose(page -> emit(page, isLast, moved)));
         });
   }
 
@@ -90,7 +93,10 @@ final class SliceEvents<E> implements Pager<EventEnvelope<E>> {
     }
     return feed.read(offset.cursor(), PAGE, pages::wants)
         .exceptionallyCompose(
-            error -> Failures.cause(error) instanceof FeedGoneException ? readPastCompaction() : CompletableFuture.failedFuture(error));
+            error ->
+                Failures.cause(error) instanceof FeedGoneException
+                    ? readPastCompaction()
+                    : CompletableFuture.failedFuture(error));
   }
 
   /** Checks after the read, so that a later compaction changes the count again. */
@@ -102,7 +108,8 @@ final class SliceEvents<E> implements Pager<EventEnvelope<E>> {
               if (read.page().next().equals(from)) {
                 // This node is behind the offset, or blocked at it, so nothing was counted.
                 var empty = new FinalFeed.Page(List.of(), offset.cursor(), true, false);
-                return CompletableFuture.completedFuture(new Result(empty, List.of(), read.blocked()));
+                return CompletableFuture.completedFuture(
+                    new Result(empty, List.of(), read.blocked()));
               }
               return requireEvents()
                   .thenCompose(intact -> control.newest())
@@ -125,10 +132,15 @@ final class SliceEvents<E> implements Pager<EventEnvelope<E>> {
     return control
         .requireEventsAfter(offset.completeUpTo(), pages.type(), pages::wants)
         .exceptionallyCompose(
-            error -> CompletableFuture.failedFuture(Failures.cause(error) instanceof FeedGoneException gone ? pages.compacted(gone) : error));
+            error ->
+                CompletableFuture.failedFuture(
+                    Failures.cause(error) instanceof FeedGoneException gone
+                        ? pages.compacted(gone)
+                        : error));
   }
 
-  private CompletionStage<List<EventEnvelope<E>>> emit(Result read, boolean isLast, CompletionStage<Void> moved) {
+  private CompletionStage<List<EventEnvelope<E>>> emit(
+      Result read, boolean isLast, CompletionStage<Void> moved) {
     FinalFeed.Page page = read.page();
     if (read.blocked() != null && !read.blocked().equals(blocked)) {
       LOG.warn("the query of {} is waiting: {}", pages, read.blocked());
@@ -155,10 +167,14 @@ final class SliceEvents<E> implements Pager<EventEnvelope<E>> {
   }
 
   private FeedOffset offsetAt(FeedCursor cursor, boolean endsTime) {
-    return new FeedOffset(cursor, FeedOffset.timeOf(cursor).compareTo(provisionalUntil) < 0, endsTime);
+    return new FeedOffset(
+        cursor, FeedOffset.timeOf(cursor).compareTo(provisionalUntil) < 0, endsTime);
   }
 
   private static CompletionStage<Boolean> orRetry(CompletionStage<Void> moved) {
-    return moved.thenApply(done -> true).toCompletableFuture().completeOnTimeout(false, RETRY_MILLIS, TimeUnit.MILLISECONDS);
+    return moved
+        .thenApply(done -> true)
+        .toCompletableFuture()
+        .completeOnTimeout(false, RETRY_MILLIS, TimeUnit.MILLISECONDS);
   }
 }

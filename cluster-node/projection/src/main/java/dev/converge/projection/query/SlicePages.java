@@ -1,39 +1,44 @@
 package dev.converge.projection.query;
 
-import dev.converge.pekko.FinalFeed;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.engine.fold.Folded;
 import dev.converge.pekko.Entities;
 import dev.converge.pekko.EntityKey;
 import dev.converge.pekko.EntityType;
-import dev.converge.pekko.FinalFeed.Result;
-import dev.converge.pekko.FinalFeed.FeedEvent;
+import dev.converge.pekko.FinalFeed;
 import dev.converge.pekko.FinalFeed.FeedErasure;
+import dev.converge.pekko.FinalFeed.FeedEvent;
+import dev.converge.pekko.FinalFeed.Result;
 import dev.converge.pekko.FinalFeed.Unreadable;
 import dev.converge.pekko.feed.FeedCursor;
 import dev.converge.pekko.feed.FeedGoneException;
 import dev.converge.pekko.feed.FeedPlace;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.HashMap;
 import java.util.Objects;
-import java.util.Comparator;
 import java.util.OptionalInt;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.ToIntFunction;
-import org.jspecify.annotations.Nullable;
-import dev.converge.pekko.threads.Failures;
 import org.apache.pekko.persistence.query.typed.EventEnvelope;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Selects a query's entities, and turns pages of the feed into envelopes. Immutable.
  *
  * @param slices returns the slice of a persistence id
  */
-record SlicePages<E>(Entities entities, EntityType<?, ?, ?> hosted, int minSlice, int maxSlice, ToIntFunction<String> slices, Queries.Settings settings) {
+record SlicePages<E>(
+    Entities entities,
+    EntityType<?, ?, ?> hosted,
+    int minSlice,
+    int maxSlice,
+    ToIntFunction<String> slices,
+    Queries.Settings settings) {
   /** The position of an erased entity's events, which are not emitted. */
   private static final OptionalInt ERASED = OptionalInt.of(-1);
 
@@ -65,13 +70,20 @@ record SlicePages<E>(Entities entities, EntityType<?, ?, ?> hosted, int minSlice
    * @param end the time after which entries are dropped, or null
    * @param offsets returns the offset of a cursor, given whether it is the last of its time
    */
-  CompletionStage<Converted<E>> convert(Result read, @Nullable HybridTimestamp end, BiFunction<FeedCursor, Boolean, FeedOffset> offsets) {
+  CompletionStage<Converted<E>> convert(
+      Result read,
+      @Nullable HybridTimestamp end,
+      BiFunction<FeedCursor, Boolean, FeedOffset> offsets) {
     // An entity's events follow each other without gaps, so only its first needs a search.
     Map<String, CompletableFuture<OptionalInt>> firsts = new HashMap<>();
     for (FeedEvent one : read.page().events()) {
       firsts.computeIfAbsent(
           one.event().id(),
-          id -> Histories.unlessErased(Histories.positionOf(entities.get(hosted, id), one.event().outcome().event()), ERASED).toCompletableFuture());
+          id ->
+              Histories.unlessErased(
+                      Histories.positionOf(entities.get(hosted, id), one.event().outcome().event()),
+                      ERASED)
+                  .toCompletableFuture());
     }
     return CompletableFuture.allOf(firsts.values().toArray(CompletableFuture<?>[]::new))
         .thenApply(
@@ -82,7 +94,11 @@ record SlicePages<E>(Entities entities, EntityType<?, ?, ?> hosted, int minSlice
             });
   }
 
-  private Converted<E> envelopes(Result read, Map<String, OptionalInt> positions, @Nullable HybridTimestamp end, BiFunction<FeedCursor, Boolean, FeedOffset> offsets) {
+  private Converted<E> envelopes(
+      Result read,
+      Map<String, OptionalInt> positions,
+      @Nullable HybridTimestamp end,
+      BiFunction<FeedCursor, Boolean, FeedOffset> offsets) {
     List<Entry> entries = entries(read);
     boolean isAll = read.page().atEnd() && read.blocked() == null;
     List<EventEnvelope<E>> envelopes = new ArrayList<>();
@@ -94,12 +110,16 @@ record SlicePages<E>(Entities entities, EntityType<?, ?, ?> hosted, int minSlice
       }
       boolean isLast = i + 1 == entries.size();
       FeedCursor next = isLast ? read.page().next() : entries.get(i + 1).cursor();
-      FeedOffset offset = offsets.apply(entry.cursor(), (isLast && isAll) || !FeedOffset.timeOf(next).equals(time));
+      FeedOffset offset =
+          offsets.apply(entry.cursor(), (isLast && isAll) || !FeedOffset.timeOf(next).equals(time));
       if (entry.content() instanceof FeedEvent one) {
         String id = one.event().id();
         OptionalInt position = Objects.requireNonNull(positions.get(id));
         if (position.isEmpty()) {
-          return new Converted<>(envelopes, new IllegalStateException(hosted.key(id) + " was compacted while it was read; restart the query"));
+          return new Converted<>(
+              envelopes,
+              new IllegalStateException(
+                  hosted.key(id) + " was compacted while it was read; restart the query"));
         }
         Folded<?> outcome = one.event().outcome();
         if (!position.equals(ERASED)) {
@@ -111,7 +131,8 @@ record SlicePages<E>(Entities entities, EntityType<?, ?, ?> hosted, int minSlice
         }
       } else if (entry.content() instanceof FeedErasure one && settings.deliversErasures()) {
         envelopes.add(envelope(offset, one.entity().id(), Long.MAX_VALUE, one.erasure()));
-      } else if (entry.content() instanceof Unreadable one && !(settings.skipsCompacted() && FinalFeed.Control.isCompacted(one))) {
+      } else if (entry.content() instanceof Unreadable one
+          && !(settings.skipsCompacted() && FinalFeed.Control.isCompacted(one))) {
         return new Converted<>(envelopes, unreadable(one));
       }
     }
@@ -131,14 +152,16 @@ record SlicePages<E>(Entities entities, EntityType<?, ?, ?> hosted, int minSlice
   private EventEnvelope<E> envelope(FeedOffset offset, String id, long sequence, Object event) {
     String key = hosted.key(id);
     long millis = FeedOffset.timeOf(offset.cursor()).millis();
-    return EventEnvelope.create(offset, key, sequence, (E) event, millis, type(), slices.applyAsInt(key));
+    return EventEnvelope.create(
+        offset, key, sequence, (E) event, millis, type(), slices.applyAsInt(key));
   }
 
   private RuntimeException unreadable(Unreadable one) {
     return FinalFeed.Control.isCompacted(one)
         ? compacted(new FeedGoneException(one.reason()))
         : new IllegalStateException(
-            "the query of %s cannot read event %s of %s: %s; deploy corrected code, or erase the entity".formatted(this, one.dot(), one.entity(), one.reason()));
+            "the query of %s cannot read event %s of %s: %s; deploy corrected code, or erase the entity"
+                .formatted(this, one.dot(), one.entity(), one.reason()));
   }
 
   /** Returns the failure of a query that has lost events; the cause names their entity. */

@@ -1,33 +1,35 @@
 package dev.converge.projection.query;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
-import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
 import com.typesafe.config.ConfigFactory;
+import dev.converge.engine.conflict.ConflictResolver;
+import dev.converge.engine.conflict.Resolvers;
+import dev.converge.engine.fold.EventContext;
 import dev.converge.node.ConvergeNode;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.lifecycle.StartupException;
 import dev.converge.pekko.Effect;
-import dev.converge.pekko.EntityType;
 import dev.converge.pekko.EntityErasedException;
+import dev.converge.pekko.EntityType;
 import dev.converge.pekko.Erasure;
 import dev.converge.pekko.ReplicatedEntity;
 import dev.converge.pekko.RunOptions;
 import dev.converge.pekko.SessionToken;
-import dev.converge.engine.fold.EventContext;
-import dev.converge.engine.conflict.ConflictResolver;
-import dev.converge.engine.conflict.Resolvers;
 import dev.converge.pekko.feed.FeedCursor;
 import dev.converge.pekko.feed.FeedGoneException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import java.util.ArrayList;
-import java.util.Optional;
-import java.util.NoSuchElementException;
 import java.util.Base64;
+import java.util.List;
+import java.util.NoSuchElementException;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -36,26 +38,25 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.ActorSystem;
-import org.apache.pekko.stream.javadsl.Source;
-import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.japi.Pair;
-import org.apache.pekko.serialization.SerializationExtension;
+import org.apache.pekko.persistence.query.Offset;
+import org.apache.pekko.persistence.query.PersistenceQuery;
+import org.apache.pekko.persistence.query.typed.EventEnvelope;
+import org.apache.pekko.projection.eventsourced.javadsl.EventSourcedProvider;
 import org.apache.pekko.serialization.Serialization;
+import org.apache.pekko.serialization.SerializationExtension;
 import org.apache.pekko.serialization.Serializer;
 import org.apache.pekko.serialization.Serializers;
-import scala.jdk.javaapi.FutureConverters;
-import scala.Option;
-import org.apache.pekko.projection.eventsourced.javadsl.EventSourcedProvider;
-import java.util.concurrent.CompletableFuture;
+import org.apache.pekko.stream.javadsl.Sink;
+import org.apache.pekko.stream.javadsl.Source;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.apache.pekko.persistence.query.Offset;
-import org.apache.pekko.persistence.query.PersistenceQuery;
-import org.apache.pekko.persistence.query.typed.EventEnvelope;
+import scala.Option;
+import scala.jdk.javaapi.FutureConverters;
 
 /** The read journal of one node. Every test has its own entity types. */
 @Tag("integration")
@@ -107,7 +108,8 @@ class ReadJournalTest {
   private static final EntityType<Add, Add, Total> NAMED = EntityType.of("zz-named", Sum::new);
   private static final EntityType<Add, Add, Total> ERASED = EntityType.of("erased", Sum::new);
   private static final EntityType<Add, Add, Total> QUIET = EntityType.of("quiet", Sum::new);
-  private static final EntityType<Add, Add, Total> HOT = EntityType.<Add, Add, Total>of("hot", Tally::new).withStates(Total.class);
+  private static final EntityType<Add, Add, Total> HOT =
+      EntityType.<Add, Add, Total>of("hot", Tally::new).withStates(Total.class);
   private static final Offset START = Offset.noOffset();
   private static final AtomicLong CLOCK_AHEAD = new AtomicLong();
 
@@ -124,7 +126,10 @@ class ReadJournalTest {
         ConvergeNode.builder(NodeConfig.builder("node-1").dataDir(directory).build())
             .settings(
                 ConfigFactory.parseString("lenient { skip-compacted = on, deliver-erasures = on }")
-                    .withFallback(ConfigFactory.load().getConfig(ConvergeReadJournal.IDENTIFIER).atKey("lenient")))
+                    .withFallback(
+                        ConfigFactory.load()
+                            .getConfig(ConvergeReadJournal.IDENTIFIER)
+                            .atKey("lenient")))
             .clock(() -> System.currentTimeMillis() + CLOCK_AHEAD.get())
             .withoutHttp();
     List.of(SLICED, STALE, SINGLE, NAMED, ERASED, QUIET, HOT).forEach(builder::host);
@@ -140,16 +145,21 @@ class ReadJournalTest {
   static void stopAndSeeThatStreamsFail() {
     ActorSystem own = ActorSystem.create("own");
     try {
-      ConvergeReadJournal bound = PersistenceQuery.get(own).getReadJournalFor(ConvergeReadJournal.class, ConvergeReadJournal.IDENTIFIER);
+      ConvergeReadJournal bound =
+          PersistenceQuery.get(own)
+              .getReadJournalFor(ConvergeReadJournal.class, ConvergeReadJournal.IDENTIFIER);
       Source<EventEnvelope<Add>, ?> live = bound.eventsBySlices("single", 0, 1023, START);
-      assertThatThrownBy(() -> join(live.run(own))).hasMessageContaining("ConvergeReadJournal.bind");
+      assertThatThrownBy(() -> join(live.run(own)))
+          .hasMessageContaining("ConvergeReadJournal.bind");
       ConvergeReadJournal.bind(own, node);
       add(SINGLE, "last", 1);
       List<String> ids = new CopyOnWriteArrayList<>();
       CompletionStage<Done> stream = live.runForeach(it -> ids.add(it.persistenceId()), own);
       eventually(() -> assertThat(ids).contains("single|last"));
       node.stop();
-      assertThatThrownBy(() -> join(stream)).cause().isNotInstanceOf(java.util.concurrent.TimeoutException.class);
+      assertThatThrownBy(() -> join(stream))
+          .cause()
+          .isNotInstanceOf(java.util.concurrent.TimeoutException.class);
     } finally {
       node.stop();
       own.terminate();
@@ -183,7 +193,9 @@ class ReadJournalTest {
   }
 
   private static List<String> lines(List<EventEnvelope<Add>> envelopes) {
-    return envelopes.stream().map(it -> it.persistenceId() + " #" + it.sequenceNr() + " +" + it.event().by()).toList();
+    return envelopes.stream()
+        .map(it -> it.persistenceId() + " #" + it.sequenceNr() + " +" + it.event().by())
+        .toList();
   }
 
   /** Returns an offset after a round trip through the columns of Pekko's JDBC offset store. */
@@ -198,7 +210,11 @@ class ReadJournalTest {
   }
 
   private static String idInSlice(int slice) {
-    return IntStream.range(0, 1_000_000).mapToObj(Integer::toString).filter(id -> journal.sliceForPersistenceId(SLICED.key(id)) == slice).findFirst().orElseThrow();
+    return IntStream.range(0, 1_000_000)
+        .mapToObj(Integer::toString)
+        .filter(id -> journal.sliceForPersistenceId(SLICED.key(id)) == slice)
+        .findFirst()
+        .orElseThrow();
   }
 
   @Test
@@ -213,16 +229,29 @@ class ReadJournalTest {
     List<EventEnvelope<Add>> events = current("sliced", START);
     assertThat(lines(events)).containsExactlyInAnyOrderElementsOf(written);
     for (int i : new int[] {0, 5, 11}) {
-      assertThat(lines(current("sliced", stored(events.get(i).offset())))).isEqualTo(lines(events.subList(i + 1, 12)));
+      assertThat(lines(current("sliced", stored(events.get(i).offset()))))
+          .isEqualTo(lines(events.subList(i + 1, 12)));
     }
     for (Pair<Integer, Integer> range : journal.sliceRanges(2)) {
-      List<EventEnvelope<Add>> own = events.stream().filter(it -> it.slice() >= range.first() && it.slice() <= range.second()).toList();
-      assertThat(lines(all(journal.currentEventsBySlices("sliced", range.first(), range.second(), START)))).hasSize(6).isEqualTo(lines(own));
+      List<EventEnvelope<Add>> own =
+          events.stream()
+              .filter(it -> it.slice() >= range.first() && it.slice() <= range.second())
+              .toList();
+      assertThat(
+              lines(
+                  all(
+                      journal.currentEventsBySlices(
+                          "sliced", range.first(), range.second(), START))))
+          .hasSize(6)
+          .isEqualTo(lines(own));
     }
 
-    var provider = EventSourcedProvider.<Add>eventsBySlices(node.system(), ConvergeReadJournal.IDENTIFIER, "sliced", 0, 1023);
+    var provider =
+        EventSourcedProvider.<Add>eventsBySlices(
+            node.system(), ConvergeReadJournal.IDENTIFIER, "sliced", 0, 1023);
     Optional<Offset> last = Optional.of(provider.extractOffset(events.get(11)));
-    List<EventEnvelope<Add>> live = follow(join(provider.source(() -> CompletableFuture.completedFuture(last))));
+    List<EventEnvelope<Add>> live =
+        follow(join(provider.source(() -> CompletableFuture.completedFuture(last))));
     add(SLICED, ids.get(0), 99);
     eventually(() -> assertThat(lines(live)).containsExactly("sliced|" + ids.get(0) + " #4 +99"));
   }
@@ -239,24 +268,37 @@ class ReadJournalTest {
 
     List<EventEnvelope<Add>> events = current("stale", before);
     assertThat(lines(events)).containsExactly("stale|a #102 +500");
-    assertThat(all(journal.currentEventsByPersistenceId("stale|a", 100, Long.MAX_VALUE))).extracting(it -> it.sequenceNr()).containsExactly(100L, 102L);
+    assertThat(all(journal.currentEventsByPersistenceId("stale|a", 100, Long.MAX_VALUE)))
+        .extracting(it -> it.sequenceNr())
+        .containsExactly(100L, 102L);
     assertThat(join(journal.<Add>loadEnvelope("stale|a", 102)).event()).isEqualTo(new Add(500));
-    assertThat(join(journal.timestampOf("stale|a", 102))).contains(Instant.ofEpochMilli(events.get(0).timestamp()));
+    assertThat(join(journal.timestampOf("stale|a", 102)))
+        .contains(Instant.ofEpochMilli(events.get(0).timestamp()));
     assertThat(join(journal.timestampOf("stale|a", 101))).isEmpty();
-    assertThatThrownBy(() -> join(journal.loadEnvelope("stale|a", 103))).hasCauseInstanceOf(NoSuchElementException.class);
+    assertThatThrownBy(() -> join(journal.loadEnvelope("stale|a", 103)))
+        .hasCauseInstanceOf(NoSuchElementException.class);
   }
 
   @Test
   void theEventsOfOneEntityAreReadInARangeAndLiveInBothLanguages() {
-    assertThat(all(journal.currentEventsByPersistenceId("single|a|b", 0, Long.MAX_VALUE))).isEmpty();
-    var live = journal.eventsByPersistenceId("single|a|b", 2, 4).map(it -> it.event()).runWith(Sink.seq(), node.system());
+    assertThat(all(journal.currentEventsByPersistenceId("single|a|b", 0, Long.MAX_VALUE)))
+        .isEmpty();
+    var live =
+        journal
+            .eventsByPersistenceId("single|a|b", 2, 4)
+            .map(it -> it.event())
+            .runWith(Sink.seq(), node.system());
     LongStream.rangeClosed(1, 5).forEach(by -> add(SINGLE, "a|b", by));
 
-    ConvergeScalaReadJournal scala = PersistenceQuery.get(node.system()).readJournalFor(ConvergeReadJournal.IDENTIFIER);
-    assertThat(all(scala.currentEventsByPersistenceId("single|a|b", 0, Long.MAX_VALUE).asJava())).extracting(it -> it.sequenceNr()).containsExactly(1L, 2L, 3L, 4L, 5L);
+    ConvergeScalaReadJournal scala =
+        PersistenceQuery.get(node.system()).readJournalFor(ConvergeReadJournal.IDENTIFIER);
+    assertThat(all(scala.currentEventsByPersistenceId("single|a|b", 0, Long.MAX_VALUE).asJava()))
+        .extracting(it -> it.sequenceNr())
+        .containsExactly(1L, 2L, 3L, 4L, 5L);
     assertThat(join(live)).containsExactly(new Add(2), new Add(3), new Add(4));
     assertThat(all(scala.currentEventsBySlices("single", 0, 1023, START).asJava())).hasSize(5);
-    assertThat(join(FutureConverters.asJava(scala.timestampOf("single|a|b", 6)))).isEqualTo(Option.empty());
+    assertThat(join(FutureConverters.asJava(scala.timestampOf("single|a|b", 6))))
+        .isEqualTo(Option.empty());
     assertThat(scala.sliceRanges(4).last().start()).isEqualTo(768);
   }
 
@@ -267,12 +309,20 @@ class ReadJournalTest {
     eventually(() -> assertThat(live).hasSize(2));
     add(NAMED, "a", 2);
     add(NAMED, "c", 1);
-    join(node.entities().get(NAMED, "c").run(new Add(2), RunOptions.DEFAULT.withSeen(SessionToken.EMPTY)));
+    join(
+        node.entities()
+            .get(NAMED, "c")
+            .run(new Add(2), RunOptions.DEFAULT.withSeen(SessionToken.EMPTY)));
     add(NAMED, "d", 1);
 
-    eventually(() -> assertThat(live).containsExactlyInAnyOrder("zz-named|a", "zz-named|b", "zz-named|c", "zz-named|d"));
-    assertThat(all(journal.currentPersistenceIds())).endsWith("zz-named|a", "zz-named|b", "zz-named|c", "zz-named|d");
-    assertThat(all(journal.currentPersistenceIds(Optional.of("zz-named|a"), 2))).containsExactly("zz-named|b", "zz-named|c");
+    eventually(
+        () ->
+            assertThat(live)
+                .containsExactlyInAnyOrder("zz-named|a", "zz-named|b", "zz-named|c", "zz-named|d"));
+    assertThat(all(journal.currentPersistenceIds()))
+        .endsWith("zz-named|a", "zz-named|b", "zz-named|c", "zz-named|d");
+    assertThat(all(journal.currentPersistenceIds(Optional.of("zz-named|a"), 2)))
+        .containsExactly("zz-named|b", "zz-named|c");
   }
 
   @Test
@@ -286,7 +336,8 @@ class ReadJournalTest {
         .filteredOn(it -> it.persistenceId().equals("erased|a"))
         .singleElement()
         .matches(it -> it.event() instanceof Erasure);
-    assertThatThrownBy(() -> all(journal.eventsByPersistenceId("erased|a", 0, 9))).hasCauseInstanceOf(EntityErasedException.class);
+    assertThatThrownBy(() -> all(journal.eventsByPersistenceId("erased|a", 0, 9)))
+        .hasCauseInstanceOf(EntityErasedException.class);
   }
 
   @Test
@@ -307,11 +358,17 @@ class ReadJournalTest {
     assertThat(lines(current("quiet", stored(again.get(0).offset())))).isEqualTo(lines(rest));
     assertThat(lines(current("hot", hot.get(109).offset()))).containsExactly("hot|a #111 +7");
     for (Offset lost : List.of(START, hot.get(108).offset())) {
-      assertThatThrownBy(() -> current("hot", lost)).hasCauseInstanceOf(FeedGoneException.class).hasMessageContaining("skip-compacted");
+      assertThatThrownBy(() -> current("hot", lost))
+          .hasCauseInstanceOf(FeedGoneException.class)
+          .hasMessageContaining("skip-compacted");
     }
-    assertThat(lines(all(lenient.currentEventsBySlices("hot", 0, 1023, START)))).containsExactly("hot|a #111 +7");
-    assertThatThrownBy(() -> all(journal.currentEventsByPersistenceId("hot|a", 0, 999))).hasMessageContaining("up to sequence number 110");
-    assertThat(all(lenient.currentEventsByPersistenceId("hot|a", 0, 999))).extracting(it -> it.sequenceNr()).containsExactly(111L);
+    assertThat(lines(all(lenient.currentEventsBySlices("hot", 0, 1023, START))))
+        .containsExactly("hot|a #111 +7");
+    assertThatThrownBy(() -> all(journal.currentEventsByPersistenceId("hot|a", 0, 999)))
+        .hasMessageContaining("up to sequence number 110");
+    assertThat(all(lenient.currentEventsByPersistenceId("hot|a", 0, 999)))
+        .extracting(it -> it.sequenceNr())
+        .containsExactly(111L);
   }
 
   /** Makes the hot entity write a snapshot as it leaves memory, and lets the retention pass. */
@@ -326,16 +383,26 @@ class ReadJournalTest {
     eventually(
         () -> {
           CLOCK_AHEAD.addAndGet(Duration.ofMinutes(1).toMillis());
-          assertThat(join(node.entities().feed().read(FeedCursor.START, 1, entity -> false)).page().truncated()).isTrue();
+          assertThat(
+                  join(node.entities().feed().read(FeedCursor.START, 1, entity -> false))
+                      .page()
+                      .truncated())
+              .isTrue();
         });
   }
 
   @Test
   void badArgumentsAreNamed() {
-    assertThatIllegalArgumentException().isThrownBy(() -> journal.eventsBySlices("sliced", 5, 1024, START)).withMessageContaining("5 to 1024");
-    assertThatIllegalArgumentException().isThrownBy(() -> journal.eventsBySlices("sliced", 0, 9, Offset.sequence(4))).withMessageContaining("Sequence(4)");
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> journal.eventsBySlices("sliced", 5, 1024, START))
+        .withMessageContaining("5 to 1024");
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> journal.eventsBySlices("sliced", 0, 9, Offset.sequence(4)))
+        .withMessageContaining("Sequence(4)");
     assertThatIllegalArgumentException().isThrownBy(() -> FeedOffset.parse("0start"));
-    assertThatThrownBy(() -> current("Sliced", START)).hasMessageContaining("'Sliced' is not hosted");
-    assertThatThrownBy(() -> all(journal.eventsByPersistenceId("a", 0, 9))).hasMessageContaining("TYPE|ID");
+    assertThatThrownBy(() -> current("Sliced", START))
+        .hasMessageContaining("'Sliced' is not hosted");
+    assertThatThrownBy(() -> all(journal.eventsByPersistenceId("a", 0, 9)))
+        .hasMessageContaining("TYPE|ID");
   }
 }

@@ -1,10 +1,5 @@
 package dev.converge.node.cli;
 
-import java.util.ArrayList;
-import java.util.Optional;
-import dev.converge.pekko.partition.PartitionLayout;
-import dev.converge.pekko.migration.ReplicatedMigration;
-import picocli.CommandLine.ParameterException;
 import dev.converge.node.cli.common.CommandFailedException;
 import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.config.InvalidConfigException;
@@ -25,9 +20,13 @@ import dev.converge.pekko.migration.Migration;
 import dev.converge.pekko.migration.MigrationAdapter;
 import dev.converge.pekko.migration.MigrationException;
 import dev.converge.pekko.migration.OldPayload;
+import dev.converge.pekko.migration.ReplicatedMigration;
+import dev.converge.pekko.partition.PartitionLayout;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
@@ -35,6 +34,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** Imports a pekko-persistence-jdbc journal as the initial history of entities. */
@@ -56,7 +56,8 @@ final class MigrateCommand implements Callable<Integer> {
       names = "--from",
       paramLabel = "JDBC-URL",
       required = true,
-      description = "Source database, such as jdbc:postgresql://host/app or jdbc:h2:file:/path. With --replicated, repeat it for the database of each replica.")
+      description =
+          "Source database, such as jdbc:postgresql://host/app or jdbc:h2:file:/path. With --replicated, repeat it for the database of each replica.")
   private List<String> from = new ArrayList<>();
 
   @Option(
@@ -79,7 +80,8 @@ final class MigrateCommand implements Callable<Integer> {
   @Option(
       names = "--table",
       paramLabel = "NAME",
-      description = "Source journal table. Give it once, or once for each --from. Default: event_journal.")
+      description =
+          "Source journal table. Give it once, or once for each --from. Default: event_journal.")
   private List<String> tables = new ArrayList<>();
 
   @Option(
@@ -116,7 +118,8 @@ final class MigrateCommand implements Callable<Integer> {
       throw new ParameterException(spec.commandLine(), "Several --from need --replicated.");
     }
     if (tables.size() > 1 && tables.size() != from.size()) {
-      throw new ParameterException(spec.commandLine(), "Give --table once, or once for each --from.");
+      throw new ParameterException(
+          spec.commandLine(), "Give --table once, or once for each --from.");
     }
     LoadedConfig loaded = ConfigLoader.load(config);
     NodeConfig node = loaded.node();
@@ -162,7 +165,8 @@ final class MigrateCommand implements Callable<Integer> {
 
   private <C, E, S> Migration.Report migrate(LoadedConfig loaded, HostedType<C, E, S> hosted)
       throws CommandFailedException, StartupException, InterruptedException {
-    List<ReadOnlyDataSource> sources = from.stream().map(url -> new ReadOnlyDataSource(url, user, password)).toList();
+    List<ReadOnlyDataSource> sources =
+        from.stream().map(url -> new ReadOnlyDataSource(url, user, password)).toList();
     try {
       List<JdbcOldEvents> old = new ArrayList<>();
       for (int i = 0; i < sources.size(); i++) {
@@ -173,13 +177,18 @@ final class MigrateCommand implements Callable<Integer> {
       Optional<RegionSettings> region = RegionSettings.from(loaded.raw(), node);
       PartitionLayout layout = PartitionSettings.from(loaded.raw());
       if (isReplicated) {
-        return OfflineMigration.runReplicated(node, region, layout, old, hosted.type(), adapter(hosted), prefix(), this::show);
+        return OfflineMigration.runReplicated(
+            node, region, layout, old, hosted.type(), adapter(hosted), prefix(), this::show);
       }
       if (ReplicatedMigration.isReplicated(old.get(0), prefix())) {
-        spec.commandLine().getErr().println("Warning: this is a journal of Replicated Event Sourcing. Without --replicated, each replica becomes an entity of its own, and no events are concurrent.");
+        spec.commandLine()
+            .getErr()
+            .println(
+                "Warning: this is a journal of Replicated Event Sourcing. Without --replicated, each replica becomes an entity of its own, and no events are concurrent.");
         spec.commandLine().getErr().flush();
       }
-      return OfflineMigration.run(node, region, layout, old.get(0), hosted.type(), adapter(hosted), prefix(), this::show);
+      return OfflineMigration.run(
+          node, region, layout, old.get(0), hosted.type(), adapter(hosted), prefix(), this::show);
     } catch (MigrationException | JournalException | IllegalArgumentException e) {
       throw new CommandFailedException("Migration incomplete: " + e.getMessage());
     } finally {

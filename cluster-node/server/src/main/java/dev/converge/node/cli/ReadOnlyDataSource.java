@@ -1,15 +1,15 @@
 package dev.converge.node.cli;
 
+import dev.converge.pekko.journal.DatabaseAddress;
+import java.io.PrintWriter;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
-import java.util.Objects;
-import dev.converge.pekko.journal.DatabaseAddress;
-import java.io.PrintWriter;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
+import java.util.Objects;
 import java.util.logging.Logger;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -52,7 +52,9 @@ final class ReadOnlyDataSource implements DataSource, AutoCloseable {
             throw Objects.requireNonNullElse(e.getCause(), e);
           }
         };
-    return (Connection) Proxy.newProxyInstance(Connection.class.getClassLoader(), new Class<?>[] {Connection.class}, allButClose);
+    return (Connection)
+        Proxy.newProxyInstance(
+            Connection.class.getClassLoader(), new Class<?>[] {Connection.class}, allButClose);
   }
 
   @Override

@@ -1,24 +1,25 @@
 package dev.converge.node.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import java.io.InputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
-import java.sql.Statement;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.SortedMap;
-import java.util.concurrent.TimeUnit;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -69,7 +70,9 @@ final class OldReplicas implements AutoCloseable {
 
     SortedMap<String, Long> quantities() {
       SortedMap<String, Long> sums = new TreeMap<>();
-      added.forEach((key, count) -> sums.merge(key.split(" ")[0], count - removed.getOrDefault(key, 0L), Long::sum));
+      added.forEach(
+          (key, count) ->
+              sums.merge(key.split(" ")[0], count - removed.getOrDefault(key, 0L), Long::sum));
       sums.values().removeIf(sum -> sum == 0);
       return sums;
     }
@@ -119,18 +122,21 @@ final class OldReplicas implements AutoCloseable {
   OldReplicas(Path directory) throws IOException, SQLException {
     this.directory = directory;
     Config defaults = ConfigFactory.load();
-    Config config = ConfigFactory.parseString("pekko.loglevel = WARNING, pekko.log-dead-letters = off");
+    Config config =
+        ConfigFactory.parseString("pekko.loglevel = WARNING, pekko.log-dead-letters = off");
     for (String name : NAMES) {
       createTables(url(name));
       String database = "pekko-persistence-jdbc.shared-databases." + name;
       config =
           config
-              .withFallback(ConfigFactory.parseString(
-                  """
+              .withFallback(
+                  ConfigFactory.parseString(
+                      """
                   %1$s { profile = "slick.jdbc.H2Profile$", db { driver = org.h2.Driver, url = "%2$s", numThreads = 2, maxConnections = 2, minConnections = 1 } }
                   journal-%3$s.use-shared-db = %3$s
                   query-%3$s { use-shared-db = %3$s, write-plugin = journal-%3$s, refresh-interval = 100ms }
-                  """.formatted(database, url(name), name)))
+                  """
+                          .formatted(database, url(name), name)))
               .withFallback(defaults.getConfig("jdbc-journal").atKey("journal-" + name))
               .withFallback(defaults.getConfig("jdbc-read-journal").atKey("query-" + name));
     }
@@ -142,7 +148,8 @@ final class OldReplicas implements AutoCloseable {
   }
 
   private static void createTables(String url) throws IOException, SQLException {
-    try (InputStream script = OldReplicas.class.getResourceAsStream("/schema/h2/h2-create-schema.sql");
+    try (InputStream script =
+            OldReplicas.class.getResourceAsStream("/schema/h2/h2-create-schema.sql");
         Connection connection = DriverManager.getConnection(url);
         Statement statement = connection.createStatement()) {
       statement.execute(new String(script.readAllBytes(), UTF_8));
@@ -157,8 +164,14 @@ final class OldReplicas implements AutoCloseable {
     ActorRef<Change> actor =
         carts.computeIfAbsent(
             cart + "-" + replica,
-            name -> system.systemActorOf(ReplicatedEventSourcing.perReplicaJournalConfig(id, queries, Cart::new), name, Props.empty()));
-    return AskPattern.<Change, State>ask(actor, replyTo -> new Change(steps, replyTo), LIMIT, system.scheduler()).toCompletableFuture();
+            name ->
+                system.systemActorOf(
+                    ReplicatedEventSourcing.perReplicaJournalConfig(id, queries, Cart::new),
+                    name,
+                    Props.empty()));
+    return AskPattern.<Change, State>ask(
+            actor, replyTo -> new Change(steps, replyTo), LIMIT, system.scheduler())
+        .toCompletableFuture();
   }
 
   @Override

@@ -1,24 +1,21 @@
 package dev.converge.node.cli;
 
-import dev.converge.pekko.EntityType;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
-import com.typesafe.config.ConfigFactory;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
 import dev.converge.node.ConvergeNode;
-import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.cli.local.FreePorts;
-import dev.converge.node.lifecycle.StartupException;
+import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.entity.Cart;
 import dev.converge.node.entity.CartEvent;
-import dev.converge.node.entity.CartType;
+import dev.converge.node.lifecycle.StartupException;
 import dev.converge.pekko.EntityAnswer;
+import dev.converge.pekko.EntityType;
 import dev.converge.pekko.migration.MigrationAdapter;
 import dev.converge.pekko.migration.OldEvent;
 import dev.converge.pekko.migration.OldPayload;
 import java.io.File;
-import java.io.BufferedReader;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.math.BigInteger;
@@ -30,12 +27,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.Optional;
 import java.util.Random;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -48,7 +43,9 @@ import picocli.CommandLine;
  */
 @Tag("integration")
 class ReplicatedMigrationTest {
-  private static final int EVENTS = Integer.getInteger("tests.migrated-events", Boolean.getBoolean("tests.full") ? 100_000 : 1_200);
+  private static final int EVENTS =
+      Integer.getInteger(
+          "tests.migrated-events", Boolean.getBoolean("tests.full") ? 100_000 : 1_200);
   private static final int CARTS = Math.max(2, EVENTS / 5_000);
   private static final int STEPS = 50;
   private static final String HALT_AT = "tests.halt-at";
@@ -73,7 +70,10 @@ class ReplicatedMigrationTest {
       }
       String event = new String(((OldPayload) old.event()).bytes(), UTF_8);
       String item = event.substring(1).split(" ")[0];
-      return Optional.of(event.startsWith("+") ? new CartEvent.Added(item, BigInteger.ONE) : new CartEvent.Removed(item));
+      return Optional.of(
+          event.startsWith("+")
+              ? new CartEvent.Added(item, BigInteger.ONE)
+              : new CartEvent.Removed(item));
     }
   }
 
@@ -95,14 +95,21 @@ class ReplicatedMigrationTest {
     int haltAt = CARTS / 2 * perCart + 550;
     killAt(haltAt, arguments(config, urls));
     assertThat(migrate(arguments(config, urls))).as(output.toString()).isZero();
-    assertThat(output.toString()).contains("%d entities, %d events read, %d new".formatted(CARTS, EVENTS, EVENTS - haltAt + 50));
+    assertThat(output.toString())
+        .contains(
+            "%d entities, %d events read, %d new".formatted(CARTS, EVENTS, EVENTS - haltAt + 50));
 
-    try (ConvergeNode node = ConvergeNode.builder(ConfigLoader.load(config)).withoutHttp().start()) {
+    try (ConvergeNode node =
+        ConvergeNode.builder(ConfigLoader.load(config)).withoutHttp().start()) {
       @SuppressWarnings("unchecked") // the built-in type of that name
-      var type = (EntityType<CartEvent, CartEvent, Cart.State>) node.entities().hostedTypes().get("cart");
+      var type =
+          (EntityType<CartEvent, CartEvent, Cart.State>) node.entities().hostedTypes().get("cart");
       for (String id : expected.keySet()) {
-        EntityAnswer<Cart.State> cart = node.entities().get(type, id).get().toCompletableFuture().join();
-        assertThat(cart.state().quantities()).as(id).hasToString(expected.get(id).quantities().toString());
+        EntityAnswer<Cart.State> cart =
+            node.entities().get(type, id).get().toCompletableFuture().join();
+        assertThat(cart.state().quantities())
+            .as(id)
+            .hasToString(expected.get(id).quantities().toString());
         assertThat(cart.version().entries().values()).containsExactly((long) perCart);
       }
     }
@@ -130,7 +137,10 @@ class ReplicatedMigrationTest {
       List<CompletableFuture<?>> replies = new ArrayList<>();
       for (String cart : carts) {
         for (int writer = round; writer < round + 2; writer++) {
-          List<String> steps = IntStream.range(0, STEPS).mapToObj(i -> (random.nextInt(4) == 0 ? "-" : "+") + "item" + random.nextInt(20)).toList();
+          List<String> steps =
+              IntStream.range(0, STEPS)
+                  .mapToObj(i -> (random.nextInt(4) == 0 ? "-" : "+") + "item" + random.nextInt(20))
+                  .toList();
           replies.add(old.change(cart, OldReplicas.NAMES.get(writer % 3), steps));
         }
       }
@@ -139,7 +149,12 @@ class ReplicatedMigrationTest {
       for (String cart : carts) {
         for (String replica : OldReplicas.NAMES) {
           OldReplicas.State state =
-              await().atMost(Duration.ofMinutes(2)).pollInterval(Duration.ofMillis(20)).until(() -> old.change(cart, replica, List.of()).join(), it -> it.events() == events);
+              await()
+                  .atMost(Duration.ofMinutes(2))
+                  .pollInterval(Duration.ofMillis(20))
+                  .until(
+                      () -> old.change(cart, replica, List.of()).join(),
+                      it -> it.events() == events);
           states.put(cart, state);
         }
       }
@@ -151,11 +166,22 @@ class ReplicatedMigrationTest {
     int port = FreePorts.row(2, new Random());
     return Files.writeString(
         directory.resolve(data + ".conf"),
-        "converge { node { name = node-1, data-dir = \"%s\" }, http.port = %d, remote.port = %d }".formatted(directory.resolve(data), port, port + 1));
+        "converge { node { name = node-1, data-dir = \"%s\" }, http.port = %d, remote.port = %d }"
+            .formatted(directory.resolve(data), port, port + 1));
   }
 
   private static List<String> arguments(Path config, List<String> urls) {
-    List<String> arguments = new ArrayList<>(List.of("migrate", "--replicated", "--type", "cart", "--ids", "Cart|", "--config", config.toString()));
+    List<String> arguments =
+        new ArrayList<>(
+            List.of(
+                "migrate",
+                "--replicated",
+                "--type",
+                "cart",
+                "--ids",
+                "Cart|",
+                "--config",
+                config.toString()));
     urls.forEach(url -> arguments.addAll(List.of("--from", url)));
     return arguments;
   }
@@ -168,13 +194,18 @@ class ReplicatedMigrationTest {
                 "-XX:TieredStopAtLevel=1",
                 "-D" + HALT_AT + "=" + event,
                 "-cp",
-                System.getProperty("java.class.path") + File.pathSeparator + directory.resolve("adapter"),
+                System.getProperty("java.class.path")
+                    + File.pathSeparator
+                    + directory.resolve("adapter"),
                 Main.class.getName()));
     command.addAll(arguments);
     Path log = directory.resolve("killed.log");
-    Process process = new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile()).start();
+    Process process =
+        new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile()).start();
     try {
-      await().atMost(Duration.ofMinutes(5)).until(() -> !process.isAlive() || Files.readString(log).contains("halfway"));
+      await()
+          .atMost(Duration.ofMinutes(5))
+          .until(() -> !process.isAlive() || Files.readString(log).contains("halfway"));
       assertThat(process.isAlive()).as(Files.readString(log)).isTrue();
     } finally {
       process.destroyForcibly().waitFor();

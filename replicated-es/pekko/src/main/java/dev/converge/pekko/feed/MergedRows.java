@@ -1,7 +1,7 @@
 package dev.converge.pekko.feed;
 
-import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.HybridTimestamp;
+import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.pekko.feed.EventIndex.Log;
 import dev.converge.pekko.feed.FinalRows.FinalRow;
@@ -69,8 +69,8 @@ public final class MergedRows {
    * that checks by other means whether it needed them. The cursors of that page count these events
    * as read. Until they have passed them, a node that has compacted other events rejects them.
    *
-   * @param isProvisional whether the cursor comes from such a page, so that a count that is too high
-   *     is no sign of a restore
+   * @param isProvisional whether the cursor comes from such a page, so that a count that is too
+   *     high is no sign of a restore
    */
   public static FeedCursor recounting(FeedCursor cursor, boolean isProvisional) {
     return new FeedCursor(
@@ -213,7 +213,8 @@ public final class MergedRows {
     return finalTime.equals(HybridTimestamp.ZERO) || finalTime.compareTo(position.time()) < 0;
   }
 
-  private static MergedCursor check(View view, ToLongFunction<FeedPlace> countUpTo, MergedCursor cursor, long recount) {
+  private static MergedCursor check(
+      View view, ToLongFunction<FeedPlace> countUpTo, MergedCursor cursor, long recount) {
     if (isBehind(view.finalTime(), cursor.anchor())) {
       return cursor; // all that is final here is accepted
     }

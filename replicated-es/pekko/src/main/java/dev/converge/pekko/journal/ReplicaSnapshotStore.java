@@ -1,8 +1,7 @@
 package dev.converge.pekko.journal;
 
-import dev.converge.pekko.journal.row.Serialized;
-import scala.jdk.javaapi.OptionConverters;
 import dev.converge.pekko.journal.history.StoredSnapshot;
+import dev.converge.pekko.journal.row.Serialized;
 import dev.converge.pekko.journal.row.Snapshot;
 import dev.converge.pekko.journal.write.Job;
 import java.sql.SQLException;
@@ -17,12 +16,11 @@ import org.apache.pekko.persistence.SnapshotSelectionCriteria;
 import org.apache.pekko.persistence.snapshot.japi.SnapshotStore;
 import org.apache.pekko.serialization.Serialization;
 import org.apache.pekko.serialization.SerializationExtension;
-import org.apache.pekko.serialization.Serializer;
-import org.apache.pekko.serialization.Serializers;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import scala.concurrent.Future;
 import scala.jdk.javaapi.FutureConverters;
+import scala.jdk.javaapi.OptionConverters;
 
 /**
  * Pekko's snapshot plugin over a {@link JournalDatabase}. An entity gets its newest readable {@link
@@ -118,12 +116,16 @@ public final class ReplicaSnapshotStore extends SnapshotStore {
       return Snapshot.ofEntity(
           metadata.persistenceId(), stored.position(), metadata.timestamp(), stored.bytes());
     }
-    Serialized stored = Serialized.of(serialization, state, OptionConverters.toJava(metadata.metadata()).orElse(null));
+    Serialized stored =
+        Serialized.of(
+            serialization, state, OptionConverters.toJava(metadata.metadata()).orElse(null));
     return new Snapshot(
         metadata.persistenceId(),
         metadata.sequenceNr(),
         metadata.timestamp(),
-        stored.serializer(), stored.manifest(), stored.bytes());
+        stored.serializer(),
+        stored.manifest(),
+        stored.bytes());
   }
 
   @Override

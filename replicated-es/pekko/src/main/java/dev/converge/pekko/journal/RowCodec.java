@@ -1,9 +1,8 @@
 package dev.converge.pekko.journal;
 
-import dev.converge.pekko.journal.row.Serialized;
-import scala.jdk.javaapi.OptionConverters;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.pekko.journal.row.Row;
+import dev.converge.pekko.journal.row.Serialized;
 import dev.converge.pekko.wire.ConvergeSerializer;
 import dev.converge.pekko.wire.EventRecord;
 import dev.converge.pekko.wire.LoggedEvent;
@@ -12,9 +11,8 @@ import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.persistence.PersistentRepr;
 import org.apache.pekko.serialization.Serialization;
 import org.apache.pekko.serialization.SerializationExtension;
-import org.apache.pekko.serialization.Serializer;
-import org.apache.pekko.serialization.Serializers;
 import org.jspecify.annotations.Nullable;
+import scala.jdk.javaapi.OptionConverters;
 
 /**
  * A converter between Pekko's persistent messages and rows. Replicated events have a form of their
@@ -78,15 +76,16 @@ final class RowCodec {
     }
     Serialized.Content content =
         new Serialized(plain.serializer(), plain.manifest(), row.payload()).content(serialization);
-    PersistentRepr message = PersistentRepr.apply(
-            content.value(),
-            row.position(),
-            row.key(),
-            plain.adapterManifest(),
-            false,
-            ActorRef.noSender(),
-            plain.writer())
-        .withTimestamp(plain.timestamp());
+    PersistentRepr message =
+        PersistentRepr.apply(
+                content.value(),
+                row.position(),
+                row.key(),
+                plain.adapterManifest(),
+                false,
+                ActorRef.noSender(),
+                plain.writer())
+            .withTimestamp(plain.timestamp());
     return content.metadata() == null ? message : message.withMetadata(content.metadata());
   }
 

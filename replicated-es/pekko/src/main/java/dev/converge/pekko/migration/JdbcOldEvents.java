@@ -27,7 +27,8 @@ public final class JdbcOldEvents implements OldEvents {
           + " \"event_ser_manifest\", \"event_payload\"%s FROM %s WHERE \"persistence_id\" = ?"
           + " AND \"sequence_number\" > ? AND \"deleted\" = FALSE"
           + " ORDER BY \"sequence_number\" LIMIT ?";
-  private static final String METADATA = ", \"meta_ser_id\", \"meta_ser_manifest\", \"meta_payload\"";
+  private static final String METADATA =
+      ", \"meta_ser_id\", \"meta_ser_manifest\", \"meta_payload\"";
 
   private final DataSource source;
   private final PayloadReader payloads;
@@ -121,18 +122,21 @@ public final class JdbcOldEvents implements OldEvents {
         });
   }
 
-  private static ReplicatedRow.Metadata metadata(String persistenceId, ResultSet row) throws SQLException {
+  private static ReplicatedRow.Metadata metadata(String persistenceId, ResultSet row)
+      throws SQLException {
     byte[] bytes = row.getBytes(8);
     if (bytes == null || !ReplicatedRow.Metadata.isAt(row.getInt(6), row.getString(7))) {
       throw new MigrationException(
-          "event %d of %s has no metadata of Replicated Event Sourcing; migrate it as an ordinary entity".formatted(row.getLong(1), persistenceId),
+          "event %d of %s has no metadata of Replicated Event Sourcing; migrate it as an ordinary entity"
+              .formatted(row.getLong(1), persistenceId),
           null);
     }
     try {
       return ReplicatedRow.Metadata.parse(bytes);
     } catch (IOException e) {
       throw new MigrationException(
-          "the metadata of event %d of %s is damaged: %s; restore the old journal".formatted(row.getLong(1), persistenceId, e.getMessage()),
+          "the metadata of event %d of %s is damaged: %s; restore the old journal"
+              .formatted(row.getLong(1), persistenceId, e.getMessage()),
           e);
     }
   }
@@ -141,9 +145,11 @@ public final class JdbcOldEvents implements OldEvents {
     T read(ResultSet row) throws SQLException;
   }
 
-  private <T> List<T> rows(String moreColumns, String persistenceId, long after, int limit, RowReader<T> reader) {
+  private <T> List<T> rows(
+      String moreColumns, String persistenceId, long after, int limit, RowReader<T> reader) {
     try (Connection connection = source.getConnection();
-        PreparedStatement query = connection.prepareStatement(EVENTS.formatted(moreColumns, table))) {
+        PreparedStatement query =
+            connection.prepareStatement(EVENTS.formatted(moreColumns, table))) {
       query.setString(1, persistenceId);
       query.setLong(2, after);
       query.setInt(3, limit);

@@ -1,19 +1,13 @@
 package dev.converge.pekko.migration;
 
-import dev.converge.engine.fold.IndexedFold;
-import java.util.Map;
-import java.util.HashMap;
-import java.util.Collection;
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.VersionVector;
-import dev.converge.engine.conflict.Decision;
 import dev.converge.engine.event.ContentHash;
 import dev.converge.engine.event.OriginId;
 import dev.converge.engine.event.ReplicatedEvent;
-import dev.converge.engine.fold.EntityModel;
-import dev.converge.engine.fold.EventContext;
+import dev.converge.engine.fold.IndexedFold;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.NodeClock;
 import dev.converge.pekko.ReplicatedEntity;
@@ -23,9 +17,10 @@ import dev.converge.pekko.wire.EventRecordCodec;
 import dev.converge.pekko.wire.LogEntry;
 import dev.converge.pekko.wire.LogRow;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -133,7 +128,9 @@ public final class JournalTarget<E, S> implements MigrationTarget<E> {
     }
 
     private VersionVector all() {
-      return sequence == 0 ? VersionVector.empty() : VersionVector.empty().with(database.self(), sequence);
+      return sequence == 0
+          ? VersionVector.empty()
+          : VersionVector.empty().with(database.self(), sequence);
     }
 
     Dot add(MigratedEvent<E> migrated, @Nullable CausalContext seen) {

@@ -1,10 +1,10 @@
 package dev.converge.pekko.migration;
 
-import java.util.concurrent.CompletionStage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -152,7 +152,14 @@ public final class Migration<E> {
                             event)));
         last = old.sequence();
       }
-      int appended = events.isEmpty() ? 0 : await(to.append(id.get(), events), patience, persistenceId + " up to " + last, id.get());
+      int appended =
+          events.isEmpty()
+              ? 0
+              : await(
+                  to.append(id.get(), events),
+                  patience,
+                  persistenceId + " up to " + last,
+                  id.get());
       report = report.plus(page.size(), appended, page.size() - events.size());
       progress.report(report);
     }

@@ -84,7 +84,8 @@ final class ReplicaMerge {
         for (ReplicatedRow row : page) {
           if (row.sequence() != ++read) {
             throw new MigrationException(
-                "event %d of %s|%s was deleted, so the entity's state cannot be rebuilt; restore the old journal, or skip the entity in an adapter".formatted(read, entity, name),
+                "event %d of %s|%s was deleted, so the entity's state cannot be rebuilt; restore the old journal, or skip the entity in an adapter"
+                    .formatted(read, entity, name),
                 null);
           }
           row.version().forEach((origin, sequence) -> named.merge(origin, sequence, Math::max));
@@ -97,7 +98,8 @@ final class ReplicaMerge {
     }
 
     boolean isReady(ReplicatedRow row) {
-      return row.version().entrySet().stream().allMatch(it -> it.getKey().equals(name) || isTaken(it.getKey(), it.getValue()));
+      return row.version().entrySet().stream()
+          .allMatch(it -> it.getKey().equals(name) || isTaken(it.getKey(), it.getValue()));
     }
 
     /** Extends the context, which never shrinks, to a version. */
@@ -152,7 +154,10 @@ final class ReplicaMerge {
 
   /** Returns, for each replica that has further events, what all of these have seen. */
   List<CausalContext> coming() {
-    return replicas.values().stream().filter(it -> it.head() != null).map(it -> it.context).toList();
+    return replicas.values().stream()
+        .filter(it -> it.head() != null)
+        .map(it -> it.context)
+        .toList();
   }
 
   private static OldEvent eventOf(ReplicatedRow row) {
@@ -170,13 +175,15 @@ final class ReplicaMerge {
           Replica replica = replicas.get(origin);
           if (!isTaken(origin, sequence) && (replica == null || replica.head() == null)) {
             throw new MigrationException(
-                "no journal has event %d of %s|%s, which other replicas have seen; stop the old application, and pass the complete journal of every replica".formatted(sequence, entity, origin),
+                "no journal has event %d of %s|%s, which other replicas have seen; stop the old application, and pass the complete journal of every replica"
+                    .formatted(sequence, entity, origin),
                 null);
           }
         });
     if (!coming().isEmpty()) {
       throw new MigrationException(
-          "events of %s each claim to follow the other, as after one replica's journal was restored from a backup; skip the entity in an adapter".formatted(entity),
+          "events of %s each claim to follow the other, as after one replica's journal was restored from a backup; skip the entity in an adapter"
+              .formatted(entity),
           null);
     }
   }

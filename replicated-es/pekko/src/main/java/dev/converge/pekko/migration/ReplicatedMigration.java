@@ -16,10 +16,10 @@ import java.util.function.LongFunction;
  * Migrates the entities of Pekko Replicated Event Sourcing from the journals of all their replicas,
  * which are only read. Stop the old application first.
  *
- * <p>The persistence ids {@code Cart|17|dc-a} and {@code Cart|17|dc-b} become one entity. Each event
- * is imported once, with the context that its version vector describes, so that concurrent events
- * stay concurrent. Its request id names its origin and its sequence number there. Like a {@link
- * Migration}, it can therefore be repeated after an interruption.
+ * <p>The persistence ids {@code Cart|17|dc-a} and {@code Cart|17|dc-b} become one entity. Each
+ * event is imported once, with the context that its version vector describes, so that concurrent
+ * events stay concurrent. Its request id names its origin and its sequence number there. Like a
+ * {@link Migration}, it can therefore be repeated after an interruption.
  *
  * <p>Single-threaded.
  *
@@ -38,7 +38,9 @@ public final class ReplicatedMigration<E> {
   private record Id(String entity, String replica) {
     static Optional<Id> of(String persistenceId) {
       String[] parts = persistenceId.split("\\|", -1);
-      return parts.length == 3 ? Optional.of(new Id(parts[0] + "|" + parts[1], parts[2])) : Optional.empty();
+      return parts.length == 3
+          ? Optional.of(new Id(parts[0] + "|" + parts[1], parts[2]))
+          : Optional.empty();
     }
   }
 
@@ -55,7 +57,11 @@ public final class ReplicatedMigration<E> {
    * @param targets returns the target for an entity id
    * @param patience the timeout for writing one page to a target
    */
-  public ReplicatedMigration(List<JdbcOldEvents> journals, Migration.Mapping<E> mapping, Function<String, JournalTarget<E, ?>> targets, Duration patience) {
+  public ReplicatedMigration(
+      List<JdbcOldEvents> journals,
+      Migration.Mapping<E> mapping,
+      Function<String, JournalTarget<E, ?>> targets,
+      Duration patience) {
     this.journals = List.copyOf(journals);
     this.mapping = mapping;
     this.targets = targets;
@@ -89,7 +95,8 @@ public final class ReplicatedMigration<E> {
           journal,
           prefix,
           id -> {
-            if (replicas.headMap(id.replica()).entrySet().stream().allMatch(it -> rows(it.getValue(), id.entity(), it.getKey(), 0, 1).isEmpty())) {
+            if (replicas.headMap(id.replica()).entrySet().stream()
+                .allMatch(it -> rows(it.getValue(), id.entity(), it.getKey(), 0, 1).isEmpty())) {
               report[0] = migrate(id.entity(), replicas, report[0].plusEntity(), progress);
             }
           });
@@ -106,35 +113,52 @@ public final class ReplicatedMigration<E> {
           prefix,
           id -> {
             if (replicas.computeIfAbsent(id.replica(), name -> journal) != journal) {
-              throw new MigrationException("two of the journals have rows of replica '" + id.replica() + "'; pass each journal once", null);
+              throw new MigrationException(
+                  "two of the journals have rows of replica '"
+                      + id.replica()
+                      + "'; pass each journal once",
+                  null);
             }
           });
     }
     return replicas;
   }
 
-  private static void eachId(JdbcOldEvents journal, String prefix, IdAction action) throws InterruptedException {
+  private static void eachId(JdbcOldEvents journal, String prefix, IdAction action)
+      throws InterruptedException {
     List<String> page = journal.persistenceIds(prefix, "", IDS);
     while (!page.isEmpty()) {
       for (String text : page) {
         action.accept(
-            Id.of(text).orElseThrow(() -> new MigrationException("the persistence id '" + text + "' is not TYPE|ID|REPLICA; migrate it as an ordinary entity, or exclude it by the prefix", null)));
+            Id.of(text)
+                .orElseThrow(
+                    () ->
+                        new MigrationException(
+                            "the persistence id '"
+                                + text
+                                + "' is not TYPE|ID|REPLICA; migrate it as an ordinary entity, or exclude it by the prefix",
+                            null)));
       }
       page = journal.persistenceIds(prefix, page.get(page.size() - 1), IDS);
     }
   }
 
-  private static List<ReplicatedRow> rows(JdbcOldEvents journal, String entity, String replica, long after, int limit) {
+  private static List<ReplicatedRow> rows(
+      JdbcOldEvents journal, String entity, String replica, long after, int limit) {
     return journal.replicated(entity + "|" + replica, replica, after, limit);
   }
 
-  private Report migrate(String entity, Map<String, JdbcOldEvents> replicas, Report before, Consumer<Report> progress) throws InterruptedException {
+  private Report migrate(
+      String entity, Map<String, JdbcOldEvents> replicas, Report before, Consumer<Report> progress)
+      throws InterruptedException {
     String id = mapping.id(entity).orElse(null);
     if (id == null) {
       return before;
     }
     Map<String, LongFunction<List<ReplicatedRow>>> pages = new TreeMap<>();
-    replicas.forEach((replica, journal) -> pages.put(replica, after -> rows(journal, entity, replica, after, PAGE)));
+    replicas.forEach(
+        (replica, journal) ->
+            pages.put(replica, after -> rows(journal, entity, replica, after, PAGE)));
     ReplicaMerge merge = new ReplicaMerge(entity, pages);
     JournalTarget<E, ?> target = targets.apply(id);
     Report report = before;
@@ -150,12 +174,17 @@ public final class ReplicatedMigration<E> {
         Optional<E> event = Migration.map(mapping, old);
         if (event.isPresent()) {
           OriginId name = MigratedEvent.nameOf(old.persistenceId(), old.sequence());
-          next.placed(target.add(id, new MigratedEvent<>(name, next.millis, event.get()), next.context));
+          next.placed(
+              target.add(id, new MigratedEvent<>(name, next.millis, event.get()), next.context));
         } else {
           skipped++;
         }
       }
-      report = report.plus(read, Migration.await(target.save(id, merge.coming()), patience, entity, id), skipped);
+      report =
+          report.plus(
+              read,
+              Migration.await(target.save(id, merge.coming()), patience, entity, id),
+              skipped);
       progress.accept(report);
     }
     return report;

@@ -1,20 +1,21 @@
 package dev.converge.pekko.migration;
 
+import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.List;
-import java.io.IOException;
-import org.jspecify.annotations.Nullable;
 import org.apache.pekko.protobufv3.internal.ByteString;
 import org.apache.pekko.protobufv3.internal.UnknownFieldSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A row in the journal of one replica of Pekko Replicated Event Sourcing. A replica stores its own
  * events and copies of all others.
  *
- * @param sequence the row's sequence number, which also numbers the event if it is the replica's own
- * @param version for each replica, the sequence number of its latest event that the author had seen,
- *     this event included. A copy's version also includes what the copying replica had seen
+ * @param sequence the row's sequence number, which also numbers the event if it is the replica's
+ *     own
+ * @param version for each replica, the sequence number of its latest event that the author had
+ *     seen, this event included. A copy's version also includes what the copying replica had seen
  * @param own the event if it is the replica's own; null for a copy
  */
 record ReplicatedRow(long sequence, Map<String, Long> version, @Nullable OldEvent own) {
@@ -28,10 +29,13 @@ record ReplicatedRow(long sequence, Map<String, Long> version, @Nullable OldEven
       return serializer == SERIALIZER && MANIFEST.equals(manifest);
     }
 
-    /** Reads the protobuf message: 1 is the origin, and 3 has a list (1) of keys (1) and values (2). */
+    /**
+     * Reads the protobuf message: 1 is the origin, and 3 has a list (1) of keys (1) and values (2).
+     */
     static Metadata parse(byte[] bytes) throws IOException {
       UnknownFieldSet message = UnknownFieldSet.parseFrom(bytes);
-      UnknownFieldSet vector = UnknownFieldSet.parseFrom(only(message.getField(3).getLengthDelimitedList()));
+      UnknownFieldSet vector =
+          UnknownFieldSet.parseFrom(only(message.getField(3).getLengthDelimitedList()));
       Map<String, Long> version = new TreeMap<>();
       for (ByteString encoded : vector.getField(1).getLengthDelimitedList()) {
         UnknownFieldSet entry = UnknownFieldSet.parseFrom(encoded);

@@ -2,7 +2,7 @@ package dev.converge.pekko.migration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
+
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.ReplicaId;
@@ -10,12 +10,14 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.Random;
+import java.util.TreeMap;
 import java.util.function.LongFunction;
 import org.junit.jupiter.api.Test;
 
-/** Journals of simulated replicas, which receive each other's events in any order, as Pekko's do. */
+/**
+ * Journals of simulated replicas, which receive each other's events in any order, as Pekko's do.
+ */
 class ReplicaMergeTest {
   private static final List<String> NAMES = List.of("a", "b", "c");
 
@@ -33,7 +35,11 @@ class ReplicaMergeTest {
     long sequence = journals.get(replica).size() + 1L;
     version.put(replica, sequence);
     Written event = new Written(replica, sequence, version);
-    journals.get(replica).add(new ReplicatedRow(sequence, version, new OldEvent("T|1|" + replica, sequence, millis, event)));
+    journals
+        .get(replica)
+        .add(
+            new ReplicatedRow(
+                sequence, version, new OldEvent("T|1|" + replica, sequence, millis, event)));
     return event;
   }
 
@@ -45,7 +51,11 @@ class ReplicaMergeTest {
 
   private List<ReplicaMerge.Next> merge() {
     Map<String, LongFunction<List<ReplicatedRow>>> pages = new TreeMap<>();
-    journals.forEach((name, rows) -> pages.put(name, after -> rows.stream().filter(row -> row.sequence() > after).limit(7).toList()));
+    journals.forEach(
+        (name, rows) ->
+            pages.put(
+                name,
+                after -> rows.stream().filter(row -> row.sequence() > after).limit(7).toList()));
     ReplicaMerge merge = new ReplicaMerge("T|1", pages);
     List<ReplicaMerge.Next> all = new ArrayList<>();
     for (ReplicaMerge.Next next = merge.next(); next != null; next = merge.next()) {
@@ -73,7 +83,11 @@ class ReplicaMergeTest {
         if (from.equals(to)) {
           Written event = write(from, 1_000 + step + 40L * NAMES.indexOf(from)); // skewed clocks
           written.add(event);
-          NAMES.forEach(peer -> inFlight.computeIfAbsent(List.of(from, peer), key -> new ArrayList<>()).add(event));
+          NAMES.forEach(
+              peer ->
+                  inFlight
+                      .computeIfAbsent(List.of(from, peer), key -> new ArrayList<>())
+                      .add(event));
         } else if (!link.isEmpty()) {
           copy(link.remove(0), to);
         }
@@ -81,7 +95,9 @@ class ReplicaMergeTest {
 
       List<ReplicaMerge.Next> merged = merge();
 
-      assertThat(merged).map(next -> next.event.event()).containsExactlyInAnyOrderElementsOf(written);
+      assertThat(merged)
+          .map(next -> next.event.event())
+          .containsExactlyInAnyOrderElementsOf(written);
       assertThat(merged).map(next -> next.millis).isSorted();
       for (int i = 0; i < merged.size(); i++) {
         Map<String, Long> version = ((Written) merged.get(i).event.event()).version();
@@ -103,7 +119,9 @@ class ReplicaMergeTest {
     write("b", 10);
     write("c", 20);
 
-    assertThat(merge()).map(next -> next.event.persistenceId()).containsExactly("T|1|b", "T|1|c", "T|1|a");
+    assertThat(merge())
+        .map(next -> next.event.persistenceId())
+        .containsExactly("T|1|b", "T|1|c", "T|1|a");
   }
 
   @Test
@@ -126,7 +144,9 @@ class ReplicaMergeTest {
     assertThatThrownBy(this::merge).hasMessageContaining("event 1 of T|1|a was deleted");
 
     for (String name : List.of("a", "b")) {
-      journals.put(name, List.of(new ReplicatedRow(1, Map.of("a", 1L, "b", 1L), new OldEvent(name, 1, 1, ""))));
+      journals.put(
+          name,
+          List.of(new ReplicatedRow(1, Map.of("a", 1L, "b", 1L), new OldEvent(name, 1, 1, ""))));
     }
     assertThatThrownBy(this::merge).hasMessageContaining("each claim to follow the other");
   }

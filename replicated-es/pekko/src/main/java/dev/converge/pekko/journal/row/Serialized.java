@@ -27,7 +27,8 @@ public record Serialized(int serializer, String manifest, byte[] bytes) {
   public record Content(Object value, @Nullable Object metadata) {}
 
   /** Serializes a value, and throws whatever its serializer throws. */
-  public static Serialized of(Serialization serialization, Object value, @Nullable Object metadata) {
+  public static Serialized of(
+      Serialization serialization, Object value, @Nullable Object metadata) {
     if (metadata == null) {
       Serializer serializer = serialization.findSerializerFor(value);
       return new Serialized(

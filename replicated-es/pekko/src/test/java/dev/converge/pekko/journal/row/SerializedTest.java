@@ -1,7 +1,8 @@
 package dev.converge.pekko.journal.row;
 
-import static org.assertj.core.api.Assertions.assertThat;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.util.HexFormat;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.serialization.Serialization;
@@ -45,6 +46,8 @@ class SerializedTest {
         new Serialized(170_521, "with-metadata-1", HexFormat.of().parseHex(FIXTURE));
 
     assertThat(fixture.content(serialization)).isEqualTo(new Serialized.Content("tea", 7L));
-    assertThat(Serialized.of(serialization, "tea", 7L)).usingRecursiveComparison().isEqualTo(fixture);
+    assertThat(Serialized.of(serialization, "tea", 7L))
+        .usingRecursiveComparison()
+        .isEqualTo(fixture);
   }
 }
