@@ -57,7 +57,7 @@ public final class CausalGCounter extends CausalValue<CausalGCounter, DotFun<Big
   }
 
   @Override
-  CausalGCounter with(Causal<DotFun<BigInteger>> state) {
+  CausalGCounter wrap(Causal<DotFun<BigInteger>> state) {
     return new CausalGCounter(state);
   }
 

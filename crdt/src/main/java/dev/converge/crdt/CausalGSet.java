@@ -41,7 +41,7 @@ public final class CausalGSet<E> extends DottedSet<E, CausalGSet<E>> {
   }
 
   @Override
-  CausalGSet<E> with(Causal<DotMap<E, DotSet>> state) {
+  CausalGSet<E> wrap(Causal<DotMap<E, DotSet>> state) {
     return new CausalGSet<>(state);
   }
 }

@@ -54,7 +54,7 @@ public final class CausalLWWRegister<T>
   }
 
   @Override
-  CausalLWWRegister<T> with(Causal<DotFun<Timestamped<T>>> state) {
+  CausalLWWRegister<T> wrap(Causal<DotFun<Timestamped<T>>> state) {
     return new CausalLWWRegister<>(state);
   }
 

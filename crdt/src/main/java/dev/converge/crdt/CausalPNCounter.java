@@ -50,7 +50,7 @@ public final class CausalPNCounter extends CausalValue<CausalPNCounter, DotFun<B
   }
 
   @Override
-  CausalPNCounter with(Causal<DotFun<BigInteger>> state) {
+  CausalPNCounter wrap(Causal<DotFun<BigInteger>> state) {
     return new CausalPNCounter(state);
   }
 

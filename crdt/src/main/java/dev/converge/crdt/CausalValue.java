@@ -19,7 +19,14 @@ abstract class CausalValue<V extends CausalValue<V, S>, S extends DotStore>
   }
 
   /** Returns a value of this type with another state. */
-  abstract V with(Causal<S> state);
+  abstract V wrap(Causal<S> state);
+
+  /** Returns the result of a mutator. */
+  final V with(Causal<S> delta) {
+    V result = wrap(delta);
+    ChainCheck.mutated(this, result);
+    return result;
+  }
 
   final S store() {
     return causal.store();
@@ -49,7 +56,12 @@ abstract class CausalValue<V extends CausalValue<V, S>, S extends DotStore>
   @SuppressWarnings("unchecked") // V is the class of this.
   public final V merge(V other) {
     Causal<S> merged = causal.merge(other.causal);
-    return merged == causal ? (V) this : with(merged);
+    if (merged == causal) {
+      return (V) this;
+    }
+    V result = wrap(merged);
+    ChainCheck.merged(this, other, result);
+    return result;
   }
 
   /** Returns the delta that removes all observed content. O(n). */

@@ -46,7 +46,7 @@ public final class DisableWinsFlag extends CausalValue<DisableWinsFlag, DotFun<B
   }
 
   @Override
-  DisableWinsFlag with(Causal<DotFun<Boolean>> state) {
+  DisableWinsFlag wrap(Causal<DotFun<Boolean>> state) {
     return new DisableWinsFlag(state);
   }
 

@@ -43,7 +43,7 @@ public final class EnableWinsFlag extends CausalValue<EnableWinsFlag, DotSet> {
   }
 
   @Override
-  EnableWinsFlag with(Causal<DotSet> state) {
+  EnableWinsFlag wrap(Causal<DotSet> state) {
     return new EnableWinsFlag(state);
   }
 

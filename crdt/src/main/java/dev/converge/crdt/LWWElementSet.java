@@ -80,7 +80,7 @@ public final class LWWElementSet<E> extends RecordedSet<E, Timestamped<Boolean>,
   }
 
   @Override
-  LWWElementSet<E> with(Causal<DotMap<E, DotFun<Timestamped<Boolean>>>> state) {
+  LWWElementSet<E> wrap(Causal<DotMap<E, DotFun<Timestamped<Boolean>>>> state) {
     return new LWWElementSet<>(state);
   }
 

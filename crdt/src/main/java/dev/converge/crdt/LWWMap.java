@@ -69,7 +69,7 @@ public final class LWWMap<K, T> extends CausalValue<LWWMap<K, T>, DotMap<K, DotF
   }
 
   @Override
-  LWWMap<K, T> with(Causal<DotMap<K, DotFun<Timestamped<T>>>> state) {
+  LWWMap<K, T> wrap(Causal<DotMap<K, DotFun<Timestamped<T>>>> state) {
     return new LWWMap<>(state);
   }
 

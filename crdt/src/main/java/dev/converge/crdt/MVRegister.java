@@ -60,7 +60,7 @@ public final class MVRegister<T> extends CausalValue<MVRegister<T>, DotFun<T>> {
   }
 
   @Override
-  MVRegister<T> with(Causal<DotFun<T>> state) {
+  MVRegister<T> wrap(Causal<DotFun<T>> state) {
     return new MVRegister<>(state);
   }
 

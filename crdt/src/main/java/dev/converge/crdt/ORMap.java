@@ -62,7 +62,7 @@ public final class ORMap<K, V extends CausalCrdt<V>>
   }
 
   @Override
-  ORMap<K, V> with(Causal<DotMap<K, DotStore>> state) {
+  ORMap<K, V> wrap(Causal<DotMap<K, DotStore>> state) {
     return new ORMap<>(valueType, state);
   }
 

@@ -51,7 +51,7 @@ public final class ORSet<E> extends DottedSet<E, ORSet<E>> {
   }
 
   @Override
-  ORSet<E> with(Causal<DotMap<E, DotSet>> state) {
+  ORSet<E> wrap(Causal<DotMap<E, DotSet>> state) {
     return new ORSet<>(state);
   }
 

@@ -64,7 +64,7 @@ public final class RWSet<E> extends RecordedSet<E, Boolean, RWSet<E>> {
   }
 
   @Override
-  RWSet<E> with(Causal<DotMap<E, DotFun<Boolean>>> state) {
+  RWSet<E> wrap(Causal<DotMap<E, DotFun<Boolean>>> state) {
     return new RWSet<>(state);
   }
 

@@ -78,7 +78,7 @@ public final class Variant extends CausalValue<Variant, DotMap<String, DotStore>
   }
 
   @Override
-  Variant with(Causal<DotMap<String, DotStore>> state) {
+  Variant wrap(Causal<DotMap<String, DotStore>> state) {
     return new Variant(state);
   }
 

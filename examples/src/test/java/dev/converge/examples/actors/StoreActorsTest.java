@@ -104,6 +104,29 @@ class StoreActorsTest {
   }
 
   @Test
+  void chainedMutatorsAreRefusedAndInOrderMakesBothChanges() {
+    Key<CausalPNCounter> key = Keys.pnCounter("chained");
+    increment(0, key, Replicator.writeLocal());
+    Mutation<CausalPNCounter> chained =
+        (counter, writer) -> counter.increment(writer.replica(), 1).increment(writer.replica(), 1);
+    assertThat(ask(0, new Update<>(key, Replicator.writeLocal(), replyTo(), chained)))
+        .isInstanceOfSatisfying(
+            ModifyFailure.class, it -> assertThat(it.errorMessage()).contains("inOrder"));
+    assertThat(
+            ask(
+                0,
+                new Update<>(key, Replicator.writeLocal(), replyTo(), (counter, writer) -> null)))
+        .isInstanceOf(ModifyFailure.class);
+    assertThat(count(0, key, Replicator.readLocal())).isEqualTo(1);
+
+    Mutation<CausalPNCounter> three =
+        Replicator.inOrder(ADD_ONE, Replicator.inOrder(ADD_ONE, ADD_ONE));
+    assertThat(ask(0, new Update<>(key, new WriteMajority(LIMIT), replyTo(), three)))
+        .isEqualTo(new UpdateSuccess<>(key));
+    assertThat(count(1, key, Replicator.readLocal())).isEqualTo(4);
+  }
+
+  @Test
   void aKeyIsUpdatedReadDeletedAndUsedAgain() {
     ConvergeNode node = cluster.node(0);
     ActorRef<UpdateResponse<CausalPNCounter>> replyTo = replyTo();

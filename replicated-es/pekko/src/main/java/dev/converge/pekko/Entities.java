@@ -384,7 +384,9 @@ public final class Entities {
   private void requireHosted(EntityType<?, ?, ?> type) {
     if (types.get(type.name()) != type) {
       throw new IllegalArgumentException(
-          "entity type '" + type.name() + "' is not hosted on this node");
+          "entity type '"
+              + type.name()
+              + "' is not hosted on this node; pass this EntityType instance to serve or host when the node is built");
     }
   }
 

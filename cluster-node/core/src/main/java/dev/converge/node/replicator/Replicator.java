@@ -88,6 +88,18 @@ public final class Replicator {
     return new WriteLocal();
   }
 
+  /**
+   * Returns a function for an {@link Update} that makes two changes. The second sees the first,
+   * which it would not if their mutators were chained. Nest calls for more.
+   */
+  public static <V extends CausalCrdt<V>> Mutation<V> inOrder(
+      Mutation<V> first, Mutation<V> second) {
+    return (value, writer) -> {
+      V delta = first.apply(value, writer);
+      return delta.merge(second.apply(value.merge(delta), writer));
+    };
+  }
+
   private static void requirePositive(Duration timeout) {
     if (timeout.isNegative() || timeout.isZero()) {
       throw new IllegalArgumentException("the timeout must be positive, but was " + timeout);
@@ -104,7 +116,8 @@ public final class Replicator {
   /**
    * A request to change a value. A key that does not exist starts with its type's empty value.
    *
-   * @param modify returns the delta of the change, as the mutators of Converge's CRDTs do
+   * @param modify returns the delta of the change, as the mutators of Converge's CRDTs do. They
+   *     cannot be chained; see {@link #inOrder}
    */
   public record Update<V extends CausalCrdt<V>>(
       Key<V> key,

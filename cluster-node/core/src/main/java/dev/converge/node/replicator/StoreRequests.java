@@ -1,5 +1,6 @@
 package dev.converge.node.replicator;
 
+import dev.converge.crdt.ChainCheck;
 import dev.converge.crdt.causal.CausalCrdt;
 import dev.converge.engine.fold.UserCode;
 import dev.converge.node.replicator.Replicator.Delete;
@@ -33,6 +34,7 @@ import dev.converge.node.store.StoreLimitException;
 import dev.converge.node.store.Takeover;
 import dev.converge.pekko.threads.Failures;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -88,7 +90,9 @@ final class StoreRequests {
     }
     return (value, writer) -> {
       try {
-        return modify.apply(value, writer);
+        return Objects.requireNonNull(
+            ChainCheck.run(() -> modify.apply(value, writer)),
+            "the function of an Update must return a delta, not null");
       } catch (Throwable e) {
         UserCode.rethrowIfFatal(e);
         throw new ModifyException(e);

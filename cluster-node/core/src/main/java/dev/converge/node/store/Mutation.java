@@ -9,7 +9,8 @@ package dev.converge.node.store;
 @FunctionalInterface
 public interface Mutation<V> {
   /**
-   * Returns the delta of the operation, not the new value.
+   * Returns the delta of the operation, not the new value. Do not chain mutators: the second would
+   * work on the first one's delta.
    *
    * @param value the current value; the type's empty value if the key does not exist
    * @param writer the replica id and clock to write with

@@ -93,7 +93,10 @@ public final class CommandHandlerBuilderByState<C, E, T extends S, S> {
           return one.handler().apply(state, command);
         }
       }
-      return new EffectFactories<E, S>().unhandled();
+      return new EffectFactories<E, S>()
+          .refuse(
+              "the command handler has no case for %s in the state %s"
+                  .formatted(command.getClass().getSimpleName(), state.getClass().getSimpleName()));
     };
   }
 }

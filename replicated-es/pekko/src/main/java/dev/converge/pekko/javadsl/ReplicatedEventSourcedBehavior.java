@@ -4,6 +4,7 @@ import dev.converge.engine.fold.EventContext;
 import dev.converge.pekko.CommandAuthor;
 import dev.converge.pekko.ReplicatedEntity;
 import dev.converge.pekko.entity.command.SideEffects;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -82,7 +83,10 @@ public abstract class ReplicatedEventSourcedBehavior<C, E, S> extends Replicated
       handler = commandHandler();
       commands = handler;
     }
-    Effect<E, S> effect = handler.apply(state, command);
+    Effect<E, S> effect =
+        Objects.requireNonNull(
+            handler.apply(state, command),
+            "the command handler has returned null; return Effect().none() instead");
     return effect instanceof ReplyEffect<E, S> reply ? reply.steps : (EffectBuilder<E, S>) effect;
   }
 

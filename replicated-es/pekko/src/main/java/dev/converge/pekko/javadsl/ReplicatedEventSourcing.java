@@ -29,13 +29,19 @@ public final class ReplicatedEventSourcing {
    * Defines an entity type, as {@link EntityType#of(String, java.util.function.Supplier)} does. Add
    * snapshots, timers and reactions with the methods of the result.
    *
-   * @throws IllegalArgumentException if the name is invalid, or the event classes cannot be
-   *     deserialized
+   * @throws IllegalArgumentException if the name is invalid, the empty state is null, or the event
+   *     classes cannot be deserialized
    */
   public static <C, E, S> EntityType<C, E, S> entityType(
       String name, Function<PersistenceId, ReplicatedEventSourcedBehavior<C, E, S>> factory) {
     Function<String, ReplicatedEntity<C, E, S>> byId =
         id -> factory.apply(PersistenceId.of(name, id));
+    if (byId.apply("example").emptyState() == null) {
+      throw new IllegalArgumentException(
+          "emptyState() of entity type '"
+              + name
+              + "' returns null; return a state that means empty");
+    }
     return new EntityType<>(
         name, EntityType.<C, E, S>of(name, () -> byId.apply("example")).events(), byId);
   }
