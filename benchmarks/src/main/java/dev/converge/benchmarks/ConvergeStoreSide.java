@@ -120,12 +120,14 @@ final class ConvergeStoreSide implements StoreSide {
             replyTo -> new Replicator.Update<>(key, Replicator.writeLocal(), replyTo, mutation),
             Duration.ofMinutes(1),
             Adapter.toTyped(system.scheduler()))
-        .thenAccept(
+        // Without an executor, Scala's stage would start a thread for each response.
+        .thenAcceptAsync(
             response -> {
               if (!(response instanceof Replicator.UpdateSuccess)) {
                 throw new IllegalStateException(response.toString());
               }
-            });
+            },
+            Runnable::run);
   }
 
   @Override

@@ -90,7 +90,9 @@ public final class ReplicatedEntityRef<C> {
             },
             timeout,
             system.scheduler())
-        .whenComplete(
+        // Scala's stages run whenComplete asynchronously, which on two cores starts a thread each
+        // time.
+        .whenCompleteAsync(
             (reply, error) -> {
               if (error == null) {
                 result.complete(reply);
@@ -102,7 +104,8 @@ public final class ReplicatedEntityRef<C> {
                         "%s did not reply within %d ms; the command may have been committed"
                             .formatted(persistenceId.id(), timeout.toMillis())));
               }
-            });
+            },
+            Runnable::run);
     return result;
   }
 
