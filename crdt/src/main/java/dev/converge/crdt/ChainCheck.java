@@ -9,6 +9,10 @@ import java.util.function.Supplier;
  * Detects chained mutators, such as {@code set.add(replica, "a").add(replica, "b")}. A mutator
  * returns a delta, so the second one works on an incomplete state, and its result loses or repeats
  * changes. Covers the causal types of this package, except for sequences. Thread-safe.
+ *
+ * <pre>{@code
+ * ORSet<String> delta = ChainCheck.run(() -> set.remove("n"));
+ * }</pre>
  */
 public final class ChainCheck {
   /** The deltas that the running function has created. */

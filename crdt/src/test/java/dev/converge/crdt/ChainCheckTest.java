@@ -38,6 +38,9 @@ class ChainCheckTest {
 
   @Test
   void mutatorsOnMergedAndNestedValuesPass() {
+    ORSet<String> set = SET;
+    ORSet<String> delta = ChainCheck.run(() -> set.remove("n"));
+    assertThat(set.merge(delta)).containsExactly("s");
     assertThat(ChainCheck.run(() -> SET.merge(SET.remove("n")).addAll(A, List.of("e", "w"))))
         .containsExactlyInAnyOrder("e", "w");
     assertThat(

@@ -1,5 +1,7 @@
 package dev.converge.pekko;
 
+import java.util.function.Consumer;
+import dev.converge.pekko.wire.ReplyRefs;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.type.TypeFactory;
 import dev.converge.pekko.codec.Cbor;
@@ -101,6 +103,16 @@ public final class TypeCodecs<C, S> {
 
   public EventCodec<C> commands() {
     return commands;
+  }
+
+  /** Encodes a command, and adds its actor references to {@code addresses}. */
+  public byte[] encodeExporting(C command, List<ReplyRefs.Address> addresses) {
+    return commands instanceof CborEventCodec<C> cbor ? cbor.encodeExporting(command, addresses) : commands.encode(command);
+  }
+
+  /** Decodes the output of {@link #encodeExporting}. */
+  public C decodeRecording(byte[] bytes, Consumer<String> skipped, ReplyRefs.Recorder recorder) {
+    return commands instanceof CborEventCodec<C> cbor ? cbor.decodeRecording(bytes, skipped, recorder) : commands.decode(bytes, skipped);
   }
 
   /** Returns the message types of the commands' actor references; none for a custom codec. */

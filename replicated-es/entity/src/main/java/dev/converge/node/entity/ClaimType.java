@@ -1,5 +1,7 @@
 package dev.converge.node.entity;
 
+import dev.converge.pekko.CommandRefusedException;
+import dev.converge.pekko.wire.BatchRestrictions;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -66,7 +68,16 @@ public final class ClaimType
     return new Request(false, owner, null);
   }
 
-  private static final class Claim extends ReplicatedEntity<Request, Request, State> {
+  private static final class Claim extends ReplicatedEntity<Request, Request, State> implements BatchRestrictions<Request> {
+    /** A batch is stored before the order of events decides who has won a claim. */
+    @Override
+    public void requireFitForBatch(Request request) {
+      if (request.takes()) {
+        throw new CommandRefusedException(
+            "a claim cannot be taken in a batch, because the other commands would take effect"
+                + " even if it loses; take it first with write=final, and then run the batch");
+      }
+    }
     @Override
     public State emptyState() {
       return FREE;

@@ -1,5 +1,6 @@
 package dev.converge.pekko.codec;
 
+import dev.converge.pekko.wire.ReplyRefs;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.core.JsonParser;
@@ -75,8 +76,15 @@ public abstract class Cbor<E> {
   }
 
   public byte[] encode(E event) {
-    try {
-      return writer.writeValueAsBytes(event);
+    return encode(writer, event);
+  }
+
+  /** Encodes a command, and adds its actor references to {@code addresses}. */
+  public byte[] encodeExporting(E command, List<ReplyRefs.Address> addresses) {
+    return encode(writer.withAttribute(ReplyRefs.ATTRIBUTE, addresses), command);
+  }
+
+  private byte[] encode(ObjectWriter with, E event) { try { return with.writeValueAsBytes(event);
     } catch (IOException e) {
       throw new WireException(
           "cannot encode " + name() + ": " + e.getMessage() + graph.advice(), e);
@@ -88,8 +96,15 @@ public abstract class Cbor<E> {
   }
 
   public E decode(byte[] bytes, Consumer<String> skipped) {
-    try {
-      E event = reader.withAttribute(SKIPPED, skipped).readValue(bytes);
+    return decode(reader, bytes, skipped);
+  }
+
+  /** Decodes the output of {@link #encodeExporting}. */
+  public E decodeRecording(byte[] bytes, Consumer<String> skipped, ReplyRefs.Recorder recorder) {
+    return decode(reader.withAttribute(ReplyRefs.ATTRIBUTE, recorder), bytes, skipped);
+  }
+
+  private E decode(ObjectReader with, byte[] bytes, Consumer<String> skipped) { try { E event = with.withAttribute(SKIPPED, skipped).readValue(bytes);
       if (event == null) {
         throw new WireException("null is not a valid " + name(), null);
       }

@@ -35,9 +35,11 @@ import org.jspecify.annotations.Nullable;
 public final class ReplyRefs {
   private static final String ACTOR_REF = "org.apache.pekko.actor.typed.ActorRef";
 
-  // Codecs have no parameter for these.
-  private static final ThreadLocal<List<Address>> EXPORTED = new ThreadLocal<>();
-  private static final ThreadLocal<Recorder> RECORDER = new ThreadLocal<>();
+  /**
+   * The key of a Jackson attribute: for a writer the list that collects each {@link Address}, and for a
+   * reader the {@link Recorder}. Without it, references are left out.
+   */
+  public static final Object ATTRIBUTE = ReplyRefs.class;
 
   private ReplyRefs() {}
 
@@ -67,25 +69,6 @@ public final class ReplyRefs {
         || (ref instanceof Proxy
             && Proxy.getInvocationHandler(ref) instanceof StandIn standIn
             && standIn.recipient() == null);
-  }
-
-  /** Encodes a command, and adds its references to {@code addresses}. */
-  public static <T> T exporting(List<Address> addresses, Supplier<T> encode) {
-    return with(EXPORTED, addresses, encode);
-  }
-
-  /** Decodes a command that was {@linkplain #exporting exported}. */
-  public static <T> T recording(Recorder recorder, Supplier<T> decode) {
-    return with(RECORDER, recorder, decode);
-  }
-
-  private static <V, T> T with(ThreadLocal<V> variable, V value, Supplier<T> task) {
-    variable.set(value);
-    try {
-      return task.get();
-    } finally {
-      variable.remove();
-    }
   }
 
   @SuppressWarnings("unchecked") // the reader returns instances of that class
@@ -149,7 +132,8 @@ public final class ReplyRefs {
     @Override
     public void serialize(Object ref, JsonGenerator out, SerializerProvider provider)
         throws IOException {
-      List<Address> exported = EXPORTED.get();
+      @SuppressWarnings("unchecked") // see ATTRIBUTE
+ List<Address> exported = (List<Address>) provider.getAttribute(ATTRIBUTE);
       if (exported == null || isNone(ref)) {
         out.writeNull();
       } else {
@@ -177,7 +161,7 @@ public final class ReplyRefs {
 
     @Override
     public Object deserialize(JsonParser in, DeserializationContext context) throws IOException {
-      Recorder recorder = RECORDER.get();
+      Recorder recorder = (Recorder) context.getAttribute(ATTRIBUTE);
       if (recorder == null) {
         in.skipChildren();
         return none;

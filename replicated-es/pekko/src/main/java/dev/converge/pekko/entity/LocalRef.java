@@ -121,7 +121,6 @@ public final class LocalRef<C, E, S> implements Guardable<C, E, S> {
 
   @Override
   public CompletionStage<EntityAnswer<S>> run(C command, RunOptions options) {
-    requireFitForBatch(command);
     return write(
         options,
         (request, response) -> new EntityMsg.Run(command, request, response, new AtomicBoolean()));
@@ -130,22 +129,11 @@ public final class LocalRef<C, E, S> implements Guardable<C, E, S> {
   @Override
   public CompletionStage<EntityAnswer<S>> runIf(
       Predicate<EntityAnswer<S>> condition, C command, RunOptions options) {
-    requireFitForBatch(command);
     Predicate<EntityAnswer<?>> untyped = present -> condition.test(typed(present));
     return write(
         options,
         (request, response) ->
             new EntityMsg.Run(command, request.onlyIf(untyped), response, new AtomicBoolean()));
-  }
-
-  /** A batch is stored before the order of events decides who has won a claim. */
-  private void requireFitForBatch(C command) {
-    if (batch != null && command instanceof ClaimType.Request request && request.takes()) {
-      throw new CommandRefusedException(
-          ("claim '%s' cannot be taken in a batch, because the other commands would take effect"
-                  + " even if it loses; take it first with write=final, and then run the batch")
-              .formatted(id));
-    }
   }
 
   @Override

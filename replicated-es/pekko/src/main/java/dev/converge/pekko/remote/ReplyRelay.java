@@ -1,5 +1,7 @@
 package dev.converge.pekko.remote;
 
+import java.util.function.Consumer;
+import dev.converge.pekko.TypeCodecs;
 import com.fasterxml.jackson.databind.JavaType;
 import dev.converge.pekko.EntityRef;
 import dev.converge.pekko.EntityUnavailableException;
@@ -48,7 +50,8 @@ public final class ReplyRelay<C> {
           .list();
 
   private final String type;
-  private final Wire<C> commands;
+  private final TypeCodecs<C, ?> codecs;
+ private final Consumer<String> onUnknownProperty;
   private final Map<JavaType, Wire<Object>> replies = new HashMap<>();
 
   /** The outcome of one command. */
@@ -68,10 +71,11 @@ public final class ReplyRelay<C> {
    *
    * @throws IllegalArgumentException if one cannot be derived
    */
-  ReplyRelay(String type, Wire<C> commands, List<JavaType> replyTypes) {
+  ReplyRelay(String type, TypeCodecs<C, ?> codecs, Consumer<String> onUnknownProperty) {
     this.type = type;
-    this.commands = commands;
-    replyTypes.forEach(reply -> replies.put(reply, formatOf(reply)));
+    this.codecs = codecs;
+ this.onUnknownProperty = onUnknownProperty;
+ codecs.replies().forEach(reply -> replies.put(reply, formatOf(reply)));
   }
 
   private Wire<Object> formatOf(JavaType reply) {
@@ -126,7 +130,7 @@ public final class ReplyRelay<C> {
     for (Queued<C> queued : group) {
       List<Address> addresses = new ArrayList<>(1);
       try {
-        encoded.add(ReplyRefs.exporting(addresses, () -> commands.encode(queued.command())));
+        encoded.add(codecs.encodeExporting(queued.command(), addresses));
         sent.add(new Sent<>(queued, addresses));
       } catch (RuntimeException e) {
         queued.end(e);
@@ -175,7 +179,7 @@ public final class ReplyRelay<C> {
       Recording recording = new Recording();
       ended[recordings.size()] =
           Failures.attempt(
-                  () -> ref.run(ReplyRefs.recording(recording, () -> commands.decode(encoded))))
+                  () -> ref.run(codecs.decodeRecording(encoded, onUnknownProperty, recording)))
               .handle((answer, error) -> recording.end(error))
               .toCompletableFuture();
       recordings.add(recording);

@@ -56,7 +56,7 @@ public final class TypeWire<C, E, S> {
             states().at("state"),
             Wire.NATURAL.at("parked"),
             STRING.nullableAt("lost"));
-    this.relay = new ReplyRelay<>(type.name(), commands(), codecs.replies());
+    this.relay = new ReplyRelay<>(type.name(), codecs, this::refuseUnknown);
   }
 
   /** Like {@link Wire#of}, for a record with type parameters. */

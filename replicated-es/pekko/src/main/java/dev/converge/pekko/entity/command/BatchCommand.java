@@ -1,5 +1,6 @@
 package dev.converge.pekko.entity.command;
 
+import dev.converge.pekko.wire.BatchRestrictions;
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.engine.event.OriginId;
@@ -32,7 +33,8 @@ public final class BatchCommand<S, E> {
   }
 
   /** Returns the part that runs a command. */
-  public static <C, E, S> BatchCommand<S, E> running(
+  @SuppressWarnings("unchecked") // an entity restricts its own commands
+ public static <C, E, S> BatchCommand<S, E> running(
       LiveEntity<C, E, S> live, C command, CommandRequest request) {
     return new BatchCommand<>(
         live,
@@ -40,7 +42,12 @@ public final class BatchCommand<S, E> {
           OriginId name = RequestChecks.storedName(live, request);
           return name == null ? List.of() : RequestChecks.duplicated(live, name, request);
         },
-        () -> live.decider().decide(command, request),
+        () -> {
+          if (live.entity() instanceof BatchRestrictions<?> restrictions) {
+            ((BatchRestrictions<C>) restrictions).requireFitForBatch(command);
+          }
+          return live.decider().decide(command, request);
+        },
         false);
   }
 
