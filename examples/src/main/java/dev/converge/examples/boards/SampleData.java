@@ -3,6 +3,8 @@ package dev.converge.examples.boards;
 import dev.converge.client.Batch;
 import dev.converge.client.Command;
 import dev.converge.client.ConvergeClient;
+import dev.converge.client.Entity;
+import dev.converge.client.Write;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
@@ -18,17 +20,29 @@ final class SampleData {
     this.now = now;
   }
 
-  /** Writes the data in one batch, so that an interrupted start leaves none of it. */
+  /**
+   * Claims the address, and then writes the documents in one batch. After an interruption between
+   * the two, the claim still has the id of the board.
+   */
   static void addIfEmpty(ConvergeClient admin, Instant now) {
-    if (admin.entities("claim").ids("", "", 1).toCompletableFuture().join().isEmpty()) {
-      admin.run(new SampleData(now).all()).toCompletableFuture().join();
+    if (admin.entities("board").ids("", "", 1).toCompletableFuture().join().isEmpty()) {
+      Command take =
+          Command.of("take").with("owner", "ann").with("value", UUID.randomUUID().toString());
+      Entity claim =
+          admin
+              .entities("claim")
+              .run("address/launch", take, Write.FINAL)
+              .toCompletableFuture()
+              .join();
+      admin
+          .run(new SampleData(now).all(claim.state().path("value").asText()))
+          .toCompletableFuture()
+          .join();
     }
   }
 
-  private Batch all() {
-    String launch = add("board", Map.of("owner", "ann", "title", "Product launch"));
-    batch.add(
-        "claim", "address/launch", Command.of("take").with("owner", "ann").with("value", launch));
+  private Batch all(String launch) {
+    add("board", launch, Map.of("owner", "ann", "title", "Product launch"));
     add(
         "invitation",
         Map.of(
@@ -88,7 +102,10 @@ final class SampleData {
 
   /** Adds a document with a random id, because the id of a board is the secret of its link. */
   private String add(String type, Map<String, String> fields) {
-    String id = UUID.randomUUID().toString();
+    return add(type, UUID.randomUUID().toString(), fields);
+  }
+
+  private String add(String type, String id, Map<String, String> fields) {
     batch.add(type, id, Command.of("patch").with("fields", fields));
     return id;
   }

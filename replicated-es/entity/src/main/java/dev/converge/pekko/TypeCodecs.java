@@ -1,13 +1,13 @@
 package dev.converge.pekko;
 
-import java.util.function.Consumer;
-import dev.converge.pekko.wire.ReplyRefs;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.type.TypeFactory;
 import dev.converge.pekko.codec.Cbor;
 import dev.converge.pekko.codec.CborStates;
+import dev.converge.pekko.wire.ReplyRefs;
 import dev.converge.pekko.wire.TypeGraph;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -107,12 +107,16 @@ public final class TypeCodecs<C, S> {
 
   /** Encodes a command, and adds its actor references to {@code addresses}. */
   public byte[] encodeExporting(C command, List<ReplyRefs.Address> addresses) {
-    return commands instanceof CborEventCodec<C> cbor ? cbor.encodeExporting(command, addresses) : commands.encode(command);
+    return commands instanceof CborEventCodec<C> cbor
+        ? cbor.encodeExporting(command, addresses)
+        : commands.encode(command);
   }
 
   /** Decodes the output of {@link #encodeExporting}. */
   public C decodeRecording(byte[] bytes, Consumer<String> skipped, ReplyRefs.Recorder recorder) {
-    return commands instanceof CborEventCodec<C> cbor ? cbor.decodeRecording(bytes, skipped, recorder) : commands.decode(bytes, skipped);
+    return commands instanceof CborEventCodec<C> cbor
+        ? cbor.decodeRecording(bytes, skipped, recorder)
+        : commands.decode(bytes, skipped);
   }
 
   /** Returns the message types of the commands' actor references; none for a custom codec. */

@@ -1,7 +1,5 @@
 package dev.converge.node.entity;
 
-import dev.converge.pekko.CommandRefusedException;
-import dev.converge.pekko.wire.BatchRestrictions;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -10,10 +8,12 @@ import dev.converge.node.json.Fields;
 import dev.converge.node.json.Json;
 import dev.converge.node.json.Schemas;
 import dev.converge.pekko.CommandAuthor;
+import dev.converge.pekko.CommandRefusedException;
 import dev.converge.pekko.CommandUser;
 import dev.converge.pekko.Effect;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.ReplicatedEntity;
+import dev.converge.pekko.wire.BatchRestrictions;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -68,7 +68,8 @@ public final class ClaimType
     return new Request(false, owner, null);
   }
 
-  private static final class Claim extends ReplicatedEntity<Request, Request, State> implements BatchRestrictions<Request> {
+  private static final class Claim extends ReplicatedEntity<Request, Request, State>
+      implements BatchRestrictions<Request> {
     /** A batch is stored before the order of events decides who has won a claim. */
     @Override
     public void requireFitForBatch(Request request) {
@@ -78,6 +79,7 @@ public final class ClaimType
                 + " even if it loses; take it first with write=final, and then run the batch");
       }
     }
+
     @Override
     public State emptyState() {
       return FREE;

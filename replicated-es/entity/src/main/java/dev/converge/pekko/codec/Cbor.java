@@ -1,6 +1,5 @@
 package dev.converge.pekko.codec;
 
-import dev.converge.pekko.wire.ReplyRefs;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.core.JsonParser;
@@ -19,6 +18,7 @@ import com.fasterxml.jackson.databind.introspect.Annotated;
 import com.fasterxml.jackson.databind.introspect.JacksonAnnotationIntrospector;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
+import dev.converge.pekko.wire.ReplyRefs;
 import dev.converge.pekko.wire.TypeGraph;
 import dev.converge.pekko.wire.WireException;
 import java.io.IOException;
@@ -84,7 +84,9 @@ public abstract class Cbor<E> {
     return encode(writer.withAttribute(ReplyRefs.ATTRIBUTE, addresses), command);
   }
 
-  private byte[] encode(ObjectWriter with, E event) { try { return with.writeValueAsBytes(event);
+  private byte[] encode(ObjectWriter with, E event) {
+    try {
+      return with.writeValueAsBytes(event);
     } catch (IOException e) {
       throw new WireException(
           "cannot encode " + name() + ": " + e.getMessage() + graph.advice(), e);
@@ -104,7 +106,9 @@ public abstract class Cbor<E> {
     return decode(reader.withAttribute(ReplyRefs.ATTRIBUTE, recorder), bytes, skipped);
   }
 
-  private E decode(ObjectReader with, byte[] bytes, Consumer<String> skipped) { try { E event = with.withAttribute(SKIPPED, skipped).readValue(bytes);
+  private E decode(ObjectReader with, byte[] bytes, Consumer<String> skipped) {
+    try {
+      E event = with.withAttribute(SKIPPED, skipped).readValue(bytes);
       if (event == null) {
         throw new WireException("null is not a valid " + name(), null);
       }

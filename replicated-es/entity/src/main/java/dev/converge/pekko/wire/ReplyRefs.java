@@ -23,7 +23,6 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,8 +35,8 @@ public final class ReplyRefs {
   private static final String ACTOR_REF = "org.apache.pekko.actor.typed.ActorRef";
 
   /**
-   * The key of a Jackson attribute: for a writer the list that collects each {@link Address}, and for a
-   * reader the {@link Recorder}. Without it, references are left out.
+   * The key of a Jackson attribute: for a writer the list that collects each {@link Address}, and
+   * for a reader the {@link Recorder}. Without it, references are left out.
    */
   public static final Object ATTRIBUTE = ReplyRefs.class;
 
@@ -133,7 +132,7 @@ public final class ReplyRefs {
     public void serialize(Object ref, JsonGenerator out, SerializerProvider provider)
         throws IOException {
       @SuppressWarnings("unchecked") // see ATTRIBUTE
- List<Address> exported = (List<Address>) provider.getAttribute(ATTRIBUTE);
+      List<Address> exported = (List<Address>) provider.getAttribute(ATTRIBUTE);
       if (exported == null || isNone(ref)) {
         out.writeNull();
       } else {

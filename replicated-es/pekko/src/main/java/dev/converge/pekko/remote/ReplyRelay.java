@@ -1,10 +1,9 @@
 package dev.converge.pekko.remote;
 
-import java.util.function.Consumer;
-import dev.converge.pekko.TypeCodecs;
 import com.fasterxml.jackson.databind.JavaType;
 import dev.converge.pekko.EntityRef;
 import dev.converge.pekko.EntityUnavailableException;
+import dev.converge.pekko.TypeCodecs;
 import dev.converge.pekko.codec.Cbor;
 import dev.converge.pekko.remote.CommandQueues.Queued;
 import dev.converge.pekko.threads.Failures;
@@ -20,6 +19,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -51,7 +51,7 @@ public final class ReplyRelay<C> {
 
   private final String type;
   private final TypeCodecs<C, ?> codecs;
- private final Consumer<String> onUnknownProperty;
+  private final Consumer<String> onUnknownProperty;
   private final Map<JavaType, Wire<Object>> replies = new HashMap<>();
 
   /** The outcome of one command. */
@@ -74,8 +74,8 @@ public final class ReplyRelay<C> {
   ReplyRelay(String type, TypeCodecs<C, ?> codecs, Consumer<String> onUnknownProperty) {
     this.type = type;
     this.codecs = codecs;
- this.onUnknownProperty = onUnknownProperty;
- codecs.replies().forEach(reply -> replies.put(reply, formatOf(reply)));
+    this.onUnknownProperty = onUnknownProperty;
+    codecs.replies().forEach(reply -> replies.put(reply, formatOf(reply)));
   }
 
   private Wire<Object> formatOf(JavaType reply) {

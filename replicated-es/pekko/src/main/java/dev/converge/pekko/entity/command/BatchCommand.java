@@ -1,9 +1,9 @@
 package dev.converge.pekko.entity.command;
 
-import dev.converge.pekko.wire.BatchRestrictions;
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.engine.event.OriginId;
+import dev.converge.pekko.wire.BatchRestrictions;
 import dev.converge.pekko.wire.EventRecord;
 import java.util.List;
 import java.util.Set;
@@ -34,7 +34,7 @@ public final class BatchCommand<S, E> {
 
   /** Returns the part that runs a command. */
   @SuppressWarnings("unchecked") // an entity restricts its own commands
- public static <C, E, S> BatchCommand<S, E> running(
+  public static <C, E, S> BatchCommand<S, E> running(
       LiveEntity<C, E, S> live, C command, CommandRequest request) {
     return new BatchCommand<>(
         live,
