@@ -172,25 +172,25 @@ class SyncUnderRulesTest {
   /** A device may reject marked states, and its old cursor would then hide the new groups. */
   @Test
   void aResponseWithNewGroupsMarksNoStatesAsTogether() throws Exception {
-    invite("uma", "uma");
-    invite("ugo", "uma");
+    invite("uli", "uli");
+    invite("ugo", "uli");
     RuledDevice writer = device("ugo");
-    RuledDevice reader = device("uma").withBatches();
+    RuledDevice reader = device("uli").withBatches();
     for (boolean hasNewGroups : List.of(false, true)) {
       reader.sync();
       writer.sync();
-      String fields = "'team':'uma','title':'" + hasNewGroups + "'";
+      String fields = "'team':'uli','title':'" + hasNewGroups + "'";
       writer.write(
           RuledDevice.batch(
-              writer.patch("job", "uma/a", fields), writer.patch("job", "uma/b", fields)));
+              writer.patch("job", "uli/a", fields), writer.patch("job", "uli/b", fields)));
       if (hasNewGroups) {
-        invite("uma", "uma-second");
+        invite("uli", "uli-second");
       }
       reader.heard.clear();
 
-      reader.awaitKeys("job|uma/a", "job|uma/b");
+      reader.awaitKeys("job|uli/a", "job|uli/b");
 
-      assertThat(reader.groups.contains("team:uma-second")).isEqualTo(hasNewGroups);
+      assertThat(reader.groups.contains("team:uli-second")).isEqualTo(hasNewGroups);
       assertThat(items(reader.heard))
           .extracting(EntityState::together)
           .containsExactly(!hasNewGroups, !hasNewGroups);
