@@ -156,10 +156,13 @@ final class HistoryVerifier {
         isRemoved);
   }
 
-  /** Returns the frame that makes a device load its states again; its writes are not affected. */
+  /** Makes a device load its states again, and returns that frame; its writes are not affected. */
   Frame.Reset reload(OpenSession open, String why) {
     SyncLog.reset(open.device(), why);
-    return new Frame.Reset(open.history().give(VersionVector.empty(), node.now()), null, false);
+    Frame.Reset reset =
+        new Frame.Reset(open.history().give(VersionVector.empty(), node.now()), null, false);
+    open.history().reset(reset);
+    return reset;
   }
 
   /**
@@ -169,7 +172,7 @@ final class HistoryVerifier {
    */
   void reloadIfCut(OpenSession open, HistoryCheck check) {
     if (check.mayHaveCutBatch() && open.can(Capabilities.BATCHES)) {
-      open.history().reset(reload(open, "it has events that a retirement has cut off"));
+      reload(open, "it has events that a retirement has cut off");
     }
   }
 

@@ -155,10 +155,7 @@ final class SessionFrames {
   }
 
   private CompletionStage<List<Frame>> reload(OpenSession open) {
-    Frame.Reset reset =
-        historyVerifier.reload(open, "the digest of its states differs from this node's");
-    open.history().reset(reset);
-    return reply(reset);
+    return reply(historyVerifier.reload(open, "the digest of its states differs from this node's"));
   }
 
   private CompletionStage<List<Frame>> changes(
