@@ -76,15 +76,19 @@ final class Deployment implements AutoCloseable {
   static void found(Deployment... all) {
     for (Deployment one : all) {
       for (Deployment other : all) {
-        String link = "\"127.0.0.1:" + other.linkPort(1) + "\"";
-        one.settings(
-            one.isRegion
-                ? "converge.regions.%s.contact = [%s]".formatted(other.name, link)
-                : "converge.peers += { name = %s, remote = %s, http = \"127.0.0.1:%d\" }"
-                    .formatted(other.name, link, other.firstPort));
+        one.settings(one.isRegion ? other.asRegion() : other.asPeer());
       }
     }
     atOnce(Stream.of(all).map(it -> () -> it.start(1)));
+  }
+
+  private String asRegion() {
+    return "converge.regions.%s.contact = [\"127.0.0.1:%d\"]".formatted(name, linkPort(1));
+  }
+
+  private String asPeer() {
+    return "converge.peers += { name = %s, remote { host = 127.0.0.1, port = %d }, http { host = 127.0.0.1, port = %d } }"
+        .formatted(name, linkPort(1), firstPort);
   }
 
   private static void atOnce(Stream<Runnable> tasks) {
