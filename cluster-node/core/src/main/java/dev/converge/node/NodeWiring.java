@@ -10,6 +10,7 @@ import dev.converge.node.lifecycle.DataFolderLock;
 import dev.converge.node.lifecycle.OptionalLibrary;
 import dev.converge.node.lifecycle.StartupException;
 import dev.converge.node.security.NodeTls;
+import dev.converge.node.storage.DatabaseCheck;
 import dev.converge.node.tracing.Telemetry;
 import dev.converge.pekko.partition.PartitionLayout;
 import dev.converge.pekko.threads.Scheduler;
@@ -52,6 +53,7 @@ record NodeWiring(
     Telemetry telemetry = Telemetry.of(config.name());
     lifetime.add("traces", telemetry::close);
 
+    new DatabaseCheck(config, setup.region(), layout).require();
     StorageWiring storage =
         setup.region().isPresent()
             ? StorageWiring.ofWorker(setup, network, layout, telemetry.api(), lifetime)

@@ -1,5 +1,6 @@
 package dev.converge.node.storage;
 
+import dev.converge.pekko.journal.BaseSchema;
 import dev.converge.pekko.journal.DatabaseAddress;
 import java.util.List;
 import java.util.stream.Stream;
@@ -16,6 +17,12 @@ final class ServerUrl {
   static String stored(String url) {
     return with(
         DatabaseAddress.shown(url), options(url).filter(option -> !isSecret(option)).toList());
+  }
+
+  /** Returns a URL for display: without options, except for its schema. */
+  static String shown(String url) {
+    String schema = BaseSchema.named(DatabaseAddress.postgresql(url, "", ""));
+    return DatabaseAddress.shown(url) + (schema == null ? "" : "?currentSchema=" + schema);
   }
 
   static DatabaseAddress address(String stored, DatabaseAddress first) {

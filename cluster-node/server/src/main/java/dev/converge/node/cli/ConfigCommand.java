@@ -4,7 +4,9 @@ import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.config.InvalidConfigException;
 import dev.converge.node.config.LoadedConfig;
 import dev.converge.node.config.NodeConfig;
+import dev.converge.node.config.PartitionSettings;
 import dev.converge.node.config.Problem;
+import dev.converge.node.config.RegionSettings;
 import dev.converge.node.config.RuleSettings;
 import dev.converge.node.entity.CrdtTypes;
 import dev.converge.node.entity.HostedType;
@@ -13,6 +15,8 @@ import dev.converge.node.entity.ReadyMadeTypes;
 import dev.converge.node.lifecycle.StartupException;
 import dev.converge.node.security.access.AccessRules;
 import dev.converge.node.security.access.AccessRulesProvider;
+import dev.converge.node.storage.DatabaseCheck;
+import dev.converge.node.storage.Finding;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -27,9 +31,12 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "config",
     description = {
-      "Validate a node's configuration file.",
+      "Validate a node's configuration file and its database.",
       "Reports each error with its key, file and line, and exits with code 1 if the file"
-          + " is invalid. Access rules and schemas are compiled. No node is started."
+          + " is invalid. Access rules and schemas are compiled. No node is started.",
+      "PostgreSQL servers are checked too, without changing them. The exit code is 1 if the node"
+          + " could not start with them. A server that cannot be reached is reported as not"
+          + " checked, and does not affect the exit code."
     },
     mixinStandardHelpOptions = true)
 final class ConfigCommand implements Callable<Integer> {
@@ -42,6 +49,9 @@ final class ConfigCommand implements Callable<Integer> {
       description = "Configuration file to validate, such as config/local/node-1.conf.")
   private Path file = Path.of("");
 
+  @Option(names = "--offline", description = "Do not connect to the database.")
+  private boolean isOffline;
+
   @Override
   public Integer call() throws InvalidConfigException, StartupException {
     List<Problem> warnings = new ArrayList<>();
@@ -50,17 +60,49 @@ final class ConfigCommand implements Callable<Integer> {
     String rules = compile(RuleSettings.from(loaded.raw(), node), node).hash();
     PrintWriter out = spec.commandLine().getOut();
     warnings.forEach(warning -> out.println("Warning: " + warning));
+    DatabaseCheck check =
+        new DatabaseCheck(
+            node,
+            RegionSettings.from(loaded.raw(), node),
+            PartitionSettings.from(loaded.raw(), node));
+    List<Finding> findings = isOffline ? List.of() : check.run();
+    findings.forEach(finding -> out.println(label(finding) + finding.text()));
+    if (findings.stream().anyMatch(Finding::isError)) {
+      out.println(file + " is valid, but " + node.name() + " cannot start with its database.");
+      out.flush();
+      return 1;
+    }
+    boolean hasWarnings = !warnings.isEmpty() || has(findings, Finding.Kind.WARNING);
     out.println(
         file
-            + (warnings.isEmpty() ? " is valid: " : " is valid, with warnings: ")
+            + (hasWarnings ? " is valid, with warnings: " : " is valid: ")
             + node.name()
             + ", HTTP on "
             + node.http()
             + ", data in "
             + node.dataDir()
             + (rules.isEmpty() ? "" : ", access rules " + rules));
+    if (!check.servers().isEmpty()) {
+      out.println(
+          isOffline || has(findings, Finding.Kind.UNCHECKED)
+              ? "The database was not checked"
+                  + (isOffline || check.servers().size() == 1 ? "." : ", or only in part.")
+              : "The database was checked.");
+    }
     out.flush();
     return 0;
+  }
+
+  private static boolean has(List<Finding> findings, Finding.Kind kind) {
+    return findings.stream().anyMatch(finding -> finding.kind() == kind);
+  }
+
+  private static String label(Finding finding) {
+    return switch (finding.kind()) {
+      case ERROR -> "Error: ";
+      case WARNING -> "Warning: ";
+      case UNCHECKED -> "Note: ";
+    };
   }
 
   private static AccessRules compile(RuleSettings settings, NodeConfig node)
