@@ -81,7 +81,27 @@ record Utf8Files(@Nullable ConfigIncluder parser, List<Problem> faults)
               .formatted(bytes[in.position()]);
       faults.add(new Problem("a comment", file + ":" + line, what));
     }
-    return new String(bytes, StandardCharsets.UTF_8);
+    String decoded = new String(bytes, StandardCharsets.UTF_8);
+    if (!file.toString().endsWith(".properties") && isMisreadAsOneLine(decoded)) {
+      throw new ConfigException.Generic(
+          file + " ends its lines with CR alone; save it with LF or CRLF line ends");
+    }
+    return decoded;
+  }
+
+  /** The parser takes CR for a space, so a comment would hide the rest of the file. */
+  private static boolean isMisreadAsOneLine(String text) {
+    if (text.strip().indexOf('\n') >= 0 || text.strip().indexOf('\r') < 0) {
+      return false;
+    }
+    // Includes are relative to the file, and are checked on their own.
+    String own = text.replaceAll("\\binclude\\s+required\\(([^\r]*)\\)", "include $1");
+    try {
+      return !ConfigFactory.parseString(own)
+          .equals(ConfigFactory.parseString(own.replace('\r', '\n')));
+    } catch (ConfigException e) {
+      return true;
+    }
   }
 
   @Override

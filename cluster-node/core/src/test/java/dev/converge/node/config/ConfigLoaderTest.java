@@ -483,6 +483,21 @@ class ConfigLoaderTest {
   }
 
   @Test
+  void lineEndsOfCrAloneAreNamedUnlessTheyAreHarmless() throws Exception {
+    Path file = folder.resolve("other.conf");
+    String problem = file + " ends its lines with CR alone; save it with LF or CRLF line ends";
+    for (String text :
+        List.of("converge.node.name = a\rconverge.http.port = 9000\r", "# a\rconverge {}\r")) {
+      Files.writeString(file, text);
+      assertThatThrownBy(() -> ConfigLoader.load(file)).hasMessageEndingWith(problem);
+      assertThat(rejected("include \"other\"")).endsWith(problem);
+    }
+
+    Files.writeString(file, "converge {\r node.name = a\r}\r");
+    assertThat(ConfigLoader.load(file).node().name()).isEqualTo("a");
+  }
+
+  @Test
   void aByteOrderMarkIsNoPartOfTheFirstKey() throws Exception {
     for (String name : List.of("marked.properties", "marked.conf", "marked.json")) {
       boolean isJson = name.endsWith(".json");
