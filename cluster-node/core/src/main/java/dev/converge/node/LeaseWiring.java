@@ -15,6 +15,7 @@ import dev.converge.pekko.partition.PartitionId;
 import dev.converge.pekko.partition.PartitionLayout;
 import dev.converge.pekko.threads.Scheduler;
 import java.nio.file.Files;
+import java.util.List;
 import java.util.function.Function;
 
 /** The leases of a worker, and the partitions and the cluster member that depend on them. */
@@ -56,9 +57,11 @@ record LeaseWiring(
       Function<PartitionId, ReplicaHome> journals, JournalGroup group, Lifetime lifetime) {
     Function<PartitionId, ReplicaHome> leased =
         id -> {
-          DatabaseAddress server = RegionDatabases.serverOf(config, id, group);
-          watch(server); // the partition may have moved to a new one
-          leases.acquire(id.number(), server);
+          List<DatabaseAddress> servers = RegionDatabases.placement(config, group);
+          // Any partition may have moved to a new server. A worker that did not watch it would
+          // seem to be cut off from it, and would leave the region for good.
+          servers.forEach(this::watch);
+          leases.acquire(id.number(), servers.get(id.number()));
           return journals.apply(id);
         };
     return new WorkerPartitions(

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
@@ -53,8 +54,8 @@ public final class DatabaseCheck {
   }
 
   /**
-   * Logs the warnings when a node starts. The stored servers are compared later, under the lock
-   * that keeps them from changing.
+   * Logs the warnings when a node starts. {@link RegionDatabases#require} compares the stored
+   * servers afterwards, without a deadline that would let a worker start unchecked.
    *
    * @throws StartupException if the node cannot work with its servers
    */
@@ -64,7 +65,29 @@ public final class DatabaseCheck {
 
   /** Returns all findings. */
   public List<Finding> run() {
-    return ofServers();
+    if (!NodeStorage.isAtServer(config)) {
+      return List.of();
+    }
+    CompletableFuture<List<Finding>> placed = ask(this::ofPlacement);
+    List<Finding> findings = new ArrayList<>(ofServers());
+    try {
+      findings.addAll(placed.join());
+    } catch (CompletionException e) {
+      // Otherwise it would repeat what is known about a server.
+      if (findings.stream().allMatch(it -> it.kind() == Finding.Kind.WARNING)) {
+        findings.add(unchecked(servers().get(0), "The stored servers were not checked", e));
+      }
+    }
+    return findings;
+  }
+
+  private List<Finding> ofPlacement() {
+    if (region.isPresent()) {
+      return RegionDatabases.compare(config, region.get());
+    }
+    return Placement.read(NodeStorage.server(config)).isPlain()
+        ? List.of()
+        : List.of(Finding.error(StoredLayout.belongsToRegion(config)));
   }
 
   private List<Finding> ofServers() {

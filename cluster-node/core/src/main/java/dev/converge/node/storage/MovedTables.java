@@ -70,6 +70,11 @@ final class MovedTables implements AutoCloseable {
         .toList();
   }
 
+  /** Returns whether the tables are neither in their place nor fenced in {@code aside}. */
+  boolean isDropped(String aside) throws SQLException {
+    return tablesIn(schema).isEmpty() && tablesIn(aside).isEmpty();
+  }
+
   /** Returns whether former incarnations have tables whose writes are not yet recovered. */
   boolean hasAttic() throws SQLException {
     String sql = "SELECT 1 FROM pg_catalog.pg_namespace WHERE starts_with(nspname, ?)";

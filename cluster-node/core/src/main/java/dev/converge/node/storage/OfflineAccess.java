@@ -7,6 +7,7 @@ import dev.converge.node.lifecycle.StartupException;
 import dev.converge.node.region.LeaseTable;
 import dev.converge.pekko.journal.DatabaseAddress;
 import dev.converge.pekko.partition.PartitionLayout;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -27,12 +28,17 @@ final class OfflineAccess implements AutoCloseable {
   /**
    * Locks the storage.
    *
-   * @throws StartupException if the node or a worker runs, or a partition is being moved
+   * @throws StartupException if the node or a worker runs, a partition is being moved, or one is on
+   *     a server that is not configured
    */
-  static OfflineAccess begin(NodeConfig node) throws StartupException {
+  static OfflineAccess begin(NodeConfig node, Optional<RegionSettings> settings)
+      throws StartupException {
     OfflineAccess access = new OfflineAccess(node, DataFolderLock.acquire(node.dataDir()));
     try {
       if (NodeStorage.isAtServer(node)) {
+        List<String> databases =
+            settings.map(RegionSettings::databases).orElse(List.of(node.database().url()));
+        Finding.enforce("Nothing was changed: ", new PlacementCheck(node, databases).ofAll());
         access.region = RegionLock.setup(NodeStorage.server(node));
         requireNoLeases(Placement.read(NodeStorage.server(node)));
       }

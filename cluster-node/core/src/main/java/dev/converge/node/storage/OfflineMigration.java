@@ -54,7 +54,7 @@ public final class OfflineMigration {
       String prefix,
       Consumer<Migration.Report> progress)
       throws StartupException, InterruptedException {
-    try (OfflineAccess access = OfflineAccess.begin(node);
+    try (OfflineAccess access = OfflineAccess.begin(node, region);
         OfflineJournals journals = open(node, region, layout, access)) {
       Function<String, JournalTarget<E, ?>> targets = targets(journals, layout, type);
       MigrationTarget<E> target = (id, events) -> targets.apply(id).append(id, events);
@@ -91,7 +91,7 @@ public final class OfflineMigration {
       String prefix,
       Consumer<Migration.Report> progress)
       throws StartupException, InterruptedException {
-    try (OfflineAccess access = OfflineAccess.begin(node);
+    try (OfflineAccess access = OfflineAccess.begin(node, region);
         OfflineJournals journals = open(node, region, layout, access)) {
       return new ReplicatedMigration<>(
               from, mapping(adapter, prefix), targets(journals, layout, type), PATIENCE)

@@ -122,7 +122,7 @@ public final class OfflineRestore {
       @Nullable Instant until)
       throws StartupException, IOException {
     BackupRestorer restoring = BackupRestorer.prepare(file, backup, until);
-    try (OfflineAccess access = OfflineAccess.begin(node)) {
+    try (OfflineAccess access = OfflineAccess.begin(node, region)) {
       requireEmpty(node, layout);
       if (region.isPresent()) {
         access.place(region.get(), layout);

@@ -43,17 +43,25 @@ public final class PartitionMove {
 
   private final NodeConfig config;
   private final DatabaseAddress first;
+  private final List<String> databases;
   private final int number;
   private final Duration leaseDuration;
 
   /** Creates the move of a partition of the region that a worker's configuration names. */
   public PartitionMove(NodeConfig config, int number) {
-    this(config, number, LeaseTable.DURATION);
+    this(config, List.of(config.database().url()), number, LeaseTable.DURATION);
   }
 
-  /** Creates a move among workers whose leases a test has shortened. */
-  public PartitionMove(NodeConfig config, int number, Duration leaseDuration) {
+  /**
+   * Creates a move in a region with several servers.
+   *
+   * @param databases the configured URLs
+   * @param leaseDuration that of the workers, which a test can shorten
+   */
+  public PartitionMove(
+      NodeConfig config, List<String> databases, int number, Duration leaseDuration) {
     this.config = config;
+    this.databases = databases;
     this.first = NodeStorage.server(config);
     this.number = number;
     this.leaseDuration = leaseDuration;
@@ -66,6 +74,11 @@ public final class PartitionMove {
         .map(move -> placement.at(move.target()));
   }
 
+  /** Returns whether a URL is among the configured ones, with the same options. */
+  public boolean isListed(String url) {
+    return databases.stream().map(ServerUrl::stored).anyMatch(ServerUrl.stored(url)::equals);
+  }
+
   /**
    * Starts or resumes the move.
    *
@@ -73,6 +86,7 @@ public final class PartitionMove {
    */
   public Optional<String> to(String url, Consumer<Step> progress) {
     String target = stored(url);
+    requireConfiguredSource();
     try (RegionLock lock = RegionLock.move(first)) {
       Placement placement = placement();
       Optional<MoveRecord> begun = lock.transaction((c, schema) -> MoveRecord.read(c, number));
@@ -89,6 +103,9 @@ public final class PartitionMove {
       try (MovedTables from = MovedTables.at(placement.serverOf(id), id);
           MovedTables to = MovedTables.at(placement.at(target), id)) {
         MoveRecord move = begun.isPresent() ? begun.get() : begin(target, from, to, lock);
+        if (!isListed(url)) {
+          UnlistedServers.add(first, number, target);
+        }
         progress.accept(Step.RECORDED);
         run(move, from, to, lock, progress);
         return Optional.of(move.aside());
@@ -109,7 +126,8 @@ public final class PartitionMove {
     }
     if (!to.tablesIn(to.schema()).isEmpty()) {
       throw refused(
-          "the target already has its tables in the schema %s; drop them if they are not in use"
+          ("the target already has its tables in the schema %s. If it is a copy of the source, use"
+                  + " partition readdress; if they are left from a cancelled move, drop them")
               .formatted(to.schema()));
     }
     if (from.hasAttic()) {
@@ -132,9 +150,13 @@ public final class PartitionMove {
     // Until its lease ends, a host may serve reads from memory, which the next host would outdate.
     // Leases are timed by the server's clock.
     Sql.strings(from.connection(), "SELECT pg_sleep(?)", leaseDuration.toMillis() / 1e3);
-    from.fence(move.aside());
-    progress.accept(Step.FENCED);
-    to.copy(from, move.aside());
+    // A restore of the first database can bring back the record of a move that was completed.
+    boolean isOnlyAtTarget = from.isDropped(move.aside()) && !to.tablesIn(to.schema()).isEmpty();
+    if (!isOnlyAtTarget) {
+      from.fence(move.aside());
+      progress.accept(Step.FENCED);
+      to.copy(from, move.aside());
+    }
     progress.accept(Step.COPIED);
     // The lease is still seized if the partition has been on this server before.
     LeaseTable.release(to.connection(), to.lease(), OWNER);
@@ -148,6 +170,7 @@ public final class PartitionMove {
    * @return false if no move was unfinished
    */
   public boolean cancel() {
+    requireConfiguredSource();
     try (RegionLock lock = RegionLock.move(first)) {
       Placement placement = placement();
       Optional<MoveRecord> move = lock.transaction((c, schema) -> MoveRecord.read(c, number));
@@ -156,6 +179,12 @@ public final class PartitionMove {
       }
       PartitionId id = new PartitionId(number, placement.urls().size());
       try (MovedTables from = MovedTables.at(placement.serverOf(id), id)) {
+        if (from.isDropped(move.get().aside()) && isAt(placement.at(move.get().target()), id)) {
+          throw refused(
+              ("the move cannot be cancelled, because the source no longer has its tables; repeat"
+                      + " the move to %s, which may have the only copy")
+                  .formatted(placement.at(move.get().target())));
+        }
         from.unfence(move.get().aside());
         // This lets a seized lease expire, so that it outlasts that of the previous host.
         LeaseTable.renew(from.connection(), List.of(from.lease()), OWNER, LeaseTable.DURATION);
@@ -164,6 +193,23 @@ public final class PartitionMove {
       }
       lock.transaction((connection, schema) -> MoveRecord.cancel(connection, number));
       return true;
+    }
+  }
+
+  private static boolean isAt(DatabaseAddress server, PartitionId id) {
+    try {
+      return LayoutTable.hasJournal(server, id);
+    } catch (JournalException e) {
+      return true; // it may be
+    }
+  }
+
+  /** With a copy of the first database, a move would take the tables from the original region. */
+  private void requireConfiguredSource() {
+    placement();
+    Optional<Finding> finding = new PlacementCheck(config, databases).of(number);
+    if (finding.isPresent() && finding.get().isError()) {
+      throw refused(finding.get().text());
     }
   }
 

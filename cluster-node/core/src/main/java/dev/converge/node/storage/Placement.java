@@ -62,6 +62,11 @@ record Placement(DatabaseAddress first, List<String> urls) {
     return url.equals(FIRST) ? first : ServerUrl.address(url, first);
   }
 
+  /** Returns the partitions that are stored under one of the {@link #urls}. */
+  List<Integer> partitionsAt(String url) {
+    return IntStream.range(0, urls.size()).filter(it -> urls.get(it).equals(url)).boxed().toList();
+  }
+
   /** Returns the servers that store partitions. */
   List<DatabaseAddress> servers() {
     return urls.stream().distinct().map(this::at).toList();

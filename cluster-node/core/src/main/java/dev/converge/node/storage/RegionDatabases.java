@@ -25,7 +25,8 @@ public final class RegionDatabases {
    * tables. Several workers may do that at the same time. After the first start, it needs only the
    * first server.
    *
-   * @throws StartupException if the data has another layout, or a restore is unfinished
+   * @throws StartupException if the data has another layout or is on a server that is not
+   *     configured, or a restore is unfinished
    */
   public static void require(NodeConfig config, RegionSettings region, PartitionLayout layout)
       throws StartupException {
@@ -34,6 +35,15 @@ public final class RegionDatabases {
       StoredLayout.requireOfRegion(config, layout);
       RestoreMark.requireAbsent(config, layout);
     }
+    // Without the lock, because it may have to wait for other servers.
+    Finding.enforce(
+        config.name() + " cannot start: ",
+        new PlacementCheck(config, region.databases()).atStartup());
+  }
+
+  /** Returns the differences between the stored and the configured servers. Changes nothing. */
+  public static List<Finding> compare(NodeConfig config, RegionSettings region) {
+    return new PlacementCheck(config, region.databases()).ofAll();
   }
 
   /** Returns the server that has the region's own tables. */
@@ -53,6 +63,12 @@ public final class RegionDatabases {
   public static DatabaseAddress serverOf(
       NodeConfig config, PartitionId partition, JournalGroup group) {
     return Placement.read(first(config), group).serverOf(partition);
+  }
+
+  /** Works like {@link #placement(NodeConfig)} on a group's connections. */
+  public static List<DatabaseAddress> placement(NodeConfig config, JournalGroup group) {
+    Placement placement = Placement.read(first(config), group);
+    return placement.urls().stream().map(placement::at).toList();
   }
 
   /** Returns the server of each partition; empty before the region's first start. */

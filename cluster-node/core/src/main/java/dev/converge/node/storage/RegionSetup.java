@@ -127,11 +127,7 @@ final class RegionSetup {
   private static List<String> owners(
       Connection connection, DatabaseAddress server, PartitionId partition, String base)
       throws SQLException {
-    String schema = Sql.schemaOf(server, partition, base);
-    String table = "converge_replica";
-    return Sql.hasTable(connection, schema, table)
-        ? Sql.strings(connection, "SELECT name FROM " + Sql.quoted(schema, table) + " WHERE own")
-        : List.of();
+    return ServerProbes.owners(connection, Sql.schemaOf(server, partition, base));
   }
 
   /** Gives each partition its buckets. The idle times of keys start anew, as after a restore. */

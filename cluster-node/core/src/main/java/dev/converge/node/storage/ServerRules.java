@@ -42,7 +42,7 @@ record ServerRules(
     }
     addPrivileges(facts, findings);
     addDurability(facts, findings);
-    int needed = isWorker || layout.isPartitioned() ? 16 : 14;
+    int needed = isWorker ? (index == 0 ? 16 : 14) : (layout.isPartitioned() ? 17 : 15);
     ServerFacts.ConnectionLimit limit = facts.limit();
     if (limit.free() < needed) {
       findings.add(

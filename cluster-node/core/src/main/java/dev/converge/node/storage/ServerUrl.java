@@ -2,7 +2,13 @@ package dev.converge.node.storage;
 
 import dev.converge.pekko.journal.BaseSchema;
 import dev.converge.pekko.journal.DatabaseAddress;
+import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -11,6 +17,7 @@ import java.util.stream.Stream;
  */
 final class ServerUrl {
   private static final List<String> SECRET = List.of("user=", "password=", "sslpassword=");
+  private static final Pattern HOSTS = Pattern.compile("^jdbc:postgresql://([^/?]*)");
 
   private ServerUrl() {}
 
@@ -23,6 +30,27 @@ final class ServerUrl {
   static String shown(String url) {
     String schema = BaseSchema.named(DatabaseAddress.postgresql(url, "", ""));
     return DatabaseAddress.shown(url) + (schema == null ? "" : "?currentSchema=" + schema);
+  }
+
+  /** Returns whether two URLs differ at most in options other than the schema. */
+  static boolean isAlike(String one, String other) {
+    return hosts(one).equals(hosts(other)) && path(one).equals(path(other));
+  }
+
+  /** Returns whether two URLs name the same database and schema, and have a host in common. */
+  static boolean overlaps(String one, String other) {
+    return !Collections.disjoint(hosts(one), hosts(other)) && path(one).equals(path(other));
+  }
+
+  private static Set<String> hosts(String url) {
+    Matcher hosts = HOSTS.matcher(shown(url));
+    return Stream.of((hosts.lookingAt() ? hosts.group(1) : "localhost").split(",", -1))
+        .map(host -> host.toLowerCase(Locale.ROOT).replaceFirst(":5432$", ""))
+        .collect(Collectors.toSet());
+  }
+
+  private static String path(String url) {
+    return HOSTS.matcher(shown(url)).replaceFirst("");
   }
 
   static DatabaseAddress address(String stored, DatabaseAddress first) {

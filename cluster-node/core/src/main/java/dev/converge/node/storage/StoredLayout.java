@@ -31,12 +31,15 @@ public final class StoredLayout {
    */
   public static void require(NodeConfig config, PartitionLayout layout) throws StartupException {
     if (NodeStorage.isAtServer(config) && !Placement.read(NodeStorage.server(config)).isPlain()) {
-      throw new StartupException(
-          ("%s cannot start: the data in %s belongs to a region; set converge.region.name, or"
-                  + " restore a backup of the region into an empty database")
-              .formatted(config.name(), NodeStorage.shown(config)));
+      throw new StartupException(config.name() + " cannot start: " + belongsToRegion(config));
     }
     check(config, layout, /* isRestoring= */ false);
+  }
+
+  static String belongsToRegion(NodeConfig config) {
+    return ("the data in %s belongs to a region; set converge.region.name, or restore a backup of"
+            + " the region into an empty database")
+        .formatted(NodeStorage.shown(config));
   }
 
   /** Works like {@link #require} for a region, under its {@link RegionLock}. */

@@ -9,6 +9,7 @@ import dev.converge.node.config.RegionSettings;
 import dev.converge.node.config.TimeFactor;
 import dev.converge.node.region.LeaseTable;
 import dev.converge.node.storage.PartitionMove;
+import dev.converge.node.storage.Readdressing;
 import dev.converge.node.storage.RegionDatabases;
 import dev.converge.pekko.journal.BaseSchema;
 import dev.converge.pekko.journal.DatabaseAddress;
@@ -30,8 +31,12 @@ import picocli.CommandLine.Spec;
 /** Shows and changes which database server stores each partition of a region. */
 @Command(
     name = "partition",
-    description = "List or move the partitions on a region's database servers.",
-    subcommands = {PartitionCommand.Listing.class, PartitionCommand.Move.class},
+    description = "List, move or readdress a region's partitions.",
+    subcommands = {
+      PartitionCommand.Listing.class,
+      PartitionCommand.Move.class,
+      PartitionCommand.Readdress.class
+    },
     mixinStandardHelpOptions = true)
 final class PartitionCommand {
   private static final class Worker {
@@ -50,6 +55,10 @@ final class PartitionCommand {
       }
       return loaded;
     }
+  }
+
+  private static RegionSettings region(LoadedConfig loaded) {
+    return RegionSettings.from(loaded.raw(), loaded.node()).orElseThrow();
   }
 
   private static void say(CommandSpec spec, String line) {
@@ -77,7 +86,8 @@ final class PartitionCommand {
 
     @Override
     public Integer call() throws InvalidConfigException, CommandFailedException {
-      NodeConfig config = worker.load().node();
+      LoadedConfig loaded = worker.load();
+      NodeConfig config = loaded.node();
       try {
         List<DatabaseAddress> servers = RegionDatabases.placement(config);
         if (servers.isEmpty()) {
@@ -93,6 +103,10 @@ final class PartitionCommand {
                   .orElse("");
           say(spec, "%-9d  %s%s".formatted(number, shown(servers.get(number)), move));
         }
+        PrintWriter err = spec.commandLine().getErr();
+        RegionDatabases.compare(config, region(loaded))
+            .forEach(finding -> err.println("Warning: " + finding.text() + "."));
+        err.flush();
         return 0;
       } catch (JournalException e) {
         throw failed(e);
@@ -132,9 +146,13 @@ final class PartitionCommand {
       }
       LoadedConfig loaded = worker.load();
       Duration lease = TimeFactor.from(loaded.raw()).timeout(LeaseTable.DURATION);
-      PartitionMove move = new PartitionMove(loaded.node(), number, lease);
+      PartitionMove move =
+          new PartitionMove(loaded.node(), region(loaded).databases(), number, lease);
       try {
         say(spec, target == null ? cancel(move) : move(move, target));
+        if (target != null && !move.isListed(target)) {
+          say(spec, "Append the new URL to converge.region.databases on all workers.");
+        }
         return 0;
       } catch (JournalException e) {
         throw failed(e);
@@ -161,6 +179,47 @@ final class PartitionCommand {
         case COPIED -> "The copy is verified.";
         case SWITCHED -> "Moved. The workers open it in the new database.";
       };
+    }
+  }
+
+  @Command(
+      name = "readdress",
+      description = {
+        "Record the new address of a database server.",
+        "Use it after a restore or a copy to another address, with all workers stopped and the"
+            + " new URL in converge.region.databases. It checks that the new server has the"
+            + " partitions, does not connect to the old one, and copies and deletes nothing."
+      },
+      mixinStandardHelpOptions = true)
+  static final class Readdress implements Callable<Integer> {
+    @Spec private CommandSpec spec = CommandSpec.create();
+    @Mixin private Worker worker = new Worker();
+
+    @Option(
+        names = "--from",
+        paramLabel = "URL",
+        required = true,
+        description = "Old JDBC URL, as partition list shows it.")
+    private String from = "";
+
+    @Option(names = "--to", paramLabel = "URL", required = true, description = "New JDBC URL.")
+    private String to = "";
+
+    @Override
+    public Integer call() throws InvalidConfigException, CommandFailedException {
+      LoadedConfig loaded = worker.load();
+      try {
+        List<Integer> changed = new Readdressing(loaded.node(), region(loaded)).run(from, to);
+        say(
+            spec,
+            changed.isEmpty()
+                ? "No partition is stored under the old address; nothing was changed."
+                : "The partitions %s are now at %s. The old server was not changed."
+                    .formatted(changed, DatabaseAddress.shown(to)));
+        return 0;
+      } catch (JournalException e) {
+        throw failed(e);
+      }
     }
   }
 }

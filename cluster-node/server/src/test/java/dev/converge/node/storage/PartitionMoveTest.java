@@ -55,7 +55,7 @@ class PartitionMoveTest {
     source = region.databases().get(0);
     node = loaded.node();
     layout = region.layout();
-    move = new PartitionMove(node, 0, Duration.ZERO);
+    move = new PartitionMove(node, region.databases(), 0, Duration.ZERO);
     RegionDatabases.require(node, RegionSettings.from(loaded.raw(), node).orElseThrow(), layout);
     try (OfflineJournals journals = open();
         StoreDatabase store = StoreDatabase.at(server().ofPartition(layout.id(0)))) {
@@ -117,7 +117,8 @@ class PartitionMoveTest {
       interruptAfter(Step.FENCED);
       interruptAfter(Step.COPIED);
       assertThat(server()).hasToString(source);
-      assertThatThrownBy(() -> OfflineAccess.begin(node)).hasMessageContaining("cancel that move");
+      assertThatThrownBy(() -> OfflineAccess.begin(node, Optional.empty()))
+          .hasMessageContaining("cancel that move");
       interruptAfter(Step.SWITCHED);
       assertThatThrownBy(() -> put(stale.databases().get(0), "late"))
           .hasStackTraceContaining("does not exist");
@@ -154,6 +155,22 @@ class PartitionMoveTest {
     assertThat(query(source, "SELECT isfinite(expires) FROM converge_leases")).containsExactly("t");
     assertThatThrownBy(() -> move.to(target, step -> {}))
         .hasMessageContaining("the target already has its tables");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void aMoveWhoseSourceWasDroppedCannotBeCancelledButCanBeFinished(int partitions)
+      throws Exception {
+    create(partitions);
+    interruptAfter(Step.COPIED);
+    String aside = "SELECT fenced_schema FROM converge_placement WHERE partition = 0";
+    TestPostgres.execute(source, "DROP SCHEMA " + query(source, aside).get(0) + " CASCADE");
+
+    assertThatThrownBy(move::cancel).hasMessageContaining("may have the only copy");
+
+    move.to(target, step -> {});
+    assertThat(server()).hasToString(target);
+    assertNoteIs("before");
   }
 
   @Test
