@@ -41,6 +41,9 @@ spec:
             - name: POD_IP
               valueFrom:
                 fieldRef: { fieldPath: status.podIP }
+            - name: POD_TEMPLATE_HASH
+              valueFrom:
+                fieldRef: { fieldPath: "metadata.labels['pod-template-hash']" }
             - name: CONVERGE_DATABASE_PASSWORD
               valueFrom:
                 secretKeyRef: { name: converge-database, key: password }

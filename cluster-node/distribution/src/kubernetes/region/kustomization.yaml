@@ -1,10 +1,11 @@
-# A region of three workers with TLS and tokens. docs/regions.md explains how to create the three secrets.
+# A region of three workers with TLS and tokens. docs/region-operations.md explains how to create the three secrets.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: converge
 resources:
   - deployment.yaml
   - service.yaml
+  - service-admin.yaml
   - service-link.yaml
   - shared-volume.yaml
   - disruption-budget.yaml

@@ -1,4 +1,5 @@
-# The contact for other regions. If they run outside this cluster, change the type to LoadBalancer.
+# The first contact for other regions. If they run outside this cluster, change the type to LoadBalancer. They then
+# connect to each worker at its pod's address, so port 25551 of the pods must be routable from there as well.
 apiVersion: v1
 kind: Service
 metadata:

@@ -9,6 +9,7 @@ import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.http.server.HttpApi;
 import dev.converge.node.security.RemotingTls;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,6 +27,9 @@ final class ActorSettings {
         remote.artery.bind.bind-timeout = 60s
       }
       """;
+
+  /** The part of the stop timeout in which a worker closes its services and leaves its cluster. */
+  private static final Duration AFTER_HANDOVER = Duration.ofSeconds(10);
 
   private ActorSettings() {}
 
@@ -74,7 +78,8 @@ final class ActorSettings {
   static Config ofWorker(NodeConfig config, NetworkConfig network, Config raw) {
     String host = network.actorsHost();
     if (config.tls().isPresent()) {
-      return ofCluster(config, network, raw, host.isEmpty() ? config.remote().host() : host);
+      return ofCluster(config, network, raw, host.isEmpty() ? config.remote().host() : host)
+          .withFallback(handover(raw));
     }
     if (!host.isEmpty() && !new Endpoint(host, 0).isLoopback()) {
       throw new IllegalArgumentException(
@@ -84,7 +89,21 @@ final class ActorSettings {
     }
     String loopback = host.isEmpty() ? "127.0.0.1" : host;
     return ofCluster(config, network, raw, loopback)
-        .withValue("pekko.remote.artery.bind.hostname", ConfigValueFactory.fromAnyRef(loopback));
+        .withValue("pekko.remote.artery.bind.hostname", ConfigValueFactory.fromAnyRef(loopback))
+        .withFallback(handover(raw));
+  }
+
+  /** Gives the handover of partitions whatever the stop timeout has beyond its default. */
+  private static Config handover(Config raw) {
+    String path = "converge.node.stop-timeout";
+    long millis = raw.hasPath(path) ? raw.getDuration(path).minus(AFTER_HANDOVER).toMillis() : 0;
+    if (millis <= StartedParts.STEP_LIMIT.toMillis()) {
+      return ConfigFactory.empty();
+    }
+    // Pekko stops a leaving shard region a second before this phase would time out.
+    String phase = "pekko.coordinated-shutdown.phases.cluster-sharding-shutdown-region.timeout";
+    return ConfigFactory.parseMap(
+        Map.of("converge-region-handover", millis + "ms", phase, (millis + 5_000) + "ms"));
   }
 
   private static Config ofCluster(

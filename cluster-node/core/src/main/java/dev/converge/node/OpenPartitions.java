@@ -19,21 +19,29 @@ final class OpenPartitions {
    *
    * @param reason why it is closed, for any caller: it names no path, host or entity
    * @param detail the same for operators
+   * @param isFailure whether it is closed by a failure, as opposed to opening or being elsewhere
    */
-  record State(Optional<Partition> partition, String reason, String detail) {
+  record State(Optional<Partition> partition, String reason, String detail, boolean isFailure) {
     static State open(Partition partition) {
       // A caller that has just missed it asks for the reason.
-      return new State(Optional.of(partition), "it was restarting", "it was restarting");
+      return new State(Optional.of(partition), "it was restarting", "it was restarting", false);
     }
 
     static State closed(String reason) {
-      return new State(Optional.empty(), reason, reason);
+      return new State(Optional.empty(), reason, reason, false);
+    }
+
+    static State failed(String reason) {
+      return new State(Optional.empty(), reason, reason, true);
     }
 
     static State failed(String reason, Throwable cause) {
       String message = cause.getMessage();
       return new State(
-          Optional.empty(), reason, reason + ": " + (message == null ? cause.toString() : message));
+          Optional.empty(),
+          reason,
+          reason + ": " + (message == null ? cause.toString() : message),
+          true);
     }
   }
 

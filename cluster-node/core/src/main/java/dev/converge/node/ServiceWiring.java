@@ -90,7 +90,9 @@ record ServiceWiring(
                 .map(
                     it ->
                         HealthMonitor.Placement.inRegion(
-                            partitions, it.member()::isServedElsewhere))
+                            partitions,
+                            it.member()::isServedElsewhere,
+                            number -> partitions.state(number).isFailure()))
                 .orElseGet(() -> HealthMonitor.Placement.local(partitions.layout())),
             store.condition(),
             lifetime.ended());

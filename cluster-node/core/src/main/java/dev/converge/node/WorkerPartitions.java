@@ -29,7 +29,7 @@ final class WorkerPartitions extends LocalPartitions {
   private static final State ELSEWHERE = State.closed("this worker does not host it");
   private static final State LOST = State.closed("another worker or a move has taken its lease");
   private static final State EXPIRED =
-      State.closed("its lease has expired, because its database does not respond");
+      State.failed("its lease has expired, because its database does not respond");
 
   private final PartitionLeases leases;
 

@@ -13,16 +13,12 @@ import org.apache.pekko.actor.Props;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.cluster.sharding.ClusterSharding;
 import org.apache.pekko.cluster.sharding.ClusterShardingSettings;
-import org.apache.pekko.cluster.sharding.ShardCoordinator;
 import org.apache.pekko.cluster.sharding.ShardRegion;
 import org.jspecify.annotations.Nullable;
 
 /** The only entity of a shard. Its partition is assigned to the worker for as long as it lives. */
 final class PartitionActor extends AbstractActor {
   private static final String TYPE = "converge-partition";
-
-  /** How many partitions a rebalance moves at a time. */
-  private static final int MOVES = 4;
 
   private final int partition = Integer.parseInt(getSelf().path().name());
   private final Services services;
@@ -55,7 +51,7 @@ final class PartitionActor extends AbstractActor {
                 all.getConfig("converge-region-sharding")
                     .withFallback(all.getConfig("pekko.cluster.sharding"))),
             new ByPartition(),
-            ShardCoordinator.leastShardAllocationStrategy(MOVES, 1.0),
+            new RolloutAllocation(system),
             Stop.HAND_OVER);
   }
 

@@ -292,7 +292,7 @@ final class RegionJoiner {
   void handOver() {
     isLeaving = true;
     if (workerSystem.directory.hasSuccessor()) {
-      workerSystem.handOver();
+      workerSystem.handOverToStop();
     }
   }
 

@@ -91,11 +91,21 @@ final class WorkerSystem {
 
   /** Lets the coordinator move all partitions to other workers, and waits for that. */
   void handOver() {
+    handOver(HANDOVER_LIMIT);
+  }
+
+  /**
+   * Works like {@link #handOver()} for a worker that stops, within what its stop timeout allows.
+   */
+  void handOverToStop() {
+    handOver(system.settings().config().getDuration("converge-region-handover"));
+  }
+
+  private void handOver(Duration limit) {
     if (isMember()) {
       await(
-          Patterns.gracefulStop(
-              shardRegion, HANDOVER_LIMIT, ShardRegion.gracefulShutdownInstance()),
-          HANDOVER_LIMIT,
+          Patterns.gracefulStop(shardRegion, limit, ShardRegion.gracefulShutdownInstance()),
+          limit,
           "hand all partitions over");
     }
   }

@@ -60,19 +60,26 @@ public final class HealthMonitor implements AutoCloseable {
    * Which partitions a process must serve to be healthy.
    *
    * @param isElsewhere says whether another worker serves a partition
+   * @param hasFailed says whether a closed partition waits for its database, and not for a host
    * @param isPlaced says whether a starting process with these open partitions waits for no others
    * @param listsPartitions whether the health names the unavailable partitions
    */
   public record Placement(
-      IntPredicate isElsewhere, Predicate<List<Partition>> isPlaced, boolean listsPartitions) {
+      IntPredicate isElsewhere,
+      IntPredicate hasFailed,
+      Predicate<List<Partition>> isPlaced,
+      boolean listsPartitions) {
     public static Placement local(PartitionLayout layout) {
-      return new Placement(number -> false, open -> !open.isEmpty(), layout.isPartitioned());
+      return new Placement(
+          number -> false, number -> true, open -> !open.isEmpty(), layout.isPartitioned());
     }
 
-    public static Placement inRegion(Partitions partitions, IntPredicate isElsewhere) {
+    public static Placement inRegion(
+        Partitions partitions, IntPredicate isElsewhere, IntPredicate hasFailed) {
       IntPredicate isServed = isElsewhere.or(number -> partitions.find(number).isPresent());
       return new Placement(
           isElsewhere,
+          hasFailed,
           open -> IntStream.range(0, partitions.layout().count()).allMatch(isServed),
           true);
     }
@@ -180,7 +187,9 @@ public final class HealthMonitor implements AutoCloseable {
       Map<Cause, String> own =
           partition.isPresent()
               ? causesOf(partition.get())
-              : Map.of(Cause.DATABASE_UNAVAILABLE, closedBecause.apply(number));
+              : Map.of(
+                  placement.hasFailed().test(number) ? Cause.DATABASE_UNAVAILABLE : Cause.JOINING,
+                  closedBecause.apply(number));
       String prefix = count == 1 ? "" : "partition " + number + ": ";
       own.forEach((cause, detail) -> found.putIfAbsent(cause, prefix + detail));
       if (!own.isEmpty()) {

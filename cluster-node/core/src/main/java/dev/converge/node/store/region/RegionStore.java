@@ -119,7 +119,7 @@ public final class RegionStore implements DistributedData, NodeStore, AutoClosea
     this.regions = regions;
     this.settings = settings;
     threads = new WorkerThreads(ended);
-    shares = new StoreShares(partitions, settings, threads, ended);
+    shares = new StoreShares(partitions, settings, threads);
     int count = partitions.layout().count();
     locator = new ShareLocator(region, count, shares, threads.calls());
     order = new KeyedTaskQueue<>(threads.calls());
@@ -142,7 +142,7 @@ public final class RegionStore implements DistributedData, NodeStore, AutoClosea
    * closes. Calls wait for it meanwhile.
    *
    * @param peers may block
-   * @param failed is called if the share cannot be loaded
+   * @param failed is called if the share cannot be loaded, or has stopped saving
    */
   public void host(Partition partition, Supplier<Peers> peers, Consumer<Throwable> failed) {
     shares.open(partition, peers, failed);

@@ -9,12 +9,10 @@ import dev.converge.node.store.share.WorkerThreads;
 import dev.converge.pekko.Partition;
 import dev.converge.pekko.Partitions;
 import dev.converge.pekko.journal.CommitFailure;
-import dev.converge.pekko.journal.FencedException;
 import java.sql.SQLException;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
@@ -29,7 +27,6 @@ final class StoreShares implements AutoCloseable {
   private final Partitions partitions;
   private final StoreShare.Settings settings;
   private final WorkerThreads threads;
-  private final CompletableFuture<Throwable> ended;
   private final Map<Integer, StoreShare> open = new ConcurrentHashMap<>();
   private final Set<Opening> openings = ConcurrentHashMap.newKeySet();
   private final HeapCheck heap =
@@ -37,15 +34,10 @@ final class StoreShares implements AutoCloseable {
           () -> open.values().stream().mapToLong(share -> share.local().dropCaches()).sum());
   private volatile boolean isClosed;
 
-  StoreShares(
-      Partitions partitions,
-      StoreShare.Settings settings,
-      WorkerThreads threads,
-      CompletableFuture<Throwable> ended) {
+  StoreShares(Partitions partitions, StoreShare.Settings settings, WorkerThreads threads) {
     this.partitions = partitions;
     this.settings = settings;
     this.threads = threads;
-    this.ended = ended;
   }
 
   /** See {@link RegionStore#host}. */
@@ -74,6 +66,8 @@ final class StoreShares implements AutoCloseable {
         RegionStore.Peers peers = supplier.get();
         share = read(partition, peers);
         serve(share, partition, peers);
+        // The store can notice a takeover before the journal does.
+        share.store().ended().thenAccept(failed);
       } catch (RuntimeException e) {
         failed.accept(e);
       }
@@ -103,21 +97,6 @@ final class StoreShares implements AutoCloseable {
     share.store().retiredWhere(peers.isRetired());
     share.store().connect(new ShareTransport(peers.transport(), partition), peers.members());
     open.put(share.number(), share);
-    share
-        .store()
-        .ended()
-        .thenAccept(
-            cause -> {
-              // A journal that was taken over closes its partition by itself.
-              boolean isClosing = partition.database().isTakenOver() || !isOpen(share);
-              if (!(cause instanceof FencedException && isClosing)) {
-                ended.complete(cause);
-              }
-            });
-  }
-
-  private boolean isOpen(StoreShare share) {
-    return share.equals(open.get(share.number()));
   }
 
   /** Returns a partition's share if this worker hosts it under a valid lease. */
