@@ -288,6 +288,27 @@ groups:
         annotations:
           summary: "The write backlog of devices connected to {{ $labels.instance }} is growing"
           runbook: docs/fleets.md#monitoring
+      - alert: ConvergeLeasesExpired
+        expr: converge_lease_age_seconds > 8
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.instance }} cannot renew its leases at {{ $labels.server }}"
+          runbook: docs/postgresql.md#monitoring
+      - alert: ConvergeLeaseRenewalsFail
+        expr: increase(converge_lease_failures_total[5m]) > 0
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} repeatedly fails to renew its leases at {{ $labels.server }}"
+          runbook: docs/postgresql.md#monitoring
+      - alert: ConvergePoolExhausted
+        expr: avg_over_time(converge_pool_waiting[5m]) > 1
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "The {{ $labels.pool }} of {{ $labels.instance }} wait for connections to {{ $labels.server }}"
+          runbook: docs/postgresql.md#monitoring
       - alert: ConvergeScopeIndexLags
         expr: converge_sync_index_lag_seconds > 5
         for: 10m

@@ -378,6 +378,30 @@ tests:
         exp_samples: [ { labels: '{instance="bad"}', value: 1 } ]
   - interval: 1m
     input_series:
+      - { series: 'converge_lease_age_seconds{server="a",instance="bad"}', values: '0+60x30' }
+      - { series: 'converge_lease_age_seconds{server="a",instance="good"}', values: '1x27 12 1 1' }
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="ConvergeLeasesExpired",alertstate="firing"})
+        eval_time: 28m
+        exp_samples: [ { labels: '{instance="bad"}', value: 1 } ]
+  - interval: 1m
+    input_series:
+      - { series: 'converge_lease_failures_total{server="a",instance="bad"}', values: '0+1x30' }
+      - { series: 'converge_lease_failures_total{server="a",instance="good"}', values: '0x24 9x5' }
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="ConvergeLeaseRenewalsFail",alertstate="firing"})
+        eval_time: 28m
+        exp_samples: [ { labels: '{instance="bad"}', value: 1 } ]
+  - interval: 1m
+    input_series:
+      - { series: 'converge_pool_waiting{server="a",instance="bad"}', values: '4x30' }
+      - { series: 'converge_pool_waiting{server="a",instance="good"}', values: '0x26 40 0 0 0' }
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="ConvergePoolExhausted",alertstate="firing"})
+        eval_time: 28m
+        exp_samples: [ { labels: '{instance="bad"}', value: 1 } ]
+  - interval: 1m
+    input_series:
       - { series: 'converge_sync_mqtt_connected{instance="bad"}', values: '0x30' }
       - { series: 'converge_sync_mqtt_connected{instance="good"}', values: '1x30' }
     promql_expr_test:

@@ -52,6 +52,10 @@ record ServiceWiring(
     CompletableFuture<NodeStates> states = new CompletableFuture<>();
     NodeMetrics metrics = new NodeMetrics(() -> states.join().collect());
     metrics.addProjections(replication.entities().feed(), setup.wallMillis());
+    metrics.addPools(storage.shared().journals());
+    if (partitions instanceof WorkerPartitions hosted) {
+      metrics.addLeases(hosted.leases());
+    }
     IndexService indexes = IndexWiring.start(setup, storage, types, metrics, lifetime);
     NodeRequests requests = new NodeRequests(partitions);
     AddressExchange addresses =

@@ -1,5 +1,6 @@
 package dev.converge.node;
 
+import dev.converge.pekko.journal.Servers;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.converge.node.config.DatabaseConfig;
@@ -102,7 +103,7 @@ record StorageWiring(
     }
     return RegionProvider.load("converge.actors.journal = jdbc")
         .actorJournal(
-            DatabaseAddress.postgresql(database.url(), database.user(), database.password()));
+            Servers.named(DatabaseAddress.postgresql(database.url(), database.user(), database.password()), config.name()));
   }
 
   /** Prepares a worker, which opens a journal when the region assigns its partition. */
@@ -116,7 +117,7 @@ record StorageWiring(
     RegionProvider provider = RegionProvider.load("converge.region");
     Config remoting = ActorSettings.ofWorker(setup.config(), network, setup.raw());
     LeaseWiring leasing = LeaseWiring.start(setup, layout, lifetime);
-    Config journal = provider.actorJournal(RegionDatabases.first(setup.config()));
+    Config journal = provider.actorJournal(Servers.named(RegionDatabases.first(setup.config()), setup.name()));
     SharedResources shared =
         startShared(setup, layout, Optional.of(leasing.leases()), telemetry, lifetime);
     Journals journals = new Journals(setup, shared.journals());
@@ -161,6 +162,7 @@ record StorageWiring(
             () -> new WriteTraces(telemetry, config.name(), config.tracing().showsIds()),
             lifetime.ended());
     lifetime.add("shared resources", shared::close);
+    shared.journals().nameConnections(setup.name());
     return shared;
   }
 

@@ -28,8 +28,8 @@ final class WorkerPartitions extends LocalPartitions {
   private static final Duration LEASE_RETRY = Duration.ofMillis(250);
   private static final State ELSEWHERE = State.closed("this worker does not host it");
   private static final State LOST = State.closed("another worker or a move has taken its lease");
-  private static final State EXPIRED =
-      State.failed("its lease has expired, because its database does not respond");
+  private static final String EXPIRED =
+      "its lease has expired, because its database does not respond";
 
   private final PartitionLeases leases;
 
@@ -119,7 +119,16 @@ final class WorkerPartitions extends LocalPartitions {
   @Override
   State state(int number) {
     State state = super.state(number);
-    return state.partition().isEmpty() || leases.isValid(number) ? state : EXPIRED;
+    return state.partition().isEmpty() || leases.isValid(number) ? state : expired(number);
+  }
+
+  private State expired(int number) {
+    String server = leases.serverOf(number).map(url -> " at " + url).orElse("");
+    return new State(Optional.empty(), EXPIRED, EXPIRED + server, true);
+  }
+
+  PartitionLeases leases() {
+    return leases;
   }
 
   @Override

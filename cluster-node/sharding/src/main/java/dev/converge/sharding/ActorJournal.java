@@ -2,6 +2,7 @@ package dev.converge.sharding;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.converge.pekko.journal.Servers;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.converge.node.lifecycle.StartupException;
@@ -40,7 +41,7 @@ final class ActorJournal {
 
   /** Creates the tables if they are missing, and returns the settings that use them. */
   static Config prepare(DatabaseAddress first) throws StartupException {
-    try (Connection connection = first.connect()) {
+    try (Connection connection = Servers.connect(first)) {
       return settings(first, createSchema(connection));
     } catch (SQLException | IOException e) {
       throw new StartupException(
@@ -91,12 +92,12 @@ final class ActorJournal {
     settings.put("pekko.persistence.snapshot-store.plugin", "jdbc-snapshot-store");
     settings.put("pekko.persistence.state.plugin", "jdbc-durable-state-store");
     settings.put(slick + "profile", "slick.jdbc.PostgresProfile$");
-    settings.put(slick + "db.driver", "org.postgresql.Driver");
-    settings.put(slick + "db.url", first.url());
+    settings.put(slick + "db.dataSourceClass", ActorConnections.class.getName());
+    settings.put(slick + "db.properties.url", first.url());
     settings.put(slick + "db.user", first.user());
     settings.put(slick + "db.password", first.password());
-    settings.put(slick + "db.numThreads", 4);
-    settings.put(slick + "db.maxConnections", 4);
+    settings.put(slick + "db.numThreads", ActorConnections.SIZE);
+    settings.put(slick + "db.maxConnections", ActorConnections.SIZE);
     settings.put(slick + "db.minConnections", 1);
     PLUGINS.forEach(plugin -> settings.put(plugin + ".use-shared-db", "converge"));
     TABLES.forEach(table -> settings.put(table + ".schemaName", schema));

@@ -1,5 +1,6 @@
 package dev.converge.sharding;
 
+import dev.converge.pekko.journal.Servers;
 import dev.converge.node.region.LeaseTable;
 import dev.converge.node.region.ServerConnection;
 import dev.converge.pekko.journal.DatabaseAddress;
@@ -48,7 +49,7 @@ final class WorkerRegistry implements AutoCloseable {
   WorkerRegistry(String worker, DatabaseAddress first, Duration lease) {
     this.worker = worker;
     this.renewal = RENEW.formatted(LeaseTable.expiry(lease));
-    this.connection = new ServerConnection(first);
+    this.connection = new ServerConnection(Servers.named(first, worker));
   }
 
   /** Creates the table if it is missing, and deletes the rows of workers that are long gone. */

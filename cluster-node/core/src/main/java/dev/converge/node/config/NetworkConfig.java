@@ -56,7 +56,7 @@ public final class NetworkConfig {
   }
 
   private static Optional<DatabaseConfig> database(Section section) {
-    if (!section.has("url") && !section.has("user") && !section.has("password")) {
+    if (!section.has("url") && !section.has("user") && !section.has("password") && !section.has("password-file")) {
       section.finish();
       return Optional.empty();
     }

@@ -1,5 +1,6 @@
 package dev.converge.node.config;
 
+import dev.converge.pekko.journal.postgres.PasswordFile;
 import dev.converge.node.config.DatabaseConfig.Durability;
 import dev.converge.node.config.DatabaseConfig.Kind;
 import java.nio.file.Path;
@@ -152,7 +153,7 @@ final class StorageKeys {
     Kind kind = section.choice("kind", Kind.values());
     Durability durability = section.choice("durability", Durability.values());
     if (kind != Kind.POSTGRESQL) {
-      for (String key : List.of("url", "user", "password")) {
+      for (String key : List.of("url", "user", "password", "password-file")) {
         if (section.has(key)) {
           section.problem(
               key,
@@ -183,7 +184,18 @@ final class StorageKeys {
         section.has("password")
             ? section.text("password", text -> true, "must be a string", "")
             : "";
+    if (section.has("password-file")) {
+      password = passwordFile(section);
+    }
     section.finish();
     return new DatabaseConfig(Kind.POSTGRESQL, url, user, password, durability);
+  }
+
+  private static String passwordFile(Section section) {
+    Path file = section.path("password-file", "must be the path of a file");
+    if (section.has("password")) {
+      section.problem("password-file", "cannot be combined with password; remove one of them");
+    }
+    return PasswordFile.reference(file);
   }
 }

@@ -1,5 +1,6 @@
 package dev.converge.node.health;
 
+import dev.converge.pekko.journal.DatabaseAddress;
 import dev.converge.node.store.StoreCondition;
 import dev.converge.pekko.Partition;
 import dev.converge.pekko.Partitions;
@@ -210,7 +211,9 @@ public final class HealthMonitor implements AutoCloseable {
 
   private Map<Cause, String> causesOf(Partition partition) {
     Map<Cause, String> causes = new EnumMap<>(Cause.class);
-    addFailure(causes, "the journal", partition.database().failure());
+    DatabaseAddress address = partition.database().connections().address();
+    String server = address.dialect().isFile() ? "" : " at " + address;
+    addFailure(causes, "the journal" + server, partition.database().failure());
     String refusal = partition.replicas().membershipRefusal();
     if (refusal != null) {
       causes.put(membershipCause(partition.replicas()), refusal);

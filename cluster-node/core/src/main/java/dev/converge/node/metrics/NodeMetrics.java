@@ -1,5 +1,7 @@
 package dev.converge.node.metrics;
 
+import dev.converge.node.region.PartitionLeases;
+import dev.converge.pekko.journal.JournalGroup;
 import dev.converge.node.files.FileService;
 import dev.converge.node.index.Indexes;
 import dev.converge.pekko.FeedReaders;
@@ -73,6 +75,16 @@ public final class NodeMetrics {
   /** Adds the metrics of a worker's region. Call it at most once. */
   public void addRegion(RegionStates added) {
     new RegionMetrics(registry, added::view).register(added::openings, added::calls);
+  }
+
+  /** Adds the metrics of the pools on PostgreSQL, if there are any. Call it at most once. */
+  public void addPools(JournalGroup journals) {
+    new DatabaseMetrics(registry).registerPools(journals);
+  }
+
+  /** Adds the metrics of a worker's leases. Call it at most once. */
+  public void addLeases(PartitionLeases leases) {
+    new DatabaseMetrics(registry).registerLeases(leases);
   }
 
   /** Returns the HTTP server's metrics. */

@@ -1,5 +1,6 @@
 package dev.converge.node.region;
 
+import java.util.concurrent.atomic.AtomicLong;
 import dev.converge.node.config.TimeFactor;
 import dev.converge.pekko.journal.DatabaseAddress;
 import dev.converge.pekko.threads.Scheduler;
@@ -43,6 +44,7 @@ public final class Leases implements AutoCloseable {
   private final long validNanos;
   private volatile boolean isClosed;
   private volatile boolean isWatched;
+  private final AtomicLong failures = new AtomicLong();
 
   /** When the last renewal or probe that succeeded began. */
   private volatile long reachedAt;
@@ -68,6 +70,15 @@ public final class Leases implements AutoCloseable {
     /** Returns whether no other worker can hold it. An expired lease may still be renewed. */
     public boolean isValid() {
       return validUntil - scheduler.nanoTime() > 0;
+    }
+
+    /** Returns the time since it was last granted. */
+    Duration age() {
+      return Duration.ofNanos(scheduler.nanoTime() - (validUntil - validNanos));
+    }
+
+    String server() {
+      return Leases.this.server();
     }
 
     /** Completes when another owner is found to have the lease. */
@@ -146,6 +157,15 @@ public final class Leases implements AutoCloseable {
     }
   }
 
+  /** Returns the server's URL without secrets. */
+  String server() {
+    return server.toString();
+  }
+
+  long failures() {
+    return failures.get();
+  }
+
   /** Probes the server from now on, also while this worker holds no lease there. */
   void watch() {
     if (!isWatched) {
@@ -213,6 +233,7 @@ public final class Leases implements AutoCloseable {
   }
 
   private void failed(SQLException cause) {
+    failures.incrementAndGet();
     if (!isFailing && !isClosed) {
       LOG.warn("cannot renew leases at {}, so they may expire: {}", server, cause.getMessage());
     }

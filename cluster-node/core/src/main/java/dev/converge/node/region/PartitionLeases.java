@@ -1,5 +1,12 @@
 package dev.converge.node.region;
 
+import java.util.stream.Collectors;
+import java.util.function.BinaryOperator;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.HashMap;
+import java.time.Duration;
+import dev.converge.pekko.journal.Servers;
 import dev.converge.node.config.TimeFactor;
 import dev.converge.pekko.journal.DatabaseAddress;
 import dev.converge.pekko.journal.FencedException;
@@ -36,6 +43,7 @@ public final class PartitionLeases implements JournalLease, AutoCloseable {
   /** A partition's lease also covers the schemas of its former incarnations. */
   private static final Pattern SCHEMA = Pattern.compile(".+_p(\\d+)(_attic_\\d+)?");
 
+  private final String worker;
   private final String owner;
   private final TimeFactor time;
   private final CompletableFuture<Throwable> ended;
@@ -56,6 +64,7 @@ public final class PartitionLeases implements JournalLease, AutoCloseable {
   /** Creates the leases of one run of a worker. */
   public PartitionLeases(
       String worker, PartitionLayout layout, TimeFactor time, CompletableFuture<Throwable> ended) {
+    this.worker = worker;
     this.owner = worker + " " + UUID.randomUUID();
     this.isSingle = !layout.isPartitioned();
     this.time = time;
@@ -65,7 +74,7 @@ public final class PartitionLeases implements JournalLease, AutoCloseable {
   /** Returns all leases of this worker on a server. */
   public Leases at(DatabaseAddress server) {
     return servers.computeIfAbsent(
-        server.url(), url -> new Leases(server, owner, time, newThread()));
+        server.url(), url -> new Leases(Servers.named(server, worker), owner, time, newThread()));
   }
 
   /** Includes a server in {@link #reached}. */
@@ -83,6 +92,26 @@ public final class PartitionLeases implements JournalLease, AutoCloseable {
           }
         });
     return hashes;
+  }
+
+  /** Returns the age of the oldest partition lease on each server, or zero. Does not block. */
+  public Map<String, Duration> ages() {
+    Map<String, Duration> ages = new HashMap<>();
+    servers.values().forEach(leases -> ages.put(leases.server(), Duration.ZERO));
+    BinaryOperator<Duration> older = BinaryOperator.maxBy(Comparator.naturalOrder());
+    held.values().forEach(lease -> ages.merge(lease.server(), lease.age(), older));
+    return ages;
+  }
+
+  /** Returns the number of failed renewals and releases on each server. Does not block. */
+  public Map<String, Long> failures() {
+    return servers.values().stream()
+        .collect(Collectors.toMap(Leases::server, Leases::failures, Long::sum));
+  }
+
+  /** Returns the server of a partition's lease, without secrets; empty if this worker has none. */
+  public Optional<String> serverOf(int partition) {
+    return Optional.ofNullable(held.get(partition)).map(Leases.Held::server);
   }
 
   /** Starts one for each server, so that a stalled server does not delay the leases on others. */

@@ -1,5 +1,10 @@
 package dev.converge.node.region;
 
+import dev.converge.pekko.journal.database.WriteLock;
+import javax.sql.DataSource;
+import java.time.Duration;
+import dev.converge.pekko.journal.postgres.SessionLimits;
+import dev.converge.pekko.journal.Servers;
 import dev.converge.pekko.journal.DatabaseAddress;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -18,7 +23,11 @@ public final class ServerConnection implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ServerConnection.class);
   private static final int TIMEOUT_MILLIS = 4_000;
 
+  /** The server must end a wait for a lock before the client abandons it. */
+  private static final SessionLimits LIMITS = SessionLimits.of(Duration.ofSeconds(3));
+
   private final DatabaseAddress address;
+  private final DataSource source;
   private @Nullable Connection connection;
   private boolean isClosed;
 
@@ -31,6 +40,7 @@ public final class ServerConnection implements AutoCloseable {
   /** Creates a connection that opens on first use. */
   public ServerConnection(DatabaseAddress address) {
     this.address = address;
+    this.source = Servers.single(address, LIMITS);
   }
 
   /** Runs idempotent statements; blocks for a few seconds at most. */
@@ -39,6 +49,9 @@ public final class ServerConnection implements AutoCloseable {
     try {
       return work.run(open());
     } catch (SQLException e) {
+      if (WriteLock.LOCKED.equals(e.getSQLState())) {
+        throw e; // the connection is intact
+      }
       discard();
       // The server may have restarted since the last use.
       if (wasOpen && !(e.getCause() instanceof java.net.SocketTimeoutException)) {
@@ -54,15 +67,9 @@ public final class ServerConnection implements AutoCloseable {
     }
     Connection opened = connection;
     if (opened == null) {
-      opened = address.connect();
+      opened = source.getConnection();
       connection = opened;
       opened.setNetworkTimeout(Runnable::run, TIMEOUT_MILLIS);
-      try (Statement statement = opened.createStatement()) {
-        // A lease that a crash forgets could be granted twice.
-        statement.execute(
-            "SELECT set_config('synchronous_commit', 'on', false)"
-                + " WHERE current_setting('synchronous_commit') = 'off'");
-      }
     }
     return opened;
   }

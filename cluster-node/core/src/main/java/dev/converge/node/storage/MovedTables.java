@@ -1,5 +1,8 @@
 package dev.converge.node.storage;
 
+import java.time.Duration;
+import dev.converge.pekko.journal.postgres.SessionLimits;
+import dev.converge.pekko.journal.Servers;
 import dev.converge.node.region.LeaseTable;
 import dev.converge.pekko.journal.BaseSchema;
 import dev.converge.pekko.journal.DatabaseAddress;
@@ -30,9 +33,8 @@ final class MovedTables implements AutoCloseable {
 
   static MovedTables at(DatabaseAddress server, PartitionId partition) {
     try {
-      Connection connection = server.connect();
+      Connection connection = Servers.connect(server, SessionLimits.ofLongWork(Duration.ofMinutes(1)));
       try {
-        Sql.execute(connection, "SET lock_timeout = '1min'; SET statement_timeout = 0");
         return new MovedTables(connection, server, partition);
       } catch (SQLException | RuntimeException e) {
         connection.close();
@@ -83,11 +85,15 @@ final class MovedTables implements AutoCloseable {
 
   /** Returns whether another URL leads to the same place. Advisory locks are per database. */
   boolean isSameAs(MovedTables other) throws SQLException {
-    String sql = "SELECT 1 WHERE pg_try_advisory_lock(?)";
+    String sql = "SELECT 1 WHERE pg_try_advisory_xact_lock(?)";
     long key = ThreadLocalRandom.current().nextLong();
-    return base.equals(other.base)
-        && !Sql.strings(connection, sql, key).isEmpty()
-        && Sql.strings(other.connection, sql, key).isEmpty();
+    connection.setAutoCommit(false);
+    boolean isSame =
+        base.equals(other.base)
+            && !Sql.strings(connection, sql, key).isEmpty()
+            && Sql.strings(other.connection, sql, key).isEmpty();
+    connection.setAutoCommit(true);
+    return isSame;
   }
 
   /**

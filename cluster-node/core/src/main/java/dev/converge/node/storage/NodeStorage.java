@@ -1,5 +1,6 @@
 package dev.converge.node.storage;
 
+import dev.converge.pekko.journal.Servers;
 import com.typesafe.config.Config;
 import dev.converge.node.config.DatabaseConfig;
 import dev.converge.node.config.EntitiesConfig;
@@ -198,7 +199,7 @@ public final class NodeStorage {
       return null;
     }
     return isAtServer(config)
-        ? StoreDatabase.at(server(config))
+        ? StoreDatabase.at(Servers.named(server(config), config.name()))
         : StoreDatabase.open(config.dataDir(), dialect(config), isFlushed(config));
   }
 

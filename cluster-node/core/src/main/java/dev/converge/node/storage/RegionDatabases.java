@@ -30,7 +30,7 @@ public final class RegionDatabases {
    */
   public static void require(NodeConfig config, RegionSettings region, PartitionLayout layout)
       throws StartupException {
-    try (RegionLock lock = RegionLock.setup(first(config))) {
+    try (RegionLock lock = RegionLock.ofWorker(first(config), region.worker())) {
       RegionSetup.place(config, region, layout, lock);
       StoredLayout.requireOfRegion(config, layout);
       RestoreMark.requireAbsent(config, layout);

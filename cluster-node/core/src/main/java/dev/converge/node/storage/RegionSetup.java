@@ -1,5 +1,6 @@
 package dev.converge.node.storage;
 
+import dev.converge.pekko.journal.Servers;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.RegionSettings;
 import dev.converge.node.lifecycle.StartupException;
@@ -154,7 +155,7 @@ final class RegionSetup {
 
   /** Creates the base schema and the lease table on a server. */
   static void prepare(DatabaseAddress server, DatabaseAddress first) {
-    try (Connection connection = server.connect()) {
+    try (Connection connection = Servers.connect(server)) {
       String named = BaseSchema.named(server);
       // A missing schema in the first database is more likely a mistake in its URL.
       if (named != null && !server.equals(first)) {

@@ -1,5 +1,6 @@
 package dev.converge.node.storage;
 
+import dev.converge.pekko.journal.Servers;
 import dev.converge.pekko.journal.BaseSchema;
 import dev.converge.pekko.journal.DatabaseAddress;
 import dev.converge.pekko.journal.JournalException;
@@ -17,7 +18,6 @@ import java.util.Objects;
 /** Short forms of the statements with which storage on PostgreSQL is inspected and set up. */
 final class Sql {
   private static final String NO_PRIVILEGE = "42501";
-  private static final int TIMEOUT_MILLIS = 15_000;
 
   private Sql() {}
 
@@ -27,8 +27,7 @@ final class Sql {
    * @throws JournalException if it fails
    */
   static <T> T transaction(DatabaseAddress server, BaseSchema.Query<T> work) {
-    try (Connection connection = server.connect()) {
-      connection.setNetworkTimeout(Runnable::run, TIMEOUT_MILLIS);
+    try (Connection connection = Servers.connect(server)) {
       connection.setAutoCommit(false);
       T result = work.run(connection, BaseSchema.of(connection));
       connection.commit();

@@ -35,7 +35,7 @@ public final class MonitoringFiles {
     return all;
   }
 
-  /** Returns the metrics that the alerts ask only of nodes with timers, or with projections. */
+  /** Returns the metrics that the alerts ask only of nodes with a feature, such as timers or leases. */
   public static Set<String> metricsOf(String feature) throws IOException {
     return found(RULES, "\\b(converge_" + feature + "_[a-z_]+)\\b");
   }
@@ -49,6 +49,8 @@ public final class MonitoringFiles {
     all.remove(WITH_PARTITIONS);
     all.removeAll(regionMetrics());
     all.removeAll(metricsOf("timer"));
+    all.removeAll(metricsOf("pool"));
+    all.removeAll(metricsOf("lease"));
     all.removeAll(metricsOf("projection"));
     return all;
   }

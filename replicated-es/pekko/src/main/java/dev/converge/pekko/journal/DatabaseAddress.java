@@ -1,5 +1,6 @@
 package dev.converge.pekko.journal;
 
+import dev.converge.pekko.journal.postgres.SessionLimits;
 import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
 import dev.converge.pekko.journal.database.Backend;
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  *     four fifths of this time, so that a writer that was paused in a transaction does not block
  *     its successor
  * @param flushed whether a commit is flushed to disk before it returns, so that it survives a power
- *     failure. PostgreSQL uses its own settings instead ({@code fsync}, {@code synchronous_commit})
+ *     failure. PostgreSQL always does so, unless the server runs without {@code fsync}
  */
 public record DatabaseAddress(
     Dialect dialect, String url, String user, String password, Duration patience, boolean flushed) {
@@ -80,8 +81,8 @@ public record DatabaseAddress(
   }
 
   /**
-   * Returns the address of a PostgreSQL database. The server must run with {@code fsync} and {@code
-   * synchronous_commit} on, which is the default.
+   * Returns the address of a PostgreSQL database. The server must run with {@code fsync} on,
+   * which is the default. Connections raise {@code synchronous_commit} if it is off.
    *
    * @param url {@code jdbc:postgresql://host:port/name}; with several hosts, as in {@code
    *     jdbc:postgresql://a,b/name}, the primary is used
@@ -155,7 +156,7 @@ public record DatabaseAddress(
    * length it confirms that it still owns its journals.
    */
   Duration idleLimit() {
-    return PostgresqlBackend.idleLimit(patience);
+    return SessionLimits.idleLimit(patience);
   }
 
   Backend backend() {

@@ -1,5 +1,7 @@
 package dev.converge.pekko.journal;
 
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.Optional;
 import dev.converge.pekko.journal.database.Standby;
 import dev.converge.pekko.journal.database.UpkeepThreads;
 import dev.converge.pekko.partition.PartitionLayout;
@@ -28,10 +30,19 @@ public final class JournalGroup implements AutoCloseable {
   private final UpkeepThreads threads = new UpkeepThreads();
   private final Committers ofFiles = new Committers(null);
 
-  /** Guarded by this. */
-  private final List<JournalPools> servers = new ArrayList<>();
+  /** Changed while holding this. Reading must not wait for a server that is being connected. */
+  private final List<JournalPools> servers = new CopyOnWriteArrayList<>();
 
+  private volatile String client = "";
   private volatile boolean isClosed;
+
+  /**
+   * The state of one connection pool.
+   *
+   * @param server its URL without secrets
+   * @param waiting the threads that wait for a connection
+   */
+  public record PoolUse(String server, String pool, int open, int busy, int limit, int waiting) {}
 
   /** Creates a group for the journals of a node with this layout. */
   public JournalGroup(PartitionLayout layout) {
@@ -71,6 +82,16 @@ public final class JournalGroup implements AutoCloseable {
         layout, new Claims(lease, /* isExclusive= */ false), System::nanoTime, wallMillis);
   }
 
+  /** Sets the name that servers show for the pools that open later; see {@link Servers#named}. */
+  public void nameConnections(String name) {
+    client = name;
+  }
+
+  /** Returns the state of the pools on servers. Does not block. */
+  public List<PoolUse> poolUse() {
+    return servers.stream().flatMap(JournalPools::use).toList();
+  }
+
   int partitions() {
     return partitions;
   }
@@ -104,14 +125,22 @@ public final class JournalGroup implements AutoCloseable {
   }
 
   /** Returns the pools of a journal's server, which stay open as long as the group. */
-  synchronized JournalPools server(DatabaseAddress address) {
+  JournalPools server(DatabaseAddress address) {
+    return find(address).orElseGet(() -> connect(address));
+  }
+
+  private Optional<JournalPools> find(DatabaseAddress address) {
     requireOpen();
-    for (JournalPools server : servers) {
-      if (server.serves(address)) {
-        return server;
-      }
+    return servers.stream().filter(server -> server.serves(address)).findFirst();
+  }
+
+  private synchronized JournalPools connect(DatabaseAddress address) {
+    Optional<JournalPools> found = find(address);
+    if (found.isPresent()) {
+      return found.get();
     }
-    JournalPools server = JournalPools.ofServer(address, partitions, threads.timers(), nanos);
+    JournalPools server =
+        JournalPools.ofServer(address, client, partitions, threads.timers(), nanos);
     servers.add(server);
     return server;
   }

@@ -1,5 +1,7 @@
 package dev.converge.pekko.journal;
 
+import com.zaxxer.hikari.HikariPoolMXBean;
+import java.util.stream.Stream;
 import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
 import dev.converge.pekko.threads.PauseWatch;
@@ -31,10 +33,11 @@ record JournalPools(
   }
 
   static JournalPools ofServer(
-      DatabaseAddress first, int partitions, ThreadScheduler timers, LongSupplier nanos) {
+      DatabaseAddress first, String client, int partitions, ThreadScheduler timers, LongSupplier nanos) {
     DatabaseAddress address = first.schema() == null ? first : first.withoutSchema();
-    HikariDataSource readers = address.start(address.readers(), partitions, timers);
-    HikariDataSource writers = writers(address, partitions, timers, readers);
+    DatabaseAddress named = Servers.named(address, client);
+    HikariDataSource readers = named.start(named.readers(), partitions, timers);
+    HikariDataSource writers = writers(named, partitions, timers, readers);
     return new JournalPools(
         address,
         readers,
@@ -63,6 +66,21 @@ record JournalPools(
     return journal.schema() == null
         ? address.equals(journal)
         : address.withoutSchema().equals(journal.withoutSchema());
+  }
+
+  Stream<JournalGroup.PoolUse> use() {
+    return Stream.of(use("readers", readers), use("writers", writers));
+  }
+
+  private JournalGroup.PoolUse use(String name, HikariDataSource pool) {
+    HikariPoolMXBean bean = pool.getHikariPoolMXBean();
+    return new JournalGroup.PoolUse(
+        address.toString(),
+        name,
+        bean.getTotalConnections(),
+        bean.getActiveConnections(),
+        pool.getMaximumPoolSize(),
+        bean.getThreadsAwaitingConnection());
   }
 
   /** Closes the connections. */

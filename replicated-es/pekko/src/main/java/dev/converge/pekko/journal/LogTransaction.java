@@ -83,6 +83,9 @@ final class LogTransaction {
   /** True if a commit failed with an unknown outcome. */
   private boolean doubtful;
 
+  /** The last commit count for which {@link #replicate} has succeeded. */
+  private long replicated = -1;
+
   private boolean lostCommits;
 
   /** See {@link ReplicaLog#timeline}. */
@@ -212,7 +215,11 @@ final class LogTransaction {
       turn.begin(connection, forced);
       try {
         checking();
-        Plan plan = plan(connection, driver, lock(connection), jobs);
+        HeadRow head = lock(connection);
+        while (replicate(connection, head)) {
+          head = lock(connection);
+        }
+        Plan plan = plan(connection, driver, head, jobs);
         if (plan.isChange()) {
           write(connection, plan);
           commitSurely(connection, turn, forced);
@@ -302,6 +309,27 @@ final class LogTransaction {
   }
 
   /**
+   * Waits until the synchronous standbys have a commit of unknown outcome that the locked head
+   * shows. If its own wait was ended, it is visible without them, and must not be announced yet.
+   * Committing the lock waits for all that precedes it.
+   *
+   * @return whether it has ended the transaction
+   */
+  boolean replicate(Connection connection, HeadRow head) throws SQLException {
+    boolean isUnconfirmed =
+        doubtful
+            && writing.turns().isAtServer()
+            && head.owner() == ownership.owner()
+            && head.commits() > commits
+            && head.commits() != replicated;
+    if (isUnconfirmed) {
+      connection.commit();
+      replicated = head.commits();
+    }
+    return isUnconfirmed;
+  }
+
+  /**
    * Decides what the jobs write. A plan that is not committed leaves no trace.
    *
    * @param driver the driver's connection behind {@code connection}
@@ -364,6 +392,7 @@ final class LogTransaction {
         writesAgain = true;
       }
       commits = row.commits();
+      replicated = -1;
       known = now;
       doubtful = false;
       connections.add(driver);
@@ -413,7 +442,10 @@ final class LogTransaction {
     doubtful = true;
   }
 
-  /** Takes the lock, so that it waits for a commit that is still in flight on the server. */
+  /**
+   * Takes the lock, so that it waits for a commit that is still in flight on the server. The lock is
+   * itself a commit, which waits for the synchronous standbys.
+   */
   boolean isCommitted(SQLException why) {
     try (Connection connection = writing.source().getConnection()) {
       HeadRow row = lock(connection);

@@ -95,7 +95,7 @@ final class SharedTransaction {
     logs.forEach(LogTransaction::checking);
     connection.setAutoCommit(false);
     try {
-      Map<LogTransaction, HeadRow> heads = SharedStatements.lock(connection, logs);
+      Map<LogTransaction, HeadRow> heads = lock(connection, logs);
       for (Map.Entry<LogTransaction, List<Job>> part : work.entrySet()) {
         LogTransaction log = part.getKey();
         HeadRow head = heads.get(log);
@@ -118,6 +118,17 @@ final class SharedTransaction {
       Rollback.after(e, connection);
       throw e;
     }
+  }
+
+  private static Map<LogTransaction, HeadRow> lock(Connection connection, List<LogTransaction> logs)
+      throws SQLException {
+    Map<LogTransaction, HeadRow> heads = SharedStatements.lock(connection, logs);
+    for (Map.Entry<LogTransaction, HeadRow> head : heads.entrySet()) {
+      if (head.getKey().replicate(connection, head.getValue())) {
+        return lock(connection, logs);
+      }
+    }
+    return heads;
   }
 
   /**

@@ -1,5 +1,7 @@
 package dev.converge.node.cli.local;
 
+import dev.converge.pekko.journal.postgres.SessionLimits;
+import dev.converge.pekko.journal.Servers;
 import dev.converge.node.lifecycle.StartupException;
 import dev.converge.pekko.journal.DatabaseAddress;
 import java.sql.Connection;
@@ -27,10 +29,10 @@ record LocalSchemas(String owner, List<String> names, String pattern) {
    * @param remedy the sentence that ends an error
    */
   void prepare(DatabaseAddress address, boolean fresh, String remedy) throws StartupException {
-    try (Connection connection = address.connect();
+    // A node that still runs holds locks on its tables.
+    SessionLimits limits = SessionLimits.ofLongWork(address.patience());
+    try (Connection connection = Servers.connect(address, limits);
         Statement statement = connection.createStatement()) {
-      // A node that still runs holds locks on its tables.
-      statement.execute("SET lock_timeout = '10s'");
       if (fresh) {
         // One by one: a single transaction would run out of locks with many partitions.
         for (String schema : existing(connection)) {

@@ -67,8 +67,8 @@ public interface Backend {
   WriteLock newLock(boolean flushed);
 
   /**
-   * Removes the statement timeout until the connection returns to its pool. A server that is busy
-   * with a long statement is as silent as one that is down.
+   * Removes the statement timeout until the connection returns to its pool. The statement then
+   * fails only if the server stops responding to other connections too.
    */
   default void unlimited(Connection connection) throws SQLException {}
 

@@ -1,12 +1,15 @@
 package dev.converge.pekko.journal.database;
 
+import java.util.Properties;
+import dev.converge.pekko.journal.postgres.Connector;
+import dev.converge.pekko.journal.postgres.SessionLimits;
 import com.zaxxer.hikari.HikariConfig;
 import dev.converge.pekko.sql.ColumnTypes;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 
-/** PostgreSQL. It is used through JDBC only, so that the driver is optional. */
+/** PostgreSQL. Only its {@link Connector} needs the driver, which is optional. */
 public final class PostgresqlBackend implements Backend {
   public static final PostgresqlBackend INSTANCE = new PostgresqlBackend();
 
@@ -28,11 +31,6 @@ public final class PostgresqlBackend implements Backend {
         + primary;
   }
 
-  /** Returns the time after which the server ends an idle transaction, and so frees its locks. */
-  public static Duration idleLimit(Duration lockTimeout) {
-    return Duration.ofMillis(lockTimeout.toMillis() * 4 / 5);
-  }
-
   @Override
   public ColumnTypes types() {
     return TYPES;
@@ -49,15 +47,21 @@ public final class PostgresqlBackend implements Backend {
   }
 
   @Override
+  public Connection connect(String url, String user, String password) throws SQLException {
+    return new Connector(url, user, password, new Properties(), SessionLimits.NONE, () -> 1)
+        .getConnection();
+  }
+
+  @Override
   public void configure(HikariConfig pool, Duration lockTimeout, boolean flushed) {
-    long millis = lockTimeout.toMillis();
-    pool.setConnectionInitSql(
-        "SET lock_timeout = "
-            + millis
-            + "; SET idle_in_transaction_session_timeout = "
-            + idleLimit(lockTimeout).toMillis());
-    // Detects a silent server. It is in seconds, and must exceed the lock timeout.
-    pool.addDataSourceProperty("socketTimeout", Long.toString(millis * 3 / 2 / 1_000 + 1));
+    pool.setDataSource(
+        new Connector(
+            pool.getJdbcUrl(),
+            pool.getUsername(),
+            pool.getPassword(),
+            pool.getDataSourceProperties(),
+            SessionLimits.of(lockTimeout),
+            pool::getMaximumPoolSize));
   }
 
   @Override
@@ -105,7 +109,7 @@ public final class PostgresqlBackend implements Backend {
     connection.setNetworkTimeout(Runnable::run, 0);
   }
 
-  /** The server isolates concurrent writers, and its own settings decide about flushing. */
+  /** The server isolates concurrent writers, and flushes every commit. */
   private static final class NoLock implements WriteLock, WriteLock.Turn {
     @Override
     public Backend backend() {

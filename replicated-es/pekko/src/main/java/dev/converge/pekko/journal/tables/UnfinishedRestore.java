@@ -1,5 +1,6 @@
 package dev.converge.pekko.journal.tables;
 
+import dev.converge.pekko.journal.Servers;
 import dev.converge.pekko.journal.DatabaseAddress;
 import dev.converge.pekko.journal.Dialect;
 import dev.converge.pekko.journal.JournalException;
@@ -49,7 +50,7 @@ public final class UnfinishedRestore {
     if (address.dialect() == Dialect.SQLITE && !Files.exists(address.file())) {
       return false; // an H2 file there awaits migration
     }
-    try (Connection connection = address.connect()) {
+    try (Connection connection = Servers.connect(address)) {
       if (address.schema() != null && connection.getSchema() == null) {
         return true; // the schema does not exist yet
       }
