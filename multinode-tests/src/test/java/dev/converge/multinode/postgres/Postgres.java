@@ -167,6 +167,14 @@ public final class Postgres implements AutoCloseable {
     until(name + " is reloaded", () -> sql("SHOW " + name).equals(List.of(value)));
   }
 
+  /** Makes the running server accept TLS, with a self-signed certificate. */
+  public void enableTls() {
+    Programs.run(
+        Programs.command(
+            "openssl", "req", "-x509", "-nodes", "-subj", "/CN=localhost", "-keyout", data.resolve("server.key"), "-out", data.resolve("server.crt")));
+    set("ssl", "on");
+  }
+
   /** Restarts this server on the port of another, which has ended, as a new DNS record would. */
   public Postgres takeAddressOf(Postgres other) {
     stop();

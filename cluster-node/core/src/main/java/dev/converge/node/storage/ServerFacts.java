@@ -1,5 +1,7 @@
 package dev.converge.node.storage;
 
+import dev.converge.pekko.journal.postgres.Connector;
+import dev.converge.pekko.journal.Servers;
 import dev.converge.pekko.journal.BaseSchema;
 import dev.converge.pekko.journal.DatabaseAddress;
 import java.sql.Connection;
@@ -20,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param forbidden Converge's schemas whose tables the user cannot write
  * @param disabled those of {@code fsync} and {@code full_page_writes} that are off
  * @param skipsStandbys whether commits do not wait for the configured synchronous standbys
+ * @param isPooled whether the URL leads to a pooler, which decides the number of server connections
  */
 record ServerFacts(
     String user,
@@ -34,6 +37,7 @@ record ServerFacts(
     List<String> disabled,
     boolean skipsStandbys,
     boolean hasTimeline,
+    boolean isPooled,
     ConnectionLimit limit) {
 
   /** The limit on connections that leaves the fewest free. */
@@ -81,7 +85,7 @@ record ServerFacts(
 
   /** Reads the facts on a connection of its own, and changes nothing. */
   static ServerFacts read(DatabaseAddress server) throws SQLException {
-    try (Connection connection = server.connect()) {
+    try (Connection connection = Servers.connect(server)) {
       connection.setNetworkTimeout(Runnable::run, TIMEOUT_MILLIS);
       try (Statement statement = connection.createStatement();
           ResultSet row = statement.executeQuery(SESSION)) {
@@ -99,6 +103,7 @@ record ServerFacts(
             Sql.strings(connection, DISABLED),
             row.getBoolean(8),
             BaseSchema.timeline(connection) != null,
+            Connector.isPooled(connection),
             limit(connection));
       }
     }

@@ -44,7 +44,7 @@ record ServerRules(
     addDurability(facts, findings);
     int needed = isWorker ? (index == 0 ? 16 : 14) : (layout.isPartitioned() ? 17 : 15);
     ServerFacts.ConnectionLimit limit = facts.limit();
-    if (limit.free() < needed) {
+    if (!facts.isPooled() && limit.free() < needed) {
       findings.add(
           warning(
               "%s is %d, which leaves %d connections free, but each %s opens up to %d; raise it",

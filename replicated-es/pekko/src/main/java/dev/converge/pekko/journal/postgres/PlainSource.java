@@ -10,6 +10,9 @@ import org.jspecify.annotations.Nullable;
 
 /** A source that has its own credentials and deadlines, and ignores those that a pool passes. */
 public abstract class PlainSource implements DataSource {
+  /** A pool reads this back, as the time to wait for a login when it closes. */
+  private volatile int loginTimeout;
+
   /** Creates a source. */
   protected PlainSource() {}
 
@@ -28,11 +31,13 @@ public abstract class PlainSource implements DataSource {
 
   @Override
   public int getLoginTimeout() {
-    return 0;
+    return loginTimeout;
   }
 
   @Override
-  public void setLoginTimeout(int seconds) {}
+  public void setLoginTimeout(int seconds) {
+    loginTimeout = seconds;
+  }
 
   @Override
   public Logger getParentLogger() throws SQLFeatureNotSupportedException {

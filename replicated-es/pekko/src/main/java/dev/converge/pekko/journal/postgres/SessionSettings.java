@@ -57,6 +57,13 @@ final class SessionSettings {
       statement.execute("SET TRANSACTION ISOLATION LEVEL " + level + "; " + forTransaction);
       statement.getMoreResults();
       return read(statement.getResultSet());
+    } catch (SQLException e) {
+      throw String.valueOf(e.getMessage()).contains("statement pooling mode")
+          ? new SQLException(
+              "the pooler is in statement mode, which has no transactions; set pool_mode = transaction",
+              e.getSQLState(),
+              e)
+          : e;
     }
   }
 
