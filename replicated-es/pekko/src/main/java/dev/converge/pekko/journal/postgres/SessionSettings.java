@@ -54,7 +54,7 @@ final class SessionSettings {
           default -> "READ COMMITTED";
         };
     try (Statement statement = driver.createStatement()) {
-      statement.execute("SET TRANSACTION ISOLATION LEVEL " + level + "; " + forTransaction);
+      statement.execute("SET LOCAL TRANSACTION ISOLATION LEVEL " + level + "; " + forTransaction);
       statement.getMoreResults();
       return read(statement.getResultSet());
     } catch (SQLException e) {
