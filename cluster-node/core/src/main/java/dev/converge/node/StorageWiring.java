@@ -1,6 +1,5 @@
 package dev.converge.node;
 
-import dev.converge.pekko.journal.Servers;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.converge.node.config.DatabaseConfig;
@@ -23,6 +22,7 @@ import dev.converge.pekko.SharedResources;
 import dev.converge.pekko.journal.DatabaseAddress;
 import dev.converge.pekko.journal.JournalBinding;
 import dev.converge.pekko.journal.JournalGroup;
+import dev.converge.pekko.journal.Servers;
 import dev.converge.pekko.memory.MemoryBudget;
 import dev.converge.pekko.partition.PartitionId;
 import dev.converge.pekko.partition.PartitionLayout;
@@ -103,7 +103,9 @@ record StorageWiring(
     }
     return RegionProvider.load("converge.actors.journal = jdbc")
         .actorJournal(
-            Servers.named(DatabaseAddress.postgresql(database.url(), database.user(), database.password()), config.name()));
+            Servers.named(
+                DatabaseAddress.postgresql(database.url(), database.user(), database.password()),
+                config.name()));
   }
 
   /** Prepares a worker, which opens a journal when the region assigns its partition. */
@@ -117,7 +119,8 @@ record StorageWiring(
     RegionProvider provider = RegionProvider.load("converge.region");
     Config remoting = ActorSettings.ofWorker(setup.config(), network, setup.raw());
     LeaseWiring leasing = LeaseWiring.start(setup, layout, lifetime);
-    Config journal = provider.actorJournal(Servers.named(RegionDatabases.first(setup.config()), setup.name()));
+    Config journal =
+        provider.actorJournal(Servers.named(RegionDatabases.first(setup.config()), setup.name()));
     SharedResources shared =
         startShared(setup, layout, Optional.of(leasing.leases()), telemetry, lifetime);
     Journals journals = new Journals(setup, shared.journals());

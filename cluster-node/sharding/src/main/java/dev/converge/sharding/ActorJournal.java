@@ -2,11 +2,11 @@ package dev.converge.sharding;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.converge.pekko.journal.Servers;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.converge.node.lifecycle.StartupException;
 import dev.converge.pekko.journal.DatabaseAddress;
+import dev.converge.pekko.journal.Servers;
 import java.io.IOException;
 import java.io.InputStream;
 import java.sql.Connection;

@@ -1,9 +1,9 @@
 package dev.converge.sharding;
 
-import dev.converge.pekko.journal.Servers;
 import dev.converge.node.region.LeaseTable;
 import dev.converge.node.region.ServerConnection;
 import dev.converge.pekko.journal.DatabaseAddress;
+import dev.converge.pekko.journal.Servers;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;

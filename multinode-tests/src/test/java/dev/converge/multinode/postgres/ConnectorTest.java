@@ -120,7 +120,8 @@ class ConnectorTest {
       LeaseTable.create(setup);
       loseStandby();
       FutureTask<Boolean> granted =
-          inBackground(() -> connection.use(it -> LeaseTable.acquire(it, "a", "b", Duration.ofHours(1))));
+          inBackground(
+              () -> connection.use(it -> LeaseTable.acquire(it, "a", "b", Duration.ofHours(1))));
       until("the wait has ended", () -> cancelWaits() == 0 && granted.isDone());
 
       assertThatThrownBy(granted::get).hasCauseInstanceOf(SQLException.class);
@@ -138,7 +139,8 @@ class ConnectorTest {
       CompletableFuture<Void> write = write(journal);
       int[] cancelled = {0};
       // The commit, the attempt to learn its outcome, and two later transactions.
-      until("the waits are cancelled", () -> (cancelled[0] += cancelWaits()) >= 4 && write.isDone());
+      until(
+          "the waits are cancelled", () -> (cancelled[0] += cancelWaits()) >= 4 && write.isDone());
 
       assertThatThrownBy(write::join).hasMessageContaining("it is unknown whether");
       assertThat(journal.entityRows("key", 0, 10)).isEmpty();

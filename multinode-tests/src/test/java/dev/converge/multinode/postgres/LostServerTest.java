@@ -19,7 +19,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Two workers and a plain node, whose server first loses its synchronous standby and then freezes. */
+/**
+ * Two workers and a plain node, whose server first loses its synchronous standby and then freezes.
+ */
 @Tag("integration")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class LostServerTest {
@@ -53,7 +55,10 @@ class LostServerTest {
     plain = node.settings(file).settings("converge.actors.journal = jdbc").launch(1);
     until(
         "each worker hosts two partitions",
-        () -> primary.sql("SELECT count(*) FROM converge_leases GROUP BY owner").equals(List.of("2", "2")));
+        () ->
+            primary
+                .sql("SELECT count(*) FROM converge_leases GROUP BY owner")
+                .equals(List.of("2", "2")));
     writeEverywhere("first");
     StoredNotes.store(plain.node(), primary, "plain");
   }
@@ -82,7 +87,10 @@ class LostServerTest {
   }
 
   private static double metric(String name) throws Exception {
-    return eu.http(1).exchange("GET", "/metrics", "").body().lines()
+    return eu.http(1)
+        .exchange("GET", "/metrics", "")
+        .body()
+        .lines()
         .filter(line -> line.startsWith(name + "{") && line.contains(primary.url(standby)))
         .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))))
         .sum();
@@ -115,7 +123,10 @@ class LostServerTest {
         .isLessThanOrEqualTo(2);
     until(
         "the status names the server",
-        () -> Deployment.converge("status", "--url", eu.url(1)).text().contains(primary.url(standby)));
+        () ->
+            Deployment.converge("status", "--url", eu.url(1))
+                .text()
+                .contains(primary.url(standby)));
 
     standby.start();
     writeEverywhere("second");

@@ -7,7 +7,9 @@ import java.nio.file.Path;
 import java.sql.DriverManager;
 import java.util.Random;
 
-/** A process of the installed PgBouncer in front of a server, with no setting for Converge's sake. */
+/**
+ * A process of the installed PgBouncer in front of a server, with no setting for Converge's sake.
+ */
 final class PgBouncer implements AutoCloseable {
   private final Path directory = Programs.newDirectory();
   private final int port = FreePorts.row(1, new Random());
@@ -18,7 +20,8 @@ final class PgBouncer implements AutoCloseable {
   PgBouncer(Postgres server, String mode, int size) throws IOException {
     Path users =
         Files.writeString(
-            directory.resolve("users"), "\"%s\" \"%s\"%n".formatted(Postgres.USER, Postgres.PASSWORD));
+            directory.resolve("users"),
+            "\"%s\" \"%s\"%n".formatted(Postgres.USER, Postgres.PASSWORD));
     String settings =
         """
         [databases]

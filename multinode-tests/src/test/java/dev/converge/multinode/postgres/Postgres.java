@@ -171,7 +171,16 @@ public final class Postgres implements AutoCloseable {
   public void enableTls() {
     Programs.run(
         Programs.command(
-            "openssl", "req", "-x509", "-nodes", "-subj", "/CN=localhost", "-keyout", data.resolve("server.key"), "-out", data.resolve("server.crt")));
+            "openssl",
+            "req",
+            "-x509",
+            "-nodes",
+            "-subj",
+            "/CN=localhost",
+            "-keyout",
+            data.resolve("server.key"),
+            "-out",
+            data.resolve("server.crt")));
     set("ssl", "on");
   }
 

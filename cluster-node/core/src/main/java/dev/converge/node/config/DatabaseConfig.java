@@ -9,8 +9,8 @@ import dev.converge.pekko.journal.DatabaseAddress;
  * @param url the JDBC URL for PostgreSQL; empty for embedded databases, which use the data
  *     directory
  * @param user the user name for PostgreSQL
- * @param password the password for PostgreSQL; may be empty. With the setting {@code password-file},
- *     it is an opaque reference to that file
+ * @param password the password for PostgreSQL; may be empty. With the setting {@code
+ *     password-file}, it is an opaque reference to that file
  * @param durability the failures that an acknowledged write survives
  */
 public record DatabaseConfig(

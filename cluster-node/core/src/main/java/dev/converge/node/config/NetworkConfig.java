@@ -56,7 +56,10 @@ public final class NetworkConfig {
   }
 
   private static Optional<DatabaseConfig> database(Section section) {
-    if (!section.has("url") && !section.has("user") && !section.has("password") && !section.has("password-file")) {
+    if (!section.has("url")
+        && !section.has("user")
+        && !section.has("password")
+        && !section.has("password-file")) {
       section.finish();
       return Optional.empty();
     }

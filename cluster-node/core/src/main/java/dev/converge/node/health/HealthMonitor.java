@@ -1,10 +1,10 @@
 package dev.converge.node.health;
 
-import dev.converge.pekko.journal.DatabaseAddress;
 import dev.converge.node.store.StoreCondition;
 import dev.converge.pekko.Partition;
 import dev.converge.pekko.Partitions;
 import dev.converge.pekko.journal.CommitFailure;
+import dev.converge.pekko.journal.DatabaseAddress;
 import dev.converge.pekko.membership.Replicas;
 import dev.converge.pekko.partition.PartitionLayout;
 import dev.converge.pekko.threads.ThreadScheduler;

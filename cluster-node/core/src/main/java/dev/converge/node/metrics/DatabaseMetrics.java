@@ -44,10 +44,12 @@ final class DatabaseMetrics {
   void registerLeases(PartitionLeases leases) {
     GaugeWithCallback.builder()
         .name("converge_lease_age_seconds")
-        .help("Time since this worker renewed its partitions' leases on a server; 0 if it has none.")
+        .help(
+            "Time since this worker renewed its partitions' leases on a server; 0 if it has none.")
         .labelNames("server")
         .callback(
-            series -> leases.ages().forEach((server, age) -> series.call(age.toMillis() / 1e3, server)))
+            series ->
+                leases.ages().forEach((server, age) -> series.call(age.toMillis() / 1e3, server)))
         .register(registry);
     CounterWithCallback.builder()
         .name("converge_lease_failures")

@@ -1,11 +1,11 @@
 package dev.converge.node.metrics;
 
-import dev.converge.node.region.PartitionLeases;
-import dev.converge.pekko.journal.JournalGroup;
 import dev.converge.node.files.FileService;
 import dev.converge.node.index.Indexes;
+import dev.converge.node.region.PartitionLeases;
 import dev.converge.pekko.FeedReaders;
 import dev.converge.pekko.FinalFeed;
+import dev.converge.pekko.journal.JournalGroup;
 import io.prometheus.metrics.expositionformats.ExpositionFormatWriter;
 import io.prometheus.metrics.expositionformats.OpenMetricsTextFormatWriter;
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;

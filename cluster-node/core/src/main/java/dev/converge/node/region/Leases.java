@@ -1,6 +1,5 @@
 package dev.converge.node.region;
 
-import java.util.concurrent.atomic.AtomicLong;
 import dev.converge.node.config.TimeFactor;
 import dev.converge.pekko.journal.DatabaseAddress;
 import dev.converge.pekko.threads.Scheduler;
@@ -18,6 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -1,26 +1,24 @@
 package dev.converge.node.region;
 
-import java.util.stream.Collectors;
-import java.util.function.BinaryOperator;
-import java.util.Comparator;
-import java.util.Optional;
-import java.util.HashMap;
-import java.time.Duration;
-import dev.converge.pekko.journal.Servers;
 import dev.converge.node.config.TimeFactor;
 import dev.converge.pekko.journal.DatabaseAddress;
 import dev.converge.pekko.journal.FencedException;
 import dev.converge.pekko.journal.JournalException;
 import dev.converge.pekko.journal.JournalGroup;
 import dev.converge.pekko.journal.JournalLease;
+import dev.converge.pekko.journal.Servers;
 import dev.converge.pekko.partition.PartitionLayout;
 import dev.converge.pekko.threads.Scheduler;
 import dev.converge.pekko.threads.ThreadScheduler;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -28,9 +26,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BinaryOperator;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,14 +1,13 @@
 package dev.converge.node.region;
 
-import dev.converge.pekko.journal.database.WriteLock;
-import javax.sql.DataSource;
-import java.time.Duration;
-import dev.converge.pekko.journal.postgres.SessionLimits;
-import dev.converge.pekko.journal.Servers;
 import dev.converge.pekko.journal.DatabaseAddress;
+import dev.converge.pekko.journal.Servers;
+import dev.converge.pekko.journal.database.WriteLock;
+import dev.converge.pekko.journal.postgres.SessionLimits;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Statement;
+import java.time.Duration;
+import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -1,17 +1,17 @@
 package dev.converge.node.storage;
 
-import java.time.Duration;
-import dev.converge.pekko.journal.postgres.SessionLimits;
-import dev.converge.pekko.journal.Servers;
 import dev.converge.node.region.LeaseTable;
 import dev.converge.pekko.journal.BaseSchema;
 import dev.converge.pekko.journal.DatabaseAddress;
+import dev.converge.pekko.journal.Servers;
+import dev.converge.pekko.journal.postgres.SessionLimits;
 import dev.converge.pekko.membership.CopiedJournal;
 import dev.converge.pekko.partition.PartitionId;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
@@ -33,7 +33,8 @@ final class MovedTables implements AutoCloseable {
 
   static MovedTables at(DatabaseAddress server, PartitionId partition) {
     try {
-      Connection connection = Servers.connect(server, SessionLimits.ofLongWork(Duration.ofMinutes(1)));
+      Connection connection =
+          Servers.connect(server, SessionLimits.ofLongWork(Duration.ofMinutes(1)));
       try {
         return new MovedTables(connection, server, partition);
       } catch (SQLException | RuntimeException e) {

@@ -1,6 +1,5 @@
 package dev.converge.node.storage;
 
-import dev.converge.pekko.journal.Servers;
 import com.typesafe.config.Config;
 import dev.converge.node.config.DatabaseConfig;
 import dev.converge.node.config.EntitiesConfig;
@@ -18,6 +17,7 @@ import dev.converge.pekko.journal.Dialect;
 import dev.converge.pekko.journal.JournalDatabase;
 import dev.converge.pekko.journal.JournalException;
 import dev.converge.pekko.journal.JournalGroup;
+import dev.converge.pekko.journal.Servers;
 import dev.converge.pekko.journal.tables.UnfinishedRestore;
 import dev.converge.pekko.membership.BootId;
 import dev.converge.pekko.membership.ReplicasSettings;

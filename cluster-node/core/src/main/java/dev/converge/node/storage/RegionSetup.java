@@ -1,6 +1,5 @@
 package dev.converge.node.storage;
 
-import dev.converge.pekko.journal.Servers;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.RegionSettings;
 import dev.converge.node.lifecycle.StartupException;
@@ -8,6 +7,7 @@ import dev.converge.node.region.LeaseTable;
 import dev.converge.node.store.bucket.Buckets;
 import dev.converge.pekko.journal.BaseSchema;
 import dev.converge.pekko.journal.DatabaseAddress;
+import dev.converge.pekko.journal.Servers;
 import dev.converge.pekko.membership.CopiedJournal;
 import dev.converge.pekko.partition.PartitionId;
 import dev.converge.pekko.partition.PartitionLayout;

@@ -1,10 +1,10 @@
 package dev.converge.node.storage;
 
-import dev.converge.pekko.journal.Servers;
 import dev.converge.pekko.journal.BaseSchema;
 import dev.converge.pekko.journal.DatabaseAddress;
 import dev.converge.pekko.journal.JournalException;
 import dev.converge.pekko.journal.JournalGroup;
+import dev.converge.pekko.journal.Servers;
 import dev.converge.pekko.partition.PartitionId;
 import java.sql.Connection;
 import java.sql.PreparedStatement;

@@ -35,7 +35,9 @@ public final class MonitoringFiles {
     return all;
   }
 
-  /** Returns the metrics that the alerts ask only of nodes with a feature, such as timers or leases. */
+  /**
+   * Returns the metrics that the alerts ask only of nodes with a feature, such as timers or leases.
+   */
   public static Set<String> metricsOf(String feature) throws IOException {
     return found(RULES, "\\b(converge_" + feature + "_[a-z_]+)\\b");
   }

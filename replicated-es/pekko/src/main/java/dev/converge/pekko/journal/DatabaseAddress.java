@@ -1,6 +1,5 @@
 package dev.converge.pekko.journal;
 
-import dev.converge.pekko.journal.postgres.SessionLimits;
 import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
 import dev.converge.pekko.journal.database.Backend;
@@ -9,6 +8,7 @@ import dev.converge.pekko.journal.database.H2Backend;
 import dev.converge.pekko.journal.database.PostgresqlBackend;
 import dev.converge.pekko.journal.database.SetupException;
 import dev.converge.pekko.journal.database.SqliteBackend;
+import dev.converge.pekko.journal.postgres.SessionLimits;
 import dev.converge.pekko.partition.PartitionId;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -81,8 +81,8 @@ public record DatabaseAddress(
   }
 
   /**
-   * Returns the address of a PostgreSQL database. The server must run with {@code fsync} on,
-   * which is the default. Connections raise {@code synchronous_commit} if it is off.
+   * Returns the address of a PostgreSQL database. The server must run with {@code fsync} on, which
+   * is the default. Connections raise {@code synchronous_commit} if it is off.
    *
    * @param url {@code jdbc:postgresql://host:port/name}; with several hosts, as in {@code
    *     jdbc:postgresql://a,b/name}, the primary is used

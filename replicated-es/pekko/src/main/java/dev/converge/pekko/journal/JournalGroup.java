@@ -1,15 +1,14 @@
 package dev.converge.pekko.journal;
 
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.Optional;
 import dev.converge.pekko.journal.database.Standby;
 import dev.converge.pekko.journal.database.UpkeepThreads;
 import dev.converge.pekko.partition.PartitionLayout;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.LongSupplier;
 
 /**

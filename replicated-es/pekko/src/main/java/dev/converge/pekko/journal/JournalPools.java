@@ -1,12 +1,12 @@
 package dev.converge.pekko.journal;
 
-import com.zaxxer.hikari.HikariPoolMXBean;
-import java.util.stream.Stream;
 import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
+import com.zaxxer.hikari.HikariPoolMXBean;
 import dev.converge.pekko.threads.PauseWatch;
 import dev.converge.pekko.threads.ThreadScheduler;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,7 +33,11 @@ record JournalPools(
   }
 
   static JournalPools ofServer(
-      DatabaseAddress first, String client, int partitions, ThreadScheduler timers, LongSupplier nanos) {
+      DatabaseAddress first,
+      String client,
+      int partitions,
+      ThreadScheduler timers,
+      LongSupplier nanos) {
     DatabaseAddress address = first.schema() == null ? first : first.withoutSchema();
     DatabaseAddress named = Servers.named(address, client);
     HikariDataSource readers = named.start(named.readers(), partitions, timers);

@@ -443,8 +443,8 @@ final class LogTransaction {
   }
 
   /**
-   * Takes the lock, so that it waits for a commit that is still in flight on the server. The lock is
-   * itself a commit, which waits for the synchronous standbys.
+   * Takes the lock, so that it waits for a commit that is still in flight on the server. The lock
+   * is itself a commit, which waits for the synchronous standbys.
    */
   boolean isCommitted(SQLException why) {
     try (Connection connection = writing.source().getConnection()) {

@@ -42,8 +42,8 @@ public final class Servers {
   }
 
   /**
-   * Returns an address whose connections have the {@code application_name} "converge CLIENT", unless
-   * the URL has its own. Use it only to connect: URLs identify servers.
+   * Returns an address whose connections have the {@code application_name} "converge CLIENT",
+   * unless the URL has its own. Use it only to connect: URLs identify servers.
    */
   public static DatabaseAddress named(DatabaseAddress address, String client) {
     String url = address.url();
@@ -52,7 +52,10 @@ public final class Servers {
     }
     return new DatabaseAddress(
         address.dialect(),
-        url + (url.contains("?") ? "&" : "?") + NAME + URLEncoder.encode(("converge " + client).strip(), UTF_8),
+        url
+            + (url.contains("?") ? "&" : "?")
+            + NAME
+            + URLEncoder.encode(("converge " + client).strip(), UTF_8),
         address.user(),
         address.password(),
         address.patience(),

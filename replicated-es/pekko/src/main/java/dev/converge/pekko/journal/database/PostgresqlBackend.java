@@ -1,13 +1,13 @@
 package dev.converge.pekko.journal.database;
 
-import java.util.Properties;
+import com.zaxxer.hikari.HikariConfig;
 import dev.converge.pekko.journal.postgres.Connector;
 import dev.converge.pekko.journal.postgres.SessionLimits;
-import com.zaxxer.hikari.HikariConfig;
 import dev.converge.pekko.sql.ColumnTypes;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.Properties;
 
 /** PostgreSQL. Only its {@link Connector} needs the driver, which is optional. */
 public final class PostgresqlBackend implements Backend {

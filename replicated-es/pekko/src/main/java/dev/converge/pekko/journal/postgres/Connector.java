@@ -13,8 +13,8 @@ import java.util.function.IntSupplier;
  * The source of all connections to PostgreSQL, one for each pool.
  *
  * <p>A server process outlives a connection that was abandoned during a statement, and no timeout
- * ends its wait for a synchronous standby. Ending it by force would reveal a commit that the standby
- * lacks. It therefore counts toward the pool's size until it has finished. Thread-safe.
+ * ends its wait for a synchronous standby. Ending it by force would reveal a commit that the
+ * standby lacks. It therefore counts toward the pool's size until it has finished. Thread-safe.
  */
 public final class Connector extends PlainSource {
   private final Login login;

@@ -86,7 +86,8 @@ final class Login {
     sent.removeIf(option -> option.startsWith(SCHEMA + "="));
     sent.add("connectTimeout=" + step);
     sent.add(RESPONSE + "=" + step);
-    String ordered = isOfMany ? base.replace(hosts.group(1), order(hosts.group(1), preferred)) : base;
+    String ordered =
+        isOfMany ? base.replace(hosts.group(1), order(hosts.group(1), preferred)) : base;
     String url = ordered + "?" + String.join("&", sent);
     try {
       return DriverManager.getConnection(url, properties);
@@ -101,7 +102,8 @@ final class Login {
 
   private static String order(String hosts, String preferred) {
     return Stream.of(hosts.split(","))
-        .sorted(Comparator.comparing(it -> !preferred.equals(it) && !preferred.equals(it + ":5432")))
+        .sorted(
+            Comparator.comparing(it -> !preferred.equals(it) && !preferred.equals(it + ":5432")))
         .collect(Collectors.joining(","));
   }
 

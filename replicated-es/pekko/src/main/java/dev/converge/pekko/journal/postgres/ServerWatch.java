@@ -21,9 +21,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The observer of all connections of this JVM to one address. A timeout cannot tell a long statement
- * from a frozen server, and does not cover writes to a socket. So while a call is stalled, the watch
- * inspects the server on one further connection, and ends the connections that cannot succeed:
+ * The observer of all connections of this JVM to one address. A timeout cannot tell a long
+ * statement from a frozen server, and does not cover writes to a socket. So while a call is
+ * stalled, the watch inspects the server on one further connection, and ends the connections that
+ * cannot succeed:
  *
  * <ul>
  *   <li>all to a former server, once the address leads to another;
@@ -188,7 +189,8 @@ final class ServerWatch {
     } catch (SQLException e) {
       boolean isLost = isSilentForLong(e, began);
       ended.removeIf(
-          session -> !isLost || !stalled.containsKey(session) || !isStill(session, stalled.get(session)));
+          session ->
+              !isLost || !stalled.containsKey(session) || !isStill(session, stalled.get(session)));
       reason = "it does not respond";
     }
     if (!ended.isEmpty()) {

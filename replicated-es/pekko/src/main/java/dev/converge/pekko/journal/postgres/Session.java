@@ -35,7 +35,9 @@ final class Session {
   private boolean isUnlimited;
   private int isolation = Connection.TRANSACTION_READ_COMMITTED;
 
-  /** A call that began at a {@link System#nanoTime}. Its process is null while a pooler has none. */
+  /**
+   * A call that began at a {@link System#nanoTime}. Its process is null while a pooler has none.
+   */
   record Wait(long since, @Nullable ServerProcess process) {
     boolean isStalled() {
       return System.nanoTime() - since > ServerWatch.STALL.toNanos();
@@ -56,7 +58,8 @@ final class Session {
     int threshold = postgres.getPrepareThreshold();
     postgres.setPrepareThreshold(0); // a named statement would stay in a pooler's session
     if (isUnlimited) {
-      driver.setNetworkTimeout(Runnable::run, ServerWatch.RESPONSE_MILLIS); // nothing watches it yet
+      driver.setNetworkTimeout(
+          Runnable::run, ServerWatch.RESPONSE_MILLIS); // nothing watches it yet
     }
     ServerProcess first = settings.applyAtLogin(driver, postgres.getBackendPID());
     if (isUnlimited) {
@@ -137,8 +140,8 @@ final class Session {
         type);
   }
 
-  private static @Nullable Object invoke(Object target, Method method, Object @Nullable [] arguments)
-      throws SQLException {
+  private static @Nullable Object invoke(
+      Object target, Method method, Object @Nullable [] arguments) throws SQLException {
     try {
       return method.invoke(target, arguments);
     } catch (InvocationTargetException e) {

@@ -18,7 +18,13 @@ final class SessionSettings {
 
   /** With these, the server frees the session of a vanished machine after a minute. */
   private static final Map<String, String> KEEPALIVE =
-      Map.of("tcp_keepalives_idle", "30", "tcp_keepalives_interval", "10", "tcp_keepalives_count", "3");
+      Map.of(
+          "tcp_keepalives_idle",
+          "30",
+          "tcp_keepalives_interval",
+          "10",
+          "tcp_keepalives_count",
+          "3");
 
   private final Map<String, String> values = new TreeMap<>();
   private final String forTransaction;
@@ -35,7 +41,8 @@ final class SessionSettings {
   /**
    * Applies the settings to a new connection, unless it leads to a pooler.
    *
-   * @param announced the process id of the login. A pooler invents one, which differs from the result
+   * @param announced the process id of the login. A pooler invents one, which differs from the
+   *     result
    */
   ServerProcess applyAtLogin(Connection driver, int announced) throws SQLException {
     Map<String, String> all = new TreeMap<>(values);

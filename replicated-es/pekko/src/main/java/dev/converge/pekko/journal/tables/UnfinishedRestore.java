@@ -1,10 +1,10 @@
 package dev.converge.pekko.journal.tables;
 
-import dev.converge.pekko.journal.Servers;
 import dev.converge.pekko.journal.DatabaseAddress;
 import dev.converge.pekko.journal.Dialect;
 import dev.converge.pekko.journal.JournalException;
 import dev.converge.pekko.journal.ReplicaLog;
+import dev.converge.pekko.journal.Servers;
 import java.nio.file.Files;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
