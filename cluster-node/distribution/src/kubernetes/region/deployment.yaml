@@ -44,9 +44,6 @@ spec:
             - name: POD_TEMPLATE_HASH
               valueFrom:
                 fieldRef: { fieldPath: "metadata.labels['pod-template-hash']" }
-            - name: CONVERGE_DATABASE_PASSWORD
-              valueFrom:
-                secretKeyRef: { name: converge-database, key: password }
             - { name: CONVERGE_LOG, value: json }
           ports:
             - { name: https, containerPort: 8551 }
@@ -91,5 +88,8 @@ spec:
               - configMap: { name: converge-worker }
               - secret: { name: converge-worker-tls }
               - secret: { name: converge-tokens }
+              - secret:
+                  name: converge-database
+                  items: [{ key: password, path: database-password }]
         - name: tmp
           emptyDir: {}

@@ -67,8 +67,10 @@ public final class Postgres implements AutoCloseable {
               "--wal-segsize=1"));
       empty.write(
           "pg_hba.conf",
-          "host all,replication postgres 127.0.0.1/32 trust\n"
-              + "host all all 127.0.0.1/32 scram-sha-256\n",
+          """
+          host all,replication postgres 127.0.0.1/32 trust
+          host all all 127.0.0.1/32 scram-sha-256
+          """,
           StandardOpenOption.TRUNCATE_EXISTING);
       // No test here ends the operating system, so its cache is as good as the disk.
       empty.write(
