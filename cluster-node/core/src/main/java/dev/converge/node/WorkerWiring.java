@@ -1,6 +1,7 @@
 package dev.converge.node;
 
 import com.typesafe.config.Config;
+import com.typesafe.config.ConfigValueFactory;
 import dev.converge.node.health.Cause;
 import dev.converge.node.lifecycle.StartupException;
 import dev.converge.node.region.RegionMember;
@@ -27,6 +28,9 @@ record WorkerWiring(
   void join(ConvergeNode node, ClassLoader loader, StartedParts parts) throws StartupException {
     ActorPlugins plugins = runsPlugins ? loadPlugins(loader) : ActorPlugins.NONE;
     Config config = remoting.withFallback(plugins.settings()).withFallback(actorJournal);
+    if (plugins.all().isEmpty()) {
+      config = config.withValue(RegionMember.DEDICATED, ConfigValueFactory.fromAnyRef(true));
+    }
     parts.add("handover", member::handOver);
     try {
       member.join(config, loader, system -> plugins.start(system, node));

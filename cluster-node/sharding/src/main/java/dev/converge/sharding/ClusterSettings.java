@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValueFactory;
 import dev.converge.node.config.TimeFactor;
+import dev.converge.node.region.RegionMember;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.UnaryOperator;
@@ -28,22 +29,31 @@ final class ClusterSettings {
           "converge-region-sharding.rebalance-interval",
           "converge-region-sharding.retry-interval");
 
+  private static final String TICK = "pekko.scheduler.tick-duration";
+
   private ClusterSettings() {}
 
   /** Adds the defaults to a worker's own settings, and shortens the times by a test's factor. */
   static Config of(Config own, ClassLoader loader, TimeFactor time) {
+    boolean isDedicated = own.hasPath(RegionMember.DEDICATED);
     Config config =
         own.withFallback(ConfigFactory.defaultOverrides(loader))
             .withFallback(
-                ConfigFactory.parseResources(
-                    ClusterSettings.class.getClassLoader(), "converge-region.conf"))
+                isDedicated ? resource("converge-region-dedicated.conf") : ConfigFactory.empty())
+            .withFallback(resource("converge-region.conf"))
             .withFallback(ConfigFactory.parseResources(loader, "converge-actors.conf"))
             .withFallback(ConfigFactory.defaultReferenceUnresolved(loader))
             .resolve();
     // Without a factor they stay unread, because Pekko also accepts "off" for some of them.
-    return time.equals(TimeFactor.NONE)
-        ? config
-        : shorten(shorten(config, TIMEOUTS, time::timeout), INTERVALS, time::interval);
+    if (time.equals(TimeFactor.NONE)) {
+      return config;
+    }
+    Config shorter = shorten(shorten(config, TIMEOUTS, time::timeout), INTERVALS, time::interval);
+    return isDedicated ? shorten(shorter, List.of(TICK), time::interval) : shorter;
+  }
+
+  private static Config resource(String name) {
+    return ConfigFactory.parseResources(ClusterSettings.class.getClassLoader(), name);
   }
 
   private static Config shorten(Config config, List<String> paths, UnaryOperator<Duration> how) {

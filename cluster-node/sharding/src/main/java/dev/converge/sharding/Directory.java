@@ -1,19 +1,15 @@
 package dev.converge.sharding;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.converge.pekko.region.Region.WorkerState;
+import dev.converge.sharding.Message.Reported;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.apache.pekko.actor.AbstractActor;
@@ -27,37 +23,31 @@ import org.apache.pekko.cluster.Cluster;
 import org.apache.pekko.cluster.ClusterEvent.CurrentClusterState;
 import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.MemberStatus;
-import org.apache.pekko.cluster.ddata.DistributedData;
-import org.apache.pekko.cluster.ddata.Key;
-import org.apache.pekko.cluster.ddata.LWWMap;
-import org.apache.pekko.cluster.ddata.LWWMapKey;
-import org.apache.pekko.cluster.ddata.Replicator;
-import org.apache.pekko.cluster.ddata.SelfUniqueAddress;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * The members of one cluster, with the reports that they spread through Pekko Distributed Data. A
- * report stays readable while its worker is unreachable. Thread-safe; nothing blocks.
+ * The members of one cluster, with the reports that they send to each other. A report stays
+ * readable while its worker is unreachable. Thread-safe; nothing blocks.
  */
 final class Directory {
   /** Begins the cluster role that carries a worker's name. */
   static final String ROLE = "converge-node-";
 
-  private static final Logger LOG = LoggerFactory.getLogger(Directory.class);
-  private static final Key<LWWMap<String, String>> KEY = LWWMapKey.create("converge-workers");
-  private static final ObjectMapper JSON =
-      JsonMapper.builder().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES).build();
+  /** The cluster role of workers that read batches and reports, unlike those of release 3. */
+  static final String PROTOCOL = "converge-protocol-2";
 
+  private static final String INBOX = "converge-reports";
+
+  private final ActorSystem system;
   private final Cluster cluster;
-  private final ActorRef replicator;
-  private final SelfUniqueAddress self;
-  private final ActorRef subscriber;
+  private final ReleaseThreeReports releaseThree;
 
   /** By the member's unique number, so that a restarted worker does not inherit a report. */
-  private volatile Map<String, Report> reports = Map.of();
+  private final Map<Long, Report> reports = new ConcurrentHashMap<>();
 
   private volatile Report own = Report.NONE;
+
+  /** The members at the last {@link #publish}. Confined to its caller. */
+  private Set<Long> informed = Set.of();
 
   /** What a worker says about itself. Field names are part of the wire format. */
   record Report(List<Integer> partitions, Map<String, String> facts, boolean hasDatabase) {
@@ -65,37 +55,48 @@ final class Directory {
   }
 
   Directory(ActorSystem system) {
+    this.system = system;
     cluster = Cluster.get(system);
-    replicator = DistributedData.get(system).replicator();
-    self = DistributedData.get(system).selfUniqueAddress();
-    subscriber =
-        ((ExtendedActorSystem) system)
-            .systemActorOf(
-                Props.create(Subscriber.class, () -> new Subscriber()), "converge-workers");
-    replicator.tell(new Replicator.Subscribe<>(KEY, subscriber), subscriber);
+    releaseThree = new ReleaseThreeReports(system);
+    ((ExtendedActorSystem) system)
+        .systemActorOf(
+            Props.create(Inbox.class, () -> new Inbox()).withDispatcher(Exchange.DISPATCHER),
+            INBOX);
   }
 
-  /** Spreads this worker's report if it has changed. The leader removes those of former members. */
-  void publish(Report report) {
+  /**
+   * Sends this worker's report to the members that lack it, and forgets those of former members.
+   *
+   * @param isRepeated whether to send it to all, because a message can be lost
+   */
+  void publish(Report report, boolean isRepeated) {
+    boolean isForAll = isRepeated || !report.equals(own);
     own = report;
-    String id = idOf(cluster.selfMember());
-    if (!report.equals(reports.get(id))) {
-      String json = JSON.valueToTree(report).toString();
-      update(map -> map.put(self, id, json));
-    }
+    Reported message = new Reported(cluster.selfUniqueAddress().longUid(), report);
     CurrentClusterState state = cluster.state();
-    if (cluster.selfAddress().equals(state.getLeader())) {
-      Set<String> former = new HashSet<>(reports.keySet());
-      state.getMembers().forEach(member -> former.remove(idOf(member)));
-      former.forEach(other -> update(map -> map.remove(self, other)));
+    Set<Long> present = new HashSet<>();
+    boolean hasReleaseThree = false;
+    for (Member member : state.getMembers()) {
+      long id = idOf(member);
+      present.add(id);
+      if (!member.hasRole(PROTOCOL)) {
+        hasReleaseThree = true;
+      } else if (id != message.member() && (isForAll || !informed.contains(id))) {
+        system
+            .actorSelection(member.address() + "/system/" + INBOX)
+            .tell(message, ActorRef.noSender());
+      }
     }
-  }
-
-  private void update(Function<LWWMap<String, String>, LWWMap<String, String>> change) {
-    replicator.tell(
-        new Replicator.Update<>(
-            KEY, LWWMap.<String, String>create(), Replicator.writeLocal(), change),
-        subscriber);
+    informed = present;
+    if (isRepeated) {
+      reports.keySet().retainAll(present);
+    }
+    if (hasReleaseThree) {
+      releaseThree.publish(report);
+    }
+    if (cluster.selfAddress().equals(state.getLeader())) {
+      releaseThree.retain(present);
+    }
   }
 
   List<WorkerState> workers() {
@@ -162,13 +163,16 @@ final class Directory {
   }
 
   private Report reportOf(Member member) {
-    return member.uniqueAddress().equals(cluster.selfUniqueAddress())
-        ? own
-        : reports.getOrDefault(idOf(member), Report.NONE);
+    if (member.uniqueAddress().equals(cluster.selfUniqueAddress())) {
+      return own;
+    }
+    return member.hasRole(PROTOCOL)
+        ? reports.getOrDefault(idOf(member), Report.NONE)
+        : releaseThree.of(idOf(member));
   }
 
-  private static String idOf(Member member) {
-    return Long.toString(member.uniqueAddress().longUid());
+  private static long idOf(Member member) {
+    return member.uniqueAddress().longUid();
   }
 
   private static String nameOf(Member member) {
@@ -179,37 +183,11 @@ final class Directory {
         .orElse(member.address().hostPort());
   }
 
-  /** Parses only the reports that have changed, since each worker changes its own every second. */
-  private void changed(Map<String, String> before, Map<String, String> entries) {
-    Map<String, Report> read = new HashMap<>();
-    entries.forEach(
-        (id, json) -> {
-          try {
-            Report known = json.equals(before.get(id)) ? reports.get(id) : null;
-            read.put(id, known != null ? known : JSON.readValue(json, Report.class));
-          } catch (JsonProcessingException e) {
-            LOG.debug("ignoring an unreadable report of a worker", e);
-          }
-        });
-    reports = read;
-  }
-
-  private final class Subscriber extends AbstractActor {
-    private Map<String, String> entries = Map.of();
-
+  private final class Inbox extends AbstractActor {
     @Override
-    @SuppressWarnings("unchecked") // it subscribes to one key
     public Receive createReceive() {
       return receiveBuilder()
-          .match(
-              Replicator.Changed.class,
-              change -> {
-                Map<String, String> before = entries;
-                entries =
-                    ((Replicator.Changed<LWWMap<String, String>>) change).dataValue().getEntries();
-                changed(before, entries);
-              })
-          .matchAny(other -> {})
+          .match(Reported.class, it -> reports.put(it.member(), it.report()))
           .build();
     }
   }

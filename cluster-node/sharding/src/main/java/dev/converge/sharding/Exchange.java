@@ -4,6 +4,7 @@ import dev.converge.pekko.region.Region.Delivery;
 import dev.converge.pekko.region.Region.Request;
 import dev.converge.pekko.threads.Failures;
 import dev.converge.pekko.threads.Scheduler;
+import dev.converge.sharding.Message.Batch;
 import dev.converge.sharding.Message.Call;
 import dev.converge.sharding.Message.Locate;
 import dev.converge.sharding.Message.Located;
@@ -12,8 +13,11 @@ import dev.converge.sharding.Message.Reply;
 import dev.converge.sharding.Routes.Route;
 import dev.converge.sharding.Services.Result;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -39,6 +43,10 @@ import org.apache.pekko.cluster.ClusterEvent;
  */
 final class Exchange {
   private static final String ENDPOINT = "converge-calls";
+
+  /** That of remoting, so that messages pass to and from the endpoint without waking a thread. */
+  static final String DISPATCHER = "pekko.remote.default-remote-dispatcher";
+
   private static final long LOCATE_PAUSE_NANOS = Duration.ofMillis(50).toNanos();
 
   private final ActorSystem system;
@@ -64,6 +72,14 @@ final class Exchange {
   private record Pending(
       Address host, int partition, Delivery delivery, CompletableFuture<Result> result) {}
 
+  /** A call or reply for the endpoint to send. */
+  private record Send(ActorRef to, Message message) {}
+
+  /** Follows the messages that were in the endpoint's mailbox when a batch began. */
+  private enum Flush {
+    NOW
+  }
+
   Exchange(ActorSystem system, Ends ends, ActorRef sharding) {
     this.system = system;
     this.ends = ends;
@@ -71,7 +87,9 @@ final class Exchange {
     this.locatedAt = new AtomicLongArray(ends.partitions());
     this.endpoint =
         ((ExtendedActorSystem) system)
-            .systemActorOf(Props.create(Endpoint.class, () -> new Endpoint()), ENDPOINT);
+            .systemActorOf(
+                Props.create(Endpoint.class, () -> new Endpoint()).withDispatcher(DISPATCHER),
+                ENDPOINT);
     locateAll();
   }
 
@@ -80,11 +98,9 @@ final class Exchange {
     return endpoint;
   }
 
-  /** Asks for all partitions, which also starts those that have no host. */
+  /** Renews the routes of all partitions, which also starts those that have no host. */
   void locateAll() {
-    for (int partition = 0; partition < ends.partitions(); partition++) {
-      locate(partition);
-    }
+    routes.toLocate(ends.partitions(), ends.scheduler().nanoTime()).forEach(this::locate);
   }
 
   private void locate(int partition) {
@@ -114,19 +130,17 @@ final class Exchange {
     CompletableFuture<Result> result =
         expect(id, route.endpoint().path().address(), partition, delivery, timeout);
     long expiresAt = now + timeout.toNanos() + route.clockOffset();
-    route
-        .endpoint()
-        .tell(
-            new Call(
-                id,
-                partition,
-                service,
-                ends.worker(),
-                delivery == Delivery.POLL,
-                timeout.toNanos(),
-                expiresAt,
-                Payloads.pack(request, system)),
-            endpoint);
+    send(
+        route.endpoint(),
+        new Call(
+            id,
+            partition,
+            service,
+            ends.worker(),
+            delivery == Delivery.POLL,
+            timeout.toNanos(),
+            expiresAt,
+            Payloads.pack(request, system)));
     return result.thenApply(
         ended -> {
           if (ended.outcome() == Outcome.NOT_HERE) {
@@ -155,6 +169,10 @@ final class Exchange {
     return result;
   }
 
+  private void send(ActorRef to, Message message) {
+    endpoint.tell(new Send(to, message), ActorRef.noSender());
+  }
+
   private CompletableFuture<Result> expect(
       long id, Address host, int partition, Delivery delivery, Duration timeout) {
     CompletableFuture<Result> result = new CompletableFuture<>();
@@ -180,16 +198,13 @@ final class Exchange {
   }
 
   private void located(Located located, ActorRef host) {
-    long now = ends.scheduler().nanoTime();
-    Optional<ActorRef> before = routes.find(located.partition(), now).map(Route::endpoint);
-    routes.learn(located, host, now);
-    Optional<ActorRef> after = routes.find(located.partition(), now).map(Route::endpoint);
-    if (after.isPresent() && !after.equals(before)) {
+    List<Integer> moved = routes.learn(located, host, ends.scheduler().nanoTime());
+    if (!moved.isEmpty()) {
       // A call that runs at most once keeps waiting, because its response may still be on the way.
       Address address = host.path().address();
       giveUp(
           call ->
-              call.partition() == located.partition()
+              moved.contains(call.partition())
                   && call.delivery() != Delivery.ONCE
                   && !call.host().equals(address),
           "the partition has moved");
@@ -219,9 +234,9 @@ final class Exchange {
         .exceptionally(error -> Result.of(Outcome.UNKNOWN, Failures.cause(error).toString()))
         .thenAccept(
             result ->
-                caller.tell(
-                    new Reply(call.id(), result.outcome(), Payloads.pack(result.bytes(), system)),
-                    endpoint));
+                send(
+                    caller,
+                    new Reply(call.id(), result.outcome(), Payloads.pack(result.bytes(), system))));
   }
 
   private CompletionStage<Result> run(Call call, byte[] request, long deadline) {
@@ -241,30 +256,82 @@ final class Exchange {
     giveUp(call -> call.host().equals(worker), "it has left the region");
   }
 
+  /**
+   * Receives calls and replies, and sends them in batches. A batch has what accumulated while the
+   * thread was busy, and never waits for more.
+   */
   private final class Endpoint extends AbstractActor {
+    private final Set<Address> readingBatches = new HashSet<>();
+    private final Map<ActorRef, Outbox> outboxes = new HashMap<>();
+
     @Override
     public void preStart() {
       Cluster.get(system)
           .subscribe(
-              getSelf(), ClusterEvent.MemberRemoved.class, ClusterEvent.UnreachableMember.class);
+              getSelf(),
+              ClusterEvent.initialStateAsEvents(),
+              ClusterEvent.MemberEvent.class,
+              ClusterEvent.UnreachableMember.class);
     }
 
     @Override
     public Receive createReceive() {
       return receiveBuilder()
+          .match(Send.class, this::enqueue)
+          .matchEquals(Flush.NOW, now -> flush())
+          .match(Batch.class, this::unpack)
           .match(Call.class, call -> received(call, getSender()))
           .match(Reply.class, Exchange.this::received)
           .match(Located.class, located -> located(located, getSender()))
           .match(
               ClusterEvent.UnreachableMember.class,
               event -> routes.forget(event.member().address()))
-          .match(ClusterEvent.MemberRemoved.class, event -> removed(event.member().address()))
+          .match(ClusterEvent.MemberEvent.class, this::changed)
           .matchAny(other -> {})
           .build();
     }
 
+    private void changed(ClusterEvent.MemberEvent event) {
+      Address address = event.member().address();
+      if (event instanceof ClusterEvent.MemberRemoved) {
+        readingBatches.remove(address);
+        removed(address);
+      } else if (event.member().hasRole(Directory.PROTOCOL)) {
+        readingBatches.add(address);
+      }
+    }
+
+    private void enqueue(Send send) {
+      if (!readingBatches.contains(send.to().path().address())) {
+        send.to().tell(send.message(), getSelf());
+        return;
+      }
+      if (outboxes.isEmpty()) {
+        getSelf().tell(Flush.NOW, getSelf());
+      }
+      Outbox outbox =
+          outboxes.computeIfAbsent(
+              send.to(), to -> new Outbox(message -> to.tell(message, getSelf())));
+      if (send.message() instanceof Call call) {
+        outbox.add(call);
+      } else {
+        outbox.add((Reply) send.message());
+      }
+    }
+
+    private void flush() {
+      outboxes.values().forEach(Outbox::flush);
+      outboxes.clear();
+    }
+
+    private void unpack(Batch batch) {
+      batch.replies().forEach(Exchange.this::received);
+      batch.calls().forEach(call -> received(call, getSender()));
+    }
+
     @Override
     public void postStop() {
+      flush();
       giveUp(call -> true, "this worker has left the region");
     }
   }

@@ -1,5 +1,6 @@
 package dev.converge.sharding;
 
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** What workers send to each other. Field names are part of the wire format. */
@@ -16,8 +17,23 @@ sealed interface Message {
    * The response to {@link Locate}; its sender is the host's endpoint.
    *
    * @param hostTime the host's monotonic clock
+   * @param served all partitions that the host serves; null from release 3
    */
-  record Located(int partition, long sentAt, long hostTime, boolean isServing) implements Message {}
+  record Located(
+      int partition, long sentAt, long hostTime, boolean isServing, @Nullable List<Integer> served)
+      implements Message {}
+
+  /**
+   * What a worker says about itself; only for members with {@link Directory#PROTOCOL}.
+   *
+   * @param member the unique number of the sender's membership
+   */
+  record Reported(long member, Directory.Report report) implements Message {}
+
+  /**
+   * Independent calls and replies in one frame; only for members with {@link Directory#PROTOCOL}.
+   */
+  record Batch(List<Call> calls, List<Reply> replies) implements Message {}
 
   /**
    * A request.

@@ -24,7 +24,9 @@ public final class MessageSerializer extends SerializerWithStringManifest {
           "locate/1", Message.Locate.class,
           "located/1", Message.Located.class,
           "call/1", Message.Call.class,
-          "reply/1", Message.Reply.class);
+          "reply/1", Message.Reply.class,
+          "batch/1", Message.Batch.class,
+          "reported/1", Message.Reported.class);
 
   private static final Map<Class<?>, String> MANIFESTS =
       TYPES.entrySet().stream().collect(Collectors.toMap(Map.Entry::getValue, Map.Entry::getKey));

@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import dev.converge.pekko.threads.Scheduler;
 import dev.converge.sharding.Message.Locate;
 import dev.converge.sharding.Message.Located;
+import java.util.List;
 import java.util.Optional;
 import org.apache.pekko.actor.AbstractActor;
 import org.apache.pekko.actor.ActorRef;
@@ -64,17 +65,7 @@ final class PartitionActor extends AbstractActor {
   public Receive createReceive() {
     ActorRef self = getSelf();
     return receiveBuilder()
-        .match(
-            Locate.class,
-            locate ->
-                getSender()
-                    .tell(
-                        new Located(
-                            partition,
-                            locate.sentAt(),
-                            clock.nanoTime(),
-                            services.isServing(partition)),
-                        endpoint))
+        .match(Locate.class, locate -> getSender().tell(located(locate), endpoint))
         .matchEquals(
             Stop.HAND_OVER,
             stop ->
@@ -82,6 +73,12 @@ final class PartitionActor extends AbstractActor {
                     .handOver(partition)
                     .whenComplete((closed, error) -> self.tell(PoisonPill.getInstance(), self)))
         .build();
+  }
+
+  private Located located(Locate locate) {
+    List<Integer> served = services.served();
+    return new Located(
+        partition, locate.sentAt(), clock.nanoTime(), served.contains(partition), served);
   }
 
   @Override

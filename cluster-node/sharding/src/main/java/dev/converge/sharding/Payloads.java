@@ -1,6 +1,7 @@
 package dev.converge.sharding;
 
 import dev.converge.pekko.region.Region;
+import dev.converge.pekko.threads.Failures;
 import dev.converge.sharding.Message.Payload;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -31,17 +32,20 @@ final class Payloads {
     return new Payload(new byte[0], reference, bytes.length);
   }
 
+  /** Never throws, so that an invalid payload does not affect the others of its batch. */
   static CompletionStage<byte[]> unpack(Payload payload, ActorSystem system) {
     String reference = payload.stream();
-    if (reference == null) {
-      return CompletableFuture.completedFuture(payload.bytes());
-    }
-    if (payload.length() < 0 || payload.length() > Region.MAX_BYTES) {
-      return CompletableFuture.failedFuture(
-          new IllegalArgumentException("the message is too large"));
+    return reference == null
+        ? CompletableFuture.completedFuture(payload.bytes())
+        : Failures.attempt(() -> fetch(reference, payload.length(), system));
+  }
+
+  private static CompletionStage<byte[]> fetch(String reference, int length, ActorSystem system) {
+    if (length < 0 || length > Region.MAX_BYTES) {
+      throw new IllegalArgumentException("the message is too large");
     }
     SourceRef<byte[]> pieces = StreamRefResolver.get(system).resolveSourceRef(reference);
-    byte[] bytes = new byte[payload.length()];
+    byte[] bytes = new byte[length];
     return pieces
         .getSource()
         .runFold(ByteBuffer.wrap(bytes), ByteBuffer::put, system)

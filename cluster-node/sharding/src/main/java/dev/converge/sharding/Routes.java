@@ -2,8 +2,12 @@ package dev.converge.sharding;
 
 import dev.converge.sharding.Message.Located;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.Address;
@@ -17,14 +21,19 @@ final class Routes {
   /** Hosts are asked every second, so one that is silent for this long is gone or paused. */
   private static final long FRESH_NANOS = Duration.ofMillis(3_500).toNanos();
 
+  /** A route of this age has missed a round, so its host is asked about it by number. */
+  private static final long OVERDUE_NANOS = Duration.ofMillis(1_500).toNanos();
+
   private final Map<Integer, Route> routes = new ConcurrentHashMap<>();
 
   /**
    * The way to a host.
    *
    * @param clockOffset at least what the host's monotonic clock is ahead of this worker's
+   * @param isListed whether the host lists all of its partitions in each response
    */
-  record Route(ActorRef endpoint, long sentAt, long receivedAt, long clockOffset) {}
+  record Route(
+      ActorRef endpoint, long sentAt, long receivedAt, long clockOffset, boolean isListed) {}
 
   /** Returns the host that serves a partition, if it has said so recently. */
   Optional<Route> find(int partition, long now) {
@@ -32,16 +41,66 @@ final class Routes {
         .filter(it -> now - it.receivedAt() < FRESH_NANOS);
   }
 
-  void learn(Located located, ActorRef endpoint, long now) {
+  /** Returns the partitions to ask for so that all routes are renewed: one for each known host. */
+  List<Integer> toLocate(int partitions, long now) {
+    Set<ActorRef> asked = new HashSet<>();
+    List<Integer> due = new ArrayList<>();
+    for (int partition = 0; partition < partitions; partition++) {
+      Route route = routes.get(partition);
+      if (route == null
+          || !route.isListed()
+          || now - route.receivedAt() > OVERDUE_NANOS
+          || asked.add(route.endpoint())) {
+        due.add(partition);
+      }
+    }
+    return due;
+  }
+
+  /**
+   * Records a host's response, and returns the partitions that it has taken from no or another
+   * host.
+   */
+  List<Integer> learn(Located located, ActorRef endpoint, long now) {
+    List<Integer> served = located.served();
+    long offset = located.hostTime() - located.sentAt();
+    Route route = new Route(endpoint, located.sentAt(), now, offset, served != null);
+    if (served == null) {
+      served = located.isServing() ? List.of(located.partition()) : List.of();
+    }
+    Set<Integer> affected = new HashSet<>(served);
+    affected.add(located.partition());
+    if (route.isListed()) {
+      routes.forEach(
+          (partition, known) -> {
+            if (known.endpoint().equals(endpoint)) {
+              affected.add(partition);
+            }
+          });
+    }
+    List<Integer> moved = new ArrayList<>();
+    for (int partition : affected) {
+      boolean wasThere = leadsTo(partition, endpoint, now);
+      learn(partition, route, served.contains(partition));
+      if (!wasThere && leadsTo(partition, endpoint, now)) {
+        moved.add(partition);
+      }
+    }
+    return moved;
+  }
+
+  private boolean leadsTo(int partition, ActorRef endpoint, long now) {
+    return find(partition, now).filter(it -> it.endpoint().equals(endpoint)).isPresent();
+  }
+
+  private void learn(int partition, Route route, boolean isServing) {
     routes.compute(
-        located.partition(),
-        (partition, known) -> {
-          if (known != null && located.sentAt() - known.sentAt() < 0) {
+        partition,
+        (same, known) -> {
+          if (known != null && route.sentAt() - known.sentAt() < 0) {
             return known; // overtaken by a later response
           }
-          return located.isServing()
-              ? new Route(endpoint, located.sentAt(), now, located.hostTime() - located.sentAt())
-              : null;
+          return isServing ? route : null;
         });
   }
 

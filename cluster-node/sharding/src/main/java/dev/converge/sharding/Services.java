@@ -116,6 +116,11 @@ final class Services {
     return assignments.containsKey(partition) && hosting.isServing(partition);
   }
 
+  /** Returns the partitions that this worker serves, in order. */
+  List<Integer> served() {
+    return assignments.keySet().stream().filter(hosting::isServing).sorted().toList();
+  }
+
   /** Returns whether a partition is assigned to this worker and not served by it. */
   boolean hasUnserved() {
     return assignments.keySet().stream().anyMatch(partition -> !hosting.isServing(partition));

@@ -83,6 +83,7 @@ final class ShardedRegion implements RegionMember {
     Config config = ClusterSettings.of(settings, loader, parts.time());
     List<String> roles = new ArrayList<>(config.getStringList("pekko.cluster.roles"));
     roles.add(Directory.ROLE + worker());
+    roles.add(Directory.PROTOCOL);
     ActorSystemSetup setup =
         BootstrapSetup.create(
                 config.withValue("pekko.cluster.roles", ConfigValueFactory.fromIterable(roles)))
@@ -127,11 +128,10 @@ final class ShardedRegion implements RegionMember {
     if (isDue) {
       suppliers.forEach(this::collect);
     }
-    List<Integer> served =
-        IntStream.range(0, ends.partitions()).filter(services::isServing).boxed().toList();
     workerSystem.directory.publish(
         new Directory.Report(
-            served, Map.copyOf(facts), Objects.requireNonNull(joiner).hasDatabase()));
+            services.served(), Map.copyOf(facts), Objects.requireNonNull(joiner).hasDatabase()),
+        isDue);
   }
 
   private boolean isMissing(int partition) {

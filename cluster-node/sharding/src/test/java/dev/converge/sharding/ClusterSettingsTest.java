@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.converge.node.config.TimeFactor;
+import dev.converge.node.region.RegionMember;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,6 +36,19 @@ class ClusterSettingsTest {
                     "gossip-interval")
                 .map(path -> cluster.getDuration(path).toMillis()))
         .containsExactly(pause, stableAfter, gossip);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "'', 10, fork-join-executor",
+    RegionMember.DEDICATED + " = on, 50, thread-pool-executor"
+  })
+  void onlyAWorkerWithoutPluginsHasCoarseTimersAndOneThreadForRemoting(
+      String own, long tick, String executor) {
+    Config pekko = settings(own).getConfig("pekko");
+
+    assertThat(pekko.getDuration("scheduler.tick-duration").toMillis()).isEqualTo(tick);
+    assertThat(pekko.getString("remote.default-remote-dispatcher.executor")).isEqualTo(executor);
   }
 
   @Test

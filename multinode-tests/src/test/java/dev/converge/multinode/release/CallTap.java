@@ -71,13 +71,14 @@ public final class CallTap extends SerializerWithStringManifest {
   private static byte[] noted(byte[] bytes, String manifest) {
     try {
       JsonNode message = CBOR.readTree(bytes);
-      long id = message.path("id").asLong();
-      if (manifest.equals("call/1")) {
-        OPEN.put(id, message);
-      } else if (manifest.equals("reply/1")) {
-        JsonNode call = OPEN.remove(id);
+      Iterable<JsonNode> calls =
+          manifest.equals("call/1") ? List.of(message) : message.path("calls");
+      calls.forEach(call -> OPEN.put(call.path("id").asLong(), call));
+      for (JsonNode reply :
+          manifest.equals("reply/1") ? List.of(message) : message.path("replies")) {
+        JsonNode call = OPEN.remove(reply.path("id").asLong());
         if (call != null) {
-          answered(call, message);
+          answered(call, reply);
         }
       }
       return bytes;

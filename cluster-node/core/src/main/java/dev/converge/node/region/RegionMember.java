@@ -13,6 +13,9 @@ import org.apache.pekko.actor.typed.ActorSystem;
  * <p>For Converge's own modules; not part of the API.
  */
 public interface RegionMember extends Region, AutoCloseable {
+  /** Present among the settings of {@link #join} if the actor system runs no application code. */
+  String DEDICATED = "converge-region-dedicated";
+
   /**
    * Registers the worker and begins to join. A member that is removed from the cluster joins again
    * with a new actor system.

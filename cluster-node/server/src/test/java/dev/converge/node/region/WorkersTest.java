@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -94,6 +95,32 @@ class WorkersTest {
     assertThat(
             at(2).callWorker("eu-1", "echo/1", new byte[] {7}, LIMIT).toCompletableFuture().join())
         .containsExactly(7);
+  }
+
+  @Test
+  void eachCallOfABurstGetsItsOwnResultWhateverHappensToTheOthers() {
+    at(2).serve("hang/1", request -> new CompletableFuture<>());
+    int partition = hostedBy(2);
+    List<String> services = List.of("echo/1", "fail/1", "echo/1", "unknown/1");
+    Random random = new Random(2);
+    List<byte[]> requests = new ArrayList<>();
+    for (int i = 0; i < 1_000; i++) {
+      requests.add(new byte[i % 50 == 0 ? 1_000 * (100 + i / 20) : 8]);
+      random.nextBytes(requests.get(i));
+    }
+
+    at(1).call(partition, "hang/1", new byte[0], Delivery.POLL, Duration.ofSeconds(1));
+    List<CompletableFuture<byte[]>> responses = new ArrayList<>();
+    for (int i = 0; i < requests.size(); i++) {
+      responses.add(call(1, partition, services.get(i % 4), requests.get(i), Delivery.ONCE));
+    }
+
+    for (int i = 0; i < requests.size(); i += 4) {
+      assertThat(Arrays.equals(responses.get(i).join(), requests.get(i))).isTrue();
+      assertThatThrownBy(responses.get(i + 1)::join).hasRootCauseMessage("no luck");
+      assertThat(Arrays.equals(responses.get(i + 2).join(), requests.get(i + 2))).isTrue();
+      assertThatThrownBy(responses.get(i + 3)::join).hasMessageContaining("no service unknown/1");
+    }
   }
 
   @Test
