@@ -8,9 +8,11 @@ import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -114,11 +116,13 @@ public final class ConvergeClient implements AutoCloseable {
    *     Command, Write)}, and {@link ProblemException#part} names the command that was rejected
    */
   public CompletionStage<List<Entity>> run(Batch batch, Write write) {
+    JsonNode body = batch.body();
     return Later.map(
         transport
             .request("POST", "/v1/batch", "write=" + write.level())
             .level(write.level())
-            .body(batch.body())
+            .forEntity(body.at("/commands/0/id").asText())
+            .body(body)
             .after(session)
             .key(write.key().orElseGet(transport::newKey))
             .send(),
@@ -309,6 +313,7 @@ public final class ConvergeClient implements AutoCloseable {
   /** A builder for {@link ConvergeClient}. Not thread-safe. */
   public static final class Builder {
     private final List<URI> nodes = new ArrayList<>();
+    private Callable<? extends Collection<URI>> workers = List::of;
     private Limits limits = Limits.DEFAULT;
     private Supplier<String> keys = () -> UUID.randomUUID().toString();
     private Supplier<String> token = () -> "";
@@ -320,10 +325,25 @@ public final class ConvergeClient implements AutoCloseable {
 
     /**
      * Adds the nodes to contact. The first is preferred, so it should be nearby. A URL may include
-     * the path prefix under which a proxy serves the node.
+     * the path prefix under which a proxy serves the node. If the URLs are those of a region's
+     * workers, each request for an entity or a store key goes to the worker that hosts it.
      */
     public Builder nodes(List<URI> urls) {
       nodes.addAll(urls);
+      return this;
+    }
+
+    /**
+     * Sets a source of the URLs of a region's workers, for addresses that change, such as those of
+     * Kubernetes pods. The client sends a request to one of them, with its token, only after a
+     * health check has shown that it hosts the request's partition. All other requests, and those
+     * for which a worker fails, go to the {@link #nodes}.
+     *
+     * @param source called in the background while a partition's host is unknown, at most once per
+     *     second; may block. If it throws, the previous URLs remain in use
+     */
+    public Builder workers(Callable<? extends Collection<URI>> source) {
+      workers = source;
       return this;
     }
 
@@ -417,8 +437,11 @@ public final class ConvergeClient implements AutoCloseable {
         throw new IllegalStateException(
             "no nodes are configured; add at least one, such as http://127.0.0.1:8551");
       }
+      HttpClient client = client();
+      Nodes known = new Nodes(nodes, System.nanoTime());
+      HostSearch search = new HostSearch(client, known, workers, limits.attempt());
       return new ConvergeClient(
-          new Transport(nodes, client(), limits, keys, token, onConnect), new Session());
+          new Transport(known, search, client, limits, keys, token, onConnect), new Session());
     }
 
     private HttpClient client() {

@@ -66,6 +66,7 @@ public final class EntityClient {
   private Request request(String id, Command command, Write write) {
     return transport
         .request("POST", path(id), "write=" + write.level())
+        .forEntity(id)
         .level(write.level())
         .body(command.body())
         .after(session)
@@ -83,6 +84,7 @@ public final class EntityClient {
     return seen(
         transport
             .request("POST", path(seen.id()), "seen=context&write=" + write.level())
+            .forEntity(seen.id())
             .level(write.level())
             .body(command.body())
             .session(session)
@@ -122,6 +124,7 @@ public final class EntityClient {
     return Later.map(
         transport
             .request("POST", path(), "write=" + write.level())
+            .forEntity(all.path(0).path("id").asText())
             .level(write.level())
             .body(body)
             .after(session)
@@ -143,6 +146,7 @@ public final class EntityClient {
     return seen(
         transport
             .request("GET", path(id), "consistency=" + level.word())
+            .forEntity(id)
             .level(level.word())
             .after(session));
   }
@@ -154,7 +158,10 @@ public final class EntityClient {
   /** Returns a page of the entity's history, from {@code GET .../history}. */
   public CompletionStage<JsonNode> history(String id, int from, int limit) {
     return Later.map(
-        transport.request("GET", path(id) + "/history", "from=" + from + "&limit=" + limit).send(),
+        transport
+            .request("GET", path(id) + "/history", "from=" + from + "&limit=" + limit)
+            .forEntity(id)
+            .send(),
         Request.Answer::body);
   }
 
@@ -171,6 +178,7 @@ public final class EntityClient {
     return Later.map(
         transport
             .request("POST", path(id) + "/erase", "")
+            .forEntity(id)
             .body(Json.MAPPER.createObjectNode().put("reason", reason))
             .repeatable()
             .send(),
@@ -192,6 +200,7 @@ public final class EntityClient {
   private CompletionStage<Long> eraseWithDescendants(String id, String reason, long before) {
     return transport
         .request("POST", path(id) + "/erase", "descendants=true")
+        .forEntity(id)
         .body(Json.MAPPER.createObjectNode().put("reason", reason))
         .repeatable()
         .send()

@@ -33,7 +33,7 @@ final class Nodes {
 
     private long busyUntil;
 
-    private Node(URI url, long now) {
+    Node(URI url, long now) {
       this.url = url;
       this.avoidedUntil = now;
       this.busyUntil = now;
@@ -79,9 +79,18 @@ final class Nodes {
 
   synchronized void answered(Node node, long now) {
     node.avoidedUntil = now;
-    if (preferred.untilGood(now) > 0) {
+    if (preferred.untilGood(now) > 0 && nodes.contains(node)) {
       preferred = node;
     }
+  }
+
+  List<Node> all() {
+    return nodes;
+  }
+
+  /** Returns whether the node is neither avoided nor has asked for a pause. */
+  synchronized boolean isGood(Node node, long now) {
+    return node.untilGood(now) == 0;
   }
 
   /** Records that the node did not answer. */

@@ -12,6 +12,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,6 +48,7 @@ final class Request {
   private boolean isAfterSession;
   private String context = "";
   private Course course;
+  private @Nullable ToIntFunction<Placement> partition;
   private boolean orMissing;
   private boolean hasExactDecimals;
   private Duration wait = Duration.ZERO;
@@ -85,6 +87,18 @@ final class Request {
 
   Request body(JsonNode json) {
     body = json.toString();
+    return this;
+  }
+
+  /** Prefers the worker that hosts an entity. */
+  Request forEntity(String id) {
+    partition = placement -> placement.ofEntity(id);
+    return this;
+  }
+
+  /** Prefers the worker that hosts a key of the store. */
+  Request forStoreKey(String name) {
+    partition = placement -> placement.ofStoreKey(name);
     return this;
   }
 
@@ -197,7 +211,7 @@ final class Request {
     }
     Nodes.Node asked = node;
     if (asked == null) {
-      asked = transport.nodes().choose(System.nanoTime());
+      asked = choose(System.nanoTime());
       node = asked;
       run = otherRuns < MOST_OTHER_RUNS ? asked.run() : "";
     }
@@ -233,6 +247,13 @@ final class Request {
             answer.completeExceptionally(e);
           }
         });
+  }
+
+  private Nodes.Node choose(long now) {
+    ToIntFunction<Placement> target = partition;
+    return target == null
+        ? transport.nodes().choose(now)
+        : transport.search().hosts().choose(target, now);
   }
 
   private Duration limit() {
@@ -282,6 +303,7 @@ final class Request {
       answer.completeExceptionally(cause);
       return;
     }
+    transport.search().hosts().lost(at);
     // An attempt that the end of the call cuts short says less than the one before it.
     Throwable before = lastFailure;
     lastFailure = cause;
@@ -291,7 +313,7 @@ final class Request {
 
   private void came(Nodes.Node at, HttpResponse<String> response, List<String> tokens) {
     long now = System.nanoTime();
-    response.headers().firstValue(RUN).ifPresent(name -> transport.nodes().runs(at, name));
+    transport.search().learn(at, response);
     int status = response.statusCode();
     if (status < 300 || (status == 404 && orMissing)) {
       transport.nodes().answered(at, now);
@@ -355,7 +377,7 @@ final class Request {
   private void again(Throwable why) {
     long now = System.nanoTime();
     Duration pause = Transport.pause(repetitions++);
-    Nodes.Node next = node == null ? transport.nodes().choose(now) : node;
+    Nodes.Node next = node == null ? choose(now) : node;
     Duration busy = transport.nodes().busyFor(next, now);
     Duration longer = busy.compareTo(pause) > 0 ? busy.plus(pause) : pause;
     long needed = Math.min(MIN_ATTEMPT_NANOS, transport.limits().call().toNanos() / 2);

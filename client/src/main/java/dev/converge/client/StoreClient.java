@@ -91,9 +91,11 @@ public final class StoreClient {
    *     not reach the requested number of nodes in time (see {@link ProblemException#stands})
    */
   public CompletionStage<Value> update(String key, Operation operation, Write write) {
+    Request request = transport.request("POST", path(key), "write=" + write.level());
+    // The caller may repeat a key of its own. After a move, only the worker that received the first
+    // attempt recognizes it, so such a request must not follow its partition.
     return Later.map(
-        transport
-            .request("POST", path(key), "write=" + write.level())
+        (write.key().isPresent() ? request : request.forStoreKey(key))
             .level(write.level())
             .body(operation.body)
             .session(session)
@@ -145,6 +147,7 @@ public final class StoreClient {
     return Later.map(
         transport
             .request("GET", path(key), "read=" + level.word())
+            .forStoreKey(key)
             .level(level.word())
             .after(session)
             .orMissing()
@@ -157,6 +160,7 @@ public final class StoreClient {
     return Later.map(
         transport
             .request("DELETE", path(key), "")
+            .forStoreKey(key)
             .session(session)
             .keyAtOneNode(transport.newKey())
             .orMissing()
@@ -178,6 +182,7 @@ public final class StoreClient {
     return Later.map(
         transport
             .request("POST", "/v1/data", "")
+            .forStoreKey(all.path(0).path("key").asText())
             .body(body)
             .session(session)
             .keyAtOneNode(transport.newKey())

@@ -10,7 +10,6 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -33,6 +32,7 @@ final class Transport {
   private final Consumer<URI> onConnect;
   private final Limits limits;
   private final Nodes nodes;
+  private final HostSearch search;
   private final Pace pace;
   private final UnderWay underWay;
 
@@ -42,7 +42,8 @@ final class Transport {
    * @param onConnect called before a subscription opens a connection
    */
   Transport(
-      List<URI> urls,
+      Nodes nodes,
+      HostSearch search,
       HttpClient http,
       Limits limits,
       Supplier<String> keys,
@@ -54,7 +55,8 @@ final class Transport {
         token,
         onConnect,
         limits,
-        new Nodes(urls, System.nanoTime()),
+        nodes,
+        search,
         new Pace(System.nanoTime()),
         new UnderWay());
   }
@@ -66,6 +68,7 @@ final class Transport {
       Consumer<URI> onConnect,
       Limits limits,
       Nodes nodes,
+      HostSearch search,
       Pace pace,
       UnderWay underWay) {
     this.http = http;
@@ -74,6 +77,7 @@ final class Transport {
     this.onConnect = onConnect;
     this.limits = limits;
     this.nodes = nodes;
+    this.search = search;
     this.pace = pace;
     this.underWay = underWay;
   }
@@ -111,7 +115,7 @@ final class Transport {
 
   /** Returns a copy with other limits. */
   Transport with(Limits other) {
-    return new Transport(http, keys, token, onConnect, other, nodes, pace, underWay);
+    return new Transport(http, keys, token, onConnect, other, nodes, search, pace, underWay);
   }
 
   String newKey() {
@@ -138,7 +142,7 @@ final class Transport {
   }
 
   /** Appends a path of the API to a node's URL, which may have a proxy's path, and a final /v1. */
-  private static URI at(URI node, String path) {
+  static URI at(URI node, String path) {
     if (node.getHost() == null && String.valueOf(node.getRawAuthority()).contains("_")) {
       throw new IllegalArgumentException(
           "the host name in "
@@ -164,6 +168,10 @@ final class Transport {
 
   Nodes nodes() {
     return nodes;
+  }
+
+  HostSearch search() {
+    return search;
   }
 
   Pace pace() {

@@ -7,12 +7,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.converge.client.ConvergeClient;
+import dev.converge.node.region.RegionMember;
 import dev.converge.node.region.TestRegion;
 import dev.converge.node.security.access.Principal;
 import dev.converge.node.security.access.Role;
 import dev.converge.node.security.access.Scopes;
 import dev.converge.node.security.access.Token;
 import dev.converge.node.security.jwt.Issuer;
+import dev.converge.node.store.bucket.Buckets;
 import dev.converge.pekko.SessionToken;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -26,9 +29,11 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -169,6 +174,66 @@ class RegionOverHttpTest {
   }
 
   @Test
+  void eachWorkerNamesItsOwnPartitionsAlsoInForwardedAndRefusedResponses() {
+    assertThat(ok(remote("counter", "placed"), ADD).headers().allValues("Converge-Placement"))
+        .containsExactly(placement(1));
+    assertThat(header(send(2, "wrong", "/v1/data", ""), "Converge-Placement"))
+        .isEqualTo(placement(2));
+  }
+
+  private static String placement(int worker) {
+    return region.partitions(worker).open().stream()
+        .map(partition -> Integer.toString(partition.id().number()))
+        .collect(
+            Collectors.joining(" ", "region=\"eu\", partitions=4, key-segments=1, hosted=(", ")"));
+  }
+
+  private static ConvergeClient client(String token) {
+    return ConvergeClient.builder()
+        .nodes(List.of(region.http(1), region.http(2)))
+        .token(token)
+        .build();
+  }
+
+  /** Repeats a call for the second worker until the first one no longer has to forward it. */
+  private static void awaitDirect(Supplier<CompletionStage<?>> call) {
+    int calls = 40;
+    await()
+        .atMost(LIMIT)
+        .untilAsserted(
+            () -> {
+              long before = forwarded();
+              for (int i = 0; i < calls; i++) {
+                call.get().toCompletableFuture().join();
+              }
+              assertThat(forwarded() - before).isLessThan(calls / 2);
+            });
+  }
+
+  private static long forwarded() {
+    return IntStream.of(1, 2)
+        .mapToObj(worker -> (RegionMember) region.partitions(worker).region().orElseThrow())
+        .mapToLong(member -> member.counts().sent())
+        .sum();
+  }
+
+  @Test
+  void theJavaClientReachesHostsWithoutAHopAlsoWithANarrowToken() {
+    try (ConvergeClient narrow = client(SCOPED);
+        ConvergeClient wide = client(OPERATOR)) {
+      String id = region.idAt(2, "own-direct");
+      awaitDirect(() -> narrow.counter(id).get());
+      String key =
+          IntStream.iterate(0, i -> i + 1)
+              .mapToObj(i -> "direct-" + i)
+              .filter(it -> region.hostOf(Buckets.partitionOf(Buckets.of(it), 4)) == 2)
+              .findFirst()
+              .orElseThrow();
+      awaitDirect(() -> wide.store().get(key));
+    }
+  }
+
+  @Test
   void aBatchSpansTheWorkersAndKeepsItsOrderAndTheCallersScopes() {
     String here = region.idAt(1, "own");
     String there = region.idAt(2, "own");
@@ -275,7 +340,8 @@ class RegionOverHttpTest {
             .collect(Collectors.joining(",", "{'commands':[", "]}"));
     try (StreamMessages changes = events("/v1/entities/counter/" + watched + "/changes");
         StreamMessages feed = events("/v1/feed?from=end&type=counter");
-        StreamMessages socket = new StreamMessages()) {
+        StreamMessages socket = new StreamMessages();
+        ConvergeClient client = client(OPERATOR)) {
       socket.opened(
           HTTP.newWebSocketBuilder()
               .header("Authorization", "Bearer " + OPERATOR)
@@ -288,6 +354,8 @@ class RegionOverHttpTest {
       String cem = issuer.token("cem", "write");
       String note = remote("note", "kept");
       ok(note, patch("'owner':'cem'"));
+      String routed = region.idAt(2, "routed");
+      awaitDirect(() -> client.counter(routed).get());
       AtomicBoolean isOver = new AtomicBoolean();
       CompletableFuture<Void> writer =
           CompletableFuture.runAsync(
@@ -297,6 +365,8 @@ class RegionOverHttpTest {
                     JsonNode state = json(ok("/v1/entities/counter/" + id, ADD)).path("state");
                     assertThat(state.path("value").asInt()).isEqualTo(count);
                   }
+                  assertThat(client.counter(routed).increment(2).toCompletableFuture().join())
+                      .isEqualTo(count + 1);
                   HttpResponse<String> ruled = send(1, cem, note, patch("'count':" + count));
                   assertThat(ruled.statusCode()).as(ruled.body()).isEqualTo(200);
                   JsonNode results = json(ok("/v1/entities/counter", batch));
@@ -317,6 +387,9 @@ class RegionOverHttpTest {
         isOver.set(true);
       }
       writer.get(LIMIT.toSeconds(), TimeUnit.SECONDS);
+      assertThat(header(ok(note, ""), "Converge-Placement")).isEqualTo(placement(1));
+      String returned = region.idAt(2, "returned");
+      awaitDirect(() -> client.counter(returned).get());
 
       ok("/v1/entities/counter/" + watched, "{'command':'increment','by':4711}");
       for (StreamMessages stream : List.of(changes, feed, socket)) {

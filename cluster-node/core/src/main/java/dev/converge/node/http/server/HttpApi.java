@@ -37,6 +37,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 import org.apache.pekko.actor.typed.ActorSystem;
 
 /** The HTTP server of a node, listening, with the routes of its groups. */
@@ -153,7 +154,10 @@ public final class HttpApi {
             new Audit(config.access().audit()),
             connections,
             spans,
-            admission);
+            admission,
+            region.isPresent()
+                ? new PlacementHeader(region.get().name(), entities.partitions().orElseThrow())
+                : UnaryOperator.identity());
     return new HttpApi(server, access, connections, List.copyOf(groups), blocking);
   }
 

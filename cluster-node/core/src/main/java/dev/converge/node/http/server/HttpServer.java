@@ -33,6 +33,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.ContentType;
 import org.apache.pekko.http.javadsl.model.HttpEntity;
@@ -58,6 +59,7 @@ public final class HttpServer {
   private final Connections connections;
   private final RequestSpans spans;
   private final AdmissionControl admission;
+  private final UnaryOperator<HttpResponse> placement;
   private final RequestBody bodies;
   private final HttpListener listener;
 
@@ -65,6 +67,7 @@ public final class HttpServer {
    * Listens.
    *
    * @param system whose settings include {@code converge-http.conf}
+   * @param placement adds to each response what a worker hosts
    * @throws UncheckedIOException if the port is taken
    */
   public HttpServer(
@@ -77,7 +80,8 @@ public final class HttpServer {
       Audit audit,
       Connections connections,
       RequestSpans spans,
-      AdmissionControl admission) {
+      AdmissionControl admission,
+      UnaryOperator<HttpResponse> placement) {
     this.system = system;
     this.router = router;
     this.metrics = metrics;
@@ -87,6 +91,7 @@ public final class HttpServer {
     this.connections = connections;
     this.spans = spans;
     this.admission = admission;
+    this.placement = placement;
     this.bodies =
         new RequestBody(
             system,
@@ -151,7 +156,7 @@ public final class HttpServer {
         .exceptionally(error -> Problem.of(error).response())
         .thenApply(response -> ResponseTap.pass(request, state.match, response))
         .thenApply(response -> ticket.send(request, Caching.applied(request, response)))
-        .thenApply(response -> guard.share(request, run.signed(response)))
+        .thenApply(response -> guard.share(request, placement.apply(run.signed(response))))
         .thenApply(connections::released)
         .whenComplete(
             (response, error) -> {

@@ -96,7 +96,8 @@ public final class Listening implements AutoCloseable {
                 connections,
                 metrics,
                 system.executionContext(),
-                millis::get));
+                millis::get),
+            response -> response);
   }
 
   /**

@@ -1,0 +1,98 @@
+package dev.converge.client;
+
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps {@link Hosts} informed. It finds hosts in the background with health checks, which need no
+ * token, so that no call waits for a URL that is unreachable or in another region. Thread-safe.
+ */
+final class HostSearch {
+  private static final Logger LOG = LoggerFactory.getLogger(HostSearch.class);
+
+  private final HttpClient http;
+  private final Nodes nodes;
+  private final Callable<? extends Collection<URI>> workers;
+  private final Duration limit;
+  private final Hosts hosts;
+  private final AtomicBoolean isListing = new AtomicBoolean();
+
+  /**
+   * Creates a search that has not started.
+   *
+   * @param workers returns URLs beside those of {@code nodes}; may block
+   * @param limit the timeout of a health check
+   */
+  HostSearch(
+      HttpClient http, Nodes nodes, Callable<? extends Collection<URI>> workers, Duration limit) {
+    this.http = http;
+    this.nodes = nodes;
+    this.workers = workers;
+    this.limit = limit;
+    this.hosts = new Hosts(nodes, this::start, System.nanoTime());
+  }
+
+  Hosts hosts() {
+    return hosts;
+  }
+
+  /** Records what a response says about its sender. */
+  void learn(Nodes.Node from, HttpResponse<?> response) {
+    String run = response.headers().firstValue(Request.RUN).orElse("");
+    if (!run.isEmpty()) {
+      nodes.runs(from, run);
+    }
+    response
+        .headers()
+        .firstValue(Placement.HEADER)
+        .ifPresentOrElse(
+            header -> hosts.responded(from, header, run, System.nanoTime()),
+            () -> hosts.lost(from));
+  }
+
+  private void start() {
+    if (isListing.compareAndSet(false, true)) {
+      CompletableFuture.runAsync(this::search);
+    }
+  }
+
+  private void search() {
+    try {
+      hosts.offer(List.copyOf(workers.call()), System.nanoTime());
+    } catch (Exception e) {
+      LOG.warn("Cannot list the workers; using the previous list: {}", e.toString());
+    } finally {
+      isListing.set(false);
+    }
+    List<Nodes.Node> candidates = hosts.candidates();
+    if (candidates.size() > 1) {
+      candidates.forEach(this::ask);
+    }
+  }
+
+  private void ask(Nodes.Node node) {
+    CompletableFuture.completedFuture(node.url())
+        .thenApply(url -> HttpRequest.newBuilder(Transport.at(url, "/health/live")).timeout(limit))
+        .thenCompose(request -> http.sendAsync(request.build(), BodyHandlers.discarding()))
+        .whenComplete(
+            (response, error) -> {
+              if (error == null) {
+                learn(node, response);
+              } else {
+                LOG.debug("Not sending requests directly to {}: {}", node, error.toString());
+                hosts.lost(node);
+              }
+            });
+  }
+}
