@@ -1,10 +1,12 @@
 // Each worker's share of a region's memory and CPU time, and the cost of a hop.
 //
-//   node benchmarks/regions/shares.mjs [shares] [capacity] [overflow] [hop] [entities=150000] [keys=1000000] [rate=600] [seconds=30]
-//     [warmUp=40000]
+//   node benchmarks/regions/shares.mjs [shares] [cpu] [capacity] [overflow] [hop] [entities=150000] [keys=1000000]
+//     [rate=600] [seconds=30] [runs=3] [warmUp=40000]
+//   node benchmarks/regions/shares.mjs cpu entities=2000 keys=10000 seconds=20     the CPU shares without the large data
 //   node benchmarks/regions/shares.mjs hop rate=100 seconds=2       a short trial
 import { setTimeout as pause } from 'node:timers/promises';
 import { stopAll } from '../documents/servers.mjs';
+import { JavaClient } from './client.mjs';
 import {
   figure,
   header,
@@ -14,9 +16,6 @@ import {
   json,
   Ledger,
   Load,
-  PARTITIONS,
-  partitionOf,
-  partitionOfKey,
   range,
   row,
   runParts,
@@ -27,7 +26,7 @@ import {
 } from './workers.mjs';
 
 /** `warmUp` counts requests for each worker, because a JVM compiles a method only after thousands of calls. */
-const sizes = { entities: 150_000, keys: 1_000_000, rate: 600, seconds: 30, warmUp: 40_000 };
+const sizes = { entities: 150_000, keys: 1_000_000, rate: 600, seconds: 30, runs: 3, warmUp: 40_000 };
 const BATCH = 250;
 /** An entity that was used only once or twice is evicted early. */
 const USES = 3;
@@ -156,70 +155,85 @@ async function cpuAtRate(region, task) {
   return { workers: used.slice(0, -1), postgresql: used.at(-1) };
 }
 
-async function measureShares(workers) {
-  // The total heap is the same, so that one worker can hold everything.
-  const heapMb = (4 * HEAP_MB) / workers;
-  const region = await startRegion(workers, heapMb);
-  const empty = region.workers.map((worker) => worker.liveHeap());
-  await fill(region);
-  await printFit(region, heapMb);
-  const heaps = region.workers.map((worker, i) => worker.liveHeap() - empty[i]);
-  await checkSample(region);
-  const ledger = new Ledger();
-  const partitions = await Promise.all(region.workers.map((worker) => region.partitionsOf(worker)));
-  const hostOf = (partition) => region.workers[partitions.findIndex((own) => own.includes(partition))];
-  const sentTo = (workerFor) => (i) => {
-    const [counter, entity, key] = [
-      `w${i % 997}`,
-      entityId((i * 7919) % sizes.entities),
-      `k${(i * 7919) % sizes.keys}`,
-    ];
-    if (i % 3 === 0) return ledger.write(region, counter, { first: workerFor(partitionOf(counter)) });
-    if (i % 3 === 1) return json(`${workerFor(partitionOf(entity)).url}/v1/entities/counter/${entity}`);
-    return json(`${workerFor(partitionOfKey(key)).url}/v1/data/${key}`);
-  };
-  const inTurn = sentTo(() => region.next());
-  const measure = async (task) => {
-    const callsBefore = await total(region, 'converge_region_calls_total');
-    const cpu = await cpuAtRate(region, task);
-    const calls = (await total(region, 'converge_region_calls_total')) - callsBefore;
-    const withDatabase = cpu.workers.map((own, i) => own + (cpu.postgresql * partitions[i].length) / PARTITIONS);
-    return { ...cpu, withDatabase, calls };
-  };
-  await inParallel(workers * sizes.warmUp, 32, inTurn);
-  const cpu = await measure(inTurn);
-  const direct = await measure(sentTo(hostOf));
-  const idle = await measure(() => {});
-  await ledger.verify(region);
-  await stop(region);
-  return { heaps, cpu, direct, idle };
+const ROUTES = {
+  client: { title: 'the Java client', limit: 35 },
+  balancer: { title: 'a load balancer', limit: 50 },
+};
+
+/** Returns the CPU milliseconds per second of each worker, of their compilers and of PostgreSQL during `load`. */
+async function cpuDuring(region, load) {
+  const calls = () => total(region, 'converge_region_calls_total');
+  const read = () => [
+    sum(region.workers.map((worker) => worker.compilerCpu())),
+    region.servers[0].cpu(),
+    ...region.workers.map((worker) => worker.cpu()),
+  ];
+  const callsBefore = await calls();
+  const [began, before] = [performance.now(), read()];
+  await load();
+  const seconds = since(began);
+  const [compilers, postgresql, ...workers] = read().map((micros, i) => (micros - before[i]) / seconds / 1000);
+  return { workers, compilers, postgresql, seconds, calls: ((await calls()) - callsBefore) / seconds };
+}
+
+/** Prints a row of `compareCpu`. Shares compare the CPU time for the same requests, however long they took. */
+function printCpu(title, own, lone, limit) {
+  const rate = lone ? (sizes.rate * sizes.seconds) / own.seconds : 0;
+  const shares = lone ? own.workers.map((each) => percent(each * own.seconds, lone.workers[0] * lone.seconds)) : [];
+  const target = limit ? `at most ${limit}${Math.max(...shares) > limit ? ' (missed)' : ''}` : '';
+  const others = [own.compilers, own.postgresql, own.calls].map(Math.round);
+  row(title, Math.round(rate), own.workers.map(Math.round).join(', '), ...others, shares.join(', '), target);
+}
+
+/** Fills regions of these sizes one after the other, and compares their CPU time with that of the first. */
+async function compareCpu(counts, prepare) {
+  const lone = [];
+  const columns = ['Requests/s', 'CPU ms/s of each', 'Of all JIT compilers', 'Of PostgreSQL', 'Calls/s', 'Shares, %'];
+  for (const workers of counts) {
+    // The total heap is the same, so that one worker can hold everything.
+    const heapMb = (4 * HEAP_MB) / workers;
+    const region = await startRegion(workers, heapMb);
+    await prepare(region, heapMb);
+    const client = new JavaClient(region, sizes);
+    const routes = workers === 1 ? ['client'] : Object.keys(ROUTES);
+    for (const route of routes.toReversed())
+      await client.send(route, Math.ceil((workers * sizes.warmUp) / routes.length));
+    header(`Workers: ${workers}`, ...columns, 'Target');
+    for (const run of range(sizes.runs)) {
+      for (const route of routes) {
+        const own = await cpuDuring(region, () => client.send(route, sizes.rate * sizes.seconds, sizes.rate));
+        lone[run] ??= own;
+        printCpu(`Run ${run + 1}, ${ROUTES[route].title}`, own, lone[run], workers === 4 && ROUTES[route].limit);
+      }
+    }
+    printCpu('Without requests', await cpuDuring(region, () => pause(1000 * sizes.seconds)));
+    await client.verify();
+    await stop(region);
+  }
 }
 
 async function shares() {
-  header(`Shares at ${sizes.rate} requests per second`, 'Measured', 'Target');
   let lone;
-  for (const workers of [1, 2, 4]) {
-    const own = await measureShares(workers);
-    lone ??= own;
-    const share = (title, values, whole, limit) => {
-      const largest = percent(Math.max(...values), whole);
-      const target = workers === 4 && limit ? [`at most ${limit}`, largest <= limit] : [];
-      figure(`Workers: ${workers}. Largest share of a lone worker's ${title}, %`, largest, ...target);
-    };
-    const millis = (micros) => (micros / 1000).toFixed(0);
-    const times = (cpu) => `${cpu.workers.map(millis).join(', ')}; ${millis(cpu.postgresql)}`;
-    figure(`Workers: ${workers}. Live data of each, MB`, own.heaps.join(', '));
-    figure(`Workers: ${workers}. CPU of each; of PostgreSQL, ms/s`, times(own.cpu));
-    figure(`Workers: ${workers}. The same with requests sent to their hosts`, times(own.direct));
-    figure(`Workers: ${workers}. The same without requests`, times(own.idle));
-    const calls = [own.cpu, own.direct, own.idle].map((each) => Math.round(each.calls / sizes.seconds));
-    figure(`Workers: ${workers}. Calls between workers per second, in these three cases`, calls.join('; '));
-    share('live data', own.heaps, lone.heaps[0], 35);
-    share('CPU, without PostgreSQL', own.cpu.workers, lone.cpu.workers[0]);
-    share('CPU, with PostgreSQL', own.cpu.withDatabase, lone.cpu.withDatabase[0], 45);
-    share('CPU, with PostgreSQL and without hops', own.direct.withDatabase, lone.direct.withDatabase[0]);
-  }
+  await compareCpu([1, 2, 4], async (region, heapMb) => {
+    const empty = region.workers.map((worker) => worker.liveHeap());
+    await fill(region);
+    header(`Workers: ${region.workers.length}`, 'Measured', 'Target');
+    await printFit(region, heapMb);
+    const heaps = region.workers.map((worker, i) => worker.liveHeap() - empty[i]);
+    await checkSample(region);
+    lone ??= heaps[0];
+    const largest = percent(Math.max(...heaps), lone);
+    figure('Live data of each, MB', heaps.join(', '));
+    figure(
+      "Largest share of a lone worker's, %",
+      largest,
+      ...(heaps.length === 4 ? ['at most 35', largest <= 35] : []),
+    );
+  });
 }
+
+/** Measures only the CPU shares of four workers. It takes less time, above all with fewer `entities` and `keys`. */
+const cpu = () => compareCpu([1, 4], fill);
 
 async function hop() {
   header('CPU µs per request, above idle', 'Host', 'Other worker', 'PostgreSQL');
@@ -248,4 +262,4 @@ async function hop() {
   await ledger.verify(region);
 }
 
-await runParts({ shares, capacity, overflow, hop }, sizes);
+await runParts({ shares, cpu, capacity, overflow, hop }, sizes);

@@ -26,14 +26,6 @@ export const since = (began) => (performance.now() - began) / 1000;
 export const row = (...cells) => console.log(`| ${cells.join(' | ')} |`);
 export const partitionOf = (id) => (createHash('sha256').update(id).digest()[0] * PARTITIONS) >> 8;
 
-/** Returns the partition of a store key, like `Buckets` in the node. */
-export function partitionOfKey(key) {
-  let hash = 0x811c9dc5;
-  for (let i = 0; i < key.length; i++) hash = Math.imul(hash ^ key.charCodeAt(i), 0x01000193);
-  hash = Math.imul(hash ^ (hash >>> 15), 0x2c1b3c6d);
-  return (((hash ^ (hash >>> 12)) & 4095) * PARTITIONS) >> 12;
-}
-
 export function header(...cells) {
   console.log();
   row(...cells);
@@ -222,9 +214,13 @@ class Worker {
 
   /** Returns the CPU time of the process in microseconds, without that of the JIT compilers. */
   cpu() {
+    return cpu(this.child.pid) - this.compilerCpu();
+  }
+
+  compilerCpu() {
     const threads = `/proc/${this.child.pid}/task`;
     this.#compilers ??= fs.readdirSync(threads).filter((id) => isCompiler(`${threads}/${id}`));
-    return cpu(this.child.pid) - sum(this.#compilers.map((id) => cpu(`${this.child.pid}/task/${id}`)));
+    return sum(this.#compilers.map((id) => cpu(`${this.child.pid}/task/${id}`)));
   }
 
   /** Forces a full collection, and returns the MB of heap that it leaves. */

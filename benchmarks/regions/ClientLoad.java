@@ -1,0 +1,97 @@
+import dev.converge.client.ConvergeClient;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
+
+/**
+ * Sends the requests of shares.mjs with the Java client: in turn a write, a read of an entity and a
+ * read of the store. The arguments are the numbers of entities and keys, and the workers' URLs.
+ *
+ * <p>Each line of input is {@code client|balancer COUNT RATE}, where rate 0 means no limit, and is
+ * answered with {@code done}. With {@code client}, one client has all URLs. With {@code balancer},
+ * the requests go in turn to clients that have one URL each: the workers receive what a round-robin
+ * load balancer would send, and no proxy competes with them for the cores. Each request has its
+ * own session, because the size of a shared one would depend on the route.
+ */
+final class ClientLoad {
+  private static final int IN_FLIGHT = 32;
+  private static final int COUNTERS = 997;
+
+  private final int entities;
+  private final int keys;
+  private final long[] writes = new long[COUNTERS];
+  private long sent;
+
+  private ClientLoad(int entities, int keys) {
+    this.entities = entities;
+    this.keys = keys;
+  }
+
+  public static void main(String[] args) throws IOException {
+    ClientLoad load = new ClientLoad(Integer.parseInt(args[0]), Integer.parseInt(args[1]));
+    URI[] urls = Stream.of(args).skip(2).map(URI::create).toArray(URI[]::new);
+    List<ConvergeClient> routing = List.of(ConvergeClient.of(urls));
+    List<ConvergeClient> inTurn = Stream.of(urls).map(ConvergeClient::of).toList();
+    var input = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
+    for (String line = input.readLine(); line != null; line = input.readLine()) {
+      String[] words = line.split(" ");
+      List<ConvergeClient> clients = words[0].equals("client") ? routing : inTurn;
+      load.run(clients, Integer.parseInt(words[1]), Integer.parseInt(words[2]));
+      System.out.println("done");
+    }
+    load.verify(routing.get(0));
+    System.out.println("done");
+  }
+
+  private void run(List<ConvergeClient> clients, int count, int rate) {
+    Semaphore free = new Semaphore(IN_FLIGHT);
+    AtomicReference<Throwable> failure = new AtomicReference<>();
+    long began = System.nanoTime();
+    for (int i = 0; i < count && failure.get() == null; i++) {
+      long due = rate == 0 ? began : began + 1_000_000_000L * i / rate;
+      while (due - System.nanoTime() > 0) {
+        LockSupport.parkNanos(due - System.nanoTime());
+      }
+      free.acquireUninterruptibly();
+      send(clients.get(i % clients.size()).newSession(), sent++)
+          .whenComplete(
+              (result, error) -> {
+                failure.compareAndSet(null, error);
+                free.release();
+              });
+    }
+    free.acquireUninterruptibly(IN_FLIGHT);
+    if (failure.get() != null) {
+      throw new IllegalStateException("a request has failed", failure.get());
+    }
+  }
+
+  private CompletionStage<?> send(ConvergeClient client, long number) {
+    long scattered = number * 7919;
+    if (number % 3 == 0) {
+      int counter = (int) (number % COUNTERS);
+      writes[counter]++;
+      return client.counter("w" + counter).increment(1);
+    }
+    return number % 3 == 1
+        ? client.counter("e" + scattered % entities).get()
+        : client.store().get("k" + scattered % keys).thenApply(value -> value.orElseThrow());
+  }
+
+  private void verify(ConvergeClient client) {
+    for (int i = 0; i < COUNTERS; i++) {
+      long value = client.counter("w" + i).get().toCompletableFuture().join().longValue();
+      if (value != writes[i]) {
+        throw new IllegalStateException("w" + i + " is " + value + " after " + writes[i] + " writes");
+      }
+    }
+  }
+}
