@@ -102,7 +102,8 @@ class ConnectorTest {
               insert(source);
               return false;
             } catch (SQLException e) {
-              return e.getMessage().contains("synchronous standbys") && server.count(WAITING) > 0;
+              int waiting = server.count(WAITING);
+              return waiting > 1 || (waiting == 1 && e.getMessage().contains("standbys"));
             }
           });
       assertThat(server.count(WAITING)).isOne();
