@@ -1,8 +1,8 @@
 package dev.converge.sharding;
 
-import dev.converge.pekko.journal.postgres.Connector;
-import dev.converge.pekko.journal.postgres.PlainSource;
-import dev.converge.pekko.journal.postgres.SessionLimits;
+import dev.converge.pekko.postgres.Connector;
+import dev.converge.pekko.postgres.PlainSource;
+import dev.converge.pekko.postgres.SessionLimits;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;

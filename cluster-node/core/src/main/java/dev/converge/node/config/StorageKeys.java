@@ -2,7 +2,7 @@ package dev.converge.node.config;
 
 import dev.converge.node.config.DatabaseConfig.Durability;
 import dev.converge.node.config.DatabaseConfig.Kind;
-import dev.converge.pekko.journal.postgres.PasswordFile;
+import dev.converge.pekko.postgres.PasswordFile;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

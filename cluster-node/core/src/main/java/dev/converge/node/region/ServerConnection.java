@@ -2,8 +2,7 @@ package dev.converge.node.region;
 
 import dev.converge.pekko.journal.DatabaseAddress;
 import dev.converge.pekko.journal.Servers;
-import dev.converge.pekko.journal.database.WriteLock;
-import dev.converge.pekko.journal.postgres.SessionLimits;
+import dev.converge.pekko.postgres.SessionLimits;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -21,6 +20,7 @@ import org.slf4j.LoggerFactory;
 public final class ServerConnection implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ServerConnection.class);
   private static final int TIMEOUT_MILLIS = 4_000;
+  private static final String LOCK_TIMEOUT = "55P03";
 
   /** The server must end a wait for a lock before the client abandons it. */
   private static final SessionLimits LIMITS = SessionLimits.of(Duration.ofSeconds(3));
@@ -42,13 +42,13 @@ public final class ServerConnection implements AutoCloseable {
     this.source = Servers.single(address, LIMITS);
   }
 
-  /** Runs idempotent statements; blocks for a few seconds at most. */
+  /** Runs idempotent statements; blocks for a few seconds at most, also to log in. */
   public synchronized <T> T use(Work<T> work) throws SQLException {
     boolean wasOpen = connection != null;
     try {
       return work.run(open());
     } catch (SQLException e) {
-      if (WriteLock.LOCKED.equals(e.getSQLState())) {
+      if (LOCK_TIMEOUT.equals(e.getSQLState())) {
         throw e; // the connection is intact
       }
       discard();

@@ -4,7 +4,7 @@ import dev.converge.pekko.journal.BaseSchema;
 import dev.converge.pekko.journal.DatabaseAddress;
 import dev.converge.pekko.journal.JournalException;
 import dev.converge.pekko.journal.Servers;
-import dev.converge.pekko.journal.postgres.SessionLimits;
+import dev.converge.pekko.postgres.SessionLimits;
 import dev.converge.pekko.threads.ThreadScheduler;
 import java.sql.Connection;
 import java.sql.SQLException;

@@ -3,7 +3,7 @@ package dev.converge.node.storage;
 import dev.converge.pekko.journal.BaseSchema;
 import dev.converge.pekko.journal.DatabaseAddress;
 import dev.converge.pekko.journal.Servers;
-import dev.converge.pekko.journal.postgres.Connector;
+import dev.converge.pekko.postgres.Connector;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;

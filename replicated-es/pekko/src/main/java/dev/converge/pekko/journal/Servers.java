@@ -2,8 +2,8 @@ package dev.converge.pekko.journal;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.converge.pekko.journal.postgres.Connector;
-import dev.converge.pekko.journal.postgres.SessionLimits;
+import dev.converge.pekko.postgres.Connector;
+import dev.converge.pekko.postgres.SessionLimits;
 import java.net.URLEncoder;
 import java.sql.Connection;
 import java.sql.SQLException;

@@ -3,7 +3,7 @@ package dev.converge.node.cli.local;
 import dev.converge.node.lifecycle.StartupException;
 import dev.converge.pekko.journal.DatabaseAddress;
 import dev.converge.pekko.journal.Servers;
-import dev.converge.pekko.journal.postgres.SessionLimits;
+import dev.converge.pekko.postgres.SessionLimits;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;

@@ -1,8 +1,8 @@
 package dev.converge.pekko.journal.database;
 
 import com.zaxxer.hikari.HikariConfig;
-import dev.converge.pekko.journal.postgres.Connector;
-import dev.converge.pekko.journal.postgres.SessionLimits;
+import dev.converge.pekko.postgres.Connector;
+import dev.converge.pekko.postgres.SessionLimits;
 import dev.converge.pekko.sql.ColumnTypes;
 import java.sql.Connection;
 import java.sql.SQLException;

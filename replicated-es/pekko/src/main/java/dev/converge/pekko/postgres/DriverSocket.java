@@ -1,4 +1,4 @@
-package dev.converge.pekko.journal.postgres;
+package dev.converge.pekko.postgres;
 
 import java.io.IOException;
 import java.lang.reflect.Field;

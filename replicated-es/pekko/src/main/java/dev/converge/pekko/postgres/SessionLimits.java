@@ -1,4 +1,4 @@
-package dev.converge.pekko.journal.postgres;
+package dev.converge.pekko.postgres;
 
 import java.time.Duration;
 import java.util.HashMap;

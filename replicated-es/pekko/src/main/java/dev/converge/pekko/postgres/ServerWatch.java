@@ -1,7 +1,7 @@
-package dev.converge.pekko.journal.postgres;
+package dev.converge.pekko.postgres;
 
-import dev.converge.pekko.journal.postgres.Session.Wait;
-import dev.converge.pekko.journal.postgres.SessionSettings.ServerProcess;
+import dev.converge.pekko.postgres.Session.Wait;
+import dev.converge.pekko.postgres.SessionSettings.ServerProcess;
 import dev.converge.pekko.threads.ThreadScheduler;
 import java.sql.Connection;
 import java.sql.ResultSet;

@@ -1,8 +1,8 @@
 /**
  * Connections to PostgreSQL: their login, session settings and deadlines, directly and through a
- * pooler. This package must not depend on its parent.
+ * pooler.
  */
 @NullMarked
-package dev.converge.pekko.journal.postgres;
+package dev.converge.pekko.postgres;
 
 import org.jspecify.annotations.NullMarked;

@@ -1,6 +1,6 @@
-package dev.converge.pekko.journal.postgres;
+package dev.converge.pekko.postgres;
 
-import dev.converge.pekko.journal.postgres.SessionSettings.ServerProcess;
+import dev.converge.pekko.postgres.SessionSettings.ServerProcess;
 import dev.converge.pekko.threads.Daemon;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
