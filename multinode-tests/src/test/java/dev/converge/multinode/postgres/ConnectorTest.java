@@ -114,6 +114,19 @@ class ConnectorTest {
   }
 
   @Test
+  void aConnectionThroughAPoolerEndsWhenItsServerChanges() throws Exception {
+    try (PgBouncer pooler = new PgBouncer(server, "transaction", 1);
+        Connection connection = Servers.connect(at(pooler.url()))) {
+      assertThat(query(connection, "SHOW lock_timeout")).isEqualTo("10s");
+      server.stop();
+      server.start();
+
+      assertThatThrownBy(() -> query(connection, "SELECT 1")).isInstanceOf(SQLException.class);
+      assertThat(connection.isClosed()).isTrue();
+    }
+  }
+
+  @Test
   void aLeaseIsNotGrantedByACancelledWaitForTheStandby() throws Exception {
     server.sql("ALTER ROLE converge SET client_min_messages = error");
     try (ServerConnection connection = new ServerConnection(address);

@@ -54,7 +54,7 @@ final class RegionLock implements AutoCloseable {
   private final CompletableFuture<Void> taken = new CompletableFuture<>();
 
   // Guarded by this.
-  private String holder = "";
+  private String holder = "an unknown process";
   private @Nullable SQLException loss;
 
   private RegionLock(DatabaseAddress first, Connection connection, int kind) throws SQLException {
