@@ -35,8 +35,8 @@ record ServerRules(
     } else if (!facts.hasTimeline()) {
       findings.add(
           warning(
-              "the user %s cannot read the server's timeline, so a failover or a restore that loses"
-                  + " commits can go undetected; run GRANT EXECUTE ON FUNCTION pg_control_system(),"
+              "the user %s cannot read the server's timeline, so a failover or a restore cannot be"
+                  + " told from a restart; run GRANT EXECUTE ON FUNCTION pg_control_system(),"
                   + " pg_current_wal_lsn(), pg_walfile_name(pg_lsn) TO %<s",
               facts.user()));
     }
