@@ -9,6 +9,7 @@ import dev.converge.node.sync.session.OpenSession;
 import dev.converge.pekko.wire.Keys;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -39,7 +40,10 @@ public final class Rooms {
 
   private static final int VALUE_BYTES = 80;
 
-  private record Member(Peer peer, CallerQuota.Holding memory) {}
+  /** A member, and the {@link #round} in which it was last sent the room as a response. */
+  private record Member(Peer peer, CallerQuota.Holding memory, long round) {}
+
+  private record Seat(OpenSession session, String room) {}
 
   private record Report(List<Peer> peers, long at) {}
 
@@ -49,6 +53,15 @@ public final class Rooms {
 
   /** By room and node. */
   private final Map<String, Map<String, Report>> remote = new HashMap<>();
+
+  /**
+   * Members whose room changed soon after a response. Responses and pushed changes travel
+   * separately, so the older list may have arrived last.
+   */
+  private final Set<Seat> overtaken = new HashSet<>();
+
+  /** The number of calls of {@link #expire}. */
+  private long round;
 
   private volatile Consumer<String> relay = room -> {};
 
@@ -94,7 +107,7 @@ public final class Rooms {
                   other.getKey() != session
                       && isSameRun(other.getValue().peer(), self)
                       && release(other.getValue()));
-      release(members.put(session, new Member(self, memory)));
+      release(members.put(session, new Member(self, memory, round)));
       Set<String> rooms = joined.computeIfAbsent(session, first -> new LinkedHashSet<>());
       rooms.remove(room);
       rooms.add(room);
@@ -190,7 +203,14 @@ public final class Rooms {
   private void notifyMembers(String room, @Nullable OpenSession except) {
     List<OpenSession> members;
     synchronized (this) {
-      members = List.copyOf(local.getOrDefault(room, Map.of()).keySet());
+      Map<OpenSession, Member> all = local.getOrDefault(room, Map.of());
+      members = List.copyOf(all.keySet());
+      all.forEach(
+          (session, member) -> {
+            if (session != except && member.round() >= round - 1) {
+              overtaken.add(new Seat(session, room));
+            }
+          });
     }
     members.stream()
         .filter(member -> member != except)
@@ -253,8 +273,28 @@ public final class Rooms {
     }
   }
 
-  /** Drops the members of gateways that have stopped reporting. */
+  /** Returns the overtaken members whose last response has had a whole round to arrive. */
+  private synchronized List<Seat> takeOvertaken() {
+    List<Seat> due = new ArrayList<>();
+    for (Seat seat : List.copyOf(overtaken)) {
+      Member member = local.getOrDefault(seat.room(), Map.of()).get(seat.session());
+      if (member == null || member.round() < round) {
+        overtaken.remove(seat);
+        if (member != null) {
+          due.add(seat);
+        }
+      }
+    }
+    round++;
+    return due;
+  }
+
+  /**
+   * Drops the members of gateways that have stopped reporting, and repeats the lists that a
+   * response may have replaced. Call it every few seconds.
+   */
   public void expire(long now) {
+    takeOvertaken().forEach(seat -> seat.session().state().roomChanged(seat.room()));
     List<String> changed = new ArrayList<>();
     synchronized (this) {
       remote.forEach(

@@ -87,6 +87,24 @@ class RoomsTest {
   }
 
   @Test
+  void aChangeThatMayHaveOvertakenTheResponseToAJoinIsRepeatedOnce() {
+    OpenSession anna = session("anna");
+    assertThat(join(anna, "n", "a")).isEqualTo(benWith());
+    rooms.reported("node-2", benWith("b"), 0);
+    assertThat(rooms.takeChanges(anna)).containsExactly(benWith("b"));
+
+    rooms.expire(1);
+    rooms.expire(2);
+    assertThat(rooms.takeChanges(anna)).containsExactly(benWith("b"));
+
+    rooms.reported("node-2", benWith("c"), 2);
+    assertThat(rooms.takeChanges(anna)).containsExactly(benWith("c"));
+    rooms.expire(3);
+    rooms.expire(4);
+    assertThat(rooms.takeChanges(anna)).isEmpty();
+  }
+
+  @Test
   void roomsOfASessionAndShownMembersAreBounded() {
     OpenSession anna = session("anna");
     IntStream.rangeClosed(0, Rooms.ROOMS_EACH).forEach(i -> join(anna, "r" + i, "a"));
