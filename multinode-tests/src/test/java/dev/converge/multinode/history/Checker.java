@@ -44,11 +44,28 @@ public final class Checker {
    * @param nodes all of whom must have been read at the end
    */
   public static List<Anomaly> check(List<Operation> operations, Collection<String> nodes) {
+    return check(operations, nodes, Set.of(), false);
+  }
+
+  /**
+   * Returns the broken promises of a history in which databases have lost commits. Sessions must
+   * still not go back.
+   *
+   * @param excused the additions that may be lost
+   * @param mayLoseFinal whether these can have been final, as in a lone replica
+   */
+  public static List<Anomaly> check(
+      List<Operation> operations,
+      Collection<String> nodes,
+      Set<Operation> excused,
+      boolean mayLoseFinal) {
     Checker checker = new Checker(operations);
     checker.eachAnswer();
     checker.sessions();
+    excused.forEach(add -> checker.removed.add(element(add)));
     checker.majorities();
-    checker.finality();
+    checker.finality(
+        mayLoseFinal ? excused.stream().map(Operation::key).collect(Collectors.toSet()) : Set.of());
     checker.ends(nodes);
     return checker.anomalies;
   }
@@ -171,11 +188,12 @@ public final class Checker {
    * Checks that, of any two observations of a key's final events, the shorter is a prefix of the
    * longer.
    */
-  private void finality() {
+  private void finality(Set<String> exceptKeys) {
     Map<String, Operation> longest = new HashMap<>();
     List<Operation> reads =
         operations.stream()
             .filter(it -> it.action() == Action.HISTORY && it.outcome() == Outcome.OK)
+            .filter(it -> !exceptKeys.contains(it.key()))
             .toList();
     for (Operation read : reads) {
       longest.merge(read.key(), read, (a, b) -> a.seen().size() >= b.seen().size() ? a : b);

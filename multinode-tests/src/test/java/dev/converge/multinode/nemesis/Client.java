@@ -25,12 +25,18 @@ final class Client {
           .build();
 
   private @Nullable String token;
+  private boolean isGone;
 
   record Answer(Outcome outcome, int status, JsonNode body) {}
 
   /** Sends a request with the session's token, which the answer renews. */
   Answer inSession(String url, @Nullable Object body) {
     return send(url, body, true);
+  }
+
+  /** Returns whether a node has said that the session depends on writes that are lost. */
+  boolean isGone() {
+    return isGone;
   }
 
   Answer plain(String url, @Nullable Object body) {
@@ -53,6 +59,7 @@ final class Client {
           response.statusCode() / 100 == 2
               ? Outcome.OK
               : response.statusCode() / 100 == 4 ? Outcome.REFUSED : Outcome.UNKNOWN;
+      isGone |= session && response.statusCode() == 410;
       if (session && outcome == Outcome.OK) {
         token = response.headers().firstValue(CONTEXT).orElse(token);
       }

@@ -1,16 +1,13 @@
 package dev.converge.multinode.nemesis;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.abort;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.multinode.Layout;
 import dev.converge.multinode.history.Anomaly;
 import dev.converge.multinode.history.Checker;
 import dev.converge.multinode.history.Operation;
 import dev.converge.multinode.suite.JsonHttp;
-import dev.converge.pekko.partition.PartitionLayout;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,7 +16,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -47,12 +43,8 @@ class RegionNemesisTest {
   private static @Nullable Regions running;
 
   @BeforeAll
-  static void start() {
-    try {
-      running = new Regions(folder, OUTPUT);
-    } catch (IOException e) {
-      abort("PostgreSQL cannot run here: " + e);
-    }
+  static void start() throws IOException {
+    running = new Regions(folder, OUTPUT, List.of("eu", "us"));
   }
 
   @AfterAll
@@ -68,42 +60,12 @@ class RegionNemesisTest {
 
   @BeforeEach
   void awaitWholeRegions() {
-    regions()
-        .group
-        .await(
-            "each worker is ready and hosts half of the partitions",
-            LIMIT,
-            () ->
-                Regions.WORKERS.stream()
-                    .allMatch(it -> isReady(it) && hostedBy(it) == Regions.PARTITIONS / 2));
-  }
-
-  private static boolean isReady(String worker) {
-    return regions().http(worker).get("/health/ready").status() == 200;
-  }
-
-  private static int hostedBy(String worker) {
-    for (JsonNode member : regions().http(worker).get("/v1/region").body().path("workers")) {
-      if (member.path("worker").asText().equals(worker)) {
-        return member.path("partitions").size();
-      }
-    }
-    return 0;
-  }
-
-  /** Returns the path of a counter in each partition. */
-  private static List<String> counters(String prefix) {
-    PartitionLayout layout = new PartitionLayout(Regions.PARTITIONS, 1);
-    Map<Integer, String> paths = new TreeMap<>();
-    for (int i = 0; paths.size() < layout.count(); i++) {
-      paths.putIfAbsent(layout.partitionOf(prefix + i), "/v1/entities/counter/" + prefix + i);
-    }
-    return List.copyOf(paths.values());
+    regions().awaitWhole();
   }
 
   /** Sets all counters of a prefix to a value, however often it has to try. */
   private static void raise(String worker, String prefix, int value) {
-    for (String counter : counters(prefix)) {
+    for (String counter : Regions.counters(prefix)) {
       JsonHttp http = regions().http(worker);
       regions()
           .group
@@ -117,7 +79,7 @@ class RegionNemesisTest {
   }
 
   private static void assertCounted(String worker, String prefix, int value) {
-    for (String counter : counters(prefix)) {
+    for (String counter : Regions.counters(prefix)) {
       assertThat(
               regions().http(worker).get(counter).expectSuccess().body().at("/state/value").asInt())
           .isEqualTo(value);
@@ -125,12 +87,12 @@ class RegionNemesisTest {
   }
 
   private static void assertServesNothing(String worker, String prefix) {
-    regions().group.await(worker + " is not ready", LIMIT, () -> !isReady(worker));
+    regions().group.await(worker + " is not ready", LIMIT, () -> !regions().isReady(worker));
     assertThat(readStatuses(worker, prefix)).containsOnly(503);
   }
 
   private static List<Integer> readStatuses(String worker, String prefix) {
-    return counters(prefix).parallelStream()
+    return Regions.counters(prefix).parallelStream()
         .map(it -> regions().http(worker).get(it + "?timeout=500ms").status())
         .toList();
   }
@@ -172,8 +134,10 @@ class RegionNemesisTest {
           .await(
               "one worker hosts all partitions",
               LIMIT,
-              () -> Math.max(hostedBy("us-1"), hostedBy("us-2")) == Regions.PARTITIONS);
-      boolean isFirst = hostedBy("us-1") == Regions.PARTITIONS;
+              () ->
+                  Math.max(regions().hostedBy("us-1"), regions().hostedBy("us-2"))
+                      == Regions.PARTITIONS);
+      boolean isFirst = regions().hostedBy("us-1") == Regions.PARTITIONS;
       raise(isFirst ? "us-1" : "us-2", "cluster", 2);
       assertServesNothing(isFirst ? "us-2" : "us-1", "cluster");
     } finally {

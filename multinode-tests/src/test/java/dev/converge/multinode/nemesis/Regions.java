@@ -1,48 +1,56 @@
 package dev.converge.multinode.nemesis;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.multinode.Layout;
 import dev.converge.multinode.MultiNode;
 import dev.converge.multinode.nemesis.Nemesis.Planned;
-import dev.converge.multinode.suite.Databases;
+import dev.converge.multinode.postgres.Postgres;
 import dev.converge.multinode.suite.JsonHttp;
 import dev.converge.multinode.suite.WorkerTestNode;
 import dev.converge.node.cli.local.FreePorts;
+import dev.converge.pekko.partition.PartitionLayout;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.sql.Connection;
-import java.sql.DriverManager;
-import java.sql.SQLException;
-import java.sql.Statement;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
+import java.util.TreeMap;
 import java.util.function.IntSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Two regions of two worker processes, each with a PostgreSQL server, and their faults. */
+/** Regions of two worker processes, each with a PostgreSQL server, and their faults. */
 final class Regions implements Nemesis.Deck, AutoCloseable {
   static final int PARTITIONS = 4;
-  static final List<String> WORKERS = List.of("eu-1", "eu-2", "us-1", "us-2");
-  private static final List<String> NAMES = List.of("eu", "us");
 
+  /** Keeps faults of database servers apart: two servers could lose the same majority write. */
+  static final String SERVERS = "servers";
+
+  final List<String> workers;
   final MultiNode group;
-  private final Databases databases;
+  private final Map<String, Servers> servers = new TreeMap<>();
   private final @Nullable DroppedPorts dropped;
-  private final int firstPort = FreePorts.row(2 * WORKERS.size(), new Random());
+  private final int firstPort;
 
-  /** Throws if PostgreSQL cannot run here. */
-  Regions(Path folder, Path output) throws IOException {
-    databases = Databases.start(NAMES, folder);
+  Regions(Path folder, Path output, List<String> names) throws IOException {
+    workers = names.stream().flatMap(name -> Stream.of(name + "-1", name + "-2")).toList();
+    firstPort = FreePorts.row(2 * workers.size(), new Random());
+    names.forEach(name -> servers.put(name, new Servers()));
     StringBuilder config = new StringBuilder("converge.partitions.count = " + PARTITIONS + "\n");
-    for (String worker : WORKERS) {
+    for (String worker : workers) {
       String region = regionOf(worker);
       // A user for each worker, so that one of them can lose its database.
-      sql(region, "CREATE ROLE \"" + worker + "\" SUPERUSER LOGIN");
+      sql(
+          region,
+          "CREATE ROLE \"%s\" LOGIN PASSWORD 'secret' IN ROLE %s".formatted(worker, Postgres.USER));
+      sql(region, "ALTER ROLE \"%s\" SET role = %s".formatted(worker, Postgres.USER));
       config.append(
           """
           test.only.%s.converge {
-            database { kind = postgresql, user = %s, url = "%s" }
+            database { kind = postgresql, user = %s, password = secret, url = "%s" }
             region { name = %s, shared-dir = "%s" }
             remote.port = %d
             actors.port = %d
@@ -52,7 +60,7 @@ final class Regions implements Nemesis.Deck, AutoCloseable {
               .formatted(
                   worker,
                   worker,
-                  databases.url(region),
+                  servers(region).url,
                   region,
                   Files.createDirectories(folder.resolve(region + "-shared")),
                   linkPort(worker),
@@ -63,7 +71,7 @@ final class Regions implements Nemesis.Deck, AutoCloseable {
     dropped = droppedPorts();
     group =
         MultiNode.start(
-            Layout.of("regions", WORKERS, WorkerTestNode.class, output)
+            Layout.of("regions", workers, WorkerTestNode.class, output)
                 .withConfig(config.toString()));
   }
 
@@ -81,11 +89,11 @@ final class Regions implements Nemesis.Deck, AutoCloseable {
   }
 
   private int linkPort(String worker) {
-    return firstPort + WORKERS.indexOf(worker);
+    return firstPort + workers.indexOf(worker);
   }
 
   private int clusterPort(String worker) {
-    return linkPort(worker) + WORKERS.size();
+    return linkPort(worker) + workers.size();
   }
 
   JsonHttp http(String worker) {
@@ -120,19 +128,47 @@ final class Regions implements Nemesis.Deck, AutoCloseable {
     }
   }
 
+  Servers servers(String region) {
+    return servers.get(region);
+  }
+
   private void sql(String region, String command) {
-    try (Connection connection =
-            DriverManager.getConnection(databases.url(region), "postgres", "");
-        Statement statement = connection.createStatement()) {
-      statement.execute(command);
-    } catch (SQLException e) {
-      throw new IllegalStateException(e);
+    servers(region).primary().sql(command);
+  }
+
+  void awaitWhole() {
+    group.await(
+        "each worker is ready and hosts half of the partitions",
+        Duration.ofMinutes(2),
+        () -> workers.stream().allMatch(it -> isReady(it) && hostedBy(it) == PARTITIONS / 2));
+  }
+
+  boolean isReady(String worker) {
+    return http(worker).get("/health/ready").status() == 200;
+  }
+
+  int hostedBy(String worker) {
+    for (JsonNode member : http(worker).get("/v1/region").body().path("workers")) {
+      if (member.path("worker").asText().equals(worker)) {
+        return member.path("partitions").size();
+      }
     }
+    return 0;
+  }
+
+  /** Returns the path of a counter in each partition. */
+  static List<String> counters(String prefix) {
+    PartitionLayout layout = new PartitionLayout(PARTITIONS, 1);
+    Map<Integer, String> paths = new TreeMap<>();
+    for (int i = 0; paths.size() < layout.count(); i++) {
+      paths.putIfAbsent(layout.partitionOf(prefix + i), "/v1/entities/counter/" + prefix + i);
+    }
+    return List.copyOf(paths.values());
   }
 
   @Override
   public int kinds() {
-    return dropped == null ? 5 : 7;
+    return dropped == null ? 5 : servers.size() == 1 ? 6 : 7;
   }
 
   /** Long enough for a lease to expire and a worker to be removed. */
@@ -143,9 +179,9 @@ final class Regions implements Nemesis.Deck, AutoCloseable {
 
   @Override
   public Planned plan(Random random, IntSupplier kind) {
-    String worker = WORKERS.get(random.nextInt(WORKERS.size()));
+    String worker = workers.get(random.nextInt(workers.size()));
     String region = regionOf(worker);
-    List<Integer> links = WORKERS.stream().map(this::linkPort).toList();
+    List<Integer> links = workers.stream().map(this::linkPort).toList();
     return switch (kind.getAsInt()) {
       case 0 ->
           new Planned("kill", worker, region, () -> group.kill(worker), () -> group.start(worker));
@@ -159,14 +195,14 @@ final class Regions implements Nemesis.Deck, AutoCloseable {
           new Planned(
               "database restart",
               region,
-              region,
-              () -> databases.stop(region),
-              () -> databases.start(region));
+              SERVERS,
+              () -> servers(region).primary().stop(),
+              () -> servers(region).primary().start());
       case 4 ->
           new Planned(
               "database lost by a worker",
               worker,
-              region,
+              SERVERS,
               () -> setDatabaseReachable(worker, false),
               () -> setDatabaseReachable(worker, true));
       case 5 ->
@@ -188,9 +224,10 @@ final class Regions implements Nemesis.Deck, AutoCloseable {
 
   @Override
   public void close() throws IOException {
-    try (databases;
-        dropped) {
+    try (dropped) {
       group.close();
+    } finally {
+      servers.values().forEach(Servers::close);
     }
   }
 }

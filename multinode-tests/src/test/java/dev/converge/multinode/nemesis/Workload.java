@@ -70,10 +70,15 @@ final class Workload {
     return new TreeSet<>(keys);
   }
 
-  private void run(int session, Random random) {
+  private void run(int first, Random random) {
+    int session = first;
     Client client = new Client();
     List<String[]> own = new ArrayList<>();
     for (int number = 1; !stopped; number++) {
+      if (client.isGone()) {
+        session += SESSIONS;
+        client = new Client();
+      }
       // Two of three times the same node: what a session has there, it must find elsewhere.
       String node =
           nodes.get(random.nextInt(3) == 0 ? random.nextInt(nodes.size()) : session % nodes.size());
