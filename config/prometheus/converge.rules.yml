@@ -168,6 +168,12 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} reports a replication fault ({{ $labels.kind }}) that needs an operator"
           runbook: docs/troubleshooting.md#a-link-reports-a-fault
+      - alert: ConvergeCommitsLost
+        expr: time() - (converge_lost_commits_timestamp_seconds > 0) < 7 * 86400
+        labels: { severity: critical }
+        annotations:
+          summary: "The database of {{ $labels.instance }} has, or may have, lost acknowledged commits {{ $value | humanizeDuration }} ago"
+          runbook: docs/postgresql-recovery.md#the-alarm-for-lost-commits
       - alert: ConvergeFinalityHeldBack
         expr: converge_finality_lag_seconds > 300
         for: 5m

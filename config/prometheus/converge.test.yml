@@ -154,6 +154,14 @@ tests:
         exp_samples: [ { labels: '{instance="bad"}', value: 1 } ]
   - interval: 1m
     input_series:
+      - { series: 'converge_lost_commits_timestamp_seconds{instance="bad"}', values: '60x30' }
+      - { series: 'converge_lost_commits_timestamp_seconds{instance="good"}', values: '0x30' }
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="ConvergeCommitsLost",alertstate="firing"})
+        eval_time: 28m
+        exp_samples: [ { labels: '{instance="bad"}', value: 1 } ]
+  - interval: 1m
+    input_series:
       - { series: 'converge_finality_lag_seconds{instance="bad"}', values: '0+60x30' }
       - { series: 'converge_finality_lag_seconds{instance="good"}', values: '2x30' }
     promql_expr_test:

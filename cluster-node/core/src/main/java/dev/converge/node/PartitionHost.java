@@ -2,7 +2,9 @@ package dev.converge.node;
 
 import dev.converge.node.cluster.Channels;
 import dev.converge.node.config.NodeConfig;
+import dev.converge.node.config.RegionSettings;
 import dev.converge.node.entity.DocumentSettings;
+import dev.converge.node.storage.CommitWitness;
 import dev.converge.node.storage.NodeStorage;
 import dev.converge.pekko.Entities;
 import dev.converge.pekko.Housekeeping;
@@ -18,8 +20,10 @@ import dev.converge.pekko.partition.PartitionId;
 import dev.converge.pekko.peer.PeerLink;
 import dev.converge.pekko.requests.LinkRequests;
 import dev.converge.pekko.trace.WriteTraces;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -35,6 +39,7 @@ final class PartitionHost implements Partition {
   private final JournalDatabase database;
   private final Replication replication;
   private final Entities entities;
+  private final Optional<CommitWitness> witness;
   private final CompletableFuture<Throwable> ended = new CompletableFuture<>();
 
   /** Guarded by this until the host is stopped. */
@@ -89,7 +94,12 @@ final class PartitionHost implements Partition {
     DocumentSettings.Copy documents = node.documents().copyIn(database, entities::reload);
     parts.add("document settings", documents::close);
     documents.start(requests, replication.replicas(), node.system().executionContext());
-    replication.start(entities.side());
+    witness = witness(node.setup());
+    boolean isRejoining = !home.attics().isEmpty();
+    replication.start(
+        entities.side(),
+        witness.flatMap(it -> it.findLoss(database.held(), isRejoining)).orElse(null));
+    parts.add("commit witness", this::recordCommits);
     Housekeeping housekeeping =
         Housekeeping.start(
             replication,
@@ -102,6 +112,21 @@ final class PartitionHost implements Partition {
     parts.add("housekeeping", housekeeping::close);
     List.of(database.ended(), replication.ended(), housekeeping.ended())
         .forEach(stage -> stage.thenAccept(ended::complete));
+  }
+
+  /** Returns none for files, which are restored together with their directory. */
+  private Optional<CommitWitness> witness(NodeSetup setup) {
+    Path directory = setup.region().map(RegionSettings::sharedDir).orElse(setup.config().dataDir());
+    return Optional.ofNullable(database.timeline())
+        .map(it -> new CommitWitness(directory, database.self()));
+  }
+
+  /** Records the journal's positions outside its database server, if it has one. Blocks. */
+  void recordCommits() {
+    // The evidence of a loss must stay until the replica has recovered.
+    if (replicas().membershipRefusal() == null && database.isConfirmed()) {
+      witness.ifPresent(it -> it.record(database.held()));
+    }
   }
 
   private static String describe(NodeConfig.DocumentTypeConfig rules) {

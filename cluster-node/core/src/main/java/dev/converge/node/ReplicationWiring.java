@@ -2,6 +2,7 @@ package dev.converge.node;
 
 import dev.converge.node.cluster.LinkAddresses;
 import dev.converge.node.cluster.ReleaseWatch;
+import dev.converge.node.config.DatabaseConfig;
 import dev.converge.node.config.NetworkConfig;
 import dev.converge.node.lifecycle.StartupException;
 import dev.converge.node.telemetry.TelemetryService;
@@ -12,6 +13,8 @@ import dev.converge.pekko.Partitions;
 import dev.converge.pekko.connection.ConnectionSettings;
 import dev.converge.pekko.connection.PeerConnections;
 import dev.converge.pekko.connection.Secret;
+import dev.converge.pekko.threads.ThreadScheduler;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
@@ -28,6 +31,8 @@ record ReplicationWiring(
     NodeClock clock,
     Entities entities,
     Optional<TelemetryService> readings) {
+
+  private static final Duration WITNESS_INTERVAL = Duration.ofSeconds(1);
 
   /** Starts the replicas. A worker's start later, as their partitions are assigned. */
   static ReplicationWiring start(
@@ -64,6 +69,15 @@ record ReplicationWiring(
             storage.documents(),
             clock,
             (key, position) -> readings.map(it -> it.release(key, position)).orElse(true)));
+    if (setup.config().database().kind() == DatabaseConfig.Kind.POSTGRESQL) {
+      // A thread of its own, because a shared directory can stall.
+      ThreadScheduler thread = new ThreadScheduler("converge-witness", 1, lifetime.ended());
+      lifetime.add("commit witnesses", thread::shutdown);
+      thread.repeat(
+          WITNESS_INTERVAL,
+          WITNESS_INTERVAL,
+          () -> partitions.open().forEach(it -> ((PartitionHost) it).recordCommits()));
+    }
     Entities entities = routed.orElseGet(() -> partitions.get(0).entities());
     return new ReplicationWiring(connections, link.secret(), clock, entities, readings);
   }

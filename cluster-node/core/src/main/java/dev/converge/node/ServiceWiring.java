@@ -56,6 +56,7 @@ record ServiceWiring(
     if (partitions instanceof WorkerPartitions hosted) {
       metrics.addLeases(hosted.leases());
     }
+    metrics.addLosses(partitions);
     IndexService indexes = IndexWiring.start(setup, storage, types, metrics, lifetime);
     NodeRequests requests = new NodeRequests(partitions);
     AddressExchange addresses =

@@ -170,7 +170,7 @@ class DatabaseFailoverTest {
     }
   }
 
-  /** Of three, the others go on with a new incarnation; of two, nobody could decide that. */
+  /** Of three, the node joins again; of two, it recovers its rows and continues as a successor. */
   @Test
   void afterAFailoverThatLostCommitsAllNodesAgreeAlsoAfterARestart() throws Exception {
     failOver(3);
@@ -196,7 +196,9 @@ class DatabaseFailoverTest {
       increment(first, "c" + i);
     }
     awaitSameEverywhere(configs, 50);
-    assertThat(members(configs.get(1)).equals(before)).isEqualTo(count == 2);
+    assertThat(members(configs.get(1)))
+        .as("the members, with the new incarnation")
+        .isNotEqualTo(before);
     nodes.get(0).stop();
     nodes.set(0, RestartingNode.start(first, RAW));
     awaitSameEverywhere(configs, 50);

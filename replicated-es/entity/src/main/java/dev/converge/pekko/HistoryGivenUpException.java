@@ -2,16 +2,17 @@ package dev.converge.pekko;
 
 /**
  * Thrown when a client presents a session token or cursor that was issued after the backup from
- * which the cluster was restored. That part of the history is permanently lost. Discard all {@link
- * SessionToken}s and cursors, and read the current state again.
+ * which the cluster was restored, or that names commits which a database has lost. That part of the
+ * history is permanently lost. Discard all {@link SessionToken}s and cursors, and read the current
+ * state again.
  */
 public final class HistoryGivenUpException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
   public HistoryGivenUpException() {
     super(
-        "the cluster was restored from a backup, and the session token or cursor"
-            + " was issued after the restore point; discard all session tokens and"
-            + " cursors, and read again");
+        "the session token or cursor names writes that no longer exist, because the cluster was"
+            + " restored from a backup or a database has lost commits; discard all session tokens"
+            + " and cursors, and read again");
   }
 }

@@ -186,9 +186,14 @@ public final class Replication implements AutoCloseable {
    * @throws dev.converge.pekko.journal.JournalException if the database cannot be read
    */
   public void start(EntitySide entities) {
+    start(entities, null);
+  }
+
+  /** Starts replication; see {@link Replicas#start(ReplicaId)}. */
+  public void start(EntitySide entities, @Nullable ReplicaId lost) {
     late.entities = entities;
     clock.observe(home.database().promise().time());
-    replicas.start();
+    replicas.start(lost);
     link.start();
   }
 

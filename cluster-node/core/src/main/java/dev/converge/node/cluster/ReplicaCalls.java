@@ -125,7 +125,7 @@ public final class ReplicaCalls {
           done = retireIn(partition, nodes(request), request.path("force").asBoolean(), limit);
       case "rejoin" -> {
         if (incarnation <= request.path("incarnation").asLong()) {
-          done = partition.replicas().restored();
+          done = partition.replicas().rejoin();
         }
       }
       case "catch-up" -> done = partition.replicas().catchUp(limit);
@@ -139,7 +139,8 @@ public final class ReplicaCalls {
   private static boolean knows(Partition partition, String node) {
     String name = partition.id().replicaName(node);
     ReplicaSet set = partition.replicas().set();
-    return partition.replicas().isRetired(name) || (set != null && isMember(set, name));
+    // Without a set, the retirement itself explains why it is refused.
+    return set == null || isMember(set, name) || partition.replicas().isRetired(name);
   }
 
   private static boolean isMember(ReplicaSet set, String name) {

@@ -5,7 +5,9 @@ import dev.converge.node.index.Indexes;
 import dev.converge.node.region.PartitionLeases;
 import dev.converge.pekko.FeedReaders;
 import dev.converge.pekko.FinalFeed;
+import dev.converge.pekko.Partitions;
 import dev.converge.pekko.journal.JournalGroup;
+import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.expositionformats.ExpositionFormatWriter;
 import io.prometheus.metrics.expositionformats.OpenMetricsTextFormatWriter;
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
@@ -70,6 +72,22 @@ public final class NodeMetrics {
   /** Adds the metrics of the node's files. Call it at most once. */
   public void addFiles(FileService files) {
     new FileMetrics(registry, files).register();
+  }
+
+  /** Adds the metric of lost commits. Call it at most once. */
+  public void addLosses(Partitions partitions) {
+    GaugeWithCallback.builder()
+        .name("converge_lost_commits_timestamp_seconds")
+        .help(
+            "When this node last found that its database has or may have lost commits, in Unix seconds; 0 if never.")
+        .callback(
+            series ->
+                series.call(
+                    partitions.open().stream()
+                        .mapToDouble(it -> it.replicas().latestLossMillis() / 1_000.0)
+                        .max()
+                        .orElse(0)))
+        .register(registry);
   }
 
   /** Adds the metrics of a worker's region. Call it at most once. */

@@ -22,7 +22,7 @@ import picocli.CommandLine.Spec;
       "Rejoin a node whose data was rolled back.",
       "Use it after a node's files or database were replaced with an old backup. The"
           + " running node rejoins as a new incarnation, fetches all data from its peers, and"
-          + " contributes the events that only it holds. Requires exactly one --url.",
+          + " contributes the events that only it holds. Requires exactly one --url, and a reachable peer.",
       "This command does not read a backup file; see converge restore-from."
     },
     mixinStandardHelpOptions = true)

@@ -48,7 +48,8 @@ final class RetireCommand implements Callable<Integer> {
       description =
           "Retire without a majority, for example one of two nodes. UNSAFE if the retired"
               + " node is still running, because it can cause a split brain. Stop that node"
-              + " first.")
+              + " first. On a node in phase checking, it also accepts the loss of what only the retired"
+              + " nodes have, and resumes writes.")
   private boolean force;
 
   @Mixin private Addresses addresses = new Addresses();

@@ -26,6 +26,7 @@ import dev.converge.pekko.entity.command.Guardable;
 import dev.converge.pekko.entity.command.LiveEntity;
 import dev.converge.pekko.entity.storage.HistoryFold.Position;
 import dev.converge.pekko.entity.storage.HistoryFold.Wanted;
+import dev.converge.pekko.journal.MissingData;
 import dev.converge.pekko.journal.ReplicaLog;
 import dev.converge.pekko.partition.PartitionId;
 import dev.converge.pekko.threads.Failures;
@@ -517,8 +518,25 @@ public final class LocalRef<C, E, S> implements Guardable<C, E, S> {
     return (A) response;
   }
 
-  @SuppressWarnings("unchecked") // as above
   private <A, B> CompletionStage<B> give(
+      EntityMsg.Work work, CompletableFuture<A> response, Deadline deadline) {
+    MissingData missing = work instanceof EntityMsg.Query<?> ? runtime.log().missingData() : null;
+    if (missing == null) {
+      return giveNow(work, response, deadline);
+    }
+    CompletableFuture<Boolean> timeout =
+        new CompletableFuture<Boolean>()
+            .completeOnTimeout(true, deadline.left().toMillis(), TimeUnit.MILLISECONDS);
+    return CompletableFuture.anyOf(missing.waitEnds(), timeout)
+        .thenCompose(
+            ended -> {
+              requireConfirmed(runtime.log());
+              return giveNow(work, response, deadline);
+            });
+  }
+
+  @SuppressWarnings("unchecked") // as above
+  private <A, B> CompletionStage<B> giveNow(
       EntityMsg.Work work, CompletableFuture<A> response, Deadline deadline) {
     if (batch != null && work instanceof EntityMsg.Write write) {
       batch.accept(write);
@@ -556,10 +574,14 @@ public final class LocalRef<C, E, S> implements Guardable<C, E, S> {
   }
 
   /**
-   * Refuses a read that may be stale because another process may have taken over the journal. A
-   * write needs no such check: its commit verifies the owner.
+   * Refuses a read that may be stale because another process may have taken over the journal, or
+   * because the journal lacks data. A write needs no such check: its commit verifies the owner.
    */
   public static void requireConfirmed(ReplicaLog log) {
+    MissingData missing = log.missingData();
+    if (missing != null) {
+      throw new EntityUnavailableException(missing.reason() + "; retry, or use another node", null);
+    }
     if (!log.isConfirmed()) {
       throw new EntityUnavailableException(
           "this node cannot confirm that it still owns its journal; retry, or use another node",

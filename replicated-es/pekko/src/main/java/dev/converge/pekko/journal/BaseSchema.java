@@ -44,9 +44,9 @@ public final class BaseSchema {
     return JournalSchema.tables(PostgresqlBackend.INSTANCE.types());
   }
 
-  /** Returns the server's identity and timeline; null if it reports none. */
-  public static @Nullable String timeline(Connection connection) {
-    return Timeline.of(connection);
+  /** Returns the server's identity and timeline, as journals record them. */
+  public static String timeline(Connection connection) {
+    return Timeline.orStart(connection);
   }
 
   /**

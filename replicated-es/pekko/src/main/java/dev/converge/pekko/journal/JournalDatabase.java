@@ -80,6 +80,7 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
   private final MessageRows messages;
   private final Snapshots snapshots;
   private final CommitQueue commits;
+  private volatile @Nullable MissingData missingData;
   private final JournalTransfer transfer;
   private final CompletableFuture<Throwable> ended;
   private final ErasedEntities erased = new ErasedEntities();
@@ -253,6 +254,16 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
   @Override
   public @Nullable String timeline() {
     return commits.timeline();
+  }
+
+  @Override
+  public @Nullable MissingData missingData() {
+    return missingData;
+  }
+
+  @Override
+  public void setMissingData(@Nullable MissingData missing) {
+    missingData = missing;
   }
 
   @Override

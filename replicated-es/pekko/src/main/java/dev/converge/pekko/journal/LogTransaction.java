@@ -174,7 +174,7 @@ final class LogTransaction {
     String timeline = null;
     if (writing.turns().isAtServer()) {
       try (Connection connection = writing.source().getConnection()) {
-        timeline = Timeline.of(connection);
+        timeline = Timeline.orStart(connection);
       }
     }
     String found = timeline;
@@ -210,7 +210,7 @@ final class LogTransaction {
         Connection connection = writing.source().getConnection()) {
       Connection driver = connection.unwrap(Connection.class);
       if (isNew(driver) && turns.isAtServer()) {
-        timeline = Timeline.of(connection);
+        timeline = Timeline.orStart(connection);
       }
       turn.begin(connection, forced);
       try {

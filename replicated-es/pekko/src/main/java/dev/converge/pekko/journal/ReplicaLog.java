@@ -45,6 +45,14 @@ public interface ReplicaLog {
     return true;
   }
 
+  /** Returns why this log may lack data that its replica should have; null if it does not. */
+  default @Nullable MissingData missingData() {
+    return null;
+  }
+
+  /** Sets {@link #missingData}, which only the replica set can know. From memory. */
+  default void setMissingData(@Nullable MissingData missing) {}
+
   /**
    * Returns the committed end of each log, including the local one: {origin → LSN}. From memory;
    * never decreases, unless the database loses commits.

@@ -89,7 +89,7 @@ final class SharedTransaction {
     List<LogTransaction> logs = List.copyOf(work.keySet());
     Connection driver = connection.unwrap(Connection.class);
     if (logs.stream().anyMatch(log -> log.isNew(driver))) {
-      String timeline = Timeline.of(connection);
+      String timeline = Timeline.orStart(connection);
       logs.forEach(log -> log.useTimeline(timeline));
     }
     logs.forEach(LogTransaction::checking);

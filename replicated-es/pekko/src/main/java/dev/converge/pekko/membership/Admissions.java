@@ -119,6 +119,7 @@ final class Admissions {
       Admission admission = change.admission();
       if (admission != null
           && admission.sponsor().equals(context.self())
+          && !Succession.isAlone(admission)
           && summary.recordOf(admission.joiner()) == null
           && writing.add(admission.joiner())) {
         write(change, admission.joiner());
@@ -128,17 +129,22 @@ final class Admissions {
 
   private void write(EpochChange change, ReplicaId joiner) {
     context.then(
-        context.log.append(
-            (promise, held) -> {
-              context.clock.observe(promise.time());
-              return new LogEntry.Join(
-                  MembershipCodec.joinRecord(
-                      JoinRecord.write(change, promise, context.clock.now(), held)));
-            }),
+        writeRecord(context, change),
         row -> LOG.info("{} is joining; its join record is row {} of this log", joiner, row.lsn()),
         error -> {
           LOG.warn("cannot write the join record for {} yet: {}", joiner, error.toString());
           context.later(context.settings.patience(), () -> writing.remove(joiner));
+        });
+  }
+
+  /** Appends the join record of a change to the local log. */
+  static CompletionStage<LogRow> writeRecord(MembershipContext context, EpochChange change) {
+    return context.log.append(
+        (promise, held) -> {
+          context.clock.observe(promise.time());
+          return new LogEntry.Join(
+              MembershipCodec.joinRecord(
+                  JoinRecord.write(change, promise, context.clock.now(), held)));
         });
   }
 

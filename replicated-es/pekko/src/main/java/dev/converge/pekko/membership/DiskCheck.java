@@ -1,5 +1,6 @@
 package dev.converge.pekko.membership;
 
+import dev.converge.pekko.journal.database.Timeline;
 import dev.converge.pekko.membership.codec.VersionedReader;
 import dev.converge.pekko.membership.codec.VersionedWriter;
 import dev.converge.pekko.wire.WireException;
@@ -29,7 +30,9 @@ final class DiskCheck {
     /** Rows may be missing; votes and watermarks were flushed, and are there. */
     UNSURE,
     /** Anything may be missing. */
-    OLDER
+    OLDER,
+    /** Commits are known to be missing. */
+    LOST
   }
 
   private record Last(@Nullable String id, boolean clean) {}
@@ -42,10 +45,14 @@ final class DiskCheck {
     this.context = context;
   }
 
-  /** Runs the check at start-up; may block. */
-  Finding check() {
+  /**
+   * Runs the check at start-up; may block.
+   *
+   * @param isBehind whether a record outside the database shows that commits are missing
+   */
+  Finding check(boolean isBehind) {
     Last last = context.log.state(STATE).map(DiskCheck::decode).orElse(new Last(null, true));
-    Finding finding = find(last);
+    Finding finding = isBehind || SERVER.equals(last.id()) ? Finding.LOST : find(last);
     if (finding == Finding.SURE) {
       writes();
     } // otherwise the next process must also ask the peers, if this one does not finish the check
@@ -55,8 +62,12 @@ final class DiskCheck {
   private Finding find(Last last) {
     String now = now();
     String before = last.id();
-    if (last.clean() || now == null || before == null || now.equals(before)) {
+    if (now == null || before == null || now.equals(before)) {
       return Finding.SURE;
+    }
+    if (last.clean()) {
+      // The copy may have been taken between two runs. Another system is an upgrade or a migration.
+      return Timeline.isSameSystem(before, now) ? Finding.OLDER : Finding.SURE;
     }
     if (before.startsWith(SERVER)) {
       return Finding.OLDER;
@@ -87,6 +98,8 @@ final class DiskCheck {
 
   /** Records that the database lost commits, so that the next start detects it on any server. */
   CompletionStage<Void> lostCommits() {
+    isSure = false;
+    stored = null;
     return context.log.putState(STATE, encode(SERVER, false));
   }
 
@@ -104,7 +117,12 @@ final class DiskCheck {
    */
   static byte[] forCopy(byte[] record, @Nullable String timeline) {
     String written = decode(record).id();
-    return (SERVER + timeline).equals(written) ? encode(written, true) : record;
+    return (SERVER + timeline).equals(written) ? encode(null, true) : record;
+  }
+
+  /** Returns the record for a successor, which inherits no doubts about its predecessor's log. */
+  static byte[] forSuccessor(@Nullable String timeline) {
+    return encode(timeline == null ? null : SERVER + timeline, false);
   }
 
   static boolean isClean(byte[] stored) {

@@ -1,5 +1,6 @@
 package dev.converge.pekko.membership;
 
+import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.membership.EpochChange;
@@ -7,6 +8,7 @@ import dev.converge.engine.membership.JoinRecord;
 import dev.converge.engine.membership.Membership;
 import dev.converge.engine.membership.ReplicaLifecycle;
 import dev.converge.engine.membership.ReplicaSet;
+import dev.converge.pekko.journal.MissingData;
 import dev.converge.pekko.journal.ReplicaLog;
 import dev.converge.pekko.membership.codec.MembershipCodec;
 import dev.converge.pekko.membership.codec.NodeDescription;
@@ -43,11 +45,16 @@ final class Incarnation {
    */
   private static final Duration UNTIL_OTHERS_NOTICE = Duration.ofSeconds(8);
 
+  private static final String JOINING = "this replica is joining, and does not have its data yet";
+  private static final String BEHIND =
+      "this replica's database may have lost commits, and is not recovered yet";
+
   private final MembershipContext context;
   private final List<ReplicaLog> formerLogs;
   private final Peers peers;
   private final Confirmations confirmations;
   private final DiskCheck disk;
+  private final LostLogs losses;
   private final FormatVersionTracker formatVersion;
   private final List<Runnable> frontierListeners = new CopyOnWriteArrayList<>();
   private LogSummary summary = new LogSummary();
@@ -68,11 +75,16 @@ final class Incarnation {
     this.peers = new Peers(context, this::state, this::first);
     this.confirmations = new Confirmations(context, new KnownSet());
     this.disk = new DiskCheck(context);
+    this.losses = new LostLogs(context);
     this.formatVersion = new FormatVersionTracker(context);
   }
 
-  /** Reads what is stored, and begins; blocks on the database. */
-  void start() {
+  /**
+   * Reads what is stored, and begins; blocks on the database.
+   *
+   * @param lost see {@link Replicas#start(ReplicaId)}
+   */
+  void start(@Nullable ReplicaId lost) {
     ReplicaLog log = context.log;
     Optional<byte[]> end = log.state(LostEventRecovery.OVER);
     Optional<Membership.Durable> stored = log.state(Epochs.STATE).map(MembershipCodec::durable);
@@ -96,21 +108,33 @@ final class Incarnation {
     summary.load(log);
     peers.load();
     formatVersion.load();
-    DiskCheck.Finding found = disk.check();
+    losses.load(formerLogs);
+    DiskCheck.Finding found = disk.check(lost != null && stored.isPresent());
+    Optional<HybridTimestamp> formerWatermark = Succession.formerWatermark(log);
     choice = Succession.Choice.in(log).orElse(null);
     boolean isDue = choice != null && choice.isDue();
-    if (found != DiskCheck.Finding.UNSURE && choice == null) {
+    if (found == DiskCheck.Finding.SURE && choice == null) {
       succeeded.complete(false);
+    }
+    boolean joins = stored.isEmpty() && (bootstrap.joining() || !formerLogs.isEmpty());
+    if (joins) {
+      refuseReads(JOINING, true);
+    } else if (stored.isPresent() && found.compareTo(DiskCheck.Finding.OLDER) >= 0) {
+      refuseReads(BEHIND, false);
     }
     new RequestHandlers(context, peers, () -> member).register();
     context.run(
         () -> {
           peers.start();
+          if (lost != null) {
+            losses.add(lost, true);
+          }
           if (end.isPresent() || isDue) {
             comeBack();
           } else if (stored.isPresent()) {
+            formerWatermark.ifPresent(context.clock::observe);
             formed(stored.get(), found);
-          } else if (bootstrap.joining() || !formerLogs.isEmpty()) {
+          } else if (joins) {
             join(former);
           } else {
             form(bootstrap, former);
@@ -131,6 +155,7 @@ final class Incarnation {
       staysUnlessSucceeded();
     }
     formatVersion.tick(members());
+    losses.tick();
     if (context.random.nextInt(4) == 0) {
       peers.sendDescription(false);
     }
@@ -174,6 +199,7 @@ final class Incarnation {
    */
   private void join(List<EpochChange> former) {
     refusal = "this replica is joining an existing replica set";
+    refuseReads(JOINING, true);
     context.then(
         // Commits after the writes that were already submitted.
         context.log.putState(
@@ -204,6 +230,7 @@ final class Incarnation {
                   JoinRecord record, Membership.Durable durable, LogSummary imported) {
                 joining = null;
                 summary = imported;
+                losses.imported();
                 context.host.imported();
                 begin(durable, DiskCheck.Finding.SURE, record);
               }
@@ -220,6 +247,17 @@ final class Incarnation {
 
   private void formed(Membership.Durable durable, DiskCheck.Finding found) {
     JoinRecord record = summary.recordOf(context.self());
+    EpochChange alone = record == null ? Succession.admittedAlone(durable) : null;
+    if (alone != null) {
+      context.then(
+          Admissions.writeRecord(context, alone),
+          row -> {
+            summary.take(row);
+            formed(durable, found);
+          },
+          error -> context.later(Duration.ofMillis(500), () -> formed(durable, found)));
+      return;
+    }
     boolean isNew = record != null && context.log.promise().time().compareTo(record.time()) < 0;
     begin(durable, found, isNew ? record : null);
   }
@@ -255,6 +293,14 @@ final class Incarnation {
               }
 
               @Override
+              public void lost(boolean isCertain) {
+                refuseReads(BEHIND, false);
+                losses.add(context.self(), isCertain);
+                // If this fails, the next start finds what this one has found.
+                disk.lostCommits();
+              }
+
+              @Override
               public void handOver(ReplicaId successor) {
                 Incarnation.this.handOver(successor);
               }
@@ -283,9 +329,7 @@ final class Incarnation {
 
   /** Ends this incarnation; the next start continues the database as the successor. */
   private void handOver(ReplicaId successor) {
-    end(
-        "this node is restarting as a new incarnation because a member is"
-            + " unreachable after a crash");
+    end("this node is restarting as a new incarnation, because its log may have lost its end");
     context.then(
         context.log.putState(Succession.STATE, new Succession.Choice(successor, true).encode()),
         stored -> {
@@ -310,12 +354,14 @@ final class Incarnation {
       return;
     }
     end("the database has lost commits that it had acknowledged; this node is" + " restarting");
+    refuseReads(BEHIND, false);
     if (member != null) {
       member.stop();
     }
+    Duration wait = member != null && member.isAlone() ? Duration.ZERO : UNTIL_OTHERS_NOTICE;
     context.then(
         disk.lostCommits(),
-        stored -> context.later(UNTIL_OTHERS_NOTICE, this::comeBack),
+        stored -> context.later(wait, this::comeBack),
         error -> {
           over = false;
           context.later(Duration.ofMillis(500), this::lostCommits);
@@ -339,6 +385,23 @@ final class Incarnation {
     if (refusal == null) {
       disk.writes();
       staysUnlessSucceeded();
+      serveReads();
+    }
+  }
+
+  /** Refuses reads until writes are accepted; {@code isSoon} lets them wait for that. */
+  private void refuseReads(String why, boolean isSoon) {
+    if (context.log.missingData() == null) {
+      context.log.setMissingData(
+          new MissingData(why, isSoon ? new CompletableFuture<>() : CompletableFuture.allOf()));
+    }
+  }
+
+  private void serveReads() {
+    MissingData missing = context.log.missingData();
+    if (missing != null) {
+      context.log.setMissingData(null);
+      missing.waitEnds().complete(null);
     }
   }
 
@@ -442,12 +505,17 @@ final class Incarnation {
 
   boolean isGivenUp(VersionVector rows) {
     Membership now = membership;
-    return now != null && now.isGivenUp(rows);
+    return now != null && (now.isGivenUp(rows) || losses.isAnyLost(rows, now));
   }
 
   boolean isRolledBack() {
     Membership now = membership;
-    return now != null && now.isRolledBack();
+    // After a loss, devices must resend what is missing instead of discarding it.
+    return now != null && now.isRolledBack() && losses.isEmpty();
+  }
+
+  long latestLossMillis() {
+    return losses.latestMillis();
   }
 
   boolean isRetired(String name) {
@@ -507,6 +575,7 @@ final class Incarnation {
       notes.add("joining: " + joining.status());
     }
     notes.addAll(formatVersion.notes());
+    notes.addAll(losses.notes());
     return notes;
   }
 

@@ -1,6 +1,7 @@
 package dev.converge.pekko.membership;
 
 import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.membership.EpochChange;
 import dev.converge.engine.membership.LifecycleEffect;
 import dev.converge.engine.membership.LifecycleInput;
@@ -139,6 +140,19 @@ final class LifecycleDriver {
     }
   }
 
+  /** Stops waiting for members and for rows, and so becomes active with what is here. */
+  void stopWaiting() {
+    VersionVector none = VersionVector.empty();
+    lifecycle =
+        new ReplicaLifecycle(
+            lifecycle.self(),
+            ReplicaLifecycle.Phase.FETCHING,
+            lifecycle.held(),
+            none,
+            new TreeSet<>());
+    stored();
+  }
+
   /** Re-enters the fetching phase, and advances to whatever is still awaited. */
   private void await(NavigableSet<ReplicaId> awaited) {
     lifecycle =
@@ -212,7 +226,7 @@ final class LifecycleDriver {
   String waitsFor() {
     return switch (lifecycle.phase()) {
       case CHECKING ->
-          "the journal may have lost its last commits in a crash; waiting for "
+          "the journal may have lost its last commits in a crash or a failover; waiting for "
               + lifecycle.awaited().stream().map(ReplicaId::name).distinct().toList()
               + " to report their log positions";
       case FETCHING -> "recovering lost rows from peers, up to " + lifecycle.wanted();

@@ -25,9 +25,11 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.IntSupplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,6 +48,9 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener {
 
     /** Signals the end of this incarnation. */
     void over(long after);
+
+    /** Signals that the database has lost commits, or must be assumed to have. */
+    void lost(boolean isCertain);
 
     /** Signals that the successor takes over this incarnation's database. */
     void handOver(ReplicaId successor);
@@ -82,6 +87,14 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener {
   /** True from a start after a machine crash until writes are accepted. */
   private boolean isUnsure;
 
+  /** True if the own log must not grow, because clients or peers may know a longer one. */
+  private boolean needsSuccessor;
+
+  /** The members that an operator has told this replica not to wait for. */
+  private Set<ReplicaId> abandoned = Set.of();
+
+  private final DiskCheck.Finding disk;
+
   /** Null if the database is known to have all that it had. */
   private final @Nullable OldCopy oldCopy;
 
@@ -109,8 +122,9 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener {
     this.listener = listener;
     this.joins = joins;
     this.isUnsure = disk == DiskCheck.Finding.UNSURE;
+    this.disk = disk;
     this.oldCopy =
-        disk == DiskCheck.Finding.OLDER
+        disk == DiskCheck.Finding.OLDER || disk == DiskCheck.Finding.LOST
             ? new OldCopy(context, this::stays, () -> over(LostEventRecovery.AS_RETIRED))
             : null;
     this.epochs = new Epochs(context, stored, this);
@@ -153,6 +167,9 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener {
       lifecycle.take(new LifecycleInput.Retired(end.cutOff(context.self())));
       return;
     }
+    if (disk == DiskCheck.Finding.LOST || (oldCopy != null && isAlone())) {
+      lost(disk == DiskCheck.Finding.LOST);
+    }
     lifecycle.start();
     if (joins != null) {
       lifecycle.take(new LifecycleInput.Joined(joins));
@@ -172,6 +189,8 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener {
     if (accepts) {
       proposals.tick();
       admissions.sponsor();
+    } else if (isRetiringAbandoned()) {
+      proposals.tick();
     }
     autoRetirement.tick();
     ageIfDue();
@@ -199,6 +218,12 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener {
           "{} was continued on another database; this database is an outdated copy",
           context.self());
       over(LostEventRecovery.AS_RETIRED);
+    } else if (awaitsSuccessor()) {
+      if (!isRetiringAbandoned() && !succession.insist(abandoned.isEmpty() && !isAlone())) {
+        LOG.warn("{} keeps its incarnation, because no member can admit another", context.self());
+        needsSuccessor = false;
+        acceptsWrites(true);
+      }
     } else {
       if (!isUnsure || !context.maySucceed) {
         succession.withdraw();
@@ -208,6 +233,47 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener {
       }
     }
     return over;
+  }
+
+  private void lost(boolean isCertain) {
+    needsSuccessor = true;
+    listener.lost(isCertain);
+  }
+
+  /** Returns whether only the lack of a successor keeps this replica from accepting writes. */
+  boolean awaitsSuccessor() {
+    return needsSuccessor && lifecycle.isActive();
+  }
+
+  private boolean isRetiringAbandoned() {
+    return proposals.hasRequests() && abandoned.stream().anyMatch(epochs.set()::contains);
+  }
+
+  /** Returns whether the set has no member of another name. */
+  boolean isAlone() {
+    return epochs.set().voters().size() == 1;
+  }
+
+  /**
+   * Ends the check for lost commits if it waits for none but these members, which are about to be
+   * retired. What only they have is lost.
+   */
+  void abandon(Set<ReplicaId> members) {
+    Set<String> names = members.stream().map(ReplicaId::name).collect(Collectors.toSet());
+    TreeSet<ReplicaId> remaining = new TreeSet<>(epochs.set().voters());
+    remaining.removeIf(it -> it.equals(context.self()) || names.contains(it.name()));
+    boolean waitsForThem =
+        switch (lifecycle.phase()) {
+          case CHECKING ->
+              lifecycle.awaited().stream().map(ReplicaId::name).allMatch(names::contains);
+          case FETCHING -> remaining.isEmpty();
+          default -> false;
+        };
+    if (waitsForThem && !over && (remaining.isEmpty() || succession.isSupported())) {
+      abandoned = members;
+      lost(false);
+      lifecycle.stopWaiting();
+    }
   }
 
   /** Returns whether a successor may still end this incarnation. */
@@ -322,7 +388,8 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener {
   }
 
   @Override
-  public void acceptsWrites(boolean yes) {
+  public void acceptsWrites(boolean isActive) {
+    boolean yes = isActive && !needsSuccessor;
     accepts = yes;
     watermarks.setActive(yes);
     if (yes) {
@@ -415,9 +482,19 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener {
             replica,
             ownLsn,
             sameUpTo,
-            held,
+            // What a node wrote before it joined returns under another incarnation, or never.
+            peers.isOfSameSet(replica) || epochs.set().contains(replica)
+                ? held
+                : VersionVector.empty(),
             peerWatermarks.getOrDefault(context.self(), new Promise(0, HybridTimestamp.ZERO)));
-    if (oldCopy == null || lifecycle.isActive()) {
+    // The cut-off of a log that has lost commits is decided without those who are retired.
+    boolean isHeard = !needsSuccessor || epochs.membership().retirementOf(replica) == null;
+    if (isHeard && provesLoss(has)) {
+      lost(true);
+    }
+    if (!isHeard) {
+      LOG.debug("ignoring the log positions of {}, which is retired", replica);
+    } else if (oldCopy == null || lifecycle.isActive()) {
       lifecycle.take(has);
       lifecycle.shareResponses(epochs.set());
     } else {
@@ -426,6 +503,13 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener {
     if (!over && peers.isOfSameSet(replica)) {
       progressReported(replica, epoch, held, peerWatermarks);
     }
+  }
+
+  /** Returns whether a peer has rows of this replica that its database server has lost. */
+  private boolean provesLoss(LifecycleInput.PeerHas has) {
+    return context.log.timeline() != null
+        && lifecycle.phase() != ReplicaLifecycle.Phase.FETCHING
+        && (has.lsn() > context.log.held().get(context.self()) || has.sameUpTo() < has.lsn());
   }
 
   void progressReported(
@@ -556,7 +640,10 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener {
 
   /** Returns the reason why writes are refused; null if they are accepted. */
   @Nullable String refusesWrites() {
-    String waits = lifecycle.waitsFor();
+    String waits =
+        awaitsSuccessor()
+            ? "this replica's log may have lost its end, so it is continuing as a new incarnation"
+            : lifecycle.waitsFor();
     if (isUnsure && !lifecycle.awaited().isEmpty() && !succession.isSupported()) {
       waits +=
           "; it cannot continue without them until all members are upgraded and"

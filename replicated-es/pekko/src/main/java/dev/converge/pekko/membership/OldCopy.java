@@ -18,7 +18,8 @@ import org.slf4j.LoggerFactory;
  * peer has more of this replica's log than the replica itself, commits were lost, possibly
  * including votes and sequence numbers that clients have seen. The replica then continues as a new
  * incarnation, if the others can decide that without it. If they cannot (with two replicas, or when
- * several databases lost commits together), it fetches their rows and keeps its incarnation.
+ * several databases lost commits together), it fetches their rows and keeps its database; see
+ * {@link Succession}.
  */
 final class OldCopy {
   /** Long enough for a handshake with the reachable peers. */
@@ -62,8 +63,10 @@ final class OldCopy {
           has.lsn(),
           context.self(),
           context.log.held().get(context.self()));
+      TreeSet<ReplicaId> others = new TreeSet<>(set.voters());
+      others.remove(context.self());
       ask(set, quorum);
-      context.later(LIMIT, this::stay);
+      context.later(quorum.isAmong(others) ? LIMIT : Duration.ZERO, this::stay);
     }
   }
 

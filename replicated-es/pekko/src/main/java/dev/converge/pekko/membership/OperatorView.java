@@ -99,7 +99,7 @@ final class OperatorView {
             name ->
                 all.add(
                     name
-                        + " continued as a new incarnation after a crash; its former log is closed"
+                        + " continued as a new incarnation after a crash or a failover; its former log is closed"
                         + " when all members are reachable or retired"));
     HybridTimestamp finalTime = member.frontier().finalTime();
     boolean isFinal = member.latest().compareTo(finalTime) <= 0;

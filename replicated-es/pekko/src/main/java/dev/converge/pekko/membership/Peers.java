@@ -153,6 +153,13 @@ final class Peers {
         && context.link.replicaOf(replica.name()).filter(replica::equals).isPresent();
   }
 
+  /** Returns whether a reachable peer belongs to a replica set, and so has data to copy. */
+  boolean reachesMember() {
+    return met.values().stream()
+        .anyMatch(
+            it -> it.description().state() == NodeDescription.State.FORMED && isAlive(it.id()));
+  }
+
   /** Sends this node's membership state to the peers. */
   void sendDescription(boolean all) {
     for (String peer : context.link.peers()) {

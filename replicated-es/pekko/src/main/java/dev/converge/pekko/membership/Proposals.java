@@ -268,6 +268,10 @@ final class Proposals {
     }
   }
 
+  boolean hasRequests() {
+    return !requests.isEmpty();
+  }
+
   /** Describes the pending requests. */
   List<String> open() {
     List<String> open = new ArrayList<>();

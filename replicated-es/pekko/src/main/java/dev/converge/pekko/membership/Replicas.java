@@ -79,7 +79,21 @@ public final class Replicas implements ReplicaState {
    * @throws WireException if the stored state is damaged or has a newer format version
    */
   public void start() {
-    incarnation.start();
+    start(null);
+  }
+
+  /**
+   * Works like {@link #start()} for a database that may be known to lack commits.
+   *
+   * @param lost the incarnation that, by a record outside the database, had committed more
+   */
+  public void start(@Nullable ReplicaId lost) {
+    incarnation.start(lost);
+  }
+
+  /** Returns when this replica last found commits lost, in Unix milliseconds; 0 if never. */
+  public long latestLossMillis() {
+    return incarnation.latestLossMillis();
   }
 
   /** Records a clean shutdown and stops. Call it after all writers have stopped. */
@@ -323,7 +337,8 @@ public final class Replicas implements ReplicaState {
    *
    * @param replicas configured names or complete replica ids
    * @param force whether to decide without a majority. <strong>Unsafe</strong> if a retired replica
-   *     is running and decides another change meanwhile
+   *     is running and decides another change meanwhile. It also ends a check for lost commits that
+   *     waits only for these replicas
    * @return the set without them; fails with a {@link MembershipException} if the change is not
    *     possible, and with a {@link java.util.concurrent.TimeoutException} if it was not decided
    *     within {@code limit}, although it may still be decided later
@@ -336,17 +351,24 @@ public final class Replicas implements ReplicaState {
         response,
         () -> {
           Member now = incarnation.member();
-          if (now == null || !now.lifecycle().isActive()) {
-            response.completeExceptionally(
-                new MembershipException(
-                    "this node cannot change the replica set now: "
-                        + (now == null ? "it is not a member yet" : now.refusesWrites())
-                        + "; use another node"));
-            return;
-          }
           try {
+            if (now == null) {
+              throw new MembershipException(
+                  "this node cannot change the replica set now: it is not a member yet; use another node");
+            }
+            TreeSet<ReplicaId> members = new TreeSet<>(OperatorView.resolve(names, now.set()));
+            if (force && !members.contains(context.self())) {
+              now.abandon(members);
+            }
+            if (!now.lifecycle().isActive()) {
+              throw new MembershipException(
+                  "this node cannot change the replica set now: "
+                      + now.refusesWrites()
+                      + "; use another node, or accept the possible loss by retiring all awaited"
+                      + " members with --force");
+            }
             now.proposals()
-                .retire(new TreeSet<>(OperatorView.resolve(names, now.set())), force, limit)
+                .retire(members, force, limit)
                 .whenComplete(
                     (next, error) -> {
                       if (error == null) {
@@ -370,6 +392,15 @@ public final class Replicas implements ReplicaState {
    *     MembershipException} if the replica set has no other member
    */
   public CompletionStage<Void> restored() {
+    return restored(false);
+  }
+
+  /** Works like {@link #restored()}, but refuses unless a peer with data is reachable. */
+  public CompletionStage<Void> rejoin() {
+    return restored(true);
+  }
+
+  private CompletionStage<Void> restored(boolean needsPeer) {
     CompletableFuture<Void> response = new CompletableFuture<>();
     context.runOrFail(
         response,
@@ -377,6 +408,14 @@ public final class Replicas implements ReplicaState {
           ReplicaSet set = incarnation.set();
           if (set != null && set.members().size() == 1) {
             response.completeExceptionally(alone(context.self()));
+            return;
+          }
+          if (needsPeer && !incarnation.peers().reachesMember()) {
+            response.completeExceptionally(
+                new MembershipException(
+                    "no other member is reachable, so this replica would stay empty; nothing was"
+                        + " changed. Start a member first, or continue with the local data by"
+                        + " retiring the others with --force"));
             return;
           }
           incarnation.over(LostEventRecovery.AS_RETIRED);
@@ -411,11 +450,7 @@ public final class Replicas implements ReplicaState {
 
   /** Returns the named values that the {@link #successor} starts with. Blocks on the database. */
   public static Map<String, byte[]> statesOf(ReplicaId successor, ReplicaLog log) {
-    Membership former =
-        Membership.of(MembershipCodec.durable(log.state(Epochs.STATE).orElseThrow()));
-    return Map.of(
-        Epochs.STATE,
-        MembershipCodec.durable(Membership.joining(successor, former, log.held()).durable()));
+    return Succession.statesOf(successor, log);
   }
 
   /**

@@ -25,7 +25,7 @@ final class RequestHandlers {
 
   void register() {
     context.link.onAsk(MajorityReads.TOPIC, (from, body) -> held());
-    context.link.onAsk(Succession.TOPIC, (from, body) -> held());
+    context.link.onAsk(Succession.TOPIC, (from, body) -> ifActive(this::sponsor));
     context.link.onAsk(
         FinalityRequests.TOPIC,
         (from, body) -> ifActive(now -> requestWatermark(now, body, false)));
@@ -56,6 +56,14 @@ final class RequestHandlers {
                 MajorityReads.encode(context.self(), context.log.held())));
   }
 
+  /** A replica that is about to hand over might never write the join record. */
+  private CompletionStage<byte[]> sponsor(Member now) {
+    return now.awaitsSuccessor()
+        ? CompletableFuture.failedFuture(
+            new MembershipException(context.self() + " needs a successor itself"))
+        : held();
+  }
+
   private static CompletionStage<byte[]> overdue(Member member) {
     return CompletableFuture.completedFuture(
         AutoRetirement.encode(member.autoRetirement().overdue()));
@@ -69,7 +77,7 @@ final class RequestHandlers {
 
   private CompletionStage<byte[]> join(ReplicaId from, byte[] body) {
     Member now = member.get();
-    if (context.isOver() || now == null || !now.takesPart()) {
+    if (context.isOver() || now == null || !now.takesPart() || now.awaitsSuccessor()) {
       Response wait =
           new Response.Wait(
               "this node cannot admit new members now",

@@ -1,18 +1,24 @@
 package dev.converge.pekko.membership;
 
+import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.engine.membership.Admission;
 import dev.converge.engine.membership.Change;
+import dev.converge.engine.membership.EpochChange;
 import dev.converge.engine.membership.JoinRecord;
 import dev.converge.engine.membership.Membership;
 import dev.converge.engine.membership.MembershipInput;
 import dev.converge.engine.membership.ReplicaSet;
 import dev.converge.pekko.journal.ReplicaLog;
+import dev.converge.pekko.membership.codec.MembershipCodec;
 import dev.converge.pekko.membership.codec.VersionedReader;
 import dev.converge.pekko.membership.codec.VersionedWriter;
 import dev.converge.pekko.membership.frontier.LogSummary;
 import dev.converge.pekko.wire.WireException;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -27,7 +33,11 @@ import org.slf4j.LoggerFactory;
  * member that may hold it. The replica must not extend that log, so it proposes to admit a new
  * incarnation of itself, the successor, which then continues on the same database. Nobody is
  * retired, so nothing that the unreachable member holds is cut off. See rule 12 in
- * docs/guarantees.md. Runs on the loop.
+ * docs/guarantees.md.
+ *
+ * <p>A replica whose database has lost commits takes the same way even if all members respond,
+ * because clients may hold the positions that its log would reuse. If it is the only member, the
+ * successor writes its own join record. Runs on the loop.
  */
 final class Succession {
   static final String STATE = "successor";
@@ -40,6 +50,9 @@ final class Succession {
 
   /** The {@link ClusterFormatVersion} that excludes release 1. Release 2 has it too. */
   private static final int CLUSTER_FORMAT_VERSION = 2;
+
+  /** The name of the predecessor's last watermark, which its successor's clock must pass. */
+  private static final String FORMER_WATERMARK = "former-watermark";
 
   private static final int FORMAT_VERSION = 1;
   private static final Logger LOG = LoggerFactory.getLogger(Succession.class);
@@ -83,6 +96,48 @@ final class Succession {
   /** The time of the next attempt; null while there is no reason for one. */
   private @Nullable Long nextAttempt;
 
+  /** The time of the first call of {@link #insist}. */
+  private @Nullable Long insistsSince;
+
+  /** Returns whether the only member has admitted its own successor. */
+  static boolean isAlone(Admission admission) {
+    return admission.joiner().name().equals(admission.sponsor().name());
+  }
+
+  /** Returns the change by which this replica's predecessor admitted it alone; null if none. */
+  static @Nullable EpochChange admittedAlone(Membership.Durable durable) {
+    return admittedAlone(durable, durable.self());
+  }
+
+  private static @Nullable EpochChange admittedAlone(Membership.Durable durable, ReplicaId joiner) {
+    for (EpochChange change : durable.changes()) {
+      Admission admission = change.admission();
+      if (admission != null && admission.joiner().equals(joiner) && isAlone(admission)) {
+        return change;
+      }
+    }
+    return null;
+  }
+
+  /** Returns the named values that a successor starts with. Blocks on the database. */
+  static Map<String, byte[]> statesOf(ReplicaId successor, ReplicaLog log) {
+    Membership former =
+        Membership.of(MembershipCodec.durable(log.state(Epochs.STATE).orElseThrow()));
+    return Map.of(
+        Epochs.STATE,
+        MembershipCodec.durable(Membership.joining(successor, former, log.held()).durable()),
+        DiskCheck.STATE,
+        DiskCheck.forSuccessor(log.timeline()),
+        FORMER_WATERMARK,
+        VersionedWriter.write(FORMAT_VERSION, out -> out.time(log.promise().time())));
+  }
+
+  /** Reads the last watermark of this replica's predecessor; blocks on the database. */
+  static Optional<HybridTimestamp> formerWatermark(ReplicaLog log) {
+    return log.state(FORMER_WATERMARK)
+        .map(it -> VersionedReader.read("a watermark", FORMAT_VERSION, it, VersionedReader::time));
+  }
+
   Succession(
       MembershipContext context,
       Epochs epochs,
@@ -124,13 +179,16 @@ final class Succession {
 
   /** Returns the successor once its join record is stored here, with all that the record names. */
   @Nullable ReplicaId admitted() {
-    JoinRecord record = successor == null ? null : summary.recordOf(successor);
-    return record != null
-            && !isOldCopy()
-            && epochs.set().isVoter(record.joiner())
-            && context.log.held().covers(record.holds())
-        ? record.joiner()
-        : null;
+    ReplicaId chosen = successor;
+    if (chosen == null || isOldCopy() || !epochs.set().isVoter(chosen)) {
+      return null;
+    }
+    JoinRecord record = summary.recordOf(chosen);
+    boolean isReady =
+        record == null
+            ? admittedAlone(epochs.membership().durable(), chosen) != null
+            : context.log.held().covers(record.holds());
+    return isReady ? chosen : null;
   }
 
   /** Returns whether another database has continued this replica, so that this is an old copy. */
@@ -146,8 +204,7 @@ final class Succession {
   /** Proposes the successor when a member stays unreachable; call it periodically while unsure. */
   void tick() {
     ReplicaSet set = epochs.set();
-    TreeSet<ReplicaId> present = new TreeSet<>(set.voters());
-    present.removeIf(voter -> !voter.equals(context.self()) && !isAlive.test(voter));
+    TreeSet<ReplicaId> present = present();
     if (!isSupported()
         || (!context.maySucceed && successor == null)
         || !set.isVoter(context.self())
@@ -156,10 +213,46 @@ final class Succession {
       nextAttempt = null;
       return;
     }
+    advance(present, context.settings.patience());
+  }
+
+  /**
+   * Proposes the successor without waiting for a member to be missing; call it periodically.
+   *
+   * @param mayGiveUp whether the replica may keep its incarnation if no member can sponsor another,
+   *     as when the databases of all have lost commits
+   * @return false if it has given up
+   */
+  boolean insist(boolean mayGiveUp) {
+    if (insistsSince == null) {
+      insistsSince = context.nanos();
+    }
+    boolean isLate = context.nanos() - insistsSince > 2 * context.settings.patience().toNanos();
+    if (mayGiveUp && (isLate || !isSupported() || !context.maySucceed)) {
+      withdraw();
+      if (!isPending()) {
+        insistsSince = null;
+        return false;
+      }
+    }
+    if (epochs.set().isVoter(context.self())) {
+      advance(present(), Duration.ZERO);
+    }
+    return true;
+  }
+
+  private TreeSet<ReplicaId> present() {
+    TreeSet<ReplicaId> present = new TreeSet<>(epochs.set().voters());
+    present.removeIf(voter -> !voter.equals(context.self()) && !isAlive.test(voter));
+    return present;
+  }
+
+  private void advance(TreeSet<ReplicaId> present, Duration delay) {
     long timeout = context.settings.patience().toNanos();
     if (nextAttempt == null) {
-      nextAttempt = context.nanos() + timeout;
-    } else if (epochs.membership().isCoordinating() && context.nanos() - nextAttempt < timeout) {
+      nextAttempt = context.nanos() + delay.toNanos();
+    }
+    if (epochs.membership().isCoordinating() && context.nanos() - nextAttempt < timeout) {
       epochs.offer(new MembershipInput.Retry());
     } else if (context.nanos() - nextAttempt >= 0 && epochs.membership().hasBase()) {
       attempt(present);
@@ -173,6 +266,10 @@ final class Succession {
       return;
     }
     nextAttempt = context.nanos() + context.settings.retryInterval().toNanos() * 4;
+    if (epochs.set().voters().size() == 1) {
+      epochs.offer(new MembershipInput.Propose(Change.admit(chosen, context.self())));
+      return;
+    }
     TreeSet<ReplicaId> active = new TreeSet<>(List.of(context.self()));
     for (ReplicaId member : present) {
       if (!member.equals(context.self())) {
@@ -217,8 +314,7 @@ final class Succession {
         && set.isVoter(context.self())
         && active.contains(member)) {
       LOG.info(
-          "{} may have lost the end of its log and cannot reach all members;"
-              + " proposing to continue as {}",
+          "{} may have lost the end of its log; proposing to continue as {}",
           context.self(),
           chosen);
       epochs.offer(new MembershipInput.Propose(Change.admit(chosen, member)));

@@ -95,7 +95,7 @@ public interface ReplicaState {
 
   /**
    * Returns whether these rows, {origin → LSN}, came after the backup that this set of replicas
-   * began with. Nobody will ever have them.
+   * began with, or were lost by a database. Nobody will ever have them.
    */
   default boolean isGivenUp(VersionVector rows) {
     return false;

@@ -12,8 +12,7 @@ class CopiedJournalTest {
 
   @Test
   void theCopyOfACompleteJournalCountsAsClosedCleanly() {
-    assertThat(CopiedJournal.state(boot("server 7/1", false), "7/1"))
-        .isEqualTo(boot("server 7/1", true));
+    assertThat(CopiedJournal.state(boot("server 7/1", false), "7/1")).isEqualTo(boot(null, true));
   }
 
   @Test

@@ -32,6 +32,17 @@ class ReplicasSimulationTest {
 
   @Test
   @Tag("integration")
+  void theSameHoldsWhenAServerFailsOverWhileAnotherNodeIsDown() {
+    int successions = 0;
+    long first = Long.getLong("converge.seed", 1);
+    for (long seed = first; seed < first + Long.getLong("converge.seeds", 10); seed++) {
+      successions += new SimRun(seed, SimFault.NONE, true, true).run().predecessors.size();
+    }
+    assertThat(successions).isPositive();
+  }
+
+  @Test
+  @Tag("integration")
   void theSameHoldsWhenAnotherNodeIsDownWhileOneReboots() {
     int successions = 0;
     long first = Long.getLong("converge.seed", 1);

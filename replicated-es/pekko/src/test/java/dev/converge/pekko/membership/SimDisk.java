@@ -117,6 +117,18 @@ final class SimDisk {
     for (int lost = random.nextInt(Math.max(1, commits.size())); lost > 0; lost--) {
       commits.removeLast();
     }
+    return keepCommitted();
+  }
+
+  /** Fails over to a server that has only the commits before that of a row. */
+  List<LogRow> failOverBefore(ReplicaId origin, long lsn) {
+    timeline++;
+    int index = arrivals.indexOf(row(origin, lsn));
+    commits.removeIf(commit -> commit.arrivals() > index);
+    return keepCommitted();
+  }
+
+  private List<LogRow> keepCommitted() {
     Commit last = commits.peekLast();
     if (last == null) {
       return List.of();

@@ -70,7 +70,7 @@ final class PartitionedReplicas implements ReplicaHost {
     if (incarnation > givenUp.getOrDefault(number, Long.MAX_VALUE)) {
       return CompletableFuture.completedFuture(true);
     }
-    return partition.replicas().restored().thenRun(() -> givenUp.put(number, incarnation));
+    return partition.replicas().rejoin().thenRun(() -> givenUp.put(number, incarnation));
   }
 
   @Override

@@ -69,7 +69,7 @@ interface ReplicaHost {
 
       @Override
       public CompletionStage<Void> restored() {
-        return replicas.restored();
+        return replicas.rejoin();
       }
 
       @Override

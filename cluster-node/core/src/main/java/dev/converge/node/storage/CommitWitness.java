@@ -1,0 +1,95 @@
+package dev.converge.node.storage;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.crdt.clock.VersionVector;
+import dev.converge.pekko.SessionToken;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.Optional;
+import java.util.UUID;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A file with the log positions that a journal on a database server has reached. A restored disk
+ * snapshot keeps the server's timeline, so only a record outside the database shows that commits
+ * are missing. The file may lag behind the journal, or be lost: it never holds data. Thread-safe.
+ *
+ * <p>For Converge's own modules; not part of the API.
+ */
+public final class CommitWitness {
+  private static final Logger LOG = LoggerFactory.getLogger(CommitWitness.class);
+  private static final String FORMAT_VERSION = "1";
+
+  private final Path file;
+  private final ReplicaId self;
+  private VersionVector written = VersionVector.empty();
+  private boolean isFailing;
+
+  /** Creates the witness of one opening of a replica's journal. */
+  public CommitWitness(Path directory, ReplicaId self) {
+    this.file = directory.resolve("commits").resolve(self.name() + ".txt");
+    this.self = self;
+  }
+
+  /**
+   * Returns the incarnation that had committed more than the journal has, if any. Blocks.
+   *
+   * @param isRejoining whether the journal is empty because its predecessor was set aside
+   */
+  public Optional<ReplicaId> findLoss(VersionVector held, boolean isRejoining) {
+    try {
+      String[] fields = Files.readString(file, US_ASCII).strip().split(" ", -1);
+      if (fields.length != 3 || !fields[0].equals(FORMAT_VERSION)) {
+        throw new IOException("its format is unknown");
+      }
+      ReplicaId writer = new ReplicaId(self.name(), Long.parseLong(fields[1]));
+      // A later incarnation with data is a successor, or comes from restore-from or from a peer.
+      boolean isLost =
+          writer.equals(self)
+              ? !held.covers(SessionToken.parse(fields[2]).positions())
+              : held.isEmpty() ? !isRejoining : writer.incarnation() > self.incarnation();
+      return isLost ? Optional.of(writer) : Optional.empty();
+    } catch (NoSuchFileException e) {
+      return Optional.empty();
+    } catch (IOException | IllegalArgumentException e) {
+      LOG.warn("cannot read {}, so a restored database may go unnoticed: {}", file, e.toString());
+      return Optional.empty();
+    }
+  }
+
+  /** Records committed positions, unless they are not later than the last ones. Blocks. */
+  public synchronized void record(VersionVector held) {
+    if (written.covers(held) || !held.covers(written)) {
+      return;
+    }
+    String line = FORMAT_VERSION + " " + self.incarnation() + " " + SessionToken.of(held).text();
+    // A worker that has lost the partition may still be writing. Neither needs to flush.
+    Path next = file.resolveSibling(UUID.randomUUID() + ".tmp");
+    try {
+      if (written.isEmpty() || isFailing) {
+        Files.createDirectories(next.getParent());
+      }
+      try {
+        Files.writeString(next, line + "\n", US_ASCII);
+        Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
+      } catch (IOException e) {
+        Files.deleteIfExists(next);
+        throw e;
+      }
+      written = held;
+      isFailing = false;
+    } catch (IOException e) {
+      if (!isFailing) {
+        LOG.warn(
+            "cannot write {}, so a restored database may go unnoticed: {}", file, e.toString());
+      }
+      isFailing = true;
+    }
+  }
+}

@@ -1,0 +1,63 @@
+package dev.converge.node.storage;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.crdt.clock.VersionVector;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class CommitWitnessTest {
+  private static final ReplicaId SELF = new ReplicaId("eu.3", 7);
+  private static final ReplicaId PEER = new ReplicaId("us.3", 1);
+
+  @TempDir Path directory;
+
+  private static VersionVector held(long own, long peers) {
+    return VersionVector.empty().with(SELF, own).with(PEER, peers);
+  }
+
+  private CommitWitness of(long incarnation) {
+    return new CommitWitness(directory, new ReplicaId(SELF.name(), incarnation));
+  }
+
+  private Path file() {
+    return directory.resolve("commits/eu.3.txt");
+  }
+
+  @Test
+  void aJournalWithFewerRowsOfAnyLogHasLostCommits() {
+    CommitWitness witness = of(7);
+    witness.record(held(5, 5));
+    witness.record(held(4, 5));
+
+    assertThat(of(7).findLoss(held(5, 5), false)).isEmpty();
+    assertThat(of(7).findLoss(held(6, 5), false)).isEmpty();
+    assertThat(of(7).findLoss(held(4, 5), false)).contains(SELF);
+    assertThat(of(7).findLoss(held(5, 4), false)).contains(SELF);
+  }
+
+  @Test
+  void anEarlierIncarnationOrAnEmptyDatabaseIsALossButASuccessorOrARejoinIsNot() {
+    of(7).record(held(5, 5));
+
+    assertThat(of(6).findLoss(held(1, 1), false)).contains(SELF);
+    assertThat(of(8).findLoss(VersionVector.empty(), false)).contains(SELF);
+    assertThat(of(8).findLoss(VersionVector.empty(), true)).isEmpty();
+    assertThat(of(8).findLoss(held(1, 1), false)).isEmpty();
+  }
+
+  @Test
+  void formatVersionOneIsReadAndADamagedFileProvesNothing() throws IOException {
+    of(7).record(held(5, 5));
+    assertThat(file()).hasContent("1 7 AQIEZXUuMwcFBHVzLjMBBQ");
+
+    for (String damaged : new String[] {"", "1 7 AQIEZX", "2 7 AQ", "1 x y", "\u00e9"}) {
+      Files.writeString(file(), damaged);
+      assertThat(of(7).findLoss(held(1, 1), false)).isEmpty();
+    }
+  }
+}
