@@ -115,7 +115,9 @@ enum Keys {
         break;
       }
       events.add(
-          event.at("/dot/replica").asText()
+          event.path("time").asText() + " "
+              // Each node numbers the incarnations that it has seen; the time tells them apart.
+              + event.at("/dot/replica").asText().replaceFirst("~\\d+$", "")
               + ":"
               + event.at("/dot/seq").asText()
               + " "

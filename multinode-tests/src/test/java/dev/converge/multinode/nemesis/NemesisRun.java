@@ -31,7 +31,7 @@ final class NemesisRun {
       addresses.put(node, "http://127.0.0.1:" + group.servicePort(node));
     }
     try (Recorder recorder = new Recorder(file)) {
-      Workload workload = new Workload(addresses, recorder, seed);
+      Workload workload = new Workload(addresses, recorder, seed, !(faults instanceof Failovers));
       workload.start();
       try {
         new Nemesis(faults, recorder, seed).run(time);

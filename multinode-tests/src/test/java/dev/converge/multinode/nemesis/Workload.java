@@ -32,6 +32,7 @@ final class Workload {
   private final List<String> nodes;
   private final Recorder recorder;
   private final long seed;
+ private final boolean hasOneIncarnation;
   private final Set<String> keys = new ConcurrentSkipListSet<>();
   private final List<Thread> threads = new ArrayList<>();
   private volatile boolean stopped;
@@ -39,8 +40,10 @@ final class Workload {
   /**
    * @param addresses of the nodes by name, as {@code http://127.0.0.1:8551}
    * @param seed of the sessions' choices
+   * @param hasOneIncarnation whether all nodes have the same names for the replicas
    */
-  Workload(Map<String, String> addresses, Recorder recorder, long seed) {
+  Workload(Map<String, String> addresses, Recorder recorder, long seed, boolean hasOneIncarnation) {
+    this.hasOneIncarnation = hasOneIncarnation;
     this.addresses = Map.copyOf(addresses);
     this.nodes = addresses.keySet().stream().sorted().toList();
     this.recorder = recorder;
@@ -207,7 +210,11 @@ final class Workload {
     }
     JsonNode history =
         expect(client.plain(addresses.get(node) + Keys.path(key) + "/history?limit=10000", null));
-    String digest = Integer.toHexString((read + " " + history).hashCode());
+    String all =
+        hasOneIncarnation
+            ? read + " " + history
+            : read.path("state") + " " + history.findValues("event") + Keys.finalEvents(history);
+    String digest = Integer.toHexString(all.hashCode());
     return new Last(
         digest, Keys.of(key).isDocument() ? Keys.written(history) : Keys.of(key).elements(read));
   }
