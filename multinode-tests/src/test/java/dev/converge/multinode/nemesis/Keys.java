@@ -115,7 +115,8 @@ enum Keys {
         break;
       }
       events.add(
-          event.path("time").asText() + " "
+          event.path("time").asText()
+              + " "
               // Each node numbers the incarnations that it has seen; the time tells them apart.
               + event.at("/dot/replica").asText().replaceFirst("~\\d+$", "")
               + ":"

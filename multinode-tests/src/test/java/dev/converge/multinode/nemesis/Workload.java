@@ -32,7 +32,7 @@ final class Workload {
   private final List<String> nodes;
   private final Recorder recorder;
   private final long seed;
- private final boolean hasOneIncarnation;
+  private final boolean hasOneIncarnation;
   private final Set<String> keys = new ConcurrentSkipListSet<>();
   private final List<Thread> threads = new ArrayList<>();
   private volatile boolean stopped;
