@@ -130,7 +130,8 @@ class LayeringTest {
     "io.opentelemetry.sdk.., node.tracing.SdkExport",
     "org.apache.pekko.cluster.., (node.(actors.ActorCluster|extension.Members|store.sync.StoreActor)"
         + "|projection.JdbcProjections"
-        + "|sharding.(Directory|Exchange|PartitionActor|RolloutAllocation|WorkerSystem))",
+        + "|sharding.(Directory|Exchange|PartitionActor|ReleaseThreeReports"
+        + "|RolloutAllocation|WorkerSystem))",
     "org.apache.pekko.remote.., node.security.RemotingTls"
   })
   void an_optional_library_is_used_only_by_the_classes_of_its_feature(
