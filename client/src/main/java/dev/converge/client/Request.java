@@ -335,6 +335,9 @@ final class Request {
         .ifPresent(
             seconds ->
                 transport.nodes().busy(at, now, Duration.ofSeconds(Long.parseLong(seconds))));
+    if (session != null && problem.type().equals("/problems/gone")) {
+      session.forget(tokens); // otherwise no later request of this session could succeed
+    }
     if (problem.stands()) {
       standing = problem;
       Session writer = session;

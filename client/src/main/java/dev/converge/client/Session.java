@@ -77,6 +77,11 @@ final class Session {
     tokens.addAll(List.of(merged.split(",")));
   }
 
+  /** Discards tokens that name writes which a restore or a failover has lost. */
+  synchronized void forget(List<String> sent) {
+    sent.forEach(tokens::remove);
+  }
+
   /**
    * Lets nodes merge what is too much for one request, once for all who wait for it.
    *

@@ -206,6 +206,24 @@ class CallsTest {
   }
 
   @Test
+  void aSessionWhoseWritesWereLostFailsOnceAndThenStartsAgain() {
+    FakeNode.Script shows =
+        FakeNode.says(200, "{\"state\":{\"value\":1}}", "Converge-Context", "seen");
+    FakeNode.Script gone = FakeNode.says(410, "{\"status\":410,\"type\":\"/problems/gone\"}");
+    first.script =
+        (node, exchange) ->
+            (exchange.getRequestHeaders().containsKey("Converge-Context") ? gone : shows)
+                .answer(node, exchange);
+    join(client.counter("c").increment(1));
+
+    assertThat(failure(client.counter("c").increment(1)))
+        .isInstanceOfSatisfying(
+            ProblemException.class, it -> assertThat(it.status()).isEqualTo(410));
+    join(client.counter("c").increment(1));
+    assertThat(first.asked).hasSize(3);
+  }
+
+  @Test
   void aBatchOfCommandsMovesOnAndSaysOfEachWhatItHasComeTo() {
     first.script = FakeNode.LOSES;
     second.script =

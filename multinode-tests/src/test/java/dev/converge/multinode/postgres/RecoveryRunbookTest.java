@@ -3,6 +3,10 @@ package dev.converge.multinode.postgres;
 import static dev.converge.multinode.postgres.Postgres.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import dev.converge.edge.client.EdgeClient;
+import dev.converge.edge.client.EdgeConfig;
 import dev.converge.multinode.postgres.Deployment.Output;
 import dev.converge.multinode.suite.JsonHttp;
 import java.io.IOException;
@@ -167,6 +171,31 @@ class RecoveryRunbookTest {
         awaitValue(eu, "c", 1);
         eu.stop(1);
       }
+    }
+  }
+
+  @Test
+  void aDeviceSendsTheWritesAgainThatItsNodeHasLost() throws Exception {
+    try (Postgres primary = Postgres.primary();
+        Postgres standby = primary.standby();
+        Deployment node = Deployment.node(folder, "eu", primary.url(standby)).start(1);
+        EdgeClient van =
+            EdgeClient.open(
+                EdgeConfig.in(folder.resolve("van").toFile()).device("van").gateway(node.url(1)))) {
+      JsonNode increment = JsonNodeFactory.instance.objectNode().put("command", "increment");
+      van.entity("counter", "c0").write(increment);
+      awaitValue(node, "c", 1);
+      standby.detachFrom(primary);
+      van.entity("counter", "c0").write(increment);
+      awaitValue(node, "c", 2);
+      until("the writes are safe", () -> van.queue().unsent().isEmpty());
+
+      primary.crash();
+      standby.promote();
+      assertReported(node, "has lost");
+      van.entity("counter", "c0").write(increment);
+
+      awaitValue(node, "c", 3);
     }
   }
 
