@@ -213,6 +213,21 @@ class ConnectorTest {
     assertLost(inBackground(at(server.url() + "?loginTimeout=1")::connect));
   }
 
+  @Test
+  void aLoginSkipsAFrozenHost() throws Exception {
+    try (Postgres other = Postgres.primary()) {
+      server.freeze();
+      DatabaseAddress both = at(server.url(other) + "?loginTimeout=1");
+      until(
+          "the second host responds",
+          () -> {
+            try (Connection connection = inBackground(both::connect).get(1, TimeUnit.MINUTES)) {
+              return query(connection, "SHOW port").equals(Integer.toString(other.port()));
+            }
+          });
+    }
+  }
+
   private static void assertLost(FutureTask<?> call) {
     assertThatThrownBy(() -> call.get(2, TimeUnit.MINUTES)).hasCauseInstanceOf(SQLException.class);
   }

@@ -22,6 +22,7 @@ final class Login {
   static final String SCHEMA = "currentSchema";
   static final String RESPONSE = "socketTimeout";
 
+  private static final String STEP = "loginTimeout";
   private static final Pattern HOSTS = Pattern.compile("//([^/]*,[^/]*)");
 
   /** The driver waits twice for a silent host: with TLS, and then without. */
@@ -71,7 +72,8 @@ final class Login {
   Connection open(String preferred) throws SQLException {
     Matcher hosts = HOSTS.matcher(base);
     boolean isOfMany = hosts.find();
-    String step = option("loginTimeout").orElse(isOfMany ? STEP_SECONDS_AMONG_HOSTS : STEP_SECONDS);
+    Optional<String> chosen = option(STEP).filter(seconds -> seconds.matches("[1-9]\\d{0,5}"));
+    String step = chosen.orElse(isOfMany ? STEP_SECONDS_AMONG_HOSTS : STEP_SECONDS);
     Properties properties = new Properties();
     properties.putAll(defaults);
     properties.setProperty("user", user);
@@ -84,6 +86,8 @@ final class Login {
 
     List<String> sent = new ArrayList<>(options);
     sent.removeIf(option -> option.startsWith(SCHEMA + "="));
+    // The driver would apply it to all hosts together, and never get past a frozen one.
+    sent.removeIf(option -> chosen.isPresent() && option.startsWith(STEP + "="));
     sent.add("connectTimeout=" + step);
     sent.add(RESPONSE + "=" + step);
     String ordered =
