@@ -102,7 +102,7 @@ record ServerFacts(
             row.getBoolean(7),
             Sql.strings(connection, DISABLED),
             row.getBoolean(8),
-            BaseSchema.timeline(connection) != null,
+            BaseSchema.hasTimeline(connection),
             Connector.isPooled(connection),
             limit(connection));
       }

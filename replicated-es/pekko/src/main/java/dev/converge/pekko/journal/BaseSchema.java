@@ -49,6 +49,11 @@ public final class BaseSchema {
     return Timeline.orStart(connection);
   }
 
+  /** Returns whether {@link #timeline} is a real one, and not just the server's start time. */
+  public static boolean hasTimeline(Connection connection) {
+    return Timeline.of(connection) != null;
+  }
+
   /**
    * Runs a query on a group's pools, so that partitions that open together add no connections.
    *
