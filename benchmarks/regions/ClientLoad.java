@@ -18,8 +18,8 @@ import java.util.stream.Stream;
  * <p>Each line of input is {@code client|balancer COUNT RATE}, where rate 0 means no limit, and is
  * answered with {@code done}. With {@code client}, one client has all URLs. With {@code balancer},
  * the requests go in turn to clients that have one URL each: the workers receive what a round-robin
- * load balancer would send, and no proxy competes with them for the cores. Each request has its
- * own session, because the size of a shared one would depend on the route.
+ * load balancer would send, and no proxy competes with them for the cores. Each request has its own
+ * session, because the size of a shared one would depend on the route.
  */
 final class ClientLoad {
   private static final int IN_FLIGHT = 32;
@@ -90,7 +90,8 @@ final class ClientLoad {
     for (int i = 0; i < COUNTERS; i++) {
       long value = client.counter("w" + i).get().toCompletableFuture().join().longValue();
       if (value != writes[i]) {
-        throw new IllegalStateException("w" + i + " is " + value + " after " + writes[i] + " writes");
+        throw new IllegalStateException(
+            "w" + i + " is " + value + " after " + writes[i] + " writes");
       }
     }
   }

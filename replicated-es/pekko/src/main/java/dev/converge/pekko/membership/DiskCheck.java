@@ -1,6 +1,5 @@
 package dev.converge.pekko.membership;
 
-import dev.converge.pekko.journal.database.Timeline;
 import dev.converge.pekko.membership.codec.VersionedReader;
 import dev.converge.pekko.membership.codec.VersionedWriter;
 import dev.converge.pekko.wire.WireException;
@@ -67,12 +66,18 @@ final class DiskCheck {
     }
     if (last.clean()) {
       // The copy may have been taken between two runs. Another system is an upgrade or a migration.
-      return Timeline.isSameSystem(before, now) ? Finding.OLDER : Finding.SURE;
+      return isSameSystem(before, now) ? Finding.OLDER : Finding.SURE;
     }
     if (before.startsWith(SERVER)) {
       return Finding.OLDER;
     }
     return now.startsWith(SERVER) || context.settings.flushed() ? Finding.SURE : Finding.UNSURE;
+  }
+
+  /** A timeline begins with the identifier that a server shares with its physical copies. */
+  private static boolean isSameSystem(String one, String other) {
+    int end = one.indexOf('/') + 1;
+    return end > 0 && one.regionMatches(0, other, 0, end);
   }
 
   private @Nullable String now() {

@@ -57,12 +57,6 @@ public final class Timeline {
         : Objects.requireNonNullElse(first(connection, START), "unknown");
   }
 
-  /** Returns whether two strings name timelines of one server and its physical copies. */
-  public static boolean isSameSystem(String one, String other) {
-    int end = one.indexOf('/') + 1;
-    return end > 0 && one.regionMatches(0, other, 0, end);
-  }
-
   private static @Nullable String first(Connection connection, String query) {
     try (Statement statement = connection.createStatement();
         ResultSet row = statement.executeQuery(query)) {
