@@ -124,8 +124,11 @@ final class PartitionHost implements Partition {
   /** Records the journal's positions outside its database server, if it has one. Blocks. */
   void recordCommits() {
     // The evidence of a loss must stay until the replica has recovered.
-    if (replicas().membershipRefusal() == null && database.isConfirmed()) {
-      witness.ifPresent(it -> it.record(database.held()));
+    if (witness.isPresent()
+        && replicas().membershipRefusal() == null
+        && database.isConfirmed()
+        && witness.get().record(database.held(), database.tableCommits())) {
+      replicas().wentBack();
     }
   }
 

@@ -5,6 +5,7 @@ import dev.converge.node.config.NodeConfig;
 import dev.converge.node.storage.NodeStorage;
 import dev.converge.node.store.NodeStore;
 import dev.converge.node.store.ReplicatedStore;
+import dev.converge.node.store.StoreDatabase;
 import dev.converge.node.store.StoreLimits;
 import dev.converge.node.store.StoreShare;
 import dev.converge.node.store.region.RegionStore;
@@ -36,6 +37,17 @@ final class StoreWiring {
       ReplicationWiring replication,
       StoreMembers members,
       Lifetime lifetime) {
+    StoreDatabase database = NodeStorage.openStore(config);
+    if (database != null) {
+      storage
+          .partitions()
+          .onOpen(
+              partition -> {
+                if (partition.id().number() == 0) {
+                  partition.database().countTableCommits(database::commits);
+                }
+              });
+    }
     ReplicatedStore store =
         new ReplicatedStore(
             config.name(),
@@ -44,7 +56,7 @@ final class StoreWiring {
             initialNodes(config, storage.partitions().open(), members),
             limits(config),
             storage.executor(),
-            NodeStorage.openStore(config),
+            database,
             NodeStorage.expiry(config));
     lifetime.add("store", store::close);
     store.retiredWhere(members::isRetired);

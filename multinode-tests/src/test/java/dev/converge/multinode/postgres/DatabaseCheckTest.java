@@ -165,4 +165,23 @@ class DatabaseCheckTest {
                     .settings("converge.database.password = wrong")))
         .contains("check converge.database.user and password", "The database was not checked.");
   }
+
+  @Test
+  void aMistypedOrEmptyDatabaseAndAMissingDirectoryAreFound() {
+    String first = ownSchema("one");
+    String second = ownSchema("two");
+    try (Deployment region = Deployment.region(directory, "eu", 2, first, second).start(1)) {
+      region.stop(1);
+      assertThat(check(0, region)).doesNotContain("is empty", "shared-dir");
+
+      assertThat(check(1, region.databases(server.url() + "x")))
+          .contains("the database does not exist");
+      assertThat(check(1, region.databases(ownSchema("empty"), second)))
+          .contains("has no record of the region");
+      server.sql("DROP SCHEMA two_p1 CASCADE");
+      region.databases(first, second).settings("converge.region.shared-dir = /missing");
+      assertThat(check(0, region))
+          .contains("is empty, but should have the partitions [1]", "/missing, is not a directory");
+    }
+  }
 }

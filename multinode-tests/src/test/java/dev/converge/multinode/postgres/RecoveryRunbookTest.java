@@ -15,11 +15,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Servers that come back with fewer commits, and the commands of docs/postgresql-recovery.md. */
 @Tag("integration")
@@ -169,6 +172,32 @@ class RecoveryRunbookTest {
 
         assertSessions(eu, afterSnapshot, 410);
         awaitValue(eu, "c", 1);
+        eu.stop(1);
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aSnapshotThatLacksOnlyWritesToTheStoreIsReported(boolean isRegion) throws Exception {
+    Map<String, String> increment = Map.of("type", "pncounter", "op", "increment");
+    try (Postgres primary = Postgres.primary();
+        Deployment eu =
+            isRegion
+                ? Deployment.region(folder, "eu", 1, primary.url())
+                : Deployment.node(folder, "eu", primary.url())) {
+      eu.start(1).http(1).post("/v1/data/stock", increment).expectSuccess();
+      eu.stop(1);
+      eu.start(1).http(1).post("/v1/data/stock", increment).expectSuccess();
+      try (Postgres snapshot = primary.copy()) {
+        eu.http(1).post("/v1/data/stock", increment).expectSuccess();
+        assertThat(status(eu)).doesNotContain(LOST);
+        eu.stop(1);
+        primary.stop();
+        snapshot.takeAddressOf(primary);
+        eu.launch(1);
+
+        assertReported(eu, "has lost");
         eu.stop(1);
       }
     }

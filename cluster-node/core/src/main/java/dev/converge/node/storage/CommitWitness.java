@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.pekko.SessionToken;
+import dev.converge.pekko.journal.tables.TableCommits;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -12,13 +13,15 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Optional;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A file with the log positions that a journal on a database server has reached. A restored disk
- * snapshot keeps the server's timeline, so only a record outside the database shows that commits
- * are missing. The file may lag behind the journal, or be lost: it never holds data. Thread-safe.
+ * A file with the log positions that a journal on a database server has reached, and the commit
+ * count of the store beside it. A restored disk snapshot keeps the server's timeline, so only a
+ * record outside the database shows that commits are missing. The file may lag behind the journal,
+ * or be lost: it never holds data. Thread-safe.
  *
  * <p>For Converge's own modules; not part of the API.
  */
@@ -29,7 +32,11 @@ public final class CommitWitness {
   private final Path file;
   private final ReplicaId self;
   private VersionVector written = VersionVector.empty();
+  private long storeCommits;
   private boolean isFailing;
+
+  /** The store's commit count in the file, until it has been compared with the database. */
+  private long earlierStoreCommits;
 
   /** Creates the witness of one opening of a replica's journal. */
   public CommitWitness(Path directory, ReplicaId self) {
@@ -42,13 +49,15 @@ public final class CommitWitness {
    *
    * @param isRejoining whether the journal is empty because its predecessor was set aside
    */
-  public Optional<ReplicaId> findLoss(VersionVector held, boolean isRejoining) {
+  public synchronized Optional<ReplicaId> findLoss(VersionVector held, boolean isRejoining) {
     try {
       String[] fields = Files.readString(file, US_ASCII).strip().split(" ", -1);
-      if (fields.length != 3 || !fields[0].equals(FORMAT_VERSION)) {
+      if (fields.length != 4 || !fields[0].equals(FORMAT_VERSION)) {
         throw new IOException("its format is unknown");
       }
       ReplicaId writer = new ReplicaId(self.name(), Long.parseLong(fields[1]));
+      earlierStoreCommits = writer.equals(self) ? Long.parseLong(fields[3]) : 0;
+      storeCommits = earlierStoreCommits;
       // A later incarnation with data is a successor, or comes from restore-from or from a peer.
       boolean isLost =
           writer.equals(self)
@@ -63,12 +72,34 @@ public final class CommitWitness {
     }
   }
 
-  /** Records committed positions, unless they are not later than the last ones. Blocks. */
-  public synchronized void record(VersionVector held) {
-    if (written.covers(held) || !held.covers(written)) {
-      return;
+  /**
+   * Records committed positions, unless they are earlier than the last ones. Blocks.
+   *
+   * @param store null while the store is not open
+   * @return true, once, if the store had committed more than it found when it opened
+   */
+  public synchronized boolean record(VersionVector held, @Nullable TableCommits store) {
+    boolean isLost = store != null && store.found() < earlierStoreCommits;
+    long count = store == null ? storeCommits : store.current().getAsLong();
+    if (store != null) {
+      earlierStoreCommits = 0;
     }
-    String line = FORMAT_VERSION + " " + self.incarnation() + " " + SessionToken.of(held).text();
+    if (held.covers(written) && (!written.covers(held) || count != storeCommits)) {
+      write(held, count);
+    }
+    // Unless the file has the new count, each restart would find the same loss again.
+    return isLost && !isFailing;
+  }
+
+  private void write(VersionVector held, long count) {
+    String line =
+        FORMAT_VERSION
+            + " "
+            + self.incarnation()
+            + " "
+            + SessionToken.of(held).text()
+            + " "
+            + count;
     // A worker that has lost the partition may still be writing. Neither needs to flush.
     Path next = file.resolveSibling(UUID.randomUUID() + ".tmp");
     try {
@@ -83,6 +114,7 @@ public final class CommitWitness {
         throw e;
       }
       written = held;
+      storeCommits = count;
       isFailing = false;
     } catch (IOException e) {
       if (!isFailing) {

@@ -4,10 +4,13 @@ import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.RegionSettings;
 import dev.converge.node.lifecycle.StartupException;
 import dev.converge.pekko.journal.DatabaseAddress;
+import dev.converge.pekko.journal.JournalException;
 import dev.converge.pekko.journal.JournalGroup;
+import dev.converge.pekko.partition.PartitionId;
 import dev.converge.pekko.partition.PartitionLayout;
 import dev.converge.pekko.threads.Daemon;
 import dev.converge.pekko.threads.Failures;
+import java.nio.file.Files;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.IntStream;
 
 /**
  * The check of the PostgreSQL servers of a node or a worker, at startup and for {@code config
@@ -73,6 +77,14 @@ public final class DatabaseCheck {
     try {
       findings.addAll(placed.join());
     } catch (CompletionException e) {
+      if (isUnknownDatabase(e)) {
+        findings.removeIf(
+            it -> it.text().startsWith(ServerUrl.shown(servers().get(0).url()) + " "));
+        findings.add(
+            Finding.error(
+                ServerUrl.shown(servers().get(0).url())
+                    + ": the database does not exist; correct its name, or create it"));
+      }
       // Otherwise it would repeat what is known about a server.
       if (findings.stream().allMatch(it -> it.kind() == Finding.Kind.WARNING)) {
         findings.add(unchecked(servers().get(0), "The stored servers were not checked", e));
@@ -83,11 +95,61 @@ public final class DatabaseCheck {
 
   private List<Finding> ofPlacement() {
     if (region.isPresent()) {
-      return RegionDatabases.compare(config, region.get());
+      List<Finding> findings = new ArrayList<>(RegionDatabases.compare(config, region.get()));
+      findings.addAll(ofPartitions());
+      // Only where the database is reached: a build pipeline does not have the directory either.
+      if (!Files.isDirectory(region.get().sharedDir())) {
+        findings.add(
+            Finding.warning(
+                "converge.region.shared-dir, %s, is not a directory here; a worker cannot start without it"
+                    .formatted(region.get().sharedDir())));
+      }
+      return findings;
     }
     return Placement.read(NodeStorage.server(config)).isPlain()
         ? List.of()
         : List.of(Finding.error(StoredLayout.belongsToRegion(config)));
+  }
+
+  /** Finds an empty database in the place of one that has data. */
+  private List<Finding> ofPartitions() {
+    List<DatabaseAddress> servers = servers();
+    Placement placement = Placement.read(servers.get(0));
+    List<Finding> findings = new ArrayList<>();
+    for (int index = 1; index < servers.size(); index++) {
+      DatabaseAddress server = servers.get(index);
+      List<Integer> expected =
+          placement.partitionsAt(ServerUrl.stored(region.orElseThrow().databases().get(index)));
+      String shown = ServerUrl.shown(server.url());
+      try {
+        boolean hasData =
+            IntStream.range(0, layout.count())
+                .anyMatch(it -> LayoutTable.hasJournal(server, layout.id(it)));
+        if (hasData
+            && !placement.exists()
+            && StoredLayout.read(config).isEmpty()
+            && !LayoutLocation.of(config).hasJournal(PartitionId.WHOLE)) {
+          findings.add(
+              Finding.error(
+                  shown
+                      + " has data, but the first database has no record of the region; correct the first entry of converge.region.databases"));
+        } else if (!hasData && !expected.isEmpty()) {
+          findings.add(
+              Finding.warning(
+                  "%s is empty, but should have the partitions %s; restore it, or correct its URL"
+                      .formatted(shown, expected)));
+        }
+      } catch (JournalException e) {
+        // The check of the servers reports one that does not respond.
+      }
+    }
+    return findings;
+  }
+
+  private static boolean isUnknownDatabase(Throwable error) {
+    Throwable cause = error.getCause();
+    return (error instanceof SQLException sql && "3D000".equals(sql.getSQLState()))
+        || (cause != null && isUnknownDatabase(cause));
   }
 
   private List<Finding> ofServers() {

@@ -269,6 +269,11 @@ public final class StoreDatabase implements AutoCloseable {
 
   // Writing
 
+  /** See {@link TableAccess#commits}. */
+  public long commits() {
+    return tables.commits();
+  }
+
   /**
    * Returns whether the database has lost committed data. All buckets must then be saved again, and
    * each is rewritten in full.

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.pekko.journal.tables.TableCommits;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,8 +32,8 @@ class CommitWitnessTest {
   @Test
   void aJournalWithFewerRowsOfAnyLogHasLostCommits() {
     CommitWitness witness = of(7);
-    witness.record(held(5, 5));
-    witness.record(held(4, 5));
+    witness.record(held(5, 5), null);
+    witness.record(held(4, 5), null);
 
     assertThat(of(7).findLoss(held(5, 5), false)).isEmpty();
     assertThat(of(7).findLoss(held(6, 5), false)).isEmpty();
@@ -42,7 +43,7 @@ class CommitWitnessTest {
 
   @Test
   void anEarlierIncarnationOrAnEmptyDatabaseIsALossButASuccessorOrARejoinIsNot() {
-    of(7).record(held(5, 5));
+    of(7).record(held(5, 5), null);
 
     assertThat(of(6).findLoss(held(1, 1), false)).contains(SELF);
     assertThat(of(8).findLoss(VersionVector.empty(), false)).contains(SELF);
@@ -52,12 +53,26 @@ class CommitWitnessTest {
 
   @Test
   void formatVersionOneIsReadAndADamagedFileProvesNothing() throws IOException {
-    of(7).record(held(5, 5));
-    assertThat(file()).hasContent("1 7 AQIEZXUuMwcFBHVzLjMBBQ");
+    of(7).record(held(5, 5), null);
+    assertThat(file()).hasContent("1 7 AQIEZXUuMwcFBHVzLjMBBQ 0");
 
-    for (String damaged : new String[] {"", "1 7 AQIEZX", "2 7 AQ", "1 x y", "\u00e9"}) {
+    for (String damaged : new String[] {"", "1 7 AQIEZX 0", "2 7 AQ 0", "1 x y z", "\u00e9"}) {
       Files.writeString(file(), damaged);
       assertThat(of(7).findLoss(held(1, 1), false)).isEmpty();
     }
+  }
+
+  @Test
+  void aStoreThatOpensWithFewerCommitsIsReportedOnce() {
+    of(7).record(held(5, 5), new TableCommits(0, () -> 9));
+    CommitWitness next = of(7);
+    assertThat(next.findLoss(held(5, 5), false)).isEmpty();
+
+    assertThat(next.record(held(6, 5), null)).isFalse();
+    assertThat(next.record(held(6, 5), new TableCommits(8, () -> 10))).isTrue();
+    assertThat(next.record(held(6, 5), new TableCommits(8, () -> 10))).isFalse();
+    CommitWitness last = of(7);
+    assertThat(last.findLoss(held(6, 5), false)).isEmpty();
+    assertThat(last.record(held(6, 5), new TableCommits(10, () -> 10))).isFalse();
   }
 }

@@ -28,6 +28,7 @@ import dev.converge.pekko.journal.row.EntryColumns;
 import dev.converge.pekko.journal.row.ExportCodec;
 import dev.converge.pekko.journal.row.ReplicaTable;
 import dev.converge.pekko.journal.row.Snapshot;
+import dev.converge.pekko.journal.tables.TableCommits;
 import dev.converge.pekko.journal.write.HandOver;
 import dev.converge.pekko.journal.write.Job;
 import dev.converge.pekko.memory.MemoryBudget;
@@ -81,6 +82,7 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
   private final Snapshots snapshots;
   private final CommitQueue commits;
   private volatile @Nullable MissingData missingData;
+  private volatile @Nullable TableCommits tableCommits;
   private final JournalTransfer transfer;
   private final CompletableFuture<Throwable> ended;
   private final ErasedEntities erased = new ErasedEntities();
@@ -254,6 +256,16 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
   @Override
   public @Nullable String timeline() {
     return commits.timeline();
+  }
+
+  /** Registers the commit count of the tables beside this journal. Internal. */
+  public void countTableCommits(LongSupplier count) {
+    tableCommits = new TableCommits(count.getAsLong(), count);
+  }
+
+  /** Returns what {@link #countTableCommits} has registered; null before that. Internal. */
+  public @Nullable TableCommits tableCommits() {
+    return tableCommits;
   }
 
   @Override

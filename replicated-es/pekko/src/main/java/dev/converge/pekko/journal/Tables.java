@@ -210,6 +210,11 @@ public final class Tables implements AutoCloseable {
     return owner.takeLost();
   }
 
+  /** Returns the number of commits on a server; 0 in a file. From memory. */
+  public long commits() {
+    return owner.commits();
+  }
+
   /** Removes the bytes of deleted rows from an SQLite file, in the background. */
   public CompletionStage<Void> scrub() {
     return scrubber.scrub();

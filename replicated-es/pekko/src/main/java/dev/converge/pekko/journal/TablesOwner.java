@@ -51,6 +51,11 @@ public final class TablesOwner {
     return owner - step;
   }
 
+  /** Returns the number of commits of all owners, as far as this process knows. */
+  public synchronized long commits() {
+    return commits;
+  }
+
   public synchronized long number() {
     return owner;
   }

@@ -253,7 +253,11 @@ final class Incarnation {
           Admissions.writeRecord(context, alone),
           row -> {
             summary.take(row);
-            formed(durable, found);
+            // A watermark of zero after that row would contradict the one that the record implies.
+            context.then(
+                context.log.promise(context.clock.now()),
+                stored -> formed(durable, found),
+                error -> formed(durable, found));
           },
           error -> context.later(Duration.ofMillis(500), () -> formed(durable, found)));
       return;

@@ -44,6 +44,7 @@ public final class PartitionTables implements TableAccess {
               Statements.execute(connection, List.of(TablesOwner.TABLE));
               return owner.claim(connection);
             });
+    journal.countTableCommits(owner::commits);
   }
 
   /** Returns the number of the claim before this one, by any process; 0 if there was none. */
@@ -106,6 +107,11 @@ public final class PartitionTables implements TableAccess {
           });
     }
     return owner.takeLost();
+  }
+
+  @Override
+  public long commits() {
+    return owner.commits();
   }
 
   @Override

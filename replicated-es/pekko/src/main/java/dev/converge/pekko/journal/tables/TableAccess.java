@@ -29,6 +29,11 @@ public interface TableAccess extends AutoCloseable {
       }
 
       @Override
+      public long commits() {
+        return tables.commits();
+      }
+
+      @Override
       public CompletionStage<Void> scrub() {
         return tables.scrub();
       }
@@ -48,6 +53,9 @@ public interface TableAccess extends AutoCloseable {
 
   /** See {@link Tables#takeLost}. */
   boolean takeLost(boolean isAsked) throws SQLException;
+
+  /** See {@link Tables#commits}. */
+  long commits();
 
   /** See {@link Tables#scrub}. */
   CompletionStage<Void> scrub();

@@ -1,0 +1,12 @@
+package dev.converge.pekko.journal.tables;
+
+import java.util.function.LongSupplier;
+
+/**
+ * The commit count of the tables beside a journal, such as the store's.
+ *
+ * <p>For Converge's own modules; not part of the API.
+ *
+ * @param found the count before this opening of the journal added to it
+ */
+public record TableCommits(long found, LongSupplier current) {}
