@@ -28,7 +28,6 @@ import dev.converge.pekko.journal.row.EntryColumns;
 import dev.converge.pekko.journal.row.ExportCodec;
 import dev.converge.pekko.journal.row.ReplicaTable;
 import dev.converge.pekko.journal.row.Snapshot;
-import dev.converge.pekko.journal.tables.TableCommits;
 import dev.converge.pekko.journal.write.HandOver;
 import dev.converge.pekko.journal.write.Job;
 import dev.converge.pekko.memory.MemoryBudget;

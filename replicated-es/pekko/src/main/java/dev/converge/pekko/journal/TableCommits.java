@@ -1,4 +1,4 @@
-package dev.converge.pekko.journal.tables;
+package dev.converge.pekko.journal;
 
 import java.util.function.LongSupplier;
 
