@@ -23,6 +23,9 @@ final class Failovers implements Nemesis.Deck {
   private static final String RESTORE = "restore of an older copy";
   private static final String METRIC = "converge_lost_commits_timestamp_seconds ";
 
+  /** Keeps the faults of servers apart, because two could lose the same majority write. */
+  private static final String SERVERS = "eu-servers us-servers";
+
   private final Regions regions;
 
   /** For each fault that can lose commits, whether the region reported a loss afterwards. */
@@ -62,14 +65,14 @@ final class Failovers implements Nemesis.Deck {
           new Planned(
               "promotion of a synchronous standby",
               region,
-              Regions.SERVERS,
+              SERVERS,
               () -> servers.addStandby(true),
               () -> failOver(servers));
       case 1 ->
           new Planned(
               "frozen primary",
               region,
-              Regions.SERVERS,
+              SERVERS,
               () -> {
                 servers.addStandby(true);
                 servers.primary().freeze();
@@ -80,14 +83,14 @@ final class Failovers implements Nemesis.Deck {
           new Planned(
               LAGGING,
               region,
-              Regions.SERVERS,
+              SERVERS,
               () -> servers.addStandby(false),
               () -> lose(region, () -> failOver(servers)));
       default ->
           new Planned(
               RESTORE,
               region,
-              Regions.SERVERS,
+              SERVERS,
               () -> restore.set(servers.snapshot()),
               () -> lose(region, restore.get()));
     };

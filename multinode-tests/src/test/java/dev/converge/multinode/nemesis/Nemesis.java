@@ -20,7 +20,7 @@ final class Nemesis {
   private final Random random;
   private final List<Integer> deck = new ArrayList<>();
 
-  /** A fault; two with the same {@code node} do not overlap. */
+  /** A fault; two whose {@code node} has a word in common do not overlap. */
   record Planned(String kind, String target, String node, Runnable begin, Runnable end) {}
 
   /** The faults that a group can have. */
@@ -47,7 +47,8 @@ final class Nemesis {
       List<Planned> planned = new ArrayList<>(List.of(faults.plan(random, this::nextKind)));
       if (random.nextInt(3) == 0) {
         Planned second = faults.plan(random, this::nextKind);
-        if (!second.node().equals(planned.get(0).node())) {
+        if (Collections.disjoint(
+            List.of(second.node().split(" ")), List.of(planned.get(0).node().split(" ")))) {
           planned.add(second);
         }
       }

@@ -26,9 +26,6 @@ import org.jspecify.annotations.Nullable;
 final class Regions implements Nemesis.Deck, AutoCloseable {
   static final int PARTITIONS = 4;
 
-  /** Keeps faults of database servers apart: two servers could lose the same majority write. */
-  static final String SERVERS = "servers";
-
   final List<String> workers;
   final MultiNode group;
   private final Map<String, Servers> servers = new TreeMap<>();
@@ -181,6 +178,7 @@ final class Regions implements Nemesis.Deck, AutoCloseable {
   public Planned plan(Random random, IntSupplier kind) {
     String worker = workers.get(random.nextInt(workers.size()));
     String region = regionOf(worker);
+    String regionAndServers = region + " " + region + "-servers";
     List<Integer> links = workers.stream().map(this::linkPort).toList();
     return switch (kind.getAsInt()) {
       case 0 ->
@@ -195,14 +193,14 @@ final class Regions implements Nemesis.Deck, AutoCloseable {
           new Planned(
               "database restart",
               region,
-              SERVERS,
+              regionAndServers,
               () -> servers(region).primary().stop(),
               () -> servers(region).primary().start());
       case 4 ->
           new Planned(
               "database lost by a worker",
               worker,
-              SERVERS,
+              regionAndServers,
               () -> setDatabaseReachable(worker, false),
               () -> setDatabaseReachable(worker, true));
       case 5 ->

@@ -8,6 +8,8 @@ import dev.converge.node.RestartingNode;
 import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.config.LoadedConfig;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.ActorSystem;
 import org.jspecify.annotations.Nullable;
 
@@ -70,7 +72,10 @@ public final class WorkerTestNode implements TestNode {
   @Override
   public void stop() {
     if (node != null) {
-      node.stop();
+      // Like ./converge node, which forces the exit after converge.node.stop-timeout.
+      CompletableFuture.runAsync(node::stop, task -> new Thread(task).start())
+          .completeOnTimeout(null, 15, TimeUnit.SECONDS)
+          .join();
     }
   }
 }
