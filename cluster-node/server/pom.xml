@@ -99,7 +99,7 @@
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-persistence_${scala.binary}</artifactId>
     </dependency>
-    <!-- Converge does not use the routing DSL, but plugins can. -->
+    <!-- Converge does not use Pekko HTTP, but plugins can. -->
     <dependency>
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-http_${scala.binary}</artifactId>
@@ -145,6 +145,10 @@
     <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-handler</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-codec-http2</artifactId>
     </dependency>
     <dependency>
       <groupId>com.github.ben-manes.caffeine</groupId>

@@ -37,7 +37,7 @@ record NodeWiring(
       throws StartupException {
     NodeConfig config = setup.config();
     Config raw = setup.raw();
-    OptionalLibrary.requireFor(config);
+    OptionalLibrary.requireFor(config, raw);
     NetworkConfig network = NetworkConfig.from(raw);
     PartitionLayout layout = PartitionSettings.from(raw, config);
     if (setup.hasHttp()) {

@@ -49,6 +49,7 @@ class MissingLibraryTest {
           access.counter.readers = "[id]" | dev.converge:converge-node-access
           documents.job.schema { type = object } | dev.converge:converge-node-access
           database { kind = postgresql, url = "jdbc:postgresql://UNUSED/a", user = a }, region { name = eu, shared-dir = . } | dev.converge:converge-sharding
+          http.http2 = on | io.netty:netty-codec-http2
           database.kind = h2 | com.h2database:h2
           database { kind = postgresql, url = "jdbc:postgresql://UNUSED/a", user = a } | org.postgresql:postgresql
           """)

@@ -1,12 +1,9 @@
 package dev.converge.node.http;
 
+import dev.converge.node.http.message.HttpRequest;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
-import java.util.stream.StreamSupport;
-import org.apache.pekko.http.javadsl.model.HttpRequest;
-import org.apache.pekko.http.javadsl.model.headers.AcceptEncoding;
-import org.apache.pekko.http.javadsl.model.headers.HttpEncodings;
 
 /** Content negotiation by the {@code Accept} headers (RFC 9110, 12.5). */
 public final class Accept {
@@ -40,11 +37,12 @@ public final class Accept {
 
   /** Returns whether {@code Accept-Encoding} allows gzip. */
   public static boolean takesGzip(HttpRequest request) {
-    return request.getHeader(AcceptEncoding.class).stream()
-        .flatMap(header -> StreamSupport.stream(header.getEncodings().spliterator(), false))
-        .filter(range -> range.matches(HttpEncodings.GZIP))
+    return request
+        .listed("Accept-Encoding")
+        .map(coding -> coding.toLowerCase(Locale.ROOT).replace(" ", "").split(";q=", -1))
+        .filter(parts -> parts[0].equals("gzip") || parts[0].equals("*"))
         .findFirst()
-        .filter(range -> range.qValue() > 0)
+        .filter(parts -> parts.length == 1 || weight(parts[1]) > 0)
         .isPresent();
   }
 

@@ -1,14 +1,12 @@
 package dev.converge.node.http;
 
+import dev.converge.node.http.message.Body;
+import dev.converge.node.http.message.HttpHeader;
+import dev.converge.node.http.message.HttpRequest;
+import dev.converge.node.http.message.HttpResponse;
+import dev.converge.node.http.message.MediaTypes;
 import java.util.Arrays;
 import java.util.Optional;
-import org.apache.pekko.http.javadsl.model.ContentTypes;
-import org.apache.pekko.http.javadsl.model.HttpEntity;
-import org.apache.pekko.http.javadsl.model.HttpHeader;
-import org.apache.pekko.http.javadsl.model.HttpRequest;
-import org.apache.pekko.http.javadsl.model.HttpResponse;
-import org.apache.pekko.http.javadsl.model.StatusCodes;
-import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 
 /**
  * Sets the cache headers of GET responses (RFC 9111). A JSON document may be kept in a private
@@ -17,9 +15,9 @@ import org.apache.pekko.http.javadsl.model.headers.RawHeader;
  */
 public final class Caching {
   private static final HttpHeader PRIVATE_NO_CACHE =
-      RawHeader.create("Cache-Control", "private, no-cache");
-  private static final HttpHeader NO_STORE = RawHeader.create("Cache-Control", "no-store");
-  private static final HttpHeader VARY_ACCEPT = RawHeader.create("Vary", "Accept");
+      new HttpHeader("Cache-Control", "private, no-cache");
+  private static final HttpHeader NO_STORE = new HttpHeader("Cache-Control", "no-store");
+  private static final HttpHeader VARY_ACCEPT = new HttpHeader("Vary", "Accept");
 
   private static final String TAG = "ETag";
 
@@ -27,30 +25,29 @@ public final class Caching {
 
   /** Returns the header that identifies a document; a route that sends chunks sets it itself. */
   static HttpHeader tag(String id) {
-    return RawHeader.create(TAG, '"' + id + '"');
+    return new HttpHeader(TAG, '"' + id + '"');
   }
 
   public static HttpResponse applied(HttpRequest request, HttpResponse response) {
-    if (!request.method().value().equals("GET")
-        || response.status().intValue() < 200
+    if (!request.method().equals("GET")
+        || response.status() < 200
         || response.getHeader("Cache-Control").isPresent()) {
       return response;
     }
     HttpResponse varying =
         response.getHeader("Vary").isPresent() ? response : response.addHeader(VARY_ACCEPT);
-    if (!response.status().equals(StatusCodes.OK)
-        || !response.entity().getContentType().equals(ContentTypes.APPLICATION_JSON)
-        || !(response.entity() instanceof HttpEntity.Strict
-            || response.getHeader(TAG).isPresent())) {
+    if (response.status() != 200
+        || !response.body().type().equals(MediaTypes.JSON)
+        || !(response.body() instanceof Body.Strict || response.getHeader(TAG).isPresent())) {
       return varying.addHeader(NO_STORE);
     }
     HttpResponse tagged =
-        (response.entity() instanceof HttpEntity.Strict body
-                ? varying.addHeader(tag(DocumentId.of(body.getData().toArray())))
+        (response.body() instanceof Body.Strict body
+                ? varying.addHeader(tag(DocumentId.of(body.data())))
                 : varying)
             .addHeader(PRIVATE_NO_CACHE);
     return isKnown(request, tagged.getHeader(TAG).map(HttpHeader::value).orElse(""))
-        ? HttpResponse.create().withStatus(StatusCodes.NOT_MODIFIED).addHeaders(tagged.getHeaders())
+        ? HttpResponse.create().withStatus(304).addHeaders(tagged.headers())
         : tagged;
   }
 

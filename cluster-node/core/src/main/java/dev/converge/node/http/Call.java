@@ -1,6 +1,8 @@
 package dev.converge.node.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.converge.node.http.message.HttpHeader;
+import dev.converge.node.http.message.HttpRequest;
 import dev.converge.node.json.Fields;
 import dev.converge.node.json.Json;
 import dev.converge.node.json.Numbers;
@@ -16,9 +18,6 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
-import org.apache.pekko.http.javadsl.model.AttributeKey;
-import org.apache.pekko.http.javadsl.model.HttpHeader;
-import org.apache.pekko.http.javadsl.model.HttpRequest;
 
 /**
  * One request with its complete body, as a route sees it. Its getters throw a {@link Problem} that
@@ -31,6 +30,8 @@ import org.apache.pekko.http.javadsl.model.HttpRequest;
  * @param who the caller
  * @param share the caller's share of the node
  * @param known query parameters that are accepted although the route does not read them
+ * @param partition the partition for which a worker runs this request as the host, if it does
+ * @param route set for a handler that may send parts of its request to other workers
  */
 @SuppressWarnings("ArrayRecordComponent") // lives for one request and is never compared
 public record Call(
@@ -40,27 +41,33 @@ public record Call(
     byte[] body,
     Principal who,
     CallerShare share,
-    Set<String> known) {
-  private static final AttributeKey<Integer> PARTITION =
-      AttributeKey.create("converge-partition", Integer.class);
+    Set<String> known,
+    OptionalInt partition,
+    Optional<Router.Route> route) {
+  public Call(
+      HttpRequest request,
+      Map<String, String> path,
+      Map<String, String> query,
+      byte[] body,
+      Principal who,
+      CallerShare share,
+      Set<String> known) {
+    this(request, path, query, body, who, share, known, OptionalInt.empty(), Optional.empty());
+  }
 
   /** Returns a copy that accepts a query parameter which is read elsewhere. */
   Call knowing(String parameter) {
-    return new Call(request, path, query, body, who, share, Set.of(parameter));
+    return new Call(request, path, query, body, who, share, Set.of(parameter), partition, route);
   }
 
   /** Returns a copy that runs at the host of a partition. */
-  public Call at(int partition) {
-    return with(PARTITION, partition);
+  public Call at(int host) {
+    return new Call(request, path, query, body, who, share, known, OptionalInt.of(host), route);
   }
 
-  public <T> Call with(AttributeKey<T> key, T value) {
-    return new Call(request.addAttribute(key, value), path, query, body, who, share, known);
-  }
-
-  /** Returns the partition for which a worker runs this request as the host, if it does. */
-  public OptionalInt partition() {
-    return request.getAttribute(PARTITION).map(OptionalInt::of).orElseGet(OptionalInt::empty);
+  /** Returns a copy that knows its route. */
+  public Call of(Router.Route own) {
+    return new Call(request, path, query, body, who, share, known, partition, Optional.of(own));
   }
 
   /** Returns a key or id in the path: 1 to 512 bytes of UTF-8. */
@@ -186,8 +193,8 @@ public record Call(
   /** Returns a header's value; several lines are joined into one list (RFC 9110). */
   public Optional<String> header(String name) {
     String all = null;
-    for (HttpHeader header : request.getHeaders()) {
-      if (header.name().equalsIgnoreCase(name)) {
+    for (HttpHeader header : request.headers()) {
+      if (header.is(name)) {
         all = all == null ? header.value() : all + ", " + header.value();
       }
     }

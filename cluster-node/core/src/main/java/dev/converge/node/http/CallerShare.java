@@ -1,5 +1,6 @@
 package dev.converge.node.http;
 
+import dev.converge.node.http.message.HttpResponse;
 import dev.converge.node.load.CallerQuota;
 import dev.converge.node.load.CallerScheduler;
 import java.time.Duration;
@@ -7,7 +8,6 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,7 +66,7 @@ public record CallerShare(CallerLimits limits, String caller) {
             minCost,
             MAX_WAIT,
             handler,
-            response -> size + response.entity().getContentLengthOption().orElse(0));
+            response -> size + Math.max(0, response.body().length()));
   }
 
   /** Returns whether a list of entities takes its own turn, by {@link #list}. */

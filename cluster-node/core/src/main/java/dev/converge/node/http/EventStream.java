@@ -3,6 +3,10 @@ package dev.converge.node.http;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.converge.node.http.message.Body;
+import dev.converge.node.http.message.HttpHeader;
+import dev.converge.node.http.message.HttpResponse;
+import dev.converge.node.http.message.MediaTypes;
 import dev.converge.node.json.Json;
 import dev.converge.node.json.LazyJson;
 import java.time.Duration;
@@ -11,15 +15,6 @@ import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.pekko.NotUsed;
-import org.apache.pekko.http.javadsl.model.ContentType;
-import org.apache.pekko.http.javadsl.model.ContentTypes;
-import org.apache.pekko.http.javadsl.model.HttpEntities;
-import org.apache.pekko.http.javadsl.model.HttpHeader;
-import org.apache.pekko.http.javadsl.model.HttpResponse;
-import org.apache.pekko.http.javadsl.model.MediaTypes;
-import org.apache.pekko.http.javadsl.model.headers.CacheControl;
-import org.apache.pekko.http.javadsl.model.headers.CacheDirectives;
-import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.apache.pekko.japi.pf.PFBuilder;
 import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.stream.javadsl.Source;
@@ -35,10 +30,9 @@ import org.jspecify.annotations.Nullable;
  * Last-Event-ID} therefore receives the current state only if it has changed.
  */
 public final class EventStream {
-  static final ContentType CONTENT_TYPE = ContentTypes.create(MediaTypes.TEXT_EVENT_STREAM);
 
   /** The header that stops nginx from buffering the response. */
-  private static final HttpHeader UNBUFFERED = RawHeader.create("X-Accel-Buffering", "no");
+  private static final HttpHeader UNBUFFERED = new HttpHeader("X-Accel-Buffering", "no");
 
   /** The last event of a stream that a node ends; it tells the client to use another node. */
   public static final ByteString MOVING = ByteString.fromString("event: moving\ndata: {}\n\n");
@@ -164,11 +158,11 @@ public final class EventStream {
 
   private static HttpResponse bytes(Source<ByteString, NotUsed> events) {
     return HttpResponse.create()
-        .addHeader(CacheControl.create(CacheDirectives.NO_CACHE))
+        .addHeader(new HttpHeader("Cache-Control", "no-cache"))
         .addHeader(UNBUFFERED)
-        .withEntity(
-            HttpEntities.createChunked(
-                CONTENT_TYPE,
+        .withBody(
+            Body.chunked(
+                MediaTypes.EVENT_STREAM,
                 events
                     .recover(
                         new PFBuilder<Throwable, ByteString>()
@@ -185,17 +179,13 @@ public final class EventStream {
 
   /** Returns whether a response is an event stream. */
   public static boolean isEventStream(HttpResponse response) {
-    return response.entity().getContentType().equals(CONTENT_TYPE);
+    return response.body().type().equals(MediaTypes.EVENT_STREAM);
   }
 
-  /**
-   * Passes a streaming response through a flow, and ends it when the flow ends. Pekko's own method
-   * waits for the input to end.
-   */
+  /** Passes a streaming response through a flow, and ends it when the flow ends. */
   public static HttpResponse through(
       HttpResponse stream, Flow<ByteString, ByteString, NotUsed> flow) {
-    return stream.withEntity(
-        HttpEntities.createChunked(CONTENT_TYPE, stream.entity().getDataBytes().via(flow)));
+    return stream.withBody(Body.chunked(MediaTypes.EVENT_STREAM, stream.body().bytes().via(flow)));
   }
 
   private static ByteString problem(Problem problem) {

@@ -13,7 +13,7 @@ public interface HostedAt {
 
   /** Returns whether the request may be sent again after its host was lost. */
   default boolean isRepeatable(Call call) {
-    return call.request().method().value().equals("GET") || IdempotencyKey.of(call).isPresent();
+    return call.request().method().equals("GET") || IdempotencyKey.of(call).isPresent();
   }
 
   /** Selects the partition of the entity that the path's {@code {id}} names. */

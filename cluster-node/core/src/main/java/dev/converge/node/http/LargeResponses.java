@@ -1,11 +1,11 @@
 package dev.converge.node.http;
 
+import dev.converge.node.http.message.Body;
+import dev.converge.node.http.message.HttpResponse;
+import dev.converge.node.http.message.MediaTypes;
 import dev.converge.node.json.LazyJson;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.apache.pekko.http.javadsl.model.ContentTypes;
-import org.apache.pekko.http.javadsl.model.HttpEntities;
-import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /**
  * Documents as responses to a GET. A large one is rendered twice, piece by piece: for its length
@@ -34,9 +34,9 @@ public final class LargeResponses {
     DocumentId id = DocumentId.of(document, isNumbersAsText);
     return HttpResponse.create()
         .addHeader(Caching.tag(id.text()))
-        .withEntity(
-            HttpEntities.create(
-                ContentTypes.APPLICATION_JSON,
+        .withBody(
+            new Body.Streamed(
+                MediaTypes.JSON,
                 id.length(),
                 call.share().unsent().body(document, isNumbersAsText, id.length(), heap)));
   }

@@ -7,15 +7,15 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.node.DecimalNode;
+import dev.converge.node.http.message.Body;
+import dev.converge.node.http.message.HttpResponse;
+import dev.converge.node.http.message.MediaTypes;
 import dev.converge.node.json.Numbers;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
-import org.apache.pekko.http.javadsl.model.ContentTypes;
-import org.apache.pekko.http.javadsl.model.HttpEntity;
-import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /**
  * Implements {@code ?numbers=text}, which renders all numbers in user data as strings, for clients
@@ -60,10 +60,8 @@ public final class NumbersAsText {
 
   /** Converts a strict JSON response; chunked ones are already converted. */
   private static HttpResponse converted(HttpResponse response) {
-    if (response.entity() instanceof HttpEntity.Strict body
-        && body.getContentType().equals(ContentTypes.APPLICATION_JSON)) {
-      return response.withEntity(
-          ContentTypes.APPLICATION_JSON, converted(body.getData().toArrayUnsafe()));
+    if (response.body() instanceof Body.Strict body && body.type().equals(MediaTypes.JSON)) {
+      return response.withBody(MediaTypes.JSON, converted(body.data()));
     }
     return response;
   }
@@ -74,7 +72,7 @@ public final class NumbersAsText {
   }
 
   /** Converts an API document without building its tree, which can be forty times as large. */
-  static byte[] converted(byte[] json) {
+  public static byte[] converted(byte[] json) {
     ByteArrayOutputStream out = new ByteArrayOutputStream(json.length + json.length / 4);
     int copied = 0;
     // The depth of the object whose current field holds user data; 0 outside such a field.

@@ -144,13 +144,18 @@ public final class Outbox<K, T> {
     return waits;
   }
 
+  /** Releases the memory of the pending messages, whose reader has left. */
+  public void release() {
+    memory.close();
+  }
+
   /** Returns all messages as a back-pressured source. */
   public Source<T, NotUsed> read() {
     return Source.unfoldAsync(
             this, from -> from.next().thenApply(next -> next.map(one -> Pair.create(from, one))))
         .watchTermination(
             (none, ended) -> {
-              StreamEnd.then(ended, memory::close);
+              StreamEnd.then(ended, this::release);
               return none;
             });
   }

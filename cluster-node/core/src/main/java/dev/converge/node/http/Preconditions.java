@@ -2,6 +2,9 @@ package dev.converge.node.http;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.node.http.ApiSpec.Operation;
+import dev.converge.node.http.message.Body;
+import dev.converge.node.http.message.HttpHeader;
+import dev.converge.node.http.message.HttpResponse;
 import dev.converge.node.json.Fields;
 import dev.converge.node.json.Json;
 import dev.converge.node.json.Schemas;
@@ -11,9 +14,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.apache.pekko.http.javadsl.model.HttpEntity;
-import org.apache.pekko.http.javadsl.model.HttpHeader;
-import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /**
  * The headers {@code If-Match} and {@code If-None-Match} of a request (RFC 9110, section 13.1).
@@ -111,8 +111,8 @@ public record Preconditions(List<String> ifMatch, List<String> ifNoneMatch) {
 
   /** Adds the tag of the entity in a command's response, for the caller's next precondition. */
   public static HttpResponse tagged(HttpResponse response) {
-    return response.entity() instanceof HttpEntity.Strict body && !body.isKnownEmpty()
-        ? response.addHeader(Caching.tag(DocumentId.of(body.getData().toArray())))
+    return response.body() instanceof Body.Strict body && body.length() > 0
+        ? response.addHeader(Caching.tag(DocumentId.of(body.data())))
         : response;
   }
 
@@ -153,7 +153,7 @@ public record Preconditions(List<String> ifMatch, List<String> ifNoneMatch) {
   }
 
   private static HttpResponse requireMatch(List<String> wanted, HttpResponse response) {
-    int status = response.status().intValue();
+    int status = response.status();
     HttpResponse tagged = response.getHeader("ETag").isPresent() ? response : tagged(response);
     List<String> current = tagged.getHeader("ETag").map(HttpHeader::value).stream().toList();
     if ((status == 200 || status == 304) && !matches(wanted, current, true)) {

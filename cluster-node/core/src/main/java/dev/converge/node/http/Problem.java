@@ -7,6 +7,9 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import dev.converge.engine.fold.FoldException;
 import dev.converge.engine.fold.UserCodeException;
+import dev.converge.node.http.message.HttpHeader;
+import dev.converge.node.http.message.HttpResponse;
+import dev.converge.node.http.message.MediaTypes;
 import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Json;
 import dev.converge.node.load.CallerScheduler;
@@ -28,16 +31,6 @@ import dev.converge.pekko.threads.Failures;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeoutException;
-import org.apache.pekko.http.javadsl.model.ContentType;
-import org.apache.pekko.http.javadsl.model.ContentTypes;
-import org.apache.pekko.http.javadsl.model.HttpCharsets;
-import org.apache.pekko.http.javadsl.model.HttpHeader;
-import org.apache.pekko.http.javadsl.model.HttpResponse;
-import org.apache.pekko.http.javadsl.model.MediaTypes;
-import org.apache.pekko.http.javadsl.model.StatusCode;
-import org.apache.pekko.http.javadsl.model.StatusCodes;
-import org.apache.pekko.http.javadsl.model.headers.RawHeader;
-import org.apache.pekko.http.scaladsl.model.EntityStreamException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -50,11 +43,7 @@ public final class Problem extends RuntimeException {
   private static final long serialVersionUID = 1L;
   private static final Logger LOG = LoggerFactory.getLogger(Problem.class);
 
-  private static final HttpHeader RETRY_SOON = RawHeader.create("Retry-After", "1");
-
-  public static final ContentType PROBLEM_JSON =
-      ContentTypes.create(
-          MediaTypes.applicationWithFixedCharset("problem+json", HttpCharsets.UTF_8));
+  private static final HttpHeader RETRY_SOON = new HttpHeader("Retry-After", "1");
 
   private final String type;
   private final int status;
@@ -77,8 +66,8 @@ public final class Problem extends RuntimeException {
   }
 
   /** Returns a problem of the type {@code about:blank}, which adds nothing to its status. */
-  static Problem plain(StatusCode status, String detail) {
-    return new Problem("about:blank", status.intValue(), status.reason(), detail);
+  public static Problem plain(int status, String title, String detail) {
+    return new Problem("about:blank", status, title, detail);
   }
 
   /** Adds a member to the document. */
@@ -165,7 +154,7 @@ public final class Problem extends RuntimeException {
             cause
                 + "; the request was not executed. Retry after the Retry-After delay, or use"
                 + " another node")
-        .withHeader(RawHeader.create("Retry-After", Long.toString(retryAfterSeconds)));
+        .withHeader(new HttpHeader("Retry-After", Long.toString(retryAfterSeconds)));
   }
 
   /** Maps an error to the problem that the client sees. */
@@ -259,10 +248,6 @@ public final class Problem extends RuntimeException {
       LOG.error("the code of an entity type failed", e);
       return new Problem(ProblemType.CODE_FAILED, String.valueOf(e.getMessage()));
     }
-    if (e instanceof EntityStreamException) {
-      // The client has disconnected, and will not read this.
-      return badRequest("the request body is incomplete");
-    }
     return null;
   }
 
@@ -286,10 +271,10 @@ public final class Problem extends RuntimeException {
   }
 
   public HttpResponse response() {
-    StatusCode code = StatusCodes.get(status);
+
     return HttpResponse.create()
-        .withStatus(code)
+        .withStatus(status)
         .addHeaders(headers)
-        .withEntity(PROBLEM_JSON, Json.write(json()));
+        .withBody(MediaTypes.PROBLEM_JSON, Json.write(json()));
   }
 }

@@ -1,30 +1,23 @@
 package dev.converge.node.http;
 
 import dev.converge.edge.protocol.Compression;
-import dev.converge.node.http.listener.HttpListener;
+import dev.converge.node.http.message.HttpHeader;
+import dev.converge.node.http.message.HttpRequest;
 import dev.converge.pekko.threads.Failures;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
 import java.util.function.LongPredicate;
 import java.util.zip.GZIPInputStream;
-import javax.net.ssl.SSLException;
-import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.http.javadsl.model.HttpEntity;
-import org.apache.pekko.http.javadsl.model.HttpHeader;
-import org.apache.pekko.http.javadsl.model.HttpRequest;
-import org.apache.pekko.http.javadsl.model.headers.RawHeader;
-import org.apache.pekko.http.scaladsl.model.EntityStreamSizeException;
-import org.apache.pekko.stream.AbruptStageTerminationException;
-import org.apache.pekko.stream.Materializer;
-import org.apache.pekko.stream.StreamTcpException;
-import org.apache.pekko.util.ByteString;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads request bodies, and decompresses them if necessary. An oversized or unwanted body is still
@@ -38,13 +31,11 @@ public final class RequestBody {
   /** The most bytes read from a body that is being discarded. */
   private static final long MAX_DISCARDED = 64L << 20;
 
-  private final Materializer materializer;
   private final long max;
 
   /** Reads bodies of up to {@code max} bytes, both before and after decompression. */
-  public RequestBody(ActorSystem<?> system, long max) {
+  public RequestBody(long max) {
     this.max = max;
-    this.materializer = HttpListener.materializer(system.classicSystem());
   }
 
   /**
@@ -69,26 +60,22 @@ public final class RequestBody {
     return bytes(request, 0, size -> true).handle((none, error) -> true);
   }
 
-  private CompletionStage<ByteString> bytes(HttpRequest request, long kept, LongPredicate reserve) {
-    Received received = new Received(kept, reserve);
-    if (request.entity() instanceof HttpEntity.Strict strict) {
-      return received.add(strict.getData()).result();
+  private CompletionStage<byte[]> bytes(HttpRequest request, long kept, LongPredicate reserve) {
+    if (request.content().length() > max + MAX_DISCARDED) {
+      return CompletableFuture.failedFuture(tooLarge());
     }
+    Received received = new Received(kept, reserve);
     return request
-        .entity()
-        .withSizeLimit(max + MAX_DISCARDED)
-        .getDataBytes()
-        .completionTimeout(TIMEOUT)
-        .runFold(received, Received::add, materializer)
-        .exceptionallyCompose(error -> CompletableFuture.failedFuture(problem(error)))
-        .thenCompose(Received::result);
+        .content()
+        .read(TIMEOUT, received::add)
+        .handle((done, error) -> received.result(error));
   }
 
   /** The part of a body that has arrived; only its size once it is too large or has no room. */
   private final class Received {
     private final long kept;
     private final LongPredicate reserve;
-    private ByteString bytes = ByteString.emptyByteString();
+    private final List<byte[]> pieces = new ArrayList<>(1);
     private long size;
     private boolean isDiscarded;
 
@@ -97,17 +84,33 @@ public final class RequestBody {
       this.reserve = reserve;
     }
 
-    Received add(ByteString part) {
-      size += part.size();
+    void add(byte[] piece) {
+      size += piece.length;
+      if (size > max + MAX_DISCARDED) {
+        throw tooLarge();
+      }
       isDiscarded = isDiscarded || size > kept || !reserve.test(size);
-      bytes = isDiscarded ? ByteString.emptyByteString() : bytes.concat(part);
-      return this;
+      if (isDiscarded) {
+        pieces.clear();
+      } else {
+        pieces.add(piece);
+      }
     }
 
-    CompletionStage<ByteString> result() {
-      return isDiscarded
-          ? CompletableFuture.failedFuture(size > kept ? tooLarge() : noMemory())
-          : CompletableFuture.completedFuture(bytes);
+    byte[] result(@Nullable Throwable error) {
+      if (error != null) {
+        throw problem(Failures.cause(error));
+      }
+      if (isDiscarded) {
+        throw size > kept ? tooLarge() : noMemory();
+      }
+      if (pieces.size() == 1) {
+        return pieces.remove(0);
+      }
+      ByteBuffer whole = ByteBuffer.allocate((int) size);
+      pieces.forEach(whole::put);
+      pieces.clear();
+      return whole.array();
     }
   }
 
@@ -116,15 +119,9 @@ public final class RequestBody {
         "in-flight request bodies have exhausted their share of converge.memory.budget", 1);
   }
 
-  private Throwable problem(Throwable error) {
-    Throwable cause = Failures.cause(error);
-    if (cause instanceof EntityStreamSizeException) {
-      return tooLarge();
-    }
-    if (cause instanceof StreamTcpException
-        || cause instanceof AbruptStageTerminationException
-        || cause instanceof SSLException) {
-      return Problem.badRequest("the request body is incomplete"); // the client has gone
+  private static Problem problem(Throwable cause) {
+    if (cause instanceof IOException) {
+      return Problem.badRequest("the request body is incomplete");
     }
     return cause instanceof TimeoutException
         ? new Problem(
@@ -132,7 +129,7 @@ public final class RequestBody {
             "the request body was not received within "
                 + TIMEOUT.toSeconds()
                 + " s; the request was not executed")
-        : error;
+        : Problem.of(cause);
   }
 
   private Problem tooLarge() {
@@ -143,7 +140,7 @@ public final class RequestBody {
             + " bytes; send a smaller body or raise converge.http.max-body");
   }
 
-  private byte[] decompressed(HttpRequest request, ByteString bytes, LongPredicate reserve) {
+  private byte[] decompressed(HttpRequest request, byte[] bytes, LongPredicate reserve) {
     String encoding =
         request
             .getHeader("Content-Encoding")
@@ -151,13 +148,13 @@ public final class RequestBody {
             .orElse("identity")
             .toLowerCase(Locale.ROOT);
     return switch (encoding) {
-      case "identity" -> bytes.toArray();
-      case "gzip", "x-gzip" -> gunzipped(bytes.toArray(), reserve);
+      case "identity" -> bytes;
+      case "gzip", "x-gzip" -> gunzipped(bytes, reserve);
       default ->
           throw new Problem(
                   ProblemType.UNSUPPORTED_MEDIA_TYPE,
                   "Content-Encoding must be gzip or identity, not " + encoding)
-              .withHeader(RawHeader.create("Accept-Encoding", "gzip"));
+              .withHeader(new HttpHeader("Accept-Encoding", "gzip"));
     };
   }
 

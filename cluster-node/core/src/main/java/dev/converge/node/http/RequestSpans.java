@@ -1,5 +1,8 @@
 package dev.converge.node.http;
 
+import dev.converge.node.http.message.HttpHeader;
+import dev.converge.node.http.message.HttpRequest;
+import dev.converge.node.http.message.HttpResponse;
 import io.opentelemetry.api.OpenTelemetry;
 import io.opentelemetry.api.common.AttributeKey;
 import io.opentelemetry.api.trace.Span;
@@ -12,9 +15,6 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
-import org.apache.pekko.http.javadsl.model.HttpHeader;
-import org.apache.pekko.http.javadsl.model.HttpRequest;
-import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -95,7 +95,7 @@ public final class RequestSpans {
             .setAttribute(ROUTE, route.pattern())
             .startSpan();
     if (showsIds) {
-      span.setAttribute(PATH, request.getUri().path());
+      span.setAttribute(PATH, request.target().path());
     }
     CompletionStage<HttpResponse> pending;
     try {
@@ -109,7 +109,7 @@ public final class RequestSpans {
   }
 
   private static void end(Span span, HttpResponse response) {
-    int status = response.status().intValue();
+    int status = response.status();
     span.setAttribute(STATUS, status);
     if (status >= 500) {
       span.setStatus(StatusCode.ERROR);

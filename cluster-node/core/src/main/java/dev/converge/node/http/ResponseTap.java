@@ -1,7 +1,7 @@
 package dev.converge.node.http;
 
-import org.apache.pekko.http.javadsl.model.HttpRequest;
-import org.apache.pekko.http.javadsl.model.HttpResponse;
+import dev.converge.node.http.message.HttpRequest;
+import dev.converge.node.http.message.HttpResponse;
 import org.jspecify.annotations.Nullable;
 
 /** Lets tests compare the responses of all nodes in their JVM with the OpenAPI file. */

@@ -2,19 +2,14 @@ package dev.converge.node.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.converge.node.http.message.HttpHeader;
+import dev.converge.node.http.message.HttpResponse;
+import dev.converge.node.http.message.MediaTypes;
 import dev.converge.node.json.Json;
 import dev.converge.node.store.StoreSession;
 import dev.converge.pekko.Erasure;
 import dev.converge.pekko.SessionToken;
 import java.time.Instant;
-import org.apache.pekko.http.javadsl.model.ContentType;
-import org.apache.pekko.http.javadsl.model.ContentTypes;
-import org.apache.pekko.http.javadsl.model.HttpCharsets;
-import org.apache.pekko.http.javadsl.model.HttpHeader;
-import org.apache.pekko.http.javadsl.model.HttpResponse;
-import org.apache.pekko.http.javadsl.model.MediaTypes;
-import org.apache.pekko.http.javadsl.model.StatusCodes;
-import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 
 /** Builds successful responses; errors are {@link Problem}s. */
 public final class Responses {
@@ -23,18 +18,12 @@ public final class Responses {
 
   static final String SESSION_HEADER = "Converge-Session";
 
-  public static final ContentType NDJSON =
-      ContentTypes.create(MediaTypes.applicationWithFixedCharset("x-ndjson", HttpCharsets.UTF_8));
-
-  private static final HttpHeader MINIMAL =
-      RawHeader.create("Preference-Applied", "return=minimal");
+  private static final HttpHeader MINIMAL = new HttpHeader("Preference-Applied", "return=minimal");
 
   private Responses() {}
 
   public static HttpResponse json(JsonNode body) {
-    return HttpResponse.create()
-        .withStatus(StatusCodes.OK)
-        .withEntity(ContentTypes.APPLICATION_JSON, Json.show(body));
+    return HttpResponse.create().withBody(MediaTypes.JSON, Json.show(body));
   }
 
   /** Returns 204 for a client that prefers it, else {@code body}. */
@@ -44,7 +33,7 @@ public final class Responses {
 
   /** Returns the header with the client's updated session token. */
   public static HttpHeader context(SessionToken token) {
-    return RawHeader.create(CONTEXT_HEADER, token.text());
+    return new HttpHeader(CONTEXT_HEADER, token.text());
   }
 
   /**
@@ -83,11 +72,11 @@ public final class Responses {
   }
 
   private static HttpHeader context(StoreSession session) {
-    return RawHeader.create(CONTEXT_HEADER, session.text());
+    return new HttpHeader(CONTEXT_HEADER, session.text());
   }
 
   private static HttpResponse joined(HttpResponse withContext, ClientContext all) {
-    return withContext.addHeader(RawHeader.create(SESSION_HEADER, all.text()));
+    return withContext.addHeader(new HttpHeader(SESSION_HEADER, all.text()));
   }
 
   /** Renders an erasure that {@code node} accepted, which is all that is shown of the entity. */
@@ -100,6 +89,6 @@ public final class Responses {
   }
 
   public static HttpResponse noContent() {
-    return HttpResponse.create().withStatus(StatusCodes.NO_CONTENT);
+    return HttpResponse.create().withStatus(204);
   }
 }

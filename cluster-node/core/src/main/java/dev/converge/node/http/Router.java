@@ -1,5 +1,7 @@
 package dev.converge.node.http;
 
+import dev.converge.node.http.message.HttpHeader;
+import dev.converge.node.http.message.HttpResponse;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -9,9 +11,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.apache.pekko.http.javadsl.model.HttpHeader;
-import org.apache.pekko.http.javadsl.model.HttpResponse;
-import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 
 /**
  * The routing table, which maps a method and a path pattern to a handler. A pattern's {@code
@@ -194,6 +193,6 @@ public final class Router {
     if (methods.contains("GET")) {
       all.add("HEAD");
     }
-    return RawHeader.create("Allow", String.join(", ", all));
+    return new HttpHeader("Allow", String.join(", ", all));
   }
 }

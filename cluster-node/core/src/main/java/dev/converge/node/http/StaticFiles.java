@@ -1,5 +1,7 @@
 package dev.converge.node.http;
 
+import dev.converge.node.http.message.HttpHeader;
+import dev.converge.node.http.message.HttpResponse;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -9,11 +11,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.regex.Pattern;
-import org.apache.pekko.http.javadsl.model.ContentTypes;
-import org.apache.pekko.http.javadsl.model.HttpHeader;
-import org.apache.pekko.http.javadsl.model.HttpResponse;
-import org.apache.pekko.http.javadsl.model.StatusCodes;
-import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 
 /**
  * The files of a web page, open to everybody. Browsers revalidate them by their ETag at each use,
@@ -41,11 +38,11 @@ public final class StaticFiles {
     this.contents = contents;
     this.headers =
         List.of(
-            RawHeader.create("Cache-Control", "no-cache"),
-            RawHeader.create("Vary", "Accept"),
-            RawHeader.create("X-Content-Type-Options", "nosniff"),
-            RawHeader.create("Referrer-Policy", "no-referrer"),
-            RawHeader.create("Content-Security-Policy", policy));
+            new HttpHeader("Cache-Control", "no-cache"),
+            new HttpHeader("Vary", "Accept"),
+            new HttpHeader("X-Content-Type-Options", "nosniff"),
+            new HttpHeader("Referrer-Policy", "no-referrer"),
+            new HttpHeader("Content-Security-Policy", policy));
   }
 
   /**
@@ -100,8 +97,8 @@ public final class StaticFiles {
     HttpHeader tag = Caching.tag(DocumentId.of(bytes));
     HttpResponse response = HttpResponse.create().addHeaders(headers).addHeader(tag);
     return Caching.isKnown(call.request(), tag.value())
-        ? response.withStatus(StatusCodes.NOT_MODIFIED)
-        : response.withEntity(ContentTypes.parse(type), bytes);
+        ? response.withStatus(304)
+        : response.withBody(type, bytes);
   }
 
   private static Problem missing(String name) {

@@ -1,8 +1,7 @@
 package dev.converge.node.http;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import org.apache.pekko.http.javadsl.model.HttpResponse;
-import org.apache.pekko.http.javadsl.model.StatusCodes;
+import dev.converge.node.http.message.HttpResponse;
 
 /**
  * The response to a write that is committed on this node but did not reach its consistency level in
@@ -31,6 +30,6 @@ public final class UnderReplicatedWrite {
   /** Returns 202, with {@code result} if the client wants a body. */
   public static HttpResponse accepted(Call call, ObjectNode result) {
     HttpResponse response = Responses.afterWrite(call, marked(result));
-    return response.withStatus(StatusCodes.ACCEPTED);
+    return response.withStatus(202);
   }
 }

@@ -1,16 +1,14 @@
 package dev.converge.node.http;
 
+import dev.converge.node.http.message.Body;
+import dev.converge.node.http.message.HttpResponse;
+import dev.converge.node.http.message.WebSocket.Message;
 import dev.converge.node.json.LazyJson;
 import dev.converge.node.load.CallerQuota;
+import java.util.Arrays;
 import java.util.Iterator;
 import java.util.stream.IntStream;
 import org.apache.pekko.NotUsed;
-import org.apache.pekko.http.javadsl.model.HttpEntities;
-import org.apache.pekko.http.javadsl.model.HttpEntity;
-import org.apache.pekko.http.javadsl.model.HttpResponse;
-import org.apache.pekko.http.javadsl.model.ws.BinaryMessage;
-import org.apache.pekko.http.javadsl.model.ws.Message;
-import org.apache.pekko.http.javadsl.model.ws.TextMessage;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
@@ -36,12 +34,11 @@ public final class UnsentData {
 
   /** Returns a response whose body, if it is large and in memory, counts until it is sent. */
   public HttpResponse response(HttpResponse response) {
-    if (!(response.entity() instanceof HttpEntity.Strict body) || body.getData().size() <= SMALL) {
+    if (!(response.body() instanceof Body.Strict body) || body.data().length <= SMALL) {
       return response;
     }
-    int size = body.getData().size();
-    return response.withEntity(
-        HttpEntities.create(body.getContentType(), size, body(size, pieces(body.getData()))));
+    int size = body.data().length;
+    return response.withBody(new Body.Streamed(body.type(), size, body(size, source(body.data()))));
   }
 
   /** Returns the body of a response that is rendered as the client reads it. */
@@ -65,7 +62,9 @@ public final class UnsentData {
 
   /** Returns a part of a stream. */
   public Source<ByteString, NotUsed> bytes(ByteString data) {
-    return data.size() <= SMALL ? Source.single(data) : held(data.size(), pieces(data));
+    return data.size() <= SMALL
+        ? Source.single(data)
+        : held(data.size(), source(data.toArrayUnsafe()));
   }
 
   /** Returns a part of a stream that is rendered as the client reads it. */
@@ -73,26 +72,22 @@ public final class UnsentData {
     return held(document.size(Long.MAX_VALUE) / LAZY_RATIO, pieces(document, isNumbersAsText));
   }
 
-  public Message binaryMessage(byte[] bytes) {
-    ByteString data = ByteString.fromArrayUnsafe(bytes);
-    return bytes.length <= SMALL ? BinaryMessage.create(data) : BinaryMessage.create(bytes(data));
-  }
-
-  public Message textMessage(String text) {
-    if (text.length() <= SMALL) {
-      return TextMessage.create(text);
-    }
-    // Pekko's encoder joins a surrogate pair that is split between two pieces.
-    Source<String, NotUsed> pieces =
-        Source.fromIterator(() -> offsets(text.length()))
-            .map(from -> text.substring(from, Math.min(text.length(), from + PIECE)));
-    return TextMessage.create(held(2L * text.length(), pieces));
+  /** Returns a message for a WebSocket, whose text is UTF-8. */
+  public Message message(boolean isText, byte[] data) {
+    return data.length <= SMALL
+        ? Message.of(isText, data)
+        : message(isText, data.length, pieces(data));
   }
 
   /** Returns a message that is rendered as the client reads it. */
   public Message textMessage(LazyJson document, boolean isNumbersAsText) {
-    // A piece ends between two characters.
-    return TextMessage.create(bytes(document, isNumbersAsText).map(ByteString::utf8String));
+    return message(
+        true, document.size(Long.MAX_VALUE) / LAZY_RATIO, document.pieces(isNumbersAsText));
+  }
+
+  private Message message(boolean isText, long heap, Iterator<byte[]> pieces) {
+    hold(heap);
+    return new Message(isText, pieces, () -> holding.add(-heap));
   }
 
   /** Releases what was never sent; called at the end of a stream. */
@@ -100,11 +95,15 @@ public final class UnsentData {
     holding.close();
   }
 
-  private <T> Source<T, NotUsed> held(long heap, Source<T, NotUsed> pieces) {
+  private void hold(long heap) {
     // An ended stream discards its last message, which must not be reported as overload.
     if (!holding.tryAdd(heap) && !holding.isClosed()) {
       throw noRoom();
     }
+  }
+
+  private <T> Source<T, NotUsed> held(long heap, Source<T, NotUsed> pieces) {
+    hold(heap);
     return pieces.watchTermination(
         (none, ended) -> {
           StreamEnd.then(ended, () -> holding.add(-heap));
@@ -112,19 +111,20 @@ public final class UnsentData {
         });
   }
 
-  private static Source<ByteString, NotUsed> pieces(ByteString data) {
-    // Copies: a slice that waits at the socket would keep all of the data on the heap.
-    return Source.fromIterator(() -> offsets(data.size()))
-        .map(from -> data.slice(from, Math.min(data.size(), from + PIECE)).compact());
+  private static Source<ByteString, NotUsed> source(byte[] data) {
+    return Source.fromIterator(() -> pieces(data)).map(ByteString::fromArrayUnsafe);
+  }
+
+  /** Returns copies: a slice that waits at the socket would keep all of the data on the heap. */
+  private static Iterator<byte[]> pieces(byte[] data) {
+    return IntStream.iterate(0, from -> from < data.length, from -> from + PIECE)
+        .mapToObj(from -> Arrays.copyOfRange(data, from, Math.min(data.length, from + PIECE)))
+        .iterator();
   }
 
   private static Source<ByteString, NotUsed> pieces(LazyJson document, boolean isNumbersAsText) {
     return Source.fromIterator(() -> document.pieces(isNumbersAsText))
         .map(ByteString::fromArrayUnsafe);
-  }
-
-  private static Iterator<Integer> offsets(int size) {
-    return IntStream.iterate(0, from -> from < size, from -> from + PIECE).iterator();
   }
 
   private static Problem noRoom() {

@@ -69,6 +69,11 @@ public enum Workload {
     return this == VITAL || this == METRICS;
   }
 
+  /** Returns whether a small request only starts its work, so that a connection's thread can. */
+  public boolean isQuick() {
+    return this == ENTITY || this == STORE || this == SYNC;
+  }
+
   /** Returns whether the work queues at entities or the store. */
   public boolean isForData() {
     return isForEntities() || this == STORE || this == STORE_SCAN;

@@ -1,5 +1,6 @@
 package dev.converge.node.lifecycle;
 
+import com.typesafe.config.Config;
 import dev.converge.node.config.NodeConfig;
 import java.util.Optional;
 
@@ -10,6 +11,7 @@ import java.util.Optional;
  */
 public enum OptionalLibrary {
   BOUNCY_CASTLE("org.bouncycastle:bcpkix-jdk18on", "org.bouncycastle.openssl.PEMParser"),
+  NETTY_HTTP2("io.netty:netty-codec-http2", "io.netty.handler.codec.http2.Http2FrameCodec"),
   NIMBUS("com.nimbusds:nimbus-jose-jwt", "com.nimbusds.jwt.SignedJWT"),
   OTEL_SDK(
       "io.opentelemetry:opentelemetry-sdk-extension-autoconfigure",
@@ -30,7 +32,11 @@ public enum OptionalLibrary {
    *
    * @throws StartupException if one is missing
    */
-  public static void requireFor(NodeConfig config) throws StartupException {
+  public static void requireFor(NodeConfig config, Config raw) throws StartupException {
+    String http2 = "converge.http.http2";
+    if (raw.hasPath(http2) && raw.getBoolean(http2)) {
+      NETTY_HTTP2.require(http2);
+    }
     if (config.tls().isPresent()) {
       BOUNCY_CASTLE.require("converge.security.tls");
     }

@@ -2,14 +2,14 @@ package dev.converge.node.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.converge.node.http.message.HttpHeader;
+import dev.converge.node.http.message.HttpRequest;
 import dev.converge.node.security.access.Principal;
 import dev.converge.node.security.access.Role;
 import dev.converge.pekko.memory.MemoryBudget;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.apache.pekko.http.javadsl.model.HttpRequest;
-import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.junit.jupiter.api.Test;
 
 class CallTest {
@@ -18,12 +18,12 @@ class CallTest {
   void aHeaderOfSeveralLinesIsOneList() {
     Call call =
         new Call(
-            HttpRequest.create("/")
+            HttpRequest.of("GET", "/")
                 .addHeaders(
                     List.of(
-                        RawHeader.create("Prefer", "respond-async"),
-                        RawHeader.create("Other", "x"),
-                        RawHeader.create("prefer", "return=minimal"))),
+                        new HttpHeader("Prefer", "respond-async"),
+                        new HttpHeader("Other", "x"),
+                        new HttpHeader("prefer", "return=minimal"))),
             Map.of(),
             Map.of(),
             new byte[0],

@@ -3,6 +3,10 @@ package dev.converge.node.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.converge.node.http.message.Body;
+import dev.converge.node.http.message.HttpHeader;
+import dev.converge.node.http.message.HttpRequest;
+import dev.converge.node.http.message.HttpResponse;
 import dev.converge.node.json.Json;
 import dev.converge.node.json.LazyJson;
 import dev.converge.node.load.CallerQuota;
@@ -16,9 +20,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.ActorSystem;
-import org.apache.pekko.http.javadsl.model.HttpRequest;
-import org.apache.pekko.http.javadsl.model.HttpResponse;
-import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.apache.pekko.stream.javadsl.Keep;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.SinkQueueWithCancel;
@@ -46,7 +47,7 @@ class LargeResponsesTest {
 
   private Call call(Map<String, String> query) {
     return new Call(
-        HttpRequest.GET("/"),
+        HttpRequest.of("GET", "/"),
         Map.of(),
         query,
         new byte[0],
@@ -61,11 +62,11 @@ class LargeResponsesTest {
 
   private String body(HttpResponse response) throws Exception {
     return response
-        .entity()
-        .toStrict(5_000, system)
+        .body()
+        .bytes()
+        .runFold(ByteString.emptyByteString(), ByteString::concat, system)
         .toCompletableFuture()
         .get(5, TimeUnit.SECONDS)
-        .getData()
         .utf8String();
   }
 
@@ -74,14 +75,14 @@ class LargeResponsesTest {
     LazyJson document = numbers(100_000);
     HttpResponse response = get(document);
     byte[] whole = Json.show(document.tree());
-    assertThat(response.entity().isStrict()).isFalse();
-    assertThat(response.entity().getContentLengthOption()).hasValue(whole.length);
-    HttpRequest get = HttpRequest.GET("/");
+    assertThat(response.body()).isInstanceOf(Body.Streamed.class);
+    assertThat(response.body().length()).isEqualTo(whole.length);
+    HttpRequest get = HttpRequest.of("GET", "/");
     String tag = Caching.applied(get, response).getHeader("ETag").orElseThrow().value();
     HttpResponse small = Caching.applied(get, Responses.json(document.tree()));
     assertThat(tag).isEqualTo(small.getHeader("ETag").orElseThrow().value());
-    HttpRequest known = get.addHeader(RawHeader.create("If-None-Match", tag));
-    assertThat(Caching.applied(known, response).status().intValue()).isEqualTo(304);
+    HttpRequest known = get.addHeader(new HttpHeader("If-None-Match", tag));
+    assertThat(Caching.applied(known, response).status()).isEqualTo(304);
     assertThat(body(response))
         .isEqualTo(new String(whole, java.nio.charset.StandardCharsets.UTF_8));
     Call asTexts = call(Map.of("numbers", "text"));
@@ -94,13 +95,12 @@ class LargeResponsesTest {
   void soMuchIsUnderWayAtOnceAsTheHeapCarries() throws Exception {
     LazyJson document = numbers(800_000);
     SinkQueueWithCancel<ByteString> slow =
-        get(document).entity().getDataBytes().toMat(Sink.queue(), Keep.right()).run(system);
+        get(document).body().bytes().toMat(Sink.queue(), Keep.right()).run(system);
     assertThat(slow.pull().toCompletableFuture().get(5, TimeUnit.SECONDS)).isPresent();
     assertThatThrownBy(() -> get(document))
         .cause()
         .isInstanceOfSatisfying(
-            Problem.class,
-            problem -> assertThat(problem.response().status().intValue()).isEqualTo(429));
+            Problem.class, problem -> assertThat(problem.response().status()).isEqualTo(429));
     assertThat(body(get(numbers(100_000)))).as("a smaller one").isNotEmpty();
     slow.cancel();
     for (long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(5); unsent.used() > 0; ) {
@@ -119,7 +119,7 @@ class LargeResponsesTest {
               threads.add(Thread.currentThread());
               return Json.tree(1);
             });
-    assertThat(get(document).status().intValue()).isEqualTo(200);
+    assertThat(get(document).status()).isEqualTo(200);
     assertThat(threads).isNotEmpty().doesNotContain(Thread.currentThread());
   }
 }

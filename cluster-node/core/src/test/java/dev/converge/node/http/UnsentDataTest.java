@@ -13,11 +13,11 @@ class UnsentDataTest {
   void onlyAnOpenStreamReportsOverload() {
     CallerQuota quota = new CallerQuota(LARGE.length);
     UnsentData unsent = new UnsentData(quota.holding("ada"));
-    unsent.binaryMessage(LARGE);
-    assertThatThrownBy(() -> unsent.binaryMessage(LARGE)).isInstanceOf(Problem.class);
+    unsent.message(false, LARGE);
+    assertThatThrownBy(() -> unsent.message(false, LARGE)).isInstanceOf(Problem.class);
 
     unsent.close();
-    unsent.binaryMessage(LARGE);
+    unsent.message(false, LARGE);
     assertThat(quota.used()).isZero();
   }
 }

@@ -123,6 +123,7 @@ class LayeringTest {
     "com.fasterxml.jackson.dataformat.csv.., node.cli.transfer.CsvRecords",
     "io.reactivex.., edge.mqtt.BrokerConnection",
     "org.bouncycastle.., node.security.(CertificateAuthority|KeyFiles)",
+    "io.netty.handler.codec.http2.., node.http.listener.Http2",
     "com.nimbusds.., node.security.jwt.(IssuerKeys|JwtCredentials)",
     "dev.cel.., node.rules.(Expression|RuleCompiler|RuleKind|Usage)",
     "com.networknt.., node.rules.DocumentSchema",

@@ -6,15 +6,15 @@ import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.converge.node.http.message.Body;
+import dev.converge.node.http.message.HttpRequest;
+import dev.converge.node.http.message.HttpResponse;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import org.apache.pekko.http.javadsl.model.HttpEntity;
-import org.apache.pekko.http.javadsl.model.HttpRequest;
-import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -54,7 +54,7 @@ public final class DescribedResponses implements BeforeAllCallback, AfterAllCall
   private static void check(HttpRequest request, Router.Route route, HttpResponse response) {
     String wrong = violation(request, route, response);
     if (!wrong.isEmpty()) {
-      String kind = route.method() + " " + route.pattern() + " " + response.status().intValue();
+      String kind = route.method() + " " + route.pattern() + " " + response.status();
       VIOLATIONS.putIfAbsent(kind, kind + ": " + wrong.substring(0, Math.min(300, wrong.length())));
     }
   }
@@ -69,8 +69,8 @@ public final class DescribedResponses implements BeforeAllCallback, AfterAllCall
     if (responses.isMissingNode()) {
       return ""; // the console, the manual, OPTIONS, and the routes of tests and plugins
     }
-    int status = response.status().intValue();
-    if (status == 204 && request.getUri().path().equals("/v1/entities/counter/-")) {
+    int status = response.status();
+    if (status == 204 && request.target().path().equals("/v1/entities/counter/-")) {
       return ""; // the Java client's own request to merge tokens; see ClientContext
     }
     JsonNode described = responses.path(String.valueOf(status));
@@ -80,24 +80,24 @@ public final class DescribedResponses implements BeforeAllCallback, AfterAllCall
     if (described.isMissingNode()) {
       return "the status is not listed";
     }
-    HttpEntity body = response.entity();
-    if (body.isKnownEmpty() || described.path("content").has("*/*")) {
+    Body body = response.body();
+    if (body.length() == 0 || described.path("content").has("*/*")) {
       return "";
     }
-    String mediaType = body.getContentType().mediaType().toString().replaceFirst(";.*", "");
+    String mediaType = body.type().replaceFirst(";.*", "");
     JsonNode content = described.path("content").path(mediaType);
     if (content.isMissingNode()) {
       return "the media type " + mediaType + " is not listed";
     }
     // With numbers=text, the caller asks for strings in place of the numbers.
-    if (!(body instanceof HttpEntity.Strict strict)
+    if (!(body instanceof Body.Strict strict)
         || !mediaType.matches("application/(problem\\+)?json")
         || response.getHeader("Content-Encoding").isPresent()
-        || request.getUri().rawQueryString().orElse("").contains("numbers=text")) {
+        || request.target().query().contains("numbers=text")) {
       return "";
     }
     try {
-      JsonNode json = MAPPER.readTree(strict.getData().toArrayUnsafe());
+      JsonNode json = MAPPER.readTree(strict.data());
       if (json.has("stateOmitted") && json instanceof ObjectNode entity) {
         entity.putNull("state"); // a node with access rules describes it as optional
       }

@@ -1,6 +1,9 @@
 package dev.converge.node.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.converge.node.http.message.HttpHeader;
+import dev.converge.node.http.message.HttpRequest;
+import dev.converge.node.http.message.HttpResponse;
 import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Json;
 import dev.converge.node.security.access.Principal;
@@ -17,11 +20,6 @@ import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.ActorSystem;
-import org.apache.pekko.http.javadsl.model.HttpHeader;
-import org.apache.pekko.http.javadsl.model.HttpMethods;
-import org.apache.pekko.http.javadsl.model.HttpRequest;
-import org.apache.pekko.http.javadsl.model.HttpResponse;
-import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.apache.pekko.stream.javadsl.Keep;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.SinkQueueWithCancel;
@@ -67,11 +65,9 @@ public final class Requests implements AutoCloseable {
     HttpResponse response = respond(method, uri, body, headers);
     ByteString bytes = bytes(response);
     Map<String, String> said = new HashMap<>();
-    response.getHeaders().forEach(header -> said.put(header.name(), header.value()));
+    response.headers().forEach(header -> said.put(header.name(), header.value()));
     return new Answer(
-        response.status().intValue(),
-        said,
-        bytes.isEmpty() ? Json.object() : Json.read(bytes.toArray()));
+        response.status(), said, bytes.isEmpty() ? Json.object() : Json.read(bytes.toArray()));
   }
 
   /** Returns the body of a GET that is no JSON document. */
@@ -81,11 +77,10 @@ public final class Requests implements AutoCloseable {
 
   private ByteString bytes(HttpResponse response) throws Exception {
     return response
-        .entity()
-        .toStrict(5_000, system)
+        .body()
+        .bytes().runFold(ByteString.emptyByteString(), ByteString::concat, system)
         .toCompletableFuture()
-        .get(5, TimeUnit.SECONDS)
-        .getData();
+        .get(5, TimeUnit.SECONDS);
   }
 
   private HttpResponse respond(String method, String uri, String body, String... headers) {
@@ -99,15 +94,13 @@ public final class Requests implements AutoCloseable {
     }
     List<HttpHeader> sent = new ArrayList<>();
     for (int i = 0; i < headers.length; i += 2) {
-      sent.add(RawHeader.create(headers[i], headers[i + 1]));
+      sent.add(new HttpHeader(headers[i], headers[i + 1]));
     }
     try {
       Router.Match match = router.find(method, Arrays.asList(parts[0].substring(1).split("/")));
       Call call =
           new Call(
-              HttpRequest.create(uri)
-                  .withMethod(HttpMethods.lookup(method).orElseThrow())
-                  .addHeaders(sent),
+              HttpRequest.of(method, uri).addHeaders(sent),
               match.path(),
               query,
               body.replace('\'', '"').getBytes(StandardCharsets.UTF_8),
@@ -124,10 +117,10 @@ public final class Requests implements AutoCloseable {
   /** Returns the Server-Sent Events of a GET, to be read with {@link #next}. */
   public SinkQueueWithCancel<ByteString> events(String uri, String... headers) {
     HttpResponse response = respond("GET", uri, "", headers);
-    if (!response.entity().getContentType().toString().startsWith("text/event-stream")) {
+    if (!response.body().type().startsWith("text/event-stream")) {
       throw new AssertionError("no events: " + response);
     }
-    return response.entity().getDataBytes().toMat(Sink.queue(), Keep.right()).run(system);
+    return response.body().bytes().toMat(Sink.queue(), Keep.right()).run(system);
   }
 
   public static String next(SinkQueueWithCancel<ByteString> events) throws Exception {

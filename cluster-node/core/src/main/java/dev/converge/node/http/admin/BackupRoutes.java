@@ -6,6 +6,9 @@ import dev.converge.node.http.Access;
 import dev.converge.node.http.Call;
 import dev.converge.node.http.Problem;
 import dev.converge.node.http.Router;
+import dev.converge.node.http.message.Body;
+import dev.converge.node.http.message.HttpResponse;
+import dev.converge.node.http.message.MediaTypes;
 import dev.converge.pekko.Partition;
 import dev.converge.pekko.journal.JournalException;
 import dev.converge.pekko.threads.Daemon;
@@ -16,9 +19,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.apache.pekko.http.javadsl.model.ContentTypes;
-import org.apache.pekko.http.javadsl.model.HttpEntities;
-import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.stream.Attributes;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.stream.javadsl.StreamConverters;
@@ -79,9 +79,7 @@ final class BackupRoutes {
         .thenApply(
             prepared ->
                 HttpResponse.create()
-                    .withEntity(
-                        HttpEntities.createChunked(
-                            ContentTypes.APPLICATION_OCTET_STREAM, written(prepared))));
+                    .withBody(Body.chunked(MediaTypes.OCTET_STREAM, written(prepared))));
   }
 
   private static CompletionStage<NodeBackup.Prepared> prepareNode(

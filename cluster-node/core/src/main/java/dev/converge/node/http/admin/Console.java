@@ -6,12 +6,12 @@ import dev.converge.crdt.platform.Sha256;
 import dev.converge.node.http.Call;
 import dev.converge.node.http.Router;
 import dev.converge.node.http.StaticFiles;
+import dev.converge.node.http.message.HttpResponse;
 import java.util.Base64;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /**
  * The web console: a page, ES modules and styles from the jar, and Preact from its WebJar. The page

@@ -3,12 +3,9 @@ package dev.converge.node.http.admin;
 import dev.converge.node.http.Access;
 import dev.converge.node.http.RoutePaths;
 import dev.converge.node.http.Router;
+import dev.converge.node.http.message.HttpResponse;
 import dev.converge.node.metrics.NodeMetrics;
 import java.nio.charset.StandardCharsets;
-import org.apache.pekko.http.javadsl.model.ContentType;
-import org.apache.pekko.http.javadsl.model.ContentTypes;
-import org.apache.pekko.http.javadsl.model.HttpEntities;
-import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /** {@code GET /metrics}, for Prometheus. */
 final class MetricsRoutes {
@@ -32,8 +29,8 @@ final class MetricsRoutes {
   }
 
   private static HttpResponse response(NodeMetrics.Scrape scrape) {
-    ContentType type = ContentTypes.parse(scrape.contentType());
+
     return HttpResponse.create()
-        .withEntity(HttpEntities.create(type, scrape.body().getBytes(StandardCharsets.UTF_8)));
+        .withBody(scrape.contentType(), scrape.body().getBytes(StandardCharsets.UTF_8));
   }
 }

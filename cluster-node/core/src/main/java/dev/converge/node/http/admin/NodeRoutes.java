@@ -13,6 +13,9 @@ import dev.converge.node.http.Call;
 import dev.converge.node.http.Problem;
 import dev.converge.node.http.Responses;
 import dev.converge.node.http.Router;
+import dev.converge.node.http.message.HttpHeader;
+import dev.converge.node.http.message.HttpResponse;
+import dev.converge.node.http.message.MediaTypes;
 import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Fields;
 import dev.converge.node.json.Json;
@@ -26,10 +29,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
-import org.apache.pekko.http.javadsl.model.ContentTypes;
-import org.apache.pekko.http.javadsl.model.HttpResponse;
-import org.apache.pekko.http.javadsl.model.StatusCodes;
-import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 
 /** The routes about the node itself: cluster, faults, health, and its peers' probe. */
 final class NodeRoutes {
@@ -115,7 +114,7 @@ final class NodeRoutes {
         .filter(route -> !route.pattern().startsWith("/v1/internal"))
         .forEach(route -> routes.add(route.method() + " " + route.pattern()));
     node.set("types", Json.tree(types));
-    return done(Responses.json(node).addHeader(RawHeader.create("Vary", "Accept")));
+    return done(Responses.json(node).addHeader(new HttpHeader("Vary", "Accept")));
   }
 
   private CompletionStage<HttpResponse> view(Call call) {
@@ -160,8 +159,7 @@ final class NodeRoutes {
       call.fields().end();
     }
     drain.run();
-    return done(
-        Responses.json(Json.object().put("status", "draining")).withStatus(StatusCodes.ACCEPTED));
+    return done(Responses.json(Json.object().put("status", "draining")).withStatus(202));
   }
 
   private static CompletionStage<HttpResponse> status(String status) {
@@ -174,8 +172,7 @@ final class NodeRoutes {
     return done(
         HttpResponse.create()
             .withStatus(answer.status())
-            .withEntity(
-                ContentTypes.APPLICATION_JSON, answer.body().getBytes(StandardCharsets.UTF_8)));
+            .withBody(MediaTypes.JSON, answer.body().getBytes(StandardCharsets.UTF_8)));
   }
 
   private CompletionStage<HttpResponse> partition(Call call) {

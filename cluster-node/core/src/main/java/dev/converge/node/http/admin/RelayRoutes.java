@@ -10,6 +10,9 @@ import dev.converge.node.http.ProblemType;
 import dev.converge.node.http.Responses;
 import dev.converge.node.http.Router;
 import dev.converge.node.http.auth.AccessGuard;
+import dev.converge.node.http.message.HttpHeader;
+import dev.converge.node.http.message.HttpResponse;
+import dev.converge.node.http.message.MediaTypes;
 import dev.converge.pekko.threads.Failures;
 import java.net.URLEncoder;
 import java.net.http.HttpRequest;
@@ -27,11 +30,6 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.http.javadsl.model.ContentType;
-import org.apache.pekko.http.javadsl.model.ContentTypes;
-import org.apache.pekko.http.javadsl.model.HttpResponse;
-import org.apache.pekko.http.javadsl.model.StatusCodes;
-import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.apache.pekko.stream.StreamLimitReachedException;
 import org.apache.pekko.stream.javadsl.JavaFlowSupport;
 import org.apache.pekko.util.ByteString;
@@ -128,12 +126,12 @@ final class RelayRoutes {
   /** Replaces the peer's 401 to a caller with a certificate, which the peer has not seen. */
   private HttpResponse explained(Call call, Peer peer, HttpResponse response) {
     boolean hasCertificate = !call.who().isAnybody() && access.token(call.request()).isEmpty();
-    if (hasCertificate && response.status().equals(StatusCodes.UNAUTHORIZED)) {
+    if (hasCertificate && response.status() == 401) {
       throw new Problem(
               ProblemType.UNAUTHORIZED,
               "a client certificate cannot be relayed; send a token, or connect to %s directly at %s"
                   .formatted(peer.name(), peer.http()))
-          .withHeader(RawHeader.create("WWW-Authenticate", "Bearer"));
+          .withHeader(new HttpHeader("WWW-Authenticate", "Bearer"));
     }
     return response;
   }
@@ -190,14 +188,14 @@ final class RelayRoutes {
   private CompletionStage<HttpResponse> read(
       java.net.http.HttpResponse<Flow.Publisher<List<ByteBuffer>>> upstream) {
     HttpResponse response = HttpResponse.create().withStatus(upstream.statusCode());
-    ContentType type =
-        response.status().isSuccess() ? ContentTypes.APPLICATION_JSON : Problem.PROBLEM_JSON;
+    String type = response.status() / 100 == 2 ? MediaTypes.JSON : MediaTypes.PROBLEM_JSON;
     return JavaFlowSupport.Source.fromPublisher(upstream.body())
         .mapConcat(buffers -> buffers)
         .map(ByteString::fromByteBuffer)
         .limitWeighted(MAX_RESPONSE_BYTES, part -> (long) part.size())
         .completionTimeout(RESPONSE_TIMEOUT)
         .runFold(ByteString.emptyByteString(), ByteString::concat, system)
-        .thenApplyAsync(body -> response.withEntity(type, body), system.executionContext());
+        .thenApplyAsync(
+            body -> response.withBody(type, body.toArrayUnsafe()), system.executionContext());
   }
 }

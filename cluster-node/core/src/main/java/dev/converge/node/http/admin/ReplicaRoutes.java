@@ -11,6 +11,7 @@ import dev.converge.node.http.Problem;
 import dev.converge.node.http.ProblemType;
 import dev.converge.node.http.Responses;
 import dev.converge.node.http.Router;
+import dev.converge.node.http.message.HttpResponse;
 import dev.converge.node.json.Fields;
 import dev.converge.node.json.Json;
 import dev.converge.pekko.ReplicaNames;
@@ -24,8 +25,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
-import org.apache.pekko.http.javadsl.model.HttpResponse;
-import org.apache.pekko.http.javadsl.model.StatusCodes;
 
 /**
  * Serves {@code /v1/replicas}: the replica set, its replication lag, and operators' actions on it.
@@ -160,7 +159,7 @@ final class ReplicaRoutes {
                                 "the local data is now treated as an outdated backup: this node rejoins as"
                                     + " a new incarnation and fetches all data from its peers; GET /v1/replicas"
                                     + " shows the progress"))
-                    .withStatus(StatusCodes.ACCEPTED));
+                    .withStatus(202));
   }
 
   static ObjectNode shown(ReplicasStatus status, ReplicaNames names) {

@@ -3,6 +3,8 @@ package dev.converge.node.http.admission;
 import com.typesafe.config.Config;
 import dev.converge.node.http.CallerLimits;
 import dev.converge.node.http.Problem;
+import dev.converge.node.http.message.HttpRequest;
+import dev.converge.node.http.message.RequestContent;
 import dev.converge.node.load.CallerQuota;
 import dev.converge.node.load.QueueLimit;
 import dev.converge.node.metrics.HttpMetrics;
@@ -12,7 +14,6 @@ import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
-import org.apache.pekko.http.javadsl.model.HttpRequest;
 
 /**
  * The limits on a node's HTTP requests: their number, the heap of their connections and bodies, the
@@ -175,7 +176,7 @@ public final class AdmissionControl {
   private static boolean isLight(HttpRequest request, String caller, CallerCounts peers) {
     return peers.of(caller) < MIN_REQUESTS
         && peers.callers() < FEW_CALLERS
-        && request.entity().getContentLengthOption().orElse(Long.MAX_VALUE)
-            <= CallerQuota.SMALL_MESSAGE;
+        && request.content().length() != RequestContent.UNKNOWN
+        && request.content().length() <= CallerQuota.SMALL_MESSAGE;
   }
 }

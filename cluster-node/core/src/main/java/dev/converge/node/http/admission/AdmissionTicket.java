@@ -9,6 +9,8 @@ import dev.converge.node.http.ProblemType;
 import dev.converge.node.http.RequestBody;
 import dev.converge.node.http.Router;
 import dev.converge.node.http.Workload;
+import dev.converge.node.http.message.HttpRequest;
+import dev.converge.node.http.message.HttpResponse;
 import dev.converge.node.load.CallerQuota;
 import dev.converge.node.load.CallerScheduler;
 import dev.converge.pekko.memory.DecodedSize;
@@ -19,8 +21,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
-import org.apache.pekko.http.javadsl.model.HttpRequest;
-import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -192,7 +192,7 @@ public final class AdmissionTicket {
     } catch (Problem noRoom) {
       limits.metrics.overloaded("memory");
       Problem problem =
-          request.method().value().equals("GET")
+          request.method().equals("GET")
               ? noRoom
               : new Problem(
                   ProblemType.NO_ANSWER,

@@ -30,18 +30,28 @@ final class ClosingMessage<T> extends GraphStage<FlowShape<T, T>> {
 
   /** The streams that can be ended. Thread-safe. */
   static final class Open {
-    private final Set<AsyncCallback<NotUsed>> ends = ConcurrentHashMap.newKeySet();
+    private final Set<Runnable> ends = ConcurrentHashMap.newKeySet();
     private volatile boolean isOver;
 
     /** Returns the callbacks that end the open streams. */
-    Set<AsyncCallback<NotUsed>> each() {
+    Set<Runnable> each() {
       return Set.copyOf(ends);
     }
 
     /** Ends all, and those that begin later. */
     void endAll() {
       isOver = true;
-      ends.forEach(end -> end.invoke(NotUsed.getInstance()));
+      ends.forEach(Runnable::run);
+    }
+
+    /** Adds a stream; returns false if it is too late, and the stream must end by itself. */
+    boolean add(Runnable end) {
+      ends.add(end);
+      return !isOver;
+    }
+
+    void remove(Runnable end) {
+      ends.remove(end);
     }
   }
 
@@ -67,7 +77,8 @@ final class ClosingMessage<T> extends GraphStage<FlowShape<T, T>> {
   }
 
   private final class Logic extends GraphStageLogic {
-    private final AsyncCallback<NotUsed> end = createAsyncCallback(none -> end());
+    private final AsyncCallback<NotUsed> ending = createAsyncCallback(none -> end());
+    private final Runnable end = () -> ending.invoke(NotUsed.getInstance());
     private boolean isBetweenMessages = true;
     private boolean isSent;
 
@@ -101,15 +112,14 @@ final class ClosingMessage<T> extends GraphStage<FlowShape<T, T>> {
 
     @Override
     public void preStart() {
-      open.ends.add(end);
-      if (open.isOver) {
+      if (!open.add(end)) {
         completeStage();
       }
     }
 
     @Override
     public void postStop() {
-      open.ends.remove(end);
+      open.remove(end);
     }
 
     /**

@@ -8,24 +8,23 @@ import dev.converge.node.http.Router;
 import dev.converge.node.http.StreamEnd;
 import dev.converge.node.http.Workload;
 import dev.converge.node.http.auth.StreamWatch;
+import dev.converge.node.http.message.HttpHeader;
+import dev.converge.node.http.message.HttpRequest;
+import dev.converge.node.http.message.HttpResponse;
+import dev.converge.node.http.message.WebSocket;
 import dev.converge.node.metrics.HttpMetrics;
 import dev.converge.node.security.access.Principal;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.IntConsumer;
 import org.apache.pekko.NotUsed;
-import org.apache.pekko.http.javadsl.model.HttpRequest;
-import org.apache.pekko.http.javadsl.model.HttpResponse;
-import org.apache.pekko.http.javadsl.model.headers.Connection;
-import org.apache.pekko.http.javadsl.model.ws.Message;
-import org.apache.pekko.http.javadsl.model.ws.TextMessage;
 import org.apache.pekko.stream.javadsl.Flow;
-import org.apache.pekko.stream.stage.AsyncCallback;
 import org.apache.pekko.util.ByteString;
 
 /**
@@ -38,7 +37,7 @@ import org.apache.pekko.util.ByteString;
  */
 public final class Connections {
   /** The notice that tells a WebSocket client to move; event streams have their own. */
-  private static final Message MOVING = TextMessage.create("{\"moving\":true}");
+  private static final byte[] MOVING = "{\"moving\":true}".getBytes(StandardCharsets.UTF_8);
 
   private static final Duration WRITING = Duration.ofMillis(200);
 
@@ -86,44 +85,62 @@ public final class Connections {
   }
 
   /**
-   * Tracks a WebSocket's flow.
+   * Accepts a WebSocket, which lasts until the node stops or its caller loses access.
    *
-   * @param call the request that opens it
-   * @param reason receives the cause if it ends because the caller has lost access
    * @throws Problem 429 if too many streams are open
    */
-  public Flow<Message, Message, NotUsed> webSocket(
-      Flow<Message, Message, NotUsed> flow, Call call, Consumer<String> reason) {
-    checkStreams(call.who(), call.share().caller());
-    return counted(
-        watch.whileAllowed(
-            flow.via(new ClosingMessage<>(openStreams, MOVING, message -> true)),
-            call.request(),
-            call.who(),
-            reason),
-        more -> {
-          opened(more);
-          streamed(call.who(), more);
-          used(call.share().caller(), more);
-        });
+  public HttpResponse webSocket(Call call, Function<WebSocket, WebSocket.Listener> opened) {
+    Principal who = call.who();
+    checkStreams(who, call.share().caller());
+    return accept(call, MOVING, true, more -> streamed(who, more), opened);
   }
 
-  /**
-   * Passes a device's WebSocket on until the node stops, with {@code closing}, or its token
-   * expires.
-   */
-  public Flow<Message, Message, NotUsed> deviceSocket(
-      Flow<Message, Message, NotUsed> flow, Message closing, Call call) {
-    return counted(
-        watch.whileAllowed(
-            flow.via(new ClosingMessage<>(openStreams, closing, message -> true)),
-            call.request(),
-            call.who(),
-            ignoredReason -> {}),
+  /** Accepts a device's WebSocket, which gets the message {@code closing} when the node stops. */
+  public HttpResponse deviceSocket(
+      Call call, byte[] closing, Function<WebSocket, WebSocket.Listener> opened) {
+    return accept(call, closing, false, this::deviceStreamed, opened);
+  }
+
+  /** {@code hasCodes} is false for the sync protocol, which has its reasons in messages. */
+  private HttpResponse accept(
+      Call call,
+      byte[] closing,
+      boolean hasCodes,
+      IntConsumer streamCount,
+      Function<WebSocket, WebSocket.Listener> opened) {
+    String caller = call.share().caller();
+    IntConsumer count =
         more -> {
           opened(more);
-          deviceStreamed(more);
-          used(call.share().caller(), more);
+          streamCount.accept(more);
+          used(caller, more);
+        };
+    return HttpResponse.webSocket(
+        socket -> {
+          Runnable move =
+              () -> {
+                socket.send(() -> WebSocket.Message.of(true, closing));
+                socket.close(
+                    hasCodes ? WebSocket.GOING_AWAY : WebSocket.NORMAL, "the node is stopping");
+              };
+          count.accept(1);
+          Runnable unwatch =
+              watch.watch(
+                  call.request(),
+                  call.who(),
+                  why -> socket.close(hasCodes ? WebSocket.POLICY : WebSocket.NORMAL, why));
+          if (!openStreams.add(move)) {
+            move.run();
+          }
+          socket
+              .closed()
+              .thenRun(
+                  () -> {
+                    openStreams.remove(move);
+                    unwatch.run();
+                    count.accept(-1);
+                  });
+          return opened.apply(socket);
         });
   }
 
@@ -222,8 +239,7 @@ public final class Connections {
                       new ClosingMessage<>(
                           openStreams, EventStream.MOVING, EventStream::endsEvent)),
               request,
-              who,
-              ignoredReason -> {});
+              who);
       return EventStream.through(
           response,
           counted(
@@ -245,7 +261,7 @@ public final class Connections {
    */
   public HttpResponse released(HttpResponse response) {
     return isLeaving || open.get() - streams.get() - deviceRequests.get() > limits.inProgress()
-        ? response.addHeader(Connection.create("close"))
+        ? response.addHeader(HttpHeader.CLOSE)
         : response;
   }
 
@@ -261,13 +277,13 @@ public final class Connections {
    * @param time until the last
    */
   public void moveStreams(Duration time) throws InterruptedException {
-    Set<AsyncCallback<NotUsed>> all = openStreams.each();
+    Set<Runnable> all = openStreams.each();
     long begin = System.nanoTime();
     int moved = 0;
-    for (AsyncCallback<NotUsed> end : all) {
+    for (Runnable end : all) {
       long due = begin + time.toNanos() * ++moved / all.size();
       TimeUnit.NANOSECONDS.sleep(due - System.nanoTime());
-      end.invoke(NotUsed.getInstance());
+      end.run();
     }
   }
 
@@ -286,19 +302,14 @@ public final class Connections {
   }
 
   /**
-   * Completes once the ends of streams have had time to go out. Pekko gives no signal for that, and
-   * cuts off pending data when the server stops.
+   * Completes once the ends of streams have had time to go out. Pending data is cut off when the
+   * node stops.
    */
   private CompletableFuture<Void> written() {
     long left = lastEnd == 0 ? 0 : WRITING.toNanos() - (System.nanoTime() - lastEnd);
     return left <= 0
         ? CompletableFuture.completedFuture(null)
         : new CompletableFuture<Void>().completeOnTimeout(null, left, TimeUnit.NANOSECONDS);
-  }
-
-  /** Returns whether a stream that ends does so because the node stops. */
-  public boolean isLeaving() {
-    return isLeaving;
   }
 
   private void checkStreams(Principal who, String caller) {

@@ -12,6 +12,8 @@ import dev.converge.node.http.ProblemType;
 import dev.converge.node.http.RoutePaths;
 import dev.converge.node.http.Router;
 import dev.converge.node.http.Subprotocols;
+import dev.converge.node.http.message.HttpHeader;
+import dev.converge.node.http.message.HttpRequest;
 import dev.converge.node.security.NodeTls;
 import dev.converge.node.security.access.Credentials;
 import dev.converge.node.security.access.Credentials.RefusedException;
@@ -31,12 +33,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
-import org.apache.pekko.http.javadsl.model.AttributeKeys;
-import org.apache.pekko.http.javadsl.model.HttpHeader;
-import org.apache.pekko.http.javadsl.model.HttpRequest;
-import org.apache.pekko.http.javadsl.model.headers.Authorization;
-import org.apache.pekko.http.javadsl.model.headers.OAuth2BearerToken;
-import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,9 +51,11 @@ public final class AccessGuard {
           new BrowserSessions(0));
 
   private static final HttpHeader EXPIRED =
-      RawHeader.create(
+      new HttpHeader(
           "WWW-Authenticate",
           "Bearer error=\"invalid_token\", error_description=\"The access token expired\"");
+
+  private static final String BEARER = "Bearer ";
 
   private static final Principal NODE = Principal.anybody(Role.OPERATE);
 
@@ -264,11 +262,7 @@ public final class AccessGuard {
   }
 
   private void checkNode(HttpRequest request) {
-    if (tls.isPresent()
-        && request
-            .getAttribute(AttributeKeys.sslSession)
-            .filter(session -> tls.get().isNode(session.getSession()))
-            .isEmpty()) {
+    if (tls.isPresent() && request.tls().filter(session -> tls.get().isNode(session)).isEmpty()) {
       throw new Problem(
           ProblemType.NODES_ONLY,
           "this route is for cluster nodes and requires a node certificate");
@@ -344,11 +338,7 @@ public final class AccessGuard {
     }
     Credentials known = credentials.get();
     Optional<String> program =
-        tls.flatMap(
-            it ->
-                request
-                    .getAttribute(AttributeKeys.sslSession)
-                    .flatMap(session -> it.program(session.getSession())));
+        tls.flatMap(it -> request.tls().flatMap(session -> it.program(session)));
     return program.isEmpty()
         ? nobody()
         : found(
@@ -380,10 +370,10 @@ public final class AccessGuard {
 
   private static Optional<String> bearer(HttpRequest request) {
     return request
-        .getHeader(Authorization.class)
-        .map(Authorization::credentials)
-        .filter(OAuth2BearerToken.class::isInstance)
-        .map(credentials -> ((OAuth2BearerToken) credentials).token());
+        .getHeader("Authorization")
+        .map(HttpHeader::value)
+        .filter(value -> value.regionMatches(true, 0, BEARER, 0, BEARER.length()))
+        .map(value -> value.substring(BEARER.length()).strip());
   }
 
   private static CompletionStage<Principal> found(
@@ -428,6 +418,6 @@ public final class AccessGuard {
   /** Builds a 401 problem with the challenge of RFC 6750. */
   private static Problem unknown(String detail, String error) {
     return new Problem(ProblemType.UNAUTHORIZED, detail)
-        .withHeader(RawHeader.create("WWW-Authenticate", "Bearer" + error));
+        .withHeader(new HttpHeader("WWW-Authenticate", "Bearer" + error));
   }
 }

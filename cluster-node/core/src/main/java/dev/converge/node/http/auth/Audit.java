@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.node.config.AccessConfig.AuditLevel;
 import dev.converge.node.http.RoutePaths;
 import dev.converge.node.http.Router;
+import dev.converge.node.http.message.HttpRequest;
 import dev.converge.node.json.Json;
 import dev.converge.node.load.RateLimit;
 import dev.converge.node.security.access.Principal;
@@ -15,7 +16,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
-import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
@@ -85,7 +85,7 @@ public final class Audit {
     if (who != null) {
       line.put("role", who.role().toString());
     }
-    line.put("address", RequestRates.address(request)).put("method", request.method().value());
+    line.put("address", RequestRates.address(request)).put("method", request.method());
     if (match != null) {
       line.put("route", match.route().pattern());
       for (String name : List.of("key", "type", "id")) {

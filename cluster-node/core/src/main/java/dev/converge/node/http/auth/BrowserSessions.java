@@ -1,5 +1,7 @@
 package dev.converge.node.http.auth;
 
+import dev.converge.node.http.message.HttpHeader;
+import dev.converge.node.http.message.HttpRequest;
 import dev.converge.node.security.access.Principal;
 import dev.converge.node.security.access.Token;
 import dev.converge.pekko.region.Region;
@@ -15,12 +17,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.stream.StreamSupport;
-import org.apache.pekko.http.javadsl.model.HttpHeader;
-import org.apache.pekko.http.javadsl.model.HttpRequest;
-import org.apache.pekko.http.javadsl.model.headers.Cookie;
-import org.apache.pekko.http.javadsl.model.headers.HttpCookiePair;
-import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -93,14 +89,16 @@ public final class BrowserSessions {
   }
 
   private Optional<String> value(HttpRequest request) {
-    return request
-        .getHeader(Cookie.class)
-        .flatMap(
-            header ->
-                StreamSupport.stream(header.getCookies().spliterator(), false)
-                    .filter(pair -> pair.name().equals(cookie))
-                    .map(HttpCookiePair::value)
-                    .findFirst());
+    for (HttpHeader header : request.headers()) {
+      if (header.is("Cookie")) {
+        for (String pair : header.value().split(";", -1)) {
+          if (pair.strip().startsWith(cookie + "=")) {
+            return Optional.of(pair.strip().substring(cookie.length() + 1).replace("\"", ""));
+          }
+        }
+      }
+    }
+    return Optional.empty();
   }
 
   /** Hashes a cookie, so that look-up timing reveals nothing about other cookies. */
@@ -161,7 +159,7 @@ public final class BrowserSessions {
   }
 
   private HttpHeader cookie(String value, long seconds, boolean isEncrypted) {
-    return RawHeader.create(
+    return new HttpHeader(
         "Set-Cookie",
         cookie
             + "="

@@ -4,6 +4,9 @@ import dev.converge.node.config.HttpAccess;
 import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.http.Problem;
 import dev.converge.node.http.ProblemType;
+import dev.converge.node.http.message.HttpHeader;
+import dev.converge.node.http.message.HttpRequest;
+import dev.converge.node.http.message.HttpResponse;
 import dev.converge.node.json.Json;
 import dev.converge.node.load.RateLimit;
 import java.time.Duration;
@@ -12,12 +15,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Pattern;
-import org.apache.pekko.http.javadsl.model.AttributeKeys;
-import org.apache.pekko.http.javadsl.model.HttpHeader;
-import org.apache.pekko.http.javadsl.model.HttpRequest;
-import org.apache.pekko.http.javadsl.model.HttpResponse;
-import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,16 +28,15 @@ import org.slf4j.LoggerFactory;
  */
 public final class OriginGuard {
   private static final Set<String> SAFE = Set.of("GET", "HEAD");
-  private static final Pattern ADDRESS = Pattern.compile("[0-9.]+");
 
   /** The CORS headers for configured origins: everything is allowed, without cookies. */
   private static final List<HttpHeader> SHARED =
       List.of(
-          RawHeader.create("Access-Control-Allow-Methods", "*"),
+          new HttpHeader("Access-Control-Allow-Methods", "*"),
           // The wildcard does not cover Authorization.
-          RawHeader.create("Access-Control-Allow-Headers", "*, Authorization"),
-          RawHeader.create("Access-Control-Expose-Headers", "*"),
-          RawHeader.create("Access-Control-Max-Age", "7200"));
+          new HttpHeader("Access-Control-Allow-Headers", "*, Authorization"),
+          new HttpHeader("Access-Control-Expose-Headers", "*"),
+          new HttpHeader("Access-Control-Max-Age", "7200"));
 
   private static final Logger LOG = LoggerFactory.getLogger(OriginGuard.class);
   private static final int LONGEST_ORIGIN = 200;
@@ -71,10 +67,8 @@ public final class OriginGuard {
           ProblemType.UNKNOWN_HOST,
           "the host name " + name + " is not allowed; add it to converge.http.names");
     }
-    boolean isRead =
-        SAFE.contains(request.method().value())
-            && request.getAttribute(AttributeKeys.webSocketUpgrade).isEmpty();
-    Optional<String> origin = header(request, "Origin");
+    boolean isRead = SAFE.contains(request.method()) && !request.isWebSocket();
+    Optional<String> origin = origin(request);
     if (origin.isPresent()) {
       // Reads are safe: the browser hides the response from a page of another origin.
       if (!isRead && !isOwn(request, origin.get()) && !origins.contains(origin.get())) {
@@ -105,13 +99,13 @@ public final class OriginGuard {
     if (origins.isEmpty()) {
       return response;
     }
-    HttpResponse varying = response.addHeader(RawHeader.create("Vary", "Origin"));
-    return header(request, "Origin")
+    HttpResponse varying = response.addHeader(new HttpHeader("Vary", "Origin"));
+    return origin(request)
         .filter(origins::contains)
         .map(
             origin ->
                 varying
-                    .addHeader(RawHeader.create("Access-Control-Allow-Origin", origin))
+                    .addHeader(new HttpHeader("Access-Control-Allow-Origin", origin))
                     .addHeaders(SHARED))
         .orElse(varying);
   }
@@ -150,16 +144,30 @@ public final class OriginGuard {
    */
   private boolean isOwnName(String name) {
     return name.indexOf('.') < 0
-        || ADDRESS.matcher(name).matches()
+        || isAddress(name)
         || name.endsWith(".localhost")
         || name.endsWith(".internal")
         || names.contains(name);
+  }
+
+  private static boolean isAddress(String name) {
+    for (int i = 0; i < name.length(); i++) {
+      char c = name.charAt(i);
+      if (c != '.' && (c < '0' || c > '9')) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /** Returns the host without its port, in lower case. */
   private static String name(String host) {
     int port = host.indexOf(':', host.indexOf(']') + 1);
     return (port < 0 ? host : host.substring(0, port)).toLowerCase(Locale.ROOT);
+  }
+
+  private static Optional<String> origin(HttpRequest request) {
+    return header(request, "Origin").map(origin -> origin.toLowerCase(Locale.ROOT));
   }
 
   private static Optional<String> header(HttpRequest request, String name) {

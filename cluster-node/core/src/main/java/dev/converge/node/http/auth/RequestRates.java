@@ -4,14 +4,13 @@ import dev.converge.node.config.RateConfig;
 import dev.converge.node.http.CallerShare;
 import dev.converge.node.http.Problem;
 import dev.converge.node.http.ProblemType;
+import dev.converge.node.http.message.HttpHeader;
+import dev.converge.node.http.message.HttpRequest;
 import dev.converge.node.load.RateLimit;
 import dev.converge.node.security.access.Principal;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.Optional;
-import org.apache.pekko.http.javadsl.model.AttributeKeys;
-import org.apache.pekko.http.javadsl.model.HttpRequest;
-import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.jspecify.annotations.Nullable;
 
 /** The rate limits on a caller's requests and on an address's invalid tokens. Thread-safe. */
@@ -36,11 +35,7 @@ public final class RequestRates {
    * Returns the address of a request's client, or of the proxy between; empty if it is not known.
    */
   static String address(HttpRequest request) {
-    return request
-        .getAttribute(AttributeKeys.remoteAddress)
-        .flatMap(address -> address.getAddress())
-        .map(InetAddress::getHostAddress)
-        .orElse("");
+    return request.address().map(InetAddress::getHostAddress).orElse("");
   }
 
   /** Returns the rate-limit key: the caller's name, or the address if anonymous. */
@@ -92,12 +87,12 @@ public final class RequestRates {
         "more than %d wrong tokens were sent from your address within a minute: %s"
             .formatted(WRONG_TOKENS, refusal.getMessage());
     return tooOften(detail, wait)
-        .withHeader(RawHeader.create("WWW-Authenticate", "Bearer error=\"invalid_token\""));
+        .withHeader(new HttpHeader("WWW-Authenticate", "Bearer error=\"invalid_token\""));
   }
 
   static Problem tooOften(String detail, Duration wait) {
     long seconds = wait.plusMillis(999).toSeconds();
     return new Problem(ProblemType.TOO_MANY_REQUESTS, detail)
-        .withHeader(RawHeader.create("Retry-After", String.valueOf(Math.max(1, seconds))));
+        .withHeader(new HttpHeader("Retry-After", String.valueOf(Math.max(1, seconds))));
   }
 }

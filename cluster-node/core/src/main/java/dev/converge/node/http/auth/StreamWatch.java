@@ -3,6 +3,7 @@ package dev.converge.node.http.auth;
 import dev.converge.node.http.Problem;
 import dev.converge.node.http.ProblemType;
 import dev.converge.node.http.StreamEnd;
+import dev.converge.node.http.message.HttpRequest;
 import dev.converge.node.security.access.Principal;
 import dev.converge.node.security.access.TokensFile;
 import dev.converge.pekko.threads.Failures;
@@ -11,9 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.stream.KillSwitches;
-import org.apache.pekko.stream.UniqueKillSwitch;
 import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.stream.javadsl.Keep;
 
@@ -29,13 +28,12 @@ public final class StreamWatch {
   private static final class Watched {
     private final HttpRequest request;
     private final Principal who;
-    private final Consumer<String> reason;
-    private final UniqueKillSwitch end;
+    private final Consumer<String> end;
 
-    Watched(HttpRequest request, Principal who, Consumer<String> reason, UniqueKillSwitch end) {
+    Watched(HttpRequest request, Principal who, Consumer<String> end) {
       this.request = request;
       this.who = who;
-      this.reason = reason;
+
       this.end = end;
     }
   }
@@ -51,22 +49,31 @@ public final class StreamWatch {
   }
 
   /**
-   * Wraps a flow so that it ends when {@code who} loses access.
+   * Watches the caller of a stream.
    *
    * @param request the request that opened it
-   * @param reason receives the cause before the flow ends
+   * @param end receives the cause when {@code who} loses access
+   * @return stops the watching
    */
+  public Runnable watch(HttpRequest request, Principal who, Consumer<String> end) {
+    if (!access.hasCredentials()) {
+      return () -> {};
+    }
+    Watched watched = new Watched(request, who, end);
+    open.add(watched);
+    return () -> open.remove(watched);
+  }
+
+  /** Wraps a flow so that it ends when {@code who} loses access. */
   public <I, O> Flow<I, O, NotUsed> whileAllowed(
-      Flow<I, O, NotUsed> flow, HttpRequest request, Principal who, Consumer<String> reason) {
+      Flow<I, O, NotUsed> flow, HttpRequest request, Principal who) {
     if (!access.hasCredentials()) {
       return flow;
     }
     return flow.viaMat(KillSwitches.<O>single(), Keep.right())
         .watchTermination(
             (end, ended) -> {
-              Watched watched = new Watched(request, who, reason, end);
-              open.add(watched);
-              StreamEnd.then(ended, () -> open.remove(watched));
+              StreamEnd.then(ended, watch(request, who, why -> end.shutdown()));
               return NotUsed.getInstance();
             });
   }
@@ -78,18 +85,13 @@ public final class StreamWatch {
           .whenComplete(
               (who, error) -> {
                 if (error == null && !who.equals(watched.who)) {
-                  end(watched, "the token's permissions have changed; reconnect");
+                  watched.end.accept("the token's permissions have changed; reconnect");
                 } else if (error != null
                     && Failures.cause(error) instanceof Problem problem
                     && problem.is(ProblemType.UNAUTHORIZED)) {
-                  end(watched, String.valueOf(problem.getMessage()));
+                  watched.end.accept(String.valueOf(problem.getMessage()));
                 }
               });
     }
-  }
-
-  private static void end(Watched watched, String why) {
-    watched.reason.accept(why);
-    watched.end.shutdown();
   }
 }

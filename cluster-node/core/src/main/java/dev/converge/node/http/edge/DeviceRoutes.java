@@ -12,6 +12,7 @@ import dev.converge.node.http.Responses;
 import dev.converge.node.http.Router;
 import dev.converge.node.http.auth.AccessGuard;
 import dev.converge.node.http.auth.ScopeCheck;
+import dev.converge.node.http.message.HttpResponse;
 import dev.converge.node.json.Fields;
 import dev.converge.node.json.Json;
 import dev.converge.node.security.access.Principal;
@@ -28,8 +29,6 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import org.apache.pekko.http.javadsl.model.HttpResponse;
-import org.apache.pekko.http.javadsl.model.StatusCodes;
 
 /** {@code /v1/devices}: lists, enrols and revokes devices; see {@code docs/fleets.md}. */
 final class DeviceRoutes {
@@ -123,7 +122,7 @@ final class DeviceRoutes {
               }
               ObjectNode body = Json.object().put("device", device).put("token", token);
               until.ifPresent(end -> body.put("until", end.toString()));
-              return Responses.json(body).withStatus(StatusCodes.CREATED);
+              return Responses.json(body).withStatus(201);
             });
   }
 

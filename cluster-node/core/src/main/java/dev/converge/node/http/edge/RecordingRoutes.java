@@ -5,9 +5,11 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import dev.converge.node.http.Access;
 import dev.converge.node.http.Call;
 import dev.converge.node.http.Problem;
-import dev.converge.node.http.Responses;
 import dev.converge.node.http.Router;
 import dev.converge.node.http.auth.StreamWatch;
+import dev.converge.node.http.message.Body;
+import dev.converge.node.http.message.HttpResponse;
+import dev.converge.node.http.message.MediaTypes;
 import dev.converge.node.recording.Recorder;
 import dev.converge.pekko.threads.Daemon;
 import java.io.BufferedOutputStream;
@@ -16,8 +18,6 @@ import java.io.OutputStream;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.apache.pekko.http.javadsl.model.HttpEntities;
-import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.stream.javadsl.StreamConverters;
@@ -66,11 +66,8 @@ final class RecordingRoutes {
                   Daemon.thread("recording", () -> write(prefix, time, writes, out)).start();
                   return out;
                 })
-            .via(
-                watch.whileAllowed(
-                    Flow.<ByteString>create(), call.request(), call.who(), ignoredReason -> {}));
-    return completedFuture(
-        HttpResponse.create().withEntity(HttpEntities.createChunked(Responses.NDJSON, lines)));
+            .via(watch.whileAllowed(Flow.<ByteString>create(), call.request(), call.who()));
+    return completedFuture(HttpResponse.create().withBody(Body.chunked(MediaTypes.NDJSON, lines)));
   }
 
   private void write(String prefix, Duration time, int writes, OutputStream out) {

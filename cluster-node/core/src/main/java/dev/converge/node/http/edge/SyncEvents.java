@@ -11,6 +11,7 @@ import dev.converge.node.http.EventStream;
 import dev.converge.node.http.Problem;
 import dev.converge.node.http.ProblemType;
 import dev.converge.node.http.StreamEnd;
+import dev.converge.node.http.message.HttpResponse;
 import dev.converge.node.metrics.SyncMetrics;
 import dev.converge.node.security.access.Principal;
 import dev.converge.node.security.access.Role;
@@ -24,7 +25,6 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.NotUsed;
-import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.japi.Pair;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
@@ -144,12 +144,20 @@ final class SyncEvents {
                             response -> Optional.of(Pair.create(cursor(response), response))));
     return Source.single(first)
         .concat(later)
-        .merge(SyncSocket.pushes(link), true)
+        .merge(pushes(link), true)
         .watchTermination(
             (none, ended) -> {
               StreamEnd.then(ended, link::close);
               return none;
             });
+  }
+
+  /** Streams the messages that the gateway pushes, until the link is to be closed. */
+  private static Source<List<Frame>, NotUsed> pushes(SyncLink link) {
+    return Source.unfoldAsync(
+            link,
+            same -> same.next().thenApply(next -> next.map(frames -> Pair.create(same, frames))))
+        .filter(SyncLink::isMessage);
   }
 
   private static Optional<String> cursor(List<Frame> message) {

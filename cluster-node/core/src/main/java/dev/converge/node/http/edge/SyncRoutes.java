@@ -11,17 +11,16 @@ import dev.converge.node.http.ProblemType;
 import dev.converge.node.http.RoutePaths;
 import dev.converge.node.http.Router;
 import dev.converge.node.http.admission.Connections;
+import dev.converge.node.http.message.HttpHeader;
+import dev.converge.node.http.message.HttpRequest;
+import dev.converge.node.http.message.HttpResponse;
+import dev.converge.node.http.message.MediaTypes;
+import dev.converge.node.http.message.RequestContent;
 import dev.converge.node.load.CallerQuota;
 import dev.converge.node.metrics.SyncMetrics;
 import dev.converge.node.sync.gateway.Gateway;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.http.javadsl.model.AttributeKeys;
-import org.apache.pekko.http.javadsl.model.ContentTypes;
-import org.apache.pekko.http.javadsl.model.HttpRequest;
-import org.apache.pekko.http.javadsl.model.HttpResponse;
-import org.apache.pekko.http.javadsl.model.headers.ContentEncoding;
-import org.apache.pekko.http.javadsl.model.headers.HttpEncodings;
 
 /**
  * {@code /v1/sync}: messages of devices by POST, over a WebSocket, or as Server-Sent Events; see
@@ -62,8 +61,8 @@ final class SyncRoutes {
   private CompletionStage<HttpResponse> respond(Call call) {
     call.onlyQuery();
     admit(call);
-    metrics.bytes(
-        "up", "sent", call.request().entity().getContentLengthOption().orElse(call.body().length));
+    long length = call.request().content().length();
+    metrics.bytes("up", "sent", length == RequestContent.UNKNOWN ? call.body().length : length);
     boolean takesGzip = Accept.takesGzip(call.request());
     return connections
         .deviceRequest(gateway.respond(call.header(SESSION), call.who(), call.body()))
@@ -71,22 +70,15 @@ final class SyncRoutes {
             message -> {
               byte[] sent = takesGzip ? Compression.pack(message) : message;
               metrics.sent(message.length, sent.length);
-              HttpResponse response =
-                  HttpResponse.create().withEntity(ContentTypes.APPLICATION_JSON, sent);
-              return Compression.isPacked(sent)
-                  ? response.addHeader(ContentEncoding.create(HttpEncodings.GZIP))
-                  : response;
+              HttpResponse response = HttpResponse.create().withBody(MediaTypes.JSON, sent);
+              return Compression.isPacked(sent) ? response.addHeader(HttpHeader.GZIP) : response;
             });
   }
 
   private CompletionStage<HttpResponse> openStream(Call call) {
     admit(call);
     connections.checkRoom(call.share().caller());
-    return call.request()
-        .getAttribute(AttributeKeys.webSocketUpgrade)
-        .<CompletionStage<HttpResponse>>map(
-            upgrade -> completedFuture(sockets.accept(call, upgrade)))
-        .orElseGet(() -> events.open(call));
+    return call.request().isWebSocket() ? completedFuture(sockets.accept(call)) : events.open(call);
   }
 
   private void admit(Call call) {
@@ -105,10 +97,6 @@ final class SyncRoutes {
   }
 
   static boolean isFromHere(HttpRequest request) {
-    return request
-        .getAttribute(AttributeKeys.remoteAddress)
-        .flatMap(address -> address.getAddress())
-        .filter(address -> address.isLoopbackAddress())
-        .isPresent();
+    return request.address().filter(address -> address.isLoopbackAddress()).isPresent();
   }
 }

@@ -1,6 +1,5 @@
 package dev.converge.node.http.edge;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.converge.edge.protocol.Capabilities;
@@ -13,35 +12,28 @@ import dev.converge.node.http.Call;
 import dev.converge.node.http.CallerShare;
 import dev.converge.node.http.Problem;
 import dev.converge.node.http.RequestBody;
-import dev.converge.node.http.StreamEnd;
 import dev.converge.node.http.Subprotocols;
 import dev.converge.node.http.UnsentData;
 import dev.converge.node.http.admission.Connections;
-import dev.converge.node.http.listener.HttpListener;
+import dev.converge.node.http.message.HttpHeader;
+import dev.converge.node.http.message.HttpResponse;
+import dev.converge.node.http.message.WebSocket;
+import dev.converge.node.http.message.WebSocket.Message;
 import dev.converge.node.load.CallerQuota;
 import dev.converge.node.metrics.SyncMetrics;
 import dev.converge.node.sync.gateway.Gateway;
 import dev.converge.node.sync.gateway.SyncLink;
+import dev.converge.pekko.threads.Scheduler;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
-import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.http.javadsl.model.HttpResponse;
-import org.apache.pekko.http.javadsl.model.ws.Message;
-import org.apache.pekko.http.javadsl.model.ws.TextMessage;
-import org.apache.pekko.http.javadsl.model.ws.WebSocketUpgrade;
-import org.apache.pekko.japi.Pair;
-import org.apache.pekko.stream.Materializer;
-import org.apache.pekko.stream.javadsl.Flow;
-import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The sync protocol over a WebSocket. It stops reading from a device that does not read its
@@ -65,8 +57,7 @@ final class SyncSocket {
   /** The milliseconds for which a device is asked to wait after a message that found no memory. */
   private static final long NO_MEMORY_PAUSE = 1_000;
 
-  private static final Message STOPS =
-      TextMessage.create(new String(FrameCodec.write(List.of(Gateway.STOPS)), UTF_8));
+  private static final byte[] STOPS = FrameCodec.write(List.of(Gateway.STOPS));
 
   private static final byte[] NO_MEMORY =
       FrameCodec.write(
@@ -80,8 +71,7 @@ final class SyncSocket {
   private final Connections connections;
   private final SyncMetrics metrics;
   private final CallerQuota bytes;
-  private final Executor workers;
-  private final Materializer materializer;
+  private final Scheduler workers;
 
   SyncSocket(
       Gateway gateway,
@@ -93,201 +83,243 @@ final class SyncSocket {
     this.connections = connections;
     this.metrics = metrics;
     this.bytes = bytes;
-    this.workers = system.executionContext();
-    this.materializer = HttpListener.materializer(system.classicSystem());
+    this.workers = Scheduler.on(system.executionContext());
   }
 
-  HttpResponse accept(Call call, WebSocketUpgrade upgrade) {
+  HttpResponse accept(Call call) {
     call.onlyQuery("session");
-    if (Subprotocols.of(upgrade).noneMatch(Capabilities.SUBPROTOCOL::equals)) {
+    if (Subprotocols.of(call.request()).noneMatch(Capabilities.SUBPROTOCOL::equals)) {
       throw Problem.badRequest(
           "the WebSocket handshake must request the subprotocol " + Capabilities.SUBPROTOCOL);
     }
     SyncLink link =
         gateway.link(Optional.ofNullable(call.query().get("session")), call.who(), "websocket");
     CallerShare share = call.share();
-    UnsentData unsent = share.unsent();
-    Deltas received = new Deltas();
-    Deltas sent = new Deltas();
-    Pause pause = new Pause();
-    Source<Outgoing, NotUsed> pushed =
-        pushes(link)
-            .mapAsync(
-                1, frames -> share.compute(() -> encode(FrameCodec.write(frames), link, unsent)));
-    Flow<Message, Message, NotUsed> flow =
-        Flow.<Message>create()
-            .mapAsync(
-                1,
-                message -> pause.then(() -> submit(link, share, unsent, message, received, pause)))
-            .watchTermination(
-                (none, ended) -> {
-                  StreamEnd.then(ended, link::close);
-                  return none;
-                })
-            .mapAsyncUnordered(
-                AT_ONCE - 1, response -> response) // one more waits in the stage before
-            .merge(pushed, true)
-            .map(outgoing -> outgoing.message(sent))
-            .watchTermination(
-                (none, ended) -> {
-                  StreamEnd.then(ended, unsent::close);
-                  return none;
-                });
-    return upgrade.handleMessagesWith(
-        connections.deviceSocket(flow, STOPS, call), Capabilities.SUBPROTOCOL);
+    return connections
+        .deviceSocket(call, STOPS, socket -> new Device(socket, link, share).start())
+        .addHeader(new HttpHeader(Subprotocols.HEADER, Capabilities.SUBPROTOCOL));
   }
 
-  /** Streams the messages that the gateway pushes, until the link is to be closed. */
-  static Source<List<Frame>, NotUsed> pushes(SyncLink link) {
-    return Source.unfoldAsync(
-            link,
-            same -> same.next().thenApply(next -> next.map(frames -> Pair.create(same, frames))))
-        .filter(SyncLink::isMessage);
+  /** One message of a device, from its first byte until the gateway has it. */
+  private final class Incoming {
+    private final CallerQuota.Holding reservation;
+    private final AtomicBoolean isAwaited = new AtomicBoolean(true);
+
+    /**
+     * Of a message that is too large, just enough for the gateway to say so. Null without memory.
+     */
+    private @Nullable ByteString collected = ByteString.emptyByteString();
+
+    Incoming(CallerShare share) {
+      this.reservation = bytes.holding(share.caller());
+    }
+
+    void add(byte[] part) {
+      if (collected != null && collected.size() <= gateway.limits().message()) {
+        ByteString more = collected.concat(ByteString.fromArrayUnsafe(part));
+        collected = reservation.growTo(more.size()) ? more : null;
+      }
+    }
+
+    /** Returns the message; null if there is no memory for it, or for it when it is unpacked. */
+    byte @Nullable [] content() {
+      byte[] content = collected == null ? null : collected.toArrayUnsafe();
+      collected = null;
+      long size =
+          content == null ? 0 : RequestBody.claimedSize(content, gateway.limits().message());
+      return size <= ORDINARY_BYTES || reservation.growTo(size) ? content : null;
+    }
+
+    void abandon() {
+      isAwaited.set(false);
+      reservation.release();
+    }
   }
 
-  /**
-   * Receives a message and passes it to the gateway, on a thread that serves no connections.
-   * Completes, with the future response, once the next message may follow.
-   */
-  private CompletionStage<CompletionStage<Outgoing>> submit(
-      SyncLink link,
-      CallerShare share,
-      UnsentData unsent,
-      Message message,
-      Deltas deltas,
-      Pause pause) {
-    CallerQuota.Holding reservation = bytes.holding(share.caller());
-    AtomicBoolean isAwaited = new AtomicBoolean(true);
-    signalProgress(link, isAwaited, MOST_SIGNALS);
-    return collect(message, reservation)
-        .<CompletionStage<Outgoing>>thenComposeAsync(
-            collected -> {
-              byte[] content = collected.map(ByteString::toArray).orElse(null);
-              if (content == null || !reserveUnpacked(content, reservation)) {
-                metrics.problem(Frame.Problem.OVERLOADED);
-                pause.begin();
-                return completedFuture(completedFuture(encode(NO_MEMORY, link, unsent)));
+  /** The socket of one device. */
+  private final class Device implements WebSocket.Listener {
+    private final WebSocket socket;
+    private final SyncLink link;
+    private final CallerShare share;
+    private final UnsentData unsent;
+    private final Deltas received = new Deltas();
+    private final Deltas sent = new Deltas();
+
+    /** The message that is arriving. Confined to the connection's thread. */
+    private @Nullable Incoming incoming;
+
+    /** The messages whose responses have not been sent. Guarded by this, like the next field. */
+    private int unanswered;
+
+    private @Nullable CompletableFuture<Boolean> room;
+
+    Device(WebSocket socket, SyncLink link, CallerShare share) {
+      this.socket = socket;
+      this.link = link;
+      this.share = share;
+      this.unsent = share.unsent();
+    }
+
+    Device start() {
+      socket.closed().thenRun(this::end);
+      push();
+      return this;
+    }
+
+    private void end() {
+      if (incoming != null) {
+        incoming.abandon();
+      }
+      unsent.close();
+      workers.execute(link::close);
+    }
+
+    /** Sends what the gateway pushes, one message at a time, until the link is to be closed. */
+    private void push() {
+      link.next()
+          .thenCompose(next -> next.map(this::pushed).orElseGet(() -> completedFuture(false)))
+          .whenComplete(
+              (continues, error) -> {
+                if (error != null) {
+                  fail(error);
+                } else if (continues) {
+                  push();
+                } else {
+                  socket.close(WebSocket.NORMAL, "");
+                }
+              });
+    }
+
+    private CompletionStage<Boolean> pushed(List<Frame> frames) {
+      return SyncLink.isMessage(frames)
+          ? share.compute(() -> encode(FrameCodec.write(frames))).thenCompose(socket::send)
+          : CompletableFuture.supplyAsync(() -> true, workers);
+    }
+
+    private void fail(Throwable error) {
+      socket.close(WebSocket.INTERNAL_ERROR, String.valueOf(Problem.of(error).getMessage()));
+    }
+
+    @Override
+    public Duration messageTime() {
+      return MESSAGE_TIME;
+    }
+
+    @Override
+    public CompletionStage<?> received(WebSocket.Part part) {
+      Incoming message = incoming;
+      if (message == null) {
+        message = new Incoming(share);
+        signalProgress(message.isAwaited, MOST_SIGNALS);
+      }
+      message.add(part.data());
+      incoming = part.isLast() ? null : message;
+      return part.isLast() ? submit(message, part.isText()) : completedFuture(true);
+    }
+
+    /** Passes a message to the gateway; completes once the next one may follow. */
+    private CompletionStage<?> submit(Incoming message, boolean isText) {
+      byte[] content = message.content();
+      if (content == null) {
+        message.abandon();
+        metrics.problem(Frame.Problem.OVERLOADED);
+        // Otherwise the device could keep the node busy with receiving messages only to refuse
+        // them.
+        CompletableFuture<Boolean> pause = new CompletableFuture<>();
+        workers.later(Duration.ofMillis(NO_MEMORY_PAUSE), () -> pause.complete(true));
+        return socket.send(encode(NO_MEMORY)).thenCompose(done -> pause);
+      }
+      metrics.bytes("up", "sent", content.length);
+      // A larger message would hold up the other connections of this thread.
+      boolean isSmall =
+          RequestBody.claimedSize(content, Long.MAX_VALUE) <= CallerQuota.SMALL_MESSAGE;
+      return (isSmall ? completedFuture(true) : CompletableFuture.supplyAsync(() -> true, workers))
+          .thenCompose(
+              here ->
+                  share.decode(content, null, () -> respond(content, isText, message.isAwaited)))
+          .whenComplete((response, error) -> message.reservation.release())
+          .thenCompose(response -> answer(response, message.isAwaited));
+    }
+
+    private CompletionStage<byte[]> respond(
+        byte[] content, boolean isText, AtomicBoolean isAwaited) {
+      boolean isDelta = !isText && !Compression.isPacked(content) && link.can(Capabilities.DELTA);
+      try {
+        return link.respond(
+            isDelta ? received.decode(content) : content, () -> isAwaited.set(false));
+      } catch (FrameProblem e) {
+        metrics.problem(e.problem().code());
+        return completedFuture(FrameCodec.write(List.of(e.problem())));
+      }
+    }
+
+    /** Sends a response when it is ready; completes once there is room for another. */
+    private CompletionStage<Boolean> answer(
+        CompletionStage<byte[]> response, AtomicBoolean isAwaited) {
+      CompletableFuture<Boolean> next = new CompletableFuture<>();
+      synchronized (this) {
+        if (++unanswered < AT_ONCE) {
+          next.complete(true);
+        } else {
+          room = next;
+        }
+      }
+      response
+          .whenComplete((done, error) -> isAwaited.set(false))
+          .thenCompose(answer -> socket.send(encode(answer)))
+          .whenComplete((isSent, error) -> answered(error));
+      return next;
+    }
+
+    private void answered(@Nullable Throwable error) {
+      CompletableFuture<Boolean> waiting;
+      synchronized (this) {
+        unanswered--;
+        waiting = room;
+        room = null;
+      }
+      if (error != null) {
+        fail(error);
+      }
+      if (waiting != null) {
+        waiting.complete(true);
+      }
+    }
+
+    /**
+     * Keeps a device from giving up while its message waits: reconnecting would add to the load.
+     */
+    private void signalProgress(AtomicBoolean isAwaited, int times) {
+      workers.later(
+          SIGNAL_EVERY,
+          () -> {
+            if (isAwaited.get()) {
+              link.signalProgress();
+              if (times > 1) {
+                signalProgress(isAwaited, times - 1);
               }
-              metrics.bytes("up", "sent", content.length);
-              return share.decode(
-                  content,
-                  null,
-                  () ->
-                      respond(link, content, message.isText(), deltas, isAwaited)
-                          .thenApply(response -> encode(response, link, unsent)));
-            },
-            workers)
-        .thenApply(response -> response.whenComplete((done, error) -> isAwaited.set(false)))
-        .whenComplete((response, error) -> reservation.release());
-  }
-
-  /** A large message that waits for its turn also holds the input that has arrived behind it. */
-  private boolean reserveUnpacked(byte[] content, CallerQuota.Holding reservation) {
-    long size = RequestBody.claimedSize(content, gateway.limits().message());
-    return size <= ORDINARY_BYTES || reservation.growTo(size);
-  }
-
-  private CompletionStage<byte[]> respond(
-      SyncLink link, byte[] content, boolean isText, Deltas deltas, AtomicBoolean isAwaited) {
-    boolean isDelta = !isText && !Compression.isPacked(content) && link.can(Capabilities.DELTA);
-    try {
-      return link.respond(isDelta ? deltas.decode(content) : content, () -> isAwaited.set(false));
-    } catch (FrameProblem e) {
-      metrics.problem(e.problem().code());
-      return completedFuture(FrameCodec.write(List.of(e.problem())));
-    }
-  }
-
-  /** Keeps a device from giving up while its message waits: reconnecting would add to the load. */
-  private void signalProgress(SyncLink link, AtomicBoolean isAwaited, int times) {
-    var unused =
-        materializer
-            .system()
-            .scheduler()
-            .scheduleOnce(
-                SIGNAL_EVERY,
-                () -> {
-                  if (isAwaited.get()) {
-                    link.signalProgress();
-                    if (times > 1) {
-                      signalProgress(link, isAwaited, times - 1);
-                    }
-                  }
-                },
-                materializer.executionContext());
-  }
-
-  /**
-   * Collects a message; of one that is too large, just enough for the gateway to say so. Empty if
-   * there is no memory for it.
-   */
-  private CompletionStage<Optional<ByteString>> collect(
-      Message message, CallerQuota.Holding reservation) {
-    if (message.isStrict()) {
-      ByteString all =
-          message.isText()
-              ? ByteString.fromString(message.asTextMessage().getStrictText())
-              : message.asBinaryMessage().getStrictData();
-      return completedFuture(Optional.of(all).filter(bytes -> reservation.growTo(all.size())));
-    }
-    Source<ByteString, ?> pieces =
-        message.isText()
-            ? message.asTextMessage().getStreamedText().map(ByteString::fromString)
-            : message.asBinaryMessage().getStreamedData();
-    int limit = gateway.limits().message();
-    return pieces
-        .completionTimeout(MESSAGE_TIME)
-        .runFold(
-            Optional.of(ByteString.emptyByteString()),
-            (received, piece) ->
-                received
-                    .map(all -> all.size() > limit ? all : all.concat(piece))
-                    .filter(all -> reservation.growTo(all.size())),
-            materializer);
-  }
-
-  /**
-   * Stops reading from a device that was asked to wait. Otherwise it could keep the node busy with
-   * receiving large messages only to refuse them.
-   */
-  private final class Pause {
-    private volatile CompletableFuture<Boolean> ended = completedFuture(true);
-
-    void begin() {
-      ended =
-          new CompletableFuture<Boolean>()
-              .completeOnTimeout(true, NO_MEMORY_PAUSE, TimeUnit.MILLISECONDS);
+            }
+          });
     }
 
-    <T> CompletionStage<T> then(Supplier<CompletionStage<T>> next) {
-      return ended.isDone() ? next.get() : ended.thenComposeAsync(done -> next.get(), workers);
-    }
-  }
-
-  /** A message that is ready to be sent, except for delta encoding, which depends on the order. */
-  private interface Outgoing {
-    Message message(Deltas deltas);
-  }
-
-  private Outgoing encode(byte[] response, SyncLink link, UnsentData unsent) {
-    if (response.length <= Deltas.LARGEST && link.can(Capabilities.DELTA)) {
-      return deltas -> {
-        byte[] delta = deltas.encode(response);
-        metrics.sent(response.length, delta.length);
-        return unsent.binaryMessage(delta);
-      };
-    }
-    byte[] sent = link.takesGzip() ? Compression.pack(response) : response;
-    try {
-      Message message =
-          Compression.isPacked(sent)
-              ? unsent.binaryMessage(sent)
-              : unsent.textMessage(new String(sent, UTF_8));
-      metrics.sent(response.length, sent.length);
-      return deltas -> message;
-    } catch (Problem noRoom) {
-      metrics.problem(Frame.Problem.OVERLOADED);
-      return encode(NO_MEMORY, link, unsent);
+    /** Prepares a message, except for its delta encoding, which depends on the order of sending. */
+    private Supplier<Message> encode(byte[] response) {
+      if (response.length <= Deltas.LARGEST && link.can(Capabilities.DELTA)) {
+        return () -> {
+          byte[] delta = sent.encode(response);
+          metrics.sent(response.length, delta.length);
+          return unsent.message(false, delta);
+        };
+      }
+      byte[] packed = link.takesGzip() ? Compression.pack(response) : response;
+      try {
+        Message message = unsent.message(!Compression.isPacked(packed), packed);
+        metrics.sent(response.length, packed.length);
+        return () -> message;
+      } catch (Problem noRoom) {
+        metrics.problem(Frame.Problem.OVERLOADED);
+        return encode(NO_MEMORY);
+      }
     }
   }
 }

@@ -6,9 +6,11 @@ import dev.converge.node.http.Access;
 import dev.converge.node.http.Call;
 import dev.converge.node.http.HostedAt;
 import dev.converge.node.http.Problem;
-import dev.converge.node.http.Responses;
 import dev.converge.node.http.Router;
 import dev.converge.node.http.auth.ScopeCheck;
+import dev.converge.node.http.message.Body;
+import dev.converge.node.http.message.HttpResponse;
+import dev.converge.node.http.message.MediaTypes;
 import dev.converge.node.json.Json;
 import dev.converge.node.telemetry.ReadingCursor;
 import dev.converge.node.telemetry.TelemetryQuery;
@@ -27,10 +29,6 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.apache.pekko.NotUsed;
-import org.apache.pekko.http.javadsl.model.ContentType;
-import org.apache.pekko.http.javadsl.model.ContentTypes;
-import org.apache.pekko.http.javadsl.model.HttpEntities;
-import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
@@ -44,7 +42,7 @@ final class TelemetryRoutes {
   private final TelemetryService telemetry;
   private final Executor blocking;
 
-  private record Format(ContentType media, String header, Function<JsonNode, String> line) {
+  private record Format(String media, String header, Function<JsonNode, String> line) {
     ByteString page(List<ObjectNode> readings) {
       return ByteString.fromString(readings.stream().map(line).collect(Collectors.joining()));
     }
@@ -101,8 +99,8 @@ final class TelemetryRoutes {
             cursor -> cursor.next().map(format::page),
             ReadingCursor::close);
     return HttpResponse.create()
-        .withEntity(
-            HttpEntities.createChunked(
+        .withBody(
+            Body.chunked(
                 format.media(),
                 Source.single(ByteString.fromString(format.header()))
                     .concat(pages)
@@ -121,7 +119,7 @@ final class TelemetryRoutes {
             "fields", "'fields' must have at most " + MAX_FIELDS + " names, without duplicates");
       }
       String mark = call.query("bom", "false").equals("true") ? "\uFEFF" : "";
-      return new Format(ContentTypes.TEXT_CSV_UTF8, mark + csv.header(), csv::row);
+      return new Format("text/csv; charset=UTF-8", mark + csv.header(), csv::row);
     }
     if (!name.equals("jsonl")) {
       throw Problem.badParameter("format", "'format' must be jsonl or csv");
@@ -130,7 +128,7 @@ final class TelemetryRoutes {
       throw Problem.badParameter("fields", "'fields' requires format=csv");
     }
     return new Format(
-        Responses.NDJSON,
+        MediaTypes.NDJSON,
         "",
         reading -> new String(Json.show(reading), StandardCharsets.UTF_8) + "\n");
   }

@@ -21,6 +21,7 @@ import dev.converge.node.http.UnderReplicatedWrite;
 import dev.converge.node.http.auth.ScopeCheck;
 import dev.converge.node.http.entity.EntityWrites.Execution;
 import dev.converge.node.http.entity.GuardedWrites.Result;
+import dev.converge.node.http.message.HttpResponse;
 import dev.converge.node.http.rules.RuleCheck;
 import dev.converge.node.json.Fields;
 import dev.converge.node.json.Json;
@@ -46,7 +47,6 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
-import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.jspecify.annotations.Nullable;
 
 /** Serves {@code POST /v1/batch}: commands to several entities, of which all or none are stored. */

@@ -16,6 +16,7 @@ import dev.converge.node.http.Responses;
 import dev.converge.node.http.Router;
 import dev.converge.node.http.UnderReplicatedWrite;
 import dev.converge.node.http.auth.ScopeCheck;
+import dev.converge.node.http.message.HttpResponse;
 import dev.converge.node.http.rules.RuleCheck;
 import dev.converge.node.json.Fields;
 import dev.converge.node.json.Json;
@@ -32,7 +33,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /**
  * {@code /v1/conflicts}: lists escalated conflicts, and accepts decisions on them.

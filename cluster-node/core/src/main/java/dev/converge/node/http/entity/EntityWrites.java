@@ -17,6 +17,7 @@ import dev.converge.node.http.Responses;
 import dev.converge.node.http.UnderReplicatedWrite;
 import dev.converge.node.http.auth.ScopeCheck;
 import dev.converge.node.http.entity.GuardedWrites.Result;
+import dev.converge.node.http.message.HttpResponse;
 import dev.converge.node.http.rules.RuleCheck;
 import dev.converge.node.json.Fields;
 import dev.converge.node.json.Json;
@@ -41,7 +42,6 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.jspecify.annotations.Nullable;
 
 /** Runs commands on entities, singly or in bulk. {@link BatchRoute} runs all-or-nothing batches. */

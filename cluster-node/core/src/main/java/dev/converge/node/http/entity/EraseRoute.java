@@ -8,6 +8,7 @@ import dev.converge.node.http.HostedTypes;
 import dev.converge.node.http.Problem;
 import dev.converge.node.http.ProblemType;
 import dev.converge.node.http.Responses;
+import dev.converge.node.http.message.HttpResponse;
 import dev.converge.node.http.rules.RuleCheck;
 import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Fields;
@@ -18,7 +19,6 @@ import dev.converge.pekko.wire.Keys;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /** Serves {@code POST /v1/entities/TYPE/ID/erase}. */
 final class EraseRoute {

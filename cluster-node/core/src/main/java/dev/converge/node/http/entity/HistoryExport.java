@@ -1,7 +1,9 @@
 package dev.converge.node.http.entity;
 
 import dev.converge.node.history.HistoryFile;
-import dev.converge.node.http.Responses;
+import dev.converge.node.http.message.Body;
+import dev.converge.node.http.message.HttpResponse;
+import dev.converge.node.http.message.MediaTypes;
 import dev.converge.pekko.wire.LogEntry;
 import dev.converge.pekko.wire.LogRow;
 import java.util.List;
@@ -11,8 +13,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import org.apache.pekko.NotUsed;
-import org.apache.pekko.http.javadsl.model.HttpEntities;
-import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.japi.Pair;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
@@ -67,8 +67,7 @@ final class HistoryExport {
                       .concat(
                           Source.unfoldAsync(
                               new Sent(0, 0, false), sent -> next(rows, key, sent, first)));
-              return HttpResponse.create()
-                  .withEntity(HttpEntities.createChunked(Responses.NDJSON, lines));
+              return HttpResponse.create().withBody(Body.chunked(MediaTypes.NDJSON, lines));
             });
   }
 

@@ -10,6 +10,7 @@ import dev.converge.node.http.Call;
 import dev.converge.node.http.Problem;
 import dev.converge.node.http.Responses;
 import dev.converge.node.http.Router;
+import dev.converge.node.http.message.HttpResponse;
 import dev.converge.node.json.Fields;
 import dev.converge.node.json.Json;
 import dev.converge.pekko.EntityKey;
@@ -21,7 +22,6 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.UnaryOperator;
-import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /** {@code /v1/hooks}: lists, retries and skips the failing hooks and reactions of this node. */
 public final class HookRoutes {

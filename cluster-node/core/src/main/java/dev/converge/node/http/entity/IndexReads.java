@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.node.http.Call;
 import dev.converge.node.http.Problem;
 import dev.converge.node.http.Responses;
+import dev.converge.node.http.message.HttpResponse;
 import dev.converge.node.http.rules.RuleCheck;
 import dev.converge.node.index.Candidates;
 import dev.converge.node.index.IndexBuildingException;
@@ -22,7 +23,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
-import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /** Queries of secondary indexes, and the description of a type's indexes. */
 final class IndexReads {

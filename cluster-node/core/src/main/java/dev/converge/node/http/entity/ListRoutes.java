@@ -7,6 +7,7 @@ import dev.converge.node.http.Call;
 import dev.converge.node.http.HostedTypes;
 import dev.converge.node.http.Responses;
 import dev.converge.node.http.Router;
+import dev.converge.node.http.message.HttpResponse;
 import dev.converge.node.http.rules.RuleCheck;
 import dev.converge.node.index.IndexCount;
 import dev.converge.node.json.Json;
@@ -16,7 +17,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
-import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /** The routes that list entities, by id or by a secondary index, and the indexes of a type. */
 public final class ListRoutes {

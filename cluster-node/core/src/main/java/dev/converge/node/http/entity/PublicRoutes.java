@@ -11,6 +11,7 @@ import dev.converge.node.http.Problem;
 import dev.converge.node.http.Responses;
 import dev.converge.node.http.RoutePaths;
 import dev.converge.node.http.Router;
+import dev.converge.node.http.message.HttpResponse;
 import dev.converge.node.http.rules.ReadableEntities;
 import dev.converge.node.http.rules.Readers;
 import dev.converge.node.http.rules.RuleCheck;
@@ -21,7 +22,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
-import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /**
  * {@code /v1/public}: the entities whose readers include {@code public}, by id or by their parent.

@@ -9,6 +9,7 @@ import dev.converge.node.http.HostedTypes;
 import dev.converge.node.http.Responses;
 import dev.converge.node.http.Router;
 import dev.converge.node.http.auth.ScopeCheck;
+import dev.converge.node.http.message.HttpResponse;
 import dev.converge.node.http.rules.RuleCheck;
 import dev.converge.node.json.Json;
 import dev.converge.node.security.access.AccessRules;
@@ -22,7 +23,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /** Tells an operator who can read an entity, and why. */
 final class ReaderRoutes {

@@ -15,6 +15,8 @@ import dev.converge.node.http.Call;
 import dev.converge.node.http.Problem;
 import dev.converge.node.http.entity.EntityWrites.Done;
 import dev.converge.node.http.forwarding.Forwarding;
+import dev.converge.node.http.message.HttpResponse;
+import dev.converge.node.http.message.MediaTypes;
 import dev.converge.node.json.Json;
 import dev.converge.pekko.SessionToken;
 import dev.converge.pekko.partition.PartitionLayout;
@@ -26,8 +28,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.IntFunction;
-import org.apache.pekko.http.javadsl.model.ContentTypes;
-import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /**
  * A batch of commands on a worker. The host of each partition receives the batch with null in place
@@ -120,8 +120,7 @@ final class SplitBatch {
       out.writeBytes(Json.show(shown(done))).writeBoolean(done.late());
       out.writeString(token == null ? "" : token.text());
     }
-    return HttpResponse.create()
-        .withEntity(ContentTypes.APPLICATION_OCTET_STREAM, out.toByteArray());
+    return HttpResponse.create().withBody(MediaTypes.OCTET_STREAM, out.toByteArray());
   }
 
   private static JsonNode shown(Done done) {

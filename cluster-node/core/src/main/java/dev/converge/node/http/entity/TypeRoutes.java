@@ -7,6 +7,7 @@ import dev.converge.node.http.HostedTypes;
 import dev.converge.node.http.Problem;
 import dev.converge.node.http.Responses;
 import dev.converge.node.http.Router;
+import dev.converge.node.http.message.HttpResponse;
 import dev.converge.node.http.server.TypeSchemas;
 import dev.converge.node.json.Json;
 import dev.converge.node.security.access.AccessRules;
@@ -14,7 +15,6 @@ import dev.converge.node.store.StoreType;
 import dev.converge.pekko.EntityType;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /** Serves {@code /v1/types}: the commands or operations of each type, with their fields. */
 public final class TypeRoutes {

@@ -2,10 +2,10 @@ package dev.converge.node.http.files;
 
 import dev.converge.node.http.Problem;
 import dev.converge.node.http.ProblemType;
+import dev.converge.node.http.message.HttpHeader;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 
 /** A part of a file, as requested by the header {@code Range} (RFC 9110, section 14). */
 record ByteRange(long start, long length) {
@@ -40,7 +40,7 @@ record ByteRange(long start, long length) {
       throw new Problem(
               ProblemType.RANGE_NOT_SATISFIABLE,
               "the requested range is outside the file's " + size + " bytes")
-          .withHeader(RawHeader.create("Content-Range", "bytes */" + size));
+          .withHeader(new HttpHeader("Content-Range", "bytes */" + size));
     }
     return Optional.of(new ByteRange(start, end - start));
   }

@@ -14,6 +14,8 @@ import dev.converge.node.http.ProblemType;
 import dev.converge.node.http.Responses;
 import dev.converge.node.http.RoutePaths;
 import dev.converge.node.http.Router;
+import dev.converge.node.http.message.HttpHeader;
+import dev.converge.node.http.message.HttpResponse;
 import dev.converge.node.http.rules.RuleCheck;
 import dev.converge.node.http.server.RouteContext;
 import dev.converge.node.http.server.RouteGroup;
@@ -23,9 +25,6 @@ import dev.converge.pekko.threads.Failures;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.apache.pekko.http.javadsl.model.HttpHeader;
-import org.apache.pekko.http.javadsl.model.HttpResponse;
-import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 
 /**
  * Uploads and downloads of attachments. Both need the right to read the entity, except that the
@@ -172,7 +171,7 @@ public final class FileApi implements RouteGroup {
   }
 
   private static HttpHeader offset(long offset) {
-    return RawHeader.create(OFFSET, Long.toString(offset));
+    return new HttpHeader(OFFSET, Long.toString(offset));
   }
 
   private static Throwable problemOf(Throwable error) {

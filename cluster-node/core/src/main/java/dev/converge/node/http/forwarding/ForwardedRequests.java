@@ -6,6 +6,8 @@ import dev.converge.node.http.Problem;
 import dev.converge.node.http.Router;
 import dev.converge.node.http.admission.AdmissionControl;
 import dev.converge.node.http.admission.AdmissionTicket;
+import dev.converge.node.http.message.HttpRequest;
+import dev.converge.node.http.message.HttpResponse;
 import dev.converge.pekko.PartitionUnavailableException;
 import dev.converge.pekko.region.Region;
 import dev.converge.pekko.region.Region.Delivery;
@@ -15,8 +17,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.apache.pekko.http.javadsl.model.HttpRequest;
-import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /**
  * Serves the requests that other workers forward to this host. The receiving worker has applied the

@@ -8,6 +8,8 @@ import dev.converge.node.http.ProblemType;
 import dev.converge.node.http.RequestSpans;
 import dev.converge.node.http.Router;
 import dev.converge.node.http.Workload;
+import dev.converge.node.http.message.HttpHeader;
+import dev.converge.node.http.message.HttpResponse;
 import dev.converge.node.json.Json;
 import dev.converge.pekko.partition.PartitionLayout;
 import dev.converge.pekko.region.CallException;
@@ -21,9 +23,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import org.apache.pekko.http.javadsl.model.AttributeKey;
-import org.apache.pekko.http.javadsl.model.HttpHeader;
-import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,9 +31,6 @@ import org.jspecify.annotations.Nullable;
  * ForwardedRequests}. On a node without a region, every request runs locally. Thread-safe.
  */
 public final class Forwarding {
-  private static final AttributeKey<Router.Route> ROUTE =
-      AttributeKey.create("converge-route", Router.Route.class);
-
   /** For a node that is not a worker. */
   public static final Forwarding NONE = new Forwarding(null);
 
@@ -122,7 +118,7 @@ public final class Forwarding {
       Worker worker, Router.Route route, HostedAt at, Call call) {
     int partition = at.partition(call);
     if (partition == HostedAt.HERE) {
-      return route.handler().handle(call.with(ROUTE, route));
+      return route.handler().handle(call.of(route));
     }
     Optional<Region.Hold> hold = worker.region().hold(partition);
     if (hold.isPresent()) {
@@ -151,7 +147,7 @@ public final class Forwarding {
    */
   public CompletionStage<Reply> send(Call call, int partition, byte[] body, boolean isRepeatable) {
     Worker own = Objects.requireNonNull(worker, "this node is not a worker");
-    Router.Route route = call.request().getAttribute(ROUTE).orElseThrow();
+    Router.Route route = call.route().orElseThrow();
     return call(own, route, call, partition, body, isRepeatable).thenApply(Reply::new);
   }
 

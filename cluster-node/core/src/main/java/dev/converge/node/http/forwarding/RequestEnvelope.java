@@ -2,6 +2,8 @@ package dev.converge.node.http.forwarding;
 
 import dev.converge.node.http.Call;
 import dev.converge.node.http.Router;
+import dev.converge.node.http.message.HttpHeader;
+import dev.converge.node.http.message.HttpRequest;
 import dev.converge.node.json.Json;
 import dev.converge.node.security.access.Principal;
 import dev.converge.node.security.access.PrincipalJson;
@@ -9,13 +11,9 @@ import dev.converge.pekko.remote.Wire;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import org.apache.pekko.http.javadsl.model.HttpHeader;
-import org.apache.pekko.http.javadsl.model.HttpMethods;
-import org.apache.pekko.http.javadsl.model.HttpRequest;
-import org.apache.pekko.http.javadsl.model.headers.RawHeader;
-import org.apache.pekko.util.ByteString;
 
 /**
  * An authorized request on its way to the host of its partition. The deadline travels with the call
@@ -55,25 +53,26 @@ record RequestEnvelope(
           "cookie",
           "sec-websocket-protocol",
           "content-encoding",
-          "timeout-access",
-          "tls-session-info",
-          "remote-address");
+          "content-type",
+          "content-length",
+          "transfer-encoding");
 
   static RequestEnvelope of(Call call, Router.Route route, Map<String, String> trace, byte[] body) {
     Map<String, String> headers = new HashMap<>();
-    for (HttpHeader header : call.request().getHeaders()) {
-      if (!OMITTED.contains(header.lowercaseName())) {
-        headers.merge(header.lowercaseName(), header.value(), (one, two) -> one + ", " + two);
+    for (HttpHeader header : call.request().headers()) {
+      String name = header.name().toLowerCase(Locale.ROOT);
+      if (!OMITTED.contains(name)) {
+        headers.merge(name, header.value(), (one, two) -> one + ", " + two);
       }
     }
     return new RequestEnvelope(
         route.method(),
         route.pattern(),
-        call.request().getUri().toRelative().toString(),
+        call.request().target().text(),
         call.path(),
         call.query(),
         headers,
-        call.request().entity().getContentType().toString(),
+        call.request().mediaType(),
         call.who(),
         call.share().caller(),
         trace,
@@ -82,10 +81,8 @@ record RequestEnvelope(
 
   HttpRequest request() {
     List<HttpHeader> all = new ArrayList<>();
-    headers.forEach((name, value) -> all.add(RawHeader.create(name, value)));
-    return HttpRequest.create(uri)
-        .withMethod(HttpMethods.lookup(method).orElseThrow())
-        .addHeaders(all)
-        .withEntity(ResponseEnvelope.contentType(contentType), ByteString.fromArrayUnsafe(body));
+    headers.forEach((name, value) -> all.add(new HttpHeader(name, value)));
+    all.add(new HttpHeader("Content-Type", contentType));
+    return HttpRequest.of(method, uri).addHeaders(all).withContent(body);
   }
 }

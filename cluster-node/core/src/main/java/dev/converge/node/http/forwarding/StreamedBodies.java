@@ -2,6 +2,8 @@ package dev.converge.node.http.forwarding;
 
 import dev.converge.node.http.StreamEnd;
 import dev.converge.node.http.listener.HttpListener;
+import dev.converge.node.http.message.Body;
+import dev.converge.node.http.message.HttpResponse;
 import dev.converge.pekko.region.Region;
 import dev.converge.pekko.region.Region.Delivery;
 import dev.converge.pekko.remote.Empty;
@@ -21,8 +23,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.http.javadsl.model.HttpEntity;
-import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.japi.Pair;
 import org.apache.pekko.stream.Attributes;
 import org.apache.pekko.stream.Materializer;
@@ -74,15 +74,14 @@ public final class StreamedBodies {
 
   /** Returns a response with its whole body if that is in memory, or with the first piece. */
   CompletionStage<ResponseEnvelope> begin(HttpResponse response, String caller) {
-    if (response.entity() instanceof HttpEntity.Strict whole) {
-      return CompletableFuture.completedFuture(
-          ResponseEnvelope.of(response, whole.getData().toArrayUnsafe(), "", ""));
+    if (response.body() instanceof Body.Strict whole) {
+      return CompletableFuture.completedFuture(ResponseEnvelope.of(response, whole.data(), "", ""));
     }
     String id = UUID.randomUUID().toString();
     SinkQueueWithCancel<ByteString> pieces =
         response
-            .entity()
-            .getDataBytes()
+            .body()
+            .bytes()
             .groupedWeighted(PIECE, bytes -> (long) bytes.size())
             .map(all -> all.stream().reduce(ByteString.emptyByteString(), ByteString::concat))
             .runWith(

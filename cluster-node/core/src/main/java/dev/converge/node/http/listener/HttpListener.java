@@ -1,43 +1,43 @@
 package dev.converge.node.http.listener;
 
+import dev.converge.node.http.message.HttpRequest;
+import dev.converge.node.http.message.HttpResponse;
 import dev.converge.pekko.threads.Materializers;
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.AdaptiveRecvByteBufAllocator;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.ChannelPipeline;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.ServerChannelRecvByteBufAllocator;
+import io.netty.channel.socket.SocketChannel;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.handler.codec.http.HttpResponseEncoder;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.handler.timeout.IdleStateHandler;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BooleanSupplier;
-import java.util.function.Function;
-import java.util.function.IntConsumer;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
-import org.apache.pekko.Done;
-import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.ActorSystem;
-import org.apache.pekko.http.javadsl.model.AttributeKeys;
-import org.apache.pekko.http.javadsl.model.HttpRequest;
-import org.apache.pekko.http.javadsl.model.HttpResponse;
-import org.apache.pekko.http.javadsl.model.RemoteAddress;
-import org.apache.pekko.http.scaladsl.Http;
-import org.apache.pekko.http.scaladsl.settings.ServerSettings;
-import org.apache.pekko.stream.Attributes;
 import org.apache.pekko.stream.Materializer;
-import org.apache.pekko.stream.TLSProtocol.SslTlsInbound;
-import org.apache.pekko.stream.TLSProtocol.SslTlsOutbound;
-import org.apache.pekko.stream.javadsl.BidiFlow;
-import org.apache.pekko.stream.javadsl.Flow;
-import org.apache.pekko.stream.javadsl.Sink;
-import org.apache.pekko.stream.javadsl.Source;
-import org.apache.pekko.stream.javadsl.TLSPlacebo;
-import org.apache.pekko.stream.javadsl.Tcp;
-import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
-import scala.Option;
 
 /**
- * Connects Pekko's TCP and HTTP layers, with the settings in {@code pekko.http.server}. Pekko's
- * server builder does the same, but cannot include {@link TlsStage}. Thread-safe.
+ * Accepts connections, and passes their requests to a handler. Each connection stays on one of a
+ * few threads, which reads, decrypts, parses and writes without a hand-off. Thread-safe.
  */
 public final class HttpListener {
   private static final String DISPATCHER = "converge-http-dispatcher";
@@ -48,66 +48,130 @@ public final class HttpListener {
   /** The time for a request that arrives just as its idle connection is displaced. */
   private static final Duration LAST_REQUEST = Duration.ofMinutes(1);
 
-  private final Function<HttpRequest, CompletionStage<HttpResponse>> handler;
-  private final IntConsumer connections;
-  private final BooleanSupplier isFull;
-  private final BidiFlow<HttpResponse, ByteString, ByteString, HttpRequest, NotUsed> protocol;
-  private final Attributes lateCancellation;
+  /** Bounds the input that a connection holds while it is not being read. */
+  private static final int MAX_READ = 32 << 10;
+
+  /** The server's side of a listener. It is called on connection threads, and must not block. */
+  public interface Handler {
+    /** Serves a request; the result must not fail. */
+    CompletionStage<HttpResponse> handle(HttpRequest request);
+
+    /** Returns the response to a request that was not served within the request timeout. */
+    HttpResponse timedOut(HttpRequest request);
+
+    /** Returns the response to what is not a valid request. */
+    HttpResponse malformed(int status, String title, String detail);
+
+    /** Receives 1 when a connection begins to speak HTTP, and -1 when it stops. */
+    void opened(int more);
+
+    /** Returns whether a new connection must displace an idle one. */
+    boolean isFull();
+  }
+
+  /** What all connections of a listener use. */
+  record Shared(ListenerSettings settings, Handler handler, ResponseWriter writer) {}
+
+  private final Shared shared;
+  private final Optional<Supplier<SSLEngine>> tls;
   private final Materializer materializer;
-  private final Set<ExchangeStage> open = ConcurrentHashMap.newKeySet();
-  private final Tcp.ServerBinding binding;
+  private final Set<Connection> open = ConcurrentHashMap.newKeySet();
+
+  /** The accepted connections that count against the limit; changed on the acceptor's thread. */
+  private final AtomicInteger accepted = new AtomicInteger();
+
+  /** Separate, so that new connections do not wait for those that are being served. */
+  private final EventLoopGroup acceptor = threads("converge-http-accept", 1);
+
+  private final EventLoopGroup workers =
+      threads("converge-http", Math.max(1, Runtime.getRuntime().availableProcessors() / 2));
+
+  private final Channel server;
   private volatile @Nullable Duration stoppingWithin;
 
   /**
    * Listens.
    *
+   * @param system has the settings, runs streamed bodies, and ends the threads when it terminates
    * @param tls makes an engine for each connection; empty for plain HTTP
-   * @param handler gets requests with the client's address as an attribute
-   * @param connections receives 1 when a connection begins to speak HTTP, and -1 when it stops
-   * @param isFull returns whether a new connection must displace an idle one
-   * @throws java.util.concurrent.CompletionException if the port is taken
+   * @throws IOException if the port is taken
    */
   public HttpListener(
-      ActorSystem system,
-      String host,
-      int port,
-      Optional<Supplier<SSLEngine>> tls,
-      Function<HttpRequest, CompletionStage<HttpResponse>> handler,
-      IntConsumer connections,
-      BooleanSupplier isFull) {
-    ServerSettings settings = ServerSettings.apply(system.settings().config());
-    this.handler = handler;
-    this.connections = connections;
-    this.isFull = isFull;
-    this.protocol =
-        http(system, settings, tls.isPresent()).atop(encryption(tls)).atop(idleTimeout(settings));
-    // Pekko's layer relies on this: a cancellation must not overtake the last response.
+      ActorSystem system, String host, int port, Optional<Supplier<SSLEngine>> tls, Handler handler)
+      throws IOException {
+    ListenerSettings settings = ListenerSettings.of(system.settings().config());
+    this.tls = tls;
     this.materializer = materializer(system);
-    this.lateCancellation =
-        Attributes.apply(
-            new Attributes.CancellationStrategy(
-                Attributes.cancellationStrategyAfterDelay(
-                    settings.streamCancellationDelay(),
-                    Attributes.cancellationStrategyFailStage())));
-    this.binding =
-        Tcp.get(system)
-            .bind(
-                host,
-                port,
-                settings.backlog(),
-                settings.getSocketOptions(),
-                false,
-                Optional.empty())
-            .mapAsyncUnordered(settings.maxConnections(), this::serveAsync)
-            .to(Sink.ignore())
-            .run(materializer)
-            .toCompletableFuture()
-            .join();
+    this.shared =
+        new Shared(settings, handler, new ResponseWriter(settings.serverHeader(), materializer));
+    ChannelFuture bound = bootstrap(settings).bind(host, port).awaitUninterruptibly();
+    if (!bound.isSuccess()) {
+      endThreads();
+      throw bound.cause() instanceof IOException e ? e : new IOException(bound.cause());
+    }
+    this.server = bound.channel();
+    system.registerOnTermination((Runnable) this::endThreads);
+    server.config().setAutoRead(true);
+  }
+
+  /** The replacement of this class is not in Netty 4.1, which an application may have selected. */
+  @SuppressWarnings("deprecation")
+  private static EventLoopGroup threads(String name, int count) {
+    return new io.netty.channel.nio.NioEventLoopGroup(count, new DefaultThreadFactory(name, true));
+  }
+
+  private ServerBootstrap bootstrap(ListenerSettings settings) {
+    ServerBootstrap bootstrap =
+        new ServerBootstrap()
+            .group(acceptor, workers)
+            .channel(NioServerSocketChannel.class)
+            .option(ChannelOption.SO_BACKLOG, settings.backlog())
+            .option(ChannelOption.AUTO_READ, false)
+            .handler(new Acceptance())
+            .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
+            .childHandler(
+                new ChannelInitializer<SocketChannel>() {
+                  @Override
+                  protected void initChannel(SocketChannel channel) {
+                    serve(channel);
+                  }
+                });
+    settings
+        .socketOptions()
+        .forEach((name, value) -> bootstrap.childOption(ChannelOption.valueOf(name), value));
+    return bootstrap;
+  }
+
+  /** Leaves connections beyond the limit in the backlog of the operating system. */
+  private final class Acceptance extends ChannelInboundHandlerAdapter {
+    @Override
+    public void handlerAdded(ChannelHandlerContext context) {
+      context
+          .channel()
+          .config()
+          .setRecvByteBufAllocator(new ServerChannelRecvByteBufAllocator().maxMessagesPerRead(1));
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object connection) {
+      count(1);
+      context.fireChannelRead(connection);
+    }
+  }
+
+  private void count(int more) {
+    server.config().setAutoRead(accepted.addAndGet(more) < shared.settings().maxConnections());
+  }
+
+  private void release() {
+    if (!acceptor.isShuttingDown()) {
+      acceptor.execute(() -> count(-1));
+    }
   }
 
   /**
-   * Creates a materializer on the threads of connections. They are not those of entities, so that
-   * probes and refusals do not queue behind commands.
+   * Creates a materializer on the threads of streamed bodies. They are not those of entities, so
+   * that probes and refusals do not queue behind commands.
    */
   public static Materializer materializer(ActorSystem system) {
     return system.dispatchers().hasDispatcher(DISPATCHER)
@@ -115,43 +179,66 @@ public final class HttpListener {
         : Materializer.matFromSystem(system);
   }
 
-  /** Returns the layer of the Scala API, as only that can be told that the scheme is https. */
-  @SuppressWarnings("unchecked") // Each message of the Java API is one of the Scala API.
-  private static BidiFlow<HttpResponse, SslTlsOutbound, SslTlsInbound, HttpRequest, NotUsed> http(
-      ActorSystem system, ServerSettings settings, boolean isEncrypted) {
-    BidiFlow<?, ?, ?, ?, ?> layer =
-        Http.apply(system)
-            .serverLayer(settings, Option.empty(), system.log(), isEncrypted)
-            .asJava();
-    return (BidiFlow<HttpResponse, SslTlsOutbound, SslTlsInbound, HttpRequest, NotUsed>) layer;
+  private void serve(SocketChannel channel) {
+    if (shared.handler().isFull() && !displaceIdle()) {
+      channel.close();
+      release();
+      return;
+    }
+    ListenerSettings settings = shared.settings();
+    channel.config().setRecvByteBufAllocator(new AdaptiveRecvByteBufAllocator(64, 2048, MAX_READ));
+    SslHandler encryption = tls.map(engines -> encryption(engines.get())).orElse(null);
+    Connection connection = new Connection(channel, encryption);
+    ChannelPipeline pipeline = channel.pipeline();
+    pipeline.addLast(
+        new IdleStateHandler(0, 0, settings.idleTimeout().toNanos(), TimeUnit.NANOSECONDS),
+        connection);
+    if (encryption != null) {
+      pipeline.addLast(encryption);
+    }
+    if (settings.hasHttp2()) {
+      pipeline.addLast(new Http2(connection, shared));
+    } else {
+      speakHttp1(pipeline, connection, shared);
+    }
+    open.add(connection);
+    shared.handler().opened(1);
+    connection
+        .over()
+        .thenRun(
+            () -> {
+              open.remove(connection);
+              shared.handler().opened(-1);
+              release();
+            });
+    Duration limit = stoppingWithin;
+    if (limit != null) {
+      connection.closeWithin(limit);
+    }
   }
 
-  private static BidiFlow<SslTlsOutbound, ByteString, ByteString, SslTlsInbound, NotUsed>
-      encryption(Optional<Supplier<SSLEngine>> tls) {
-    return tls.isPresent()
-        ? BidiFlow.fromGraph(new TlsStage(tls.get()))
-        : TLSPlacebo.getInstance().asScala().asJava();
+  private SslHandler encryption(SSLEngine engine) {
+    if (shared.settings().hasHttp2()) {
+      Http2.offer(engine);
+    }
+    // The key exchange takes milliseconds, for which no other connection should wait.
+    SslHandler handler = new SslHandler(engine, materializer.executionContext()::execute);
+    handler.setHandshakeTimeoutMillis(0); // a device on a poor link has until the idle timeout
+    return handler;
   }
 
-  private static BidiFlow<ByteString, ByteString, ByteString, ByteString, NotUsed> idleTimeout(
-      ServerSettings settings) {
-    var limit = settings.timeouts().idleTimeout();
-    return limit.isFinite()
-        ? BidiFlow.bidirectionalIdleTimeout(Duration.ofNanos(limit.toNanos()))
-        : BidiFlow.identity();
-  }
-
-  /** Building a connection's stream takes longer than accepting the next one. */
-  private CompletionStage<Done> serveAsync(Tcp.IncomingConnection socket) {
-    return CompletableFuture.supplyAsync(() -> serve(socket), materializer.executionContext())
-        .thenCompose(Function.identity());
+  static void speakHttp1(ChannelPipeline pipeline, Connection connection, Shared shared) {
+    pipeline.addLast(
+        RequestHeads.decoder(shared.settings()),
+        new HttpResponseEncoder(),
+        new Exchanges(connection, shared));
   }
 
   /** Closes the connection that has been idle longest; returns false if none is idle. */
   private boolean displaceIdle() {
-    ExchangeStage oldest = null;
+    Connection oldest = null;
     long since = System.nanoTime() - MIN_IDLE.toNanos();
-    for (ExchangeStage connection : open) {
+    for (Connection connection : open) {
       long idleSince = connection.idleSince();
       if (idleSince < since) {
         oldest = connection;
@@ -159,48 +246,33 @@ public final class HttpListener {
       }
     }
     if (oldest != null) {
-      var unused = oldest.close(LAST_REQUEST);
+      oldest.closeWithin(LAST_REQUEST);
     }
     return oldest != null;
   }
 
-  private CompletionStage<Done> serve(Tcp.IncomingConnection socket) {
-    if (isFull.getAsBoolean() && !displaceIdle()) {
-      Source.<ByteString>empty().via(socket.flow()).to(Sink.cancelled()).run(materializer);
-      return CompletableFuture.completedFuture(Done.done());
-    }
-    RemoteAddress client = RemoteAddress.create(socket.remoteAddress());
-    ExchangeStage exchanges =
-        new ExchangeStage(
-            request -> handler.apply(request.addAttribute(AttributeKeys.remoteAddress, client)));
-    open.add(exchanges);
-    connections.accept(1);
-    Duration limit = stoppingWithin;
-    if (limit != null) {
-      var unused = exchanges.close(limit);
-    }
-    Flow.fromGraph(exchanges)
-        .join(protocol)
-        .join(socket.flow())
-        .addAttributes(lateCancellation)
-        .run(materializer);
-    return exchanges
-        .ended()
-        .whenComplete(
-            (done, never) -> {
-              open.remove(exchanges);
-              connections.accept(-1);
-            });
-  }
-
-  /** Stops taking connections, closes idle ones, and gives running requests {@code limit}. */
+  /**
+   * Stops taking connections, closes idle ones, and gives running requests {@code limit}. Their
+   * responses are still being sent afterwards, until the actor system terminates.
+   */
   public CompletionStage<?> stop(Duration limit) {
     stoppingWithin = limit;
-    return binding
-        .unbind()
-        .thenCompose(
-            unbound ->
-                CompletableFuture.allOf(
-                    open.stream().map(one -> one.close(limit)).toArray(CompletableFuture[]::new)));
+    if (workers.isShuttingDown()) {
+      return CompletableFuture.allOf();
+    }
+    // The port is free only once the selector has dropped its channel.
+    CompletableFuture<Void> unbound = new CompletableFuture<>();
+    acceptor.shutdownGracefully(0, 0, TimeUnit.SECONDS).addListener(done -> unbound.complete(null));
+    return unbound.thenCompose(
+        done -> {
+          open.forEach(connection -> connection.closeWithin(limit));
+          return CompletableFuture.allOf(
+              open.stream().map(Connection::over).toArray(CompletableFuture[]::new));
+        });
+  }
+
+  private void endThreads() {
+    acceptor.shutdownGracefully(0, 0, TimeUnit.SECONDS);
+    workers.shutdownGracefully(0, 0, TimeUnit.SECONDS);
   }
 }

@@ -1,4 +1,4 @@
-/** The socket side of the HTTP server: accepting connections, TLS, and closing them in order. */
+/** The transport of the HTTP server, on Netty: HTTP/1.1, HTTP/2, WebSockets and TLS. */
 @NullMarked
 package dev.converge.node.http.listener;
 

@@ -170,7 +170,7 @@ public final class HttpApi {
     return watch;
   }
 
-  /** Returns the connection limit to configure in Pekko HTTP. */
+  /** Returns the connection limit of the listener. */
   public static int connections(NodeConfig config) {
     return ConnectionLimits.connections(config.httpAccess().maxStreams())
         + config.edge().maxConnections();

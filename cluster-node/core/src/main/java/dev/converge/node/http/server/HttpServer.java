@@ -18,29 +18,25 @@ import dev.converge.node.http.auth.Audit;
 import dev.converge.node.http.auth.OriginGuard;
 import dev.converge.node.http.auth.RequestRates;
 import dev.converge.node.http.listener.HttpListener;
+import dev.converge.node.http.message.HttpRequest;
+import dev.converge.node.http.message.HttpResponse;
+import dev.converge.node.http.message.MediaTypes;
 import dev.converge.node.load.CallerQuota;
 import dev.converge.node.metrics.HttpMetrics;
 import dev.converge.node.security.access.Principal;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.List;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.http.javadsl.model.ContentType;
-import org.apache.pekko.http.javadsl.model.HttpEntity;
-import org.apache.pekko.http.javadsl.model.HttpRequest;
-import org.apache.pekko.http.javadsl.model.HttpResponse;
-import org.apache.pekko.http.javadsl.model.headers.TimeoutAccess;
-import org.apache.pekko.http.scaladsl.model.IllegalUriException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -62,6 +58,9 @@ public final class HttpServer {
   private final UnaryOperator<HttpResponse> placement;
   private final RequestBody bodies;
   private final HttpListener listener;
+
+  /** Runs the handlers of small requests that may block or take long. */
+  private final Executor aside;
 
   /**
    * Listens.
@@ -92,9 +91,9 @@ public final class HttpServer {
     this.spans = spans;
     this.admission = admission;
     this.placement = placement;
+    this.aside = HttpListener.materializer(system.classicSystem()).executionContext();
     this.bodies =
         new RequestBody(
-            system,
             system.settings().config().getBytes("pekko.http.server.parsing.max-content-length"));
     try {
       this.listener =
@@ -103,17 +102,43 @@ public final class HttpServer {
               endpoint.host(),
               endpoint.port(),
               access.tlsEngines(),
-              this::handle,
-              connections::opened,
-              connections::isFull);
-    } catch (CompletionException e) {
+              new Requests());
+    } catch (IOException e) {
       throw new UncheckedIOException(
           "cannot listen for HTTP on "
               + endpoint
               + "; is another process using the port? Set converge.http.port to a free port",
-          e.getCause() instanceof IOException io
-              ? io
-              : new IOException(String.valueOf(e.getCause()), e));
+          e);
+    }
+  }
+
+  /** What the listener calls. */
+  private final class Requests implements HttpListener.Handler {
+    @Override
+    public CompletionStage<HttpResponse> handle(HttpRequest request) {
+      return HttpServer.this.handle(request);
+    }
+
+    @Override
+    public HttpResponse timedOut(HttpRequest request) {
+      String detail =
+          "the request timed out but may still complete; check its outcome before you retry";
+      return guard.share(request, new Problem(ProblemType.NO_ANSWER, detail).response());
+    }
+
+    @Override
+    public HttpResponse malformed(int status, String title, String detail) {
+      return Problem.plain(status, title, detail).response();
+    }
+
+    @Override
+    public void opened(int more) {
+      connections.opened(more);
+    }
+
+    @Override
+    public boolean isFull() {
+      return connections.isFull();
     }
   }
 
@@ -126,19 +151,12 @@ public final class HttpServer {
   private CompletionStage<HttpResponse> handle(HttpRequest request) {
     long start = System.nanoTime();
     metrics.began();
-    request
-        .getHeader(TimeoutAccess.class)
-        .ifPresent(
-            limit ->
-                limit
-                    .timeoutAccess()
-                    .updateHandler(late -> guard.share(late, timedOut().response())));
     AdmissionTicket ticket = admission.open();
     RequestState state = new RequestState();
     CompletionStage<HttpResponse> pending;
     try {
       guard.check(request);
-      Router.Match match = router.find(request.method().value(), segments(request));
+      Router.Match match = router.find(request.method(), request.target().segments());
       state.match = match;
       pending =
           access
@@ -161,7 +179,7 @@ public final class HttpServer {
         .whenComplete(
             (response, error) -> {
               ticket.close();
-              int status = error == null ? response.status().intValue() : 500;
+              int status = error == null ? response.status() : 500;
               long nanos = System.nanoTime() - start;
               Router.Match match = state.match;
               if (match == null) {
@@ -197,7 +215,10 @@ public final class HttpServer {
             bytes -> {
               Call call = new Call(request, match.path(), query, bytes, who, share, Set.of());
               if (isHere && bytes.length <= CallerQuota.SMALL_MESSAGE) {
-                return serve(match, call, ticket);
+                return match.route().workload().isQuick()
+                    ? serve(match, call, ticket)
+                    : CompletableFuture.supplyAsync(() -> serve(match, call, ticket), aside)
+                        .thenCompose(Function.identity());
               }
               // Parsing a batch would hold up the probes and refusals of other connections.
               ticket.queued(bytes.length);
@@ -216,62 +237,38 @@ public final class HttpServer {
         () -> spans.around(call.request(), match.route(), () -> match.handler().handle(call)));
   }
 
-  private static Problem timedOut() {
-    return new Problem(
-        ProblemType.NO_ANSWER,
-        "the request timed out but may still complete; check its outcome before you retry");
-  }
-
-  private static List<String> segments(HttpRequest request) {
-    try {
-      List<String> segments = new ArrayList<>();
-      request.getUri().pathSegments().forEach(segments::add);
-      return segments;
-    } catch (IllegalUriException e) {
-      throw unreadable(e);
-    }
-  }
-
   private static Map<String, String> query(HttpRequest request) {
-    if (request.getUri().rawQueryString().isEmpty()) {
+    if (request.target().query().isEmpty()) {
       return Map.of();
     }
-    try {
-      Map<String, String> values = new HashMap<>();
-      request
-          .getUri()
-          .query()
-          .toMultiMap()
-          .forEach(
-              (name, all) -> {
-                if (all.stream().distinct().count() > 1) {
-                  throw Problem.badParameter(
-                      name,
-                      "query parameter '"
-                          + name
-                          + "' must be given once, but appears "
-                          + all.size()
-                          + " times");
-                }
-                values.put(name, all.get(0));
-              });
-      return values;
-    } catch (IllegalUriException e) {
-      throw unreadable(e);
-    }
-  }
-
-  private static Problem unreadable(IllegalUriException e) {
-    return Problem.badRequest("invalid URI: " + e.getMessage());
+    Map<String, String> values = new HashMap<>();
+    request
+        .target()
+        .parameters()
+        .forEach(
+            (name, all) -> {
+              if (all.size() > 1 && new HashSet<>(all).size() > 1) {
+                throw Problem.badParameter(
+                    name,
+                    "query parameter '"
+                        + name
+                        + "' must be given once, but appears "
+                        + all.size()
+                        + " times");
+              }
+              values.put(name, all.get(0));
+            });
+    return values;
   }
 
   private static void checkContentType(HttpRequest request) {
-    HttpEntity entity = request.entity();
-    ContentType type = entity.getContentType();
-    String media = type.mediaType().toString();
-    boolean json = media.equals("application/json") || media.endsWith("+json");
-    boolean unnamed = media.equals("none/none") || media.equals("application/octet-stream");
-    if (request.method().value().equals("POST") && !entity.isKnownEmpty() && !json && !unnamed) {
+    if (!request.method().equals("POST") || request.content().length() == 0) {
+      return;
+    }
+    String media = request.mediaType();
+    if (!media.equals(MediaTypes.JSON)
+        && !media.endsWith("+json")
+        && !media.equals(MediaTypes.OCTET_STREAM)) {
       throw new Problem(
           ProblemType.UNSUPPORTED_MEDIA_TYPE,
           "send the header 'content-type: application/json', not " + media);

@@ -2,11 +2,10 @@ package dev.converge.node.http.server;
 
 import dev.converge.node.http.Problem;
 import dev.converge.node.http.ProblemType;
+import dev.converge.node.http.message.HttpHeader;
+import dev.converge.node.http.message.HttpRequest;
+import dev.converge.node.http.message.HttpResponse;
 import java.util.UUID;
-import org.apache.pekko.http.javadsl.model.HttpHeader;
-import org.apache.pekko.http.javadsl.model.HttpRequest;
-import org.apache.pekko.http.javadsl.model.HttpResponse;
-import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 
 /**
  * The id of one process run of the node. Its {@code RequestMemory} ends with the run, so a client
@@ -16,7 +15,7 @@ import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 final class NodeRun {
   static final String HEADER = "Converge-Run";
 
-  private final HttpHeader header = RawHeader.create(HEADER, UUID.randomUUID().toString());
+  private final HttpHeader header = new HttpHeader(HEADER, UUID.randomUUID().toString());
 
   /**
    * Accepts a request that names this run or none.

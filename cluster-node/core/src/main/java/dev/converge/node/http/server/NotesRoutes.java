@@ -8,13 +8,10 @@ import dev.converge.node.http.Access;
 import dev.converge.node.http.Call;
 import dev.converge.node.http.Router;
 import dev.converge.node.http.StaticFiles;
+import dev.converge.node.http.message.Body;
+import dev.converge.node.http.message.HttpHeader;
+import dev.converge.node.http.message.HttpResponse;
 import java.util.Optional;
-import org.apache.pekko.http.javadsl.model.HttpEntity;
-import org.apache.pekko.http.javadsl.model.HttpResponse;
-import org.apache.pekko.http.javadsl.model.StatusCodes;
-import org.apache.pekko.http.javadsl.model.headers.ContentEncoding;
-import org.apache.pekko.http.javadsl.model.headers.HttpEncodings;
-import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 
 /** The files of {@code edge/js}: the client for browsers, and the page {@code /notes/}. */
 final class NotesRoutes {
@@ -41,11 +38,9 @@ final class NotesRoutes {
   /** Redirects to the final slash, which relative links and the service worker's scope need. */
   private static HttpResponse page(Call call) {
     call.onlyQuery();
-    return call.request().getUri().path().endsWith("/")
+    return call.request().target().path().endsWith("/")
         ? PAGE.respond(call, "index.html")
-        : HttpResponse.create()
-            .withStatus(StatusCodes.MOVED_PERMANENTLY)
-            .addHeader(RawHeader.create("Location", "notes/"));
+        : HttpResponse.create().withStatus(301).addHeader(new HttpHeader("Location", "notes/"));
   }
 
   private static HttpResponse module(Call call) {
@@ -53,10 +48,9 @@ final class NotesRoutes {
     HttpResponse response =
         (Accept.takesGzip(call.request()) ? PACKED : PLAIN)
             .respond(call, call.path().getOrDefault("file", ""))
-            .addHeader(RawHeader.create("Vary", "Accept-Encoding"));
+            .addHeader(new HttpHeader("Vary", "Accept-Encoding"));
     boolean isPacked =
-        response.entity() instanceof HttpEntity.Strict body
-            && Compression.isPacked(body.getData().toArray());
-    return isPacked ? response.addHeader(ContentEncoding.create(HttpEncodings.GZIP)) : response;
+        response.body() instanceof Body.Strict body && Compression.isPacked(body.data());
+    return isPacked ? response.addHeader(HttpHeader.GZIP) : response;
   }
 }

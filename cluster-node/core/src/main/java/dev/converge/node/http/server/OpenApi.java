@@ -10,6 +10,7 @@ import dev.converge.node.http.Call;
 import dev.converge.node.http.HostedTypes;
 import dev.converge.node.http.Responses;
 import dev.converge.node.http.Router;
+import dev.converge.node.http.message.HttpResponse;
 import dev.converge.node.json.Json;
 import dev.converge.node.json.Schemas;
 import dev.converge.node.security.access.AccessRules;
@@ -20,7 +21,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,5 +1,7 @@
 package dev.converge.node.http.server;
 
+import dev.converge.node.http.message.HttpHeader;
+import dev.converge.node.http.message.HttpResponse;
 import dev.converge.pekko.Partition;
 import dev.converge.pekko.Partitions;
 import dev.converge.pekko.partition.PartitionLayout;
@@ -7,9 +9,6 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
-import org.apache.pekko.http.javadsl.model.HttpHeader;
-import org.apache.pekko.http.javadsl.model.HttpResponse;
-import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 
 /**
  * Marks a worker's responses with the partitions that it hosts, so that a client can send requests
@@ -50,7 +49,7 @@ final class PlacementHeader implements UnaryOperator<HttpResponse> {
             .sorted()
             .map(String::valueOf)
             .collect(Collectors.joining(" "));
-    return RawHeader.create(
+    return new HttpHeader(
         NAME,
         "region=\"%s\", partitions=%s, key-segments=%s, hosted=(%s)"
             .formatted(region, layout.count(), layout.keySegments(), numbers));

@@ -1,9 +1,9 @@
 package dev.converge.node.http.store;
 
 import dev.converge.node.http.Call;
+import dev.converge.node.http.message.HttpResponse;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
-import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -6,6 +6,8 @@ import dev.converge.node.http.Call;
 import dev.converge.node.http.IdempotencyKey;
 import dev.converge.node.http.NumbersAsText;
 import dev.converge.node.http.UnderReplicatedWrite;
+import dev.converge.node.http.message.Body;
+import dev.converge.node.http.message.HttpResponse;
 import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Json;
 import dev.converge.node.store.region.RecentRequests;
@@ -19,8 +21,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.LongSupplier;
-import org.apache.pekko.http.javadsl.model.HttpEntity;
-import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -69,9 +69,7 @@ public final class RequestMemory {
   /** A write that is still awaited is kept with its data. */
   private static long size(Call call, Outcome outcome) {
     long size = outcome.again() == null ? 0 : call.body().length;
-    return outcome.response().entity() instanceof HttpEntity.Strict body
-        ? size + body.getData().size()
-        : size;
+    return outcome.response().body() instanceof Body.Strict body ? size + body.data().length : size;
   }
 
   /** Fingerprints a request, ignoring the timeout and response format parameters. */
@@ -80,7 +78,7 @@ public final class RequestMemory {
     query
         .keySet()
         .removeAll(Set.of("timeout", UnderReplicatedWrite.PARAMETER, NumbersAsText.PARAMETER));
-    String line = call.request().method().value() + ' ' + call.request().getUri().path() + query;
+    String line = call.request().method() + ' ' + call.request().target().path() + query;
     byte[] hash = Sha256.of((line + '\n').getBytes(StandardCharsets.UTF_8), content(call));
     return Base64.getEncoder().encodeToString(hash);
   }

@@ -8,6 +8,7 @@ import dev.converge.node.http.EventStream;
 import dev.converge.node.http.Outbox;
 import dev.converge.node.http.Problem;
 import dev.converge.node.http.StreamEnd;
+import dev.converge.node.http.message.HttpResponse;
 import dev.converge.node.json.Json;
 import dev.converge.node.json.LazyJson;
 import dev.converge.node.load.CallerQuota;
@@ -24,7 +25,6 @@ import java.util.function.Function;
 import java.util.function.ObjIntConsumer;
 import java.util.function.Supplier;
 import org.apache.pekko.NotUsed;
-import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.stream.javadsl.Source;
 
 /**

@@ -17,6 +17,7 @@ import dev.converge.node.http.ReadParameter;
 import dev.converge.node.http.Responses;
 import dev.converge.node.http.Router;
 import dev.converge.node.http.auth.ScopeCheck;
+import dev.converge.node.http.message.HttpResponse;
 import dev.converge.node.json.Json;
 import dev.converge.node.json.LazyJson;
 import dev.converge.node.store.Consistency;
@@ -33,7 +34,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
-import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /** {@code /v1/data}: the store of CRDTs. */
 public final class StoreRoutes {

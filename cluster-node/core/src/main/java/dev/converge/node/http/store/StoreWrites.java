@@ -14,6 +14,7 @@ import dev.converge.node.http.ProblemType;
 import dev.converge.node.http.Responses;
 import dev.converge.node.http.UnderReplicatedWrite;
 import dev.converge.node.http.auth.ScopeCheck;
+import dev.converge.node.http.message.HttpResponse;
 import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Fields;
 import dev.converge.node.json.Json;
@@ -32,7 +33,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.jspecify.annotations.Nullable;
 
 /** Runs writes to the store: an update, a deletion, or a batch of them. */

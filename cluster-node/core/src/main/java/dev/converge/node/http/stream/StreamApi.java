@@ -6,7 +6,6 @@ import dev.converge.node.http.server.RouteContext;
 import dev.converge.node.http.server.RouteGroup;
 import dev.converge.node.store.DistributedData;
 import dev.converge.pekko.Entities;
-import org.apache.pekko.stream.Materializer;
 
 /** The route that subscribes to entities and store keys. */
 public final class StreamApi implements RouteGroup {
@@ -20,10 +19,15 @@ public final class StreamApi implements RouteGroup {
 
   @Override
   public void addTo(Router router, RouteContext context) {
-    Materializer materializer = Materializer.matFromSystem(context.system().classicSystem());
+
     EntityHost host = EntityHost.of(entities);
     new StreamRoutes(
-            store, host, context.types(), context.rules(), context.connections(), materializer)
+            store,
+            host,
+            context.types(),
+            context.rules(),
+            context.connections(),
+            context.system().executionContext())
         .addTo(router);
   }
 }

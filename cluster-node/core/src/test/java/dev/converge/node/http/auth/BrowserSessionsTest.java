@@ -2,12 +2,12 @@ package dev.converge.node.http.auth;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.converge.node.http.message.HttpHeader;
+import dev.converge.node.http.message.HttpRequest;
 import dev.converge.node.security.access.Principal;
 import dev.converge.node.security.access.Role;
 import dev.converge.node.security.access.Scopes;
 import java.util.Optional;
-import org.apache.pekko.http.javadsl.model.HttpRequest;
-import org.apache.pekko.http.javadsl.model.headers.Cookie;
 import org.junit.jupiter.api.Test;
 
 class BrowserSessionsTest {
@@ -16,7 +16,8 @@ class BrowserSessionsTest {
   private HttpRequest signIn(String name) {
     Principal who = new Principal(name, Role.READ, Scopes.ALL, Optional.empty());
     String[] cookie = sessions.begin(who, "token-of-" + name, false).value().split("[=;]", -1);
-    return HttpRequest.GET("/").addHeader(Cookie.create(cookie[0], cookie[1]));
+    return HttpRequest.of("GET", "/")
+        .addHeader(new HttpHeader("Cookie", "other=1; " + cookie[0] + "=" + cookie[1]));
   }
 
   @Test

@@ -9,11 +9,10 @@ import ch.qos.logback.core.read.ListAppender;
 import dev.converge.node.config.HttpAccess;
 import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.http.Problem;
+import dev.converge.node.http.message.HttpHeader;
+import dev.converge.node.http.message.HttpRequest;
+import dev.converge.node.http.message.HttpResponse;
 import java.util.Set;
-import org.apache.pekko.http.javadsl.model.HttpMethods;
-import org.apache.pekko.http.javadsl.model.HttpRequest;
-import org.apache.pekko.http.javadsl.model.HttpResponse;
-import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -31,10 +30,9 @@ class OriginGuardTest {
   }
 
   private static HttpRequest request(String method, String... headers) {
-    HttpRequest request =
-        HttpRequest.create("/v1/data/x").withMethod(HttpMethods.lookup(method).orElseThrow());
+    HttpRequest request = HttpRequest.of(method, "/v1/data/x");
     for (int i = 0; i < headers.length; i += 2) {
-      request = request.addHeader(RawHeader.create(headers[i], headers[i + 1]));
+      request = request.addHeader(new HttpHeader(headers[i], headers[i + 1]));
     }
     return request;
   }

@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.typesafe.config.ConfigFactory;
 import dev.converge.node.config.PublicLinkSettings;
 import dev.converge.node.http.CallerShare;
+import dev.converge.node.http.message.HttpRequest;
 import java.time.Duration;
 import java.util.Set;
-import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.junit.jupiter.api.Test;
 
 class PublicLinksTest {
@@ -18,7 +18,7 @@ class PublicLinksTest {
 
   private void admit(String address, int times) {
     for (int i = 0; i < times; i++) {
-      assertThat(RequestRates.caller(HttpRequest.create(), links.admit(address, "board")))
+      assertThat(RequestRates.caller(HttpRequest.of("GET", "/"), links.admit(address, "board")))
           .isEqualTo(CallerShare.PUBLIC_LINKS);
     }
   }

@@ -13,6 +13,11 @@ import dev.converge.node.http.Problem;
 import dev.converge.node.http.ProblemType;
 import dev.converge.node.http.RequestSpans;
 import dev.converge.node.http.Router;
+import dev.converge.node.http.message.Body;
+import dev.converge.node.http.message.HttpHeader;
+import dev.converge.node.http.message.HttpRequest;
+import dev.converge.node.http.message.HttpResponse;
+import dev.converge.node.http.message.MediaTypes;
 import dev.converge.node.security.access.Principal;
 import dev.converge.node.security.access.Role;
 import dev.converge.pekko.PartitionUnavailableException;
@@ -36,11 +41,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.apache.pekko.http.javadsl.model.ContentTypes;
-import org.apache.pekko.http.javadsl.model.HttpEntities;
-import org.apache.pekko.http.javadsl.model.HttpRequest;
-import org.apache.pekko.http.javadsl.model.HttpResponse;
-import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
@@ -108,9 +108,9 @@ class ForwardingTest {
             Access.WRITE,
             call -> failedFuture(new AssertionError("the partition is hosted elsewhere")),
             false);
-    HttpRequest request = HttpRequest.POST("/v1/entities/counter/a");
+    HttpRequest request = HttpRequest.of("POST", "/v1/entities/counter/a");
     if (hasKey) {
-      request = request.addHeader(RawHeader.create("Idempotency-Key", "k1"));
+      request = request.addHeader(new HttpHeader("Idempotency-Key", "k1"));
     }
     return forwarding
         .placed(route, call -> 0)
@@ -139,7 +139,7 @@ class ForwardingTest {
   @ParameterizedTest
   @ValueSource(ints = {200, 409})
   void aWriteWithAKeyIsRepeatedAtTheNextHost(int status) {
-    assertThat(write(true, status(status)).join().status().intValue()).isEqualTo(status);
+    assertThat(write(true, status(status)).join().status()).isEqualTo(status);
     assertThat(deliveries).containsExactly(Delivery.ONCE, Delivery.REPEATABLE);
   }
 
@@ -169,8 +169,7 @@ class ForwardingTest {
         Source.repeat(PIECE)
             .watchTermination((none, ended) -> ended.handle((done, e) -> released.complete(true)));
     HttpResponse response =
-        HttpResponse.create()
-            .withEntity(HttpEntities.createChunked(ContentTypes.APPLICATION_OCTET_STREAM, endless));
+        HttpResponse.create().withBody(Body.chunked(MediaTypes.OCTET_STREAM, endless));
     return new Download(
         bodies.begin(response, caller).toCompletableFuture().join().rest(), released);
   }

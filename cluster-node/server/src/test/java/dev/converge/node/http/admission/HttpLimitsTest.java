@@ -14,6 +14,7 @@ import dev.converge.node.http.Problem;
 import dev.converge.node.http.Responses;
 import dev.converge.node.http.Router;
 import dev.converge.node.http.auth.Listening;
+import dev.converge.node.http.listener.Echo;
 import dev.converge.node.json.Json;
 import java.io.InputStream;
 import java.net.Socket;
@@ -31,9 +32,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.apache.pekko.NotUsed;
-import org.apache.pekko.http.javadsl.model.AttributeKeys;
-import org.apache.pekko.http.javadsl.model.ws.Message;
-import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.stream.javadsl.Source;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -79,13 +77,8 @@ class HttpLimitsTest {
             "pekko.http.server.max-connections = 24");
   }
 
-  private CompletionStage<org.apache.pekko.http.javadsl.model.HttpResponse> socket(Call call) {
-    return done(
-        call.request()
-            .getAttribute(AttributeKeys.webSocketUpgrade)
-            .orElseThrow()
-            .handleMessagesWith(
-                server.connections.webSocket(Flow.<Message>create(), call, why -> {})));
+  private CompletionStage<dev.converge.node.http.message.HttpResponse> socket(Call call) {
+    return done(server.connections.webSocket(call, Echo::new));
   }
 
   private static <T> CompletableFuture<T> done(T response) {

@@ -30,7 +30,6 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.stream.javadsl.Source;
 import org.junit.jupiter.api.Test;
 
@@ -83,9 +82,9 @@ class RatesAndAuditTest {
     return new Listening(router, http, access, new Audit(level, lines::add), "");
   }
 
-  private static CompletableFuture<org.apache.pekko.http.javadsl.model.HttpResponse> done() {
+  private static CompletableFuture<dev.converge.node.http.message.HttpResponse> done() {
     return CompletableFuture.completedFuture(
-        org.apache.pekko.http.javadsl.model.HttpResponse.create().withStatus(StatusCodes.OK));
+        dev.converge.node.http.message.HttpResponse.create().withStatus(200));
   }
 
   private static HttpResponse<String> ask(

@@ -8,20 +8,30 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.typesafe.config.ConfigFactory;
 import dev.converge.node.cli.local.FreePorts;
 import dev.converge.node.config.TlsConfig;
+import dev.converge.node.http.message.Body;
+import dev.converge.node.http.message.HttpRequest;
+import dev.converge.node.http.message.HttpResponse;
+import dev.converge.node.http.message.MediaTypes;
 import dev.converge.node.security.CaCertificates;
 import dev.converge.node.security.CertificateAuthority;
 import dev.converge.node.security.NodeTls;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
 import java.io.FilterOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.net.http.WebSocket;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -30,17 +40,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 import org.apache.pekko.actor.ActorSystem;
-import org.apache.pekko.http.javadsl.model.AttributeKeys;
-import org.apache.pekko.http.javadsl.model.ContentTypes;
-import org.apache.pekko.http.javadsl.model.HttpEntities;
-import org.apache.pekko.http.javadsl.model.HttpRequest;
-import org.apache.pekko.http.javadsl.model.HttpResponse;
-import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.AfterAll;
@@ -49,6 +55,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Connections as clients on real sockets see them, with and without TLS. */
@@ -77,7 +85,15 @@ class HttpListenerTest {
                 Duration.ofHours(1),
                 Set.of()));
     clients = CaCertificates.trusting(authority);
-    system = ActorSystem.create("listener");
+    system = system("converge.http.http2 = on");
+  }
+
+  private static ActorSystem system(String settings) {
+    return ActorSystem.create(
+        "listener",
+        ConfigFactory.parseString(settings)
+            .withFallback(ConfigFactory.parseResources("converge-http.conf"))
+            .withFallback(ConfigFactory.load()));
   }
 
   @AfterAll
@@ -85,7 +101,7 @@ class HttpListenerTest {
     system.terminate();
   }
 
-  private static final class Server implements AutoCloseable {
+  private static final class Server implements HttpListener.Handler, AutoCloseable {
     final int port = FreePorts.row(1, new Random());
     final Semaphore waiting = new Semaphore(0);
     final Semaphore opened = new Semaphore(0);
@@ -103,36 +119,55 @@ class HttpListenerTest {
               "127.0.0.1",
               port,
               protocol.equals(PLAIN) ? Optional.empty() : Optional.of(tls::serverForAll),
-              this::answer,
-              more -> (more < 0 ? closed : opened).release(),
-              () -> isFull);
+              this);
     }
 
-    private CompletionStage<HttpResponse> answer(HttpRequest request) {
-      return switch (request.getUri().path()) {
+    @Override
+    public CompletionStage<HttpResponse> handle(HttpRequest request) {
+      return switch (request.target().path()) {
         case "/slow" -> {
           waiting.release();
           yield slow;
         }
         case "/who" ->
             completedFuture(
-                HttpResponse.create()
-                    .withEntity(
-                        request.getUri().scheme()
-                            + " from "
-                            + request
-                                .getAttribute(AttributeKeys.remoteAddress)
-                                .orElseThrow()
-                                .getPort()));
-        case "/socket" ->
-            completedFuture(
-                request
-                    .getAttribute(AttributeKeys.webSocketUpgrade)
-                    .orElseThrow()
-                    .handleMessagesWith(Flow.create()));
-        default ->
-            request.entity().toStrict(60_000, system).thenApply(HttpResponse.create()::withEntity);
+                text(
+                    (request.tls().isPresent() ? "https" : "http")
+                        + " from "
+                        + request.address().orElseThrow().getHostAddress()));
+        case "/socket" -> completedFuture(HttpResponse.webSocket(Echo::new));
+        default -> {
+          ByteArrayOutputStream body = new ByteArrayOutputStream();
+          yield request
+              .content()
+              .read(Duration.ofMinutes(1), body::writeBytes)
+              .handle(
+                  (done, error) ->
+                      HttpResponse.create()
+                          .withStatus(error == null ? 200 : 400)
+                          .withBody(MediaTypes.OCTET_STREAM, body.toByteArray()));
+        }
       };
+    }
+
+    @Override
+    public HttpResponse timedOut(HttpRequest request) {
+      return text("late").withStatus(503);
+    }
+
+    @Override
+    public HttpResponse malformed(int status, String title, String detail) {
+      return text(detail).withStatus(status);
+    }
+
+    @Override
+    public void opened(int more) {
+      (more < 0 ? closed : opened).release();
+    }
+
+    @Override
+    public boolean isFull() {
+      return isFull;
     }
 
     Socket connect() throws IOException {
@@ -155,6 +190,10 @@ class HttpListenerTest {
     public void close() {
       listener.stop(Duration.ZERO).toCompletableFuture().join();
     }
+  }
+
+  private static HttpResponse text(String body) {
+    return HttpResponse.create().withBody("text/plain", body.getBytes(ISO_8859_1));
   }
 
   private static String post(String path, String body) {
@@ -209,8 +248,7 @@ class HttpListenerTest {
       send(socket, post("/echo", "first") + post("/who", "") + post("/echo", "third"));
       assertThat(nextBody(socket)).isEqualTo("first");
       assertThat(nextBody(socket))
-          .isEqualTo(
-              (protocol.equals(PLAIN) ? "http" : "https") + " from " + socket.getLocalPort());
+          .isEqualTo((protocol.equals(PLAIN) ? "http" : "https") + " from 127.0.0.1");
       assertThat(nextBody(socket)).isEqualTo("third");
     }
   }
@@ -264,8 +302,7 @@ class HttpListenerTest {
       Source<ByteString, ?> events =
           Source.single(ByteString.fromString("!")).concat(Source.never());
       server.slow.complete(
-          HttpResponse.create()
-              .withEntity(HttpEntities.createChunked(ContentTypes.TEXT_PLAIN_UTF8, events)));
+          HttpResponse.create().withBody(Body.chunked("text/plain; charset=UTF-8", events)));
       try (Socket socket = server.connect()) {
         send(socket, post("/slow", ""));
         for (int next = 0; next != '!'; next = socket.getInputStream().read()) {
@@ -295,7 +332,8 @@ class HttpListenerTest {
       assertThat(stopped).isNotDone();
 
       String large = noise(8_000_000);
-      server.slow.complete(HttpResponse.create().withEntity(large.getBytes(ISO_8859_1)));
+      server.slow.complete(
+          HttpResponse.create().withBody(MediaTypes.OCTET_STREAM, large.getBytes(ISO_8859_1)));
       stopped.get();
       String answer = untilClosed(busy);
       assertThat(answer.substring(0, 300)).contains("200 OK", "Connection: close");
@@ -319,7 +357,7 @@ class HttpListenerTest {
         try (Socket refused = server.connect()) {
           assertThat(untilClosed(refused)).isEmpty();
         }
-        server.slow.complete(HttpResponse.create().withEntity("done"));
+        server.slow.complete(text("done"));
         assertThat(List.of(nextBody(busy), nextBody(next))).containsOnly("done");
       }
     }
@@ -339,10 +377,7 @@ class HttpListenerTest {
   @Test
   void aSilentConnectionMakesRoomAfterTheIdleTimeout() throws Exception {
     ActorSystem impatient =
-        ActorSystem.create(
-            "impatient",
-            ConfigFactory.parseString(
-                "pekko.http.server { idle-timeout = 200ms, request-timeout = 100ms }"));
+        system("pekko.http.server { idle-timeout = 200ms, request-timeout = 100ms }");
     try (Server server = new Server(impatient, TLS_13);
         Socket silent = new Socket(LOOPBACK, server.port)) {
       assertThatThrownBy(() -> untilClosed(silent)).hasMessageContaining("reset");
@@ -387,6 +422,176 @@ class HttpListenerTest {
       assertThat(echo.get()).isEqualTo(text);
       socket.sendClose(WebSocket.NORMAL_CLOSURE, "").get();
       assertThat(closed.get()).isEqualTo(WebSocket.NORMAL_CLOSURE);
+    }
+  }
+
+  static Stream<Arguments> malformed() {
+    String line = "GET / HTTP/1.1\r\n";
+    String start = line + "Host: here\r\n";
+    return Stream.of(
+        Arguments.of(400, line + "\r\n"),
+        Arguments.of(400, start + "Host: there\r\n\r\n"),
+        Arguments.of(400, start + "Name : secret\r\n\r\n"),
+        Arguments.of(400, start + "Name: secret\u00ff\r\n\r\n"),
+        Arguments.of(400, start + "Name: secret\r\n".repeat(64) + "\r\n"),
+        Arguments.of(400, start + "Content-Length: 1\r\nContent-Length: 2\r\n\r\nab"),
+        Arguments.of(
+            400, start + "Content-Length: 5\r\nTransfer-Encoding: chunked\r\n\r\n0\r\n\r\n"),
+        Arguments.of(400, start + "Transfer-Encoding: gzip\r\n\r\n"),
+        Arguments.of(400, post("/secret%zz", "")),
+        Arguments.of(400, post("/?secret={", "")),
+        Arguments.of(400, post("http://there/secret", "")),
+        Arguments.of(414, post("/" + "secret".repeat(100_000), "")),
+        Arguments.of(431, start + "Name: " + "secret".repeat(6_000) + "\r\n\r\n"),
+        Arguments.of(431, start + "Name: " + "secret".repeat(100_000) + "\r\n\r\n"),
+        Arguments.of(501, "SECRET / HTTP/1.1\r\nHost: here\r\n\r\n"),
+        Arguments.of(505, "GET / HTTP/1.2\r\nHost: here\r\n\r\n"));
+  }
+
+  @ParameterizedTest(name = "{index}: {0}")
+  @MethodSource("malformed")
+  void aMalformedRequestIsRefusedInItsTurnWithoutBeingQuoted(int status, String request)
+      throws Exception {
+    try (Server server = new Server(system, PLAIN);
+        Socket socket = server.connect()) {
+      send(socket, post("/echo", "first") + request + post("/echo", "never"));
+      assertThat(nextBody(socket)).isEqualTo("first");
+      assertThat(untilClosed(socket))
+          .startsWith("HTTP/1.1 " + status)
+          .contains("Connection: close")
+          .doesNotContainIgnoringCase("secret")
+          .doesNotContain("never");
+    }
+  }
+
+  @Test
+  void aClientThatHasClosedItsSideStillGetsItsResponses() throws Exception {
+    try (Server server = new Server(system, PLAIN);
+        Socket socket = server.connect()) {
+      send(socket, post("/slow", "") + post("/echo", "second"));
+      socket.shutdownOutput();
+      server.waiting.acquire();
+      server.slow.complete(text("first"));
+      assertThat(nextBody(socket)).isEqualTo("first");
+      assertThat(untilClosed(socket)).endsWith("second");
+    }
+  }
+
+  @Test
+  void aBodyMayFollowAnInvitationOrComeInChunksAndMustBeComplete() throws Exception {
+    String start = "POST /echo HTTP/1.1\r\nHost: here\r\n";
+    try (Server server = new Server(system, PLAIN);
+        Socket socket = server.connect()) {
+      send(socket, start + "Expect: 100-continue\r\nTransfer-Encoding: chunked\r\n\r\n");
+      String invitation = "HTTP/1.1 100 Continue\r\n\r\n";
+      assertThat(socket.getInputStream().readNBytes(invitation.length()))
+          .asString(ISO_8859_1)
+          .isEqualTo(invitation);
+      send(socket, "2\r\nab\r\n1\r\nc\r\n0\r\n\r\n");
+      assertThat(nextBody(socket)).isEqualTo("abc");
+      send(socket, start + "Content-Length: 9\r\n\r\nhalf");
+      socket.shutdownOutput();
+      assertThat(untilClosed(socket)).startsWith("HTTP/1.1 400");
+    }
+  }
+
+  @Test
+  void aStreamThatFailsDoesNotLookComplete() throws Exception {
+    try (Server server = new Server(system, PLAIN);
+        Socket socket = server.connect()) {
+      server.slow.complete(
+          HttpResponse.create()
+              .withBody(Body.chunked("text/plain", Source.failed(new IllegalStateException()))));
+      send(socket, post("/slow", ""));
+      assertThat(untilClosed(socket))
+          .contains("Transfer-Encoding: chunked")
+          .doesNotEndWith("\r\n0\r\n\r\n");
+    }
+  }
+
+  @Test
+  void aClientOfHttp10GetsAStreamWithoutChunks() throws Exception {
+    try (Server server = new Server(system, PLAIN);
+        Socket socket = server.connect()) {
+      server.slow.complete(
+          HttpResponse.create()
+              .withBody(Body.chunked("text/plain", Source.single(ByteString.fromString("all")))));
+      send(socket, "GET /slow HTTP/1.0\r\nHost: here\r\nConnection: keep-alive\r\n\r\n");
+      assertThat(untilClosed(socket)).doesNotContain("chunked").endsWith("\r\n\r\nall");
+    }
+  }
+
+  @Test
+  void http2CarriesRequestsSideBySideAndStreamsAsFastAsTheyAreRead() throws Exception {
+    HttpClient client = HttpClient.newBuilder().sslContext(clients).build();
+    try (Server server = new Server(system, TLS_13)) {
+      URI base = URI.create("https://127.0.0.1:" + server.port);
+      var who =
+          client.send(
+              java.net.http.HttpRequest.newBuilder(base.resolve("/who")).build(),
+              BodyHandlers.ofString());
+      assertThat(who.version()).isEqualTo(HttpClient.Version.HTTP_2);
+      assertThat(who.body()).isEqualTo("https from 127.0.0.1");
+
+      var endless =
+          client.sendAsync(
+              java.net.http.HttpRequest.newBuilder(base.resolve("/slow")).build(),
+              BodyHandlers.ofInputStream());
+      server.waiting.acquire();
+      List<CompletableFuture<Boolean>> echoes = new ArrayList<>();
+      for (int size : new int[] {1, 16_385, 3_000_000, 70_000}) {
+        String body = noise(size);
+        var post =
+            java.net.http.HttpRequest.newBuilder(base.resolve("/echo"))
+                .POST(BodyPublishers.ofString(body, ISO_8859_1));
+        echoes.add(
+            client
+                .sendAsync(post.build(), BodyHandlers.ofString(ISO_8859_1))
+                .thenApply(echo -> echo.body().equals(body)));
+      }
+      assertThat(echoes).allMatch(CompletableFuture::join);
+      assertThat(server.opened.availablePermits()).as("connections").isOne();
+
+      AtomicLong produced = new AtomicLong();
+      CompletableFuture<Boolean> ended = new CompletableFuture<>();
+      Source<ByteString, ?> pieces =
+          Source.repeat(ByteString.fromString("x".repeat(1 << 10)))
+              .wireTap(piece -> produced.addAndGet(piece.size()))
+              .watchTermination(
+                  (none, end) -> end.whenComplete((done, error) -> ended.complete(true)));
+      server.slow.complete(HttpResponse.create().withBody(Body.chunked("text/plain", pieces)));
+      try (InputStream body = endless.get().body()) {
+        assertThat(body.readNBytes(1 << 20)).hasSize(1 << 20);
+      }
+      assertThat(ended.get()).as("the stream ends with its reader").isTrue();
+      assertThat(produced.get()).isLessThan(64 << 20);
+    }
+  }
+
+  @Test
+  void withoutTlsHttp2NeedsItsPrefaceAndItsSetting() throws Exception {
+    String preface = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n";
+    try (Server server = new Server(system, PLAIN);
+        Socket socket = server.over(byteByByte(server.port))) {
+      // Empty settings, and the headers :method GET, :scheme http, :path /who, :authority here.
+      send(socket, preface + "\0\0\0\4\0\0\0\0\0" + "\0\0\16\1\5\0\0\0\1\202\206\4\4/who\1\4here");
+      DataInputStream in = new DataInputStream(socket.getInputStream());
+      String data = "";
+      while (data.isEmpty()) {
+        int lengthAndType = in.readInt();
+        in.skipNBytes(5);
+        byte[] payload = in.readNBytes(lengthAndType >>> 8);
+        data = (lengthAndType & 0xFF) == 0 ? new String(payload, ISO_8859_1) : "";
+      }
+      assertThat(data).isEqualTo("http from 127.0.0.1");
+    }
+    ActorSystem plain = system("");
+    try (Server server = new Server(plain, PLAIN);
+        Socket socket = server.connect()) {
+      send(socket, preface);
+      assertThat(untilClosed(socket)).startsWith("HTTP/1.1 505").contains("converge.http.http2");
+    } finally {
+      plain.terminate();
     }
   }
 }

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 class HttpServerTest {
   private static final int MAX_BODY = 100_000;
 
-  private static final CompletableFuture<org.apache.pekko.http.javadsl.model.HttpResponse> NEVER =
+  private static final CompletableFuture<dev.converge.node.http.message.HttpResponse> NEVER =
       new CompletableFuture<>();
 
   private static Listening server;
@@ -49,8 +49,7 @@ class HttpServerTest {
                 + " }");
   }
 
-  private static CompletableFuture<org.apache.pekko.http.javadsl.model.HttpResponse> answer(
-      String is) {
+  private static CompletableFuture<dev.converge.node.http.message.HttpResponse> answer(String is) {
     return CompletableFuture.completedFuture(Responses.json(Json.object().put("is", is)));
   }
 

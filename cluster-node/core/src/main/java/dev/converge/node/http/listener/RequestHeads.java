@@ -1,0 +1,206 @@
+package dev.converge.node.http.listener;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.converge.node.http.message.HttpHeader;
+import dev.converge.node.http.message.RequestContent;
+import dev.converge.node.http.message.RequestTarget;
+import io.netty.handler.codec.http.HttpDecoderConfig;
+import io.netty.handler.codec.http.HttpMessage;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpRequestDecoder;
+import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.codec.http.TooLongHttpHeaderException;
+import io.netty.handler.codec.http.TooLongHttpLineException;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Checks the request line and the headers of a request. No error quotes them, because they may
+ * contain a token.
+ */
+final class RequestHeads {
+  private static final Set<String> METHODS =
+      Set.of("GET", "HEAD", "POST", "PUT", "PATCH", "DELETE", "OPTIONS", "TRACE");
+
+  private static final Pattern ABSOLUTE = Pattern.compile("(?i)https?://([^/?]*)(.*)");
+
+  /** The method, the version and the spaces around the URI. */
+  private static final int LINE_OVERHEAD = 64;
+
+  private static final int PIECE_BYTES = 32 << 10;
+
+  private RequestHeads() {}
+
+  /** The checked head of a request; {@code length} is that of {@link RequestContent}. */
+  record Head(String method, RequestTarget target, List<HttpHeader> headers, long length) {}
+
+  /** A request that cannot be served. Its connection is closed after the response. */
+  static final class MalformedException extends Exception {
+    private static final long serialVersionUID = 1L;
+
+    final int status;
+    final String title;
+
+    MalformedException(String detail) {
+      this(400, "Bad Request", detail);
+    }
+
+    MalformedException(int status, String title, String detail) {
+      super(detail, null, false, false);
+      this.status = status;
+      this.title = title;
+    }
+  }
+
+  /** Returns a decoder of HTTP/1.1 for one connection. */
+  static HttpRequestDecoder decoder(ListenerSettings settings) {
+    HttpDecoderConfig config =
+        new HttpDecoderConfig()
+            .setMaxInitialLineLength(settings.maxUri() + LINE_OVERHEAD)
+            .setMaxHeaderSize(settings.maxHeaderBytes())
+            .setMaxChunkSize(PIECE_BYTES)
+            .setAllowDuplicateContentLengths(true);
+    return new HttpRequestDecoder(config) {
+      @Override
+      protected void handleTransferEncodingChunkedWithContentLength(HttpMessage message) {
+        // A proxy might go by the other header, and see a second request in the body.
+        throw new IllegalArgumentException("both Transfer-Encoding and Content-Length");
+      }
+    };
+  }
+
+  static Head check(HttpRequest request, ListenerSettings settings) throws MalformedException {
+    Throwable failure = request.decoderResult().cause();
+    if (failure instanceof TooLongHttpLineException || request.uri().length() > settings.maxUri()) {
+      throw new MalformedException(
+          414, "URI Too Long", "the URI exceeds " + settings.maxUri() + " characters");
+    }
+    if (failure instanceof TooLongHttpHeaderException) {
+      throw tooLarge("the headers exceed " + settings.maxHeaderBytes() + " bytes in total");
+    }
+    if (failure != null) {
+      throw new MalformedException("the request line or a header is not valid HTTP/1.1");
+    }
+    HttpVersion version = request.protocolVersion();
+    if (!version.equals(HttpVersion.HTTP_1_1) && !version.equals(HttpVersion.HTTP_1_0)) {
+      throw new MalformedException(
+          505,
+          "HTTP Version Not Supported",
+          "the HTTP version is not supported; use HTTP/1.1, or enable HTTP/2 with "
+              + ListenerSettings.HTTP2);
+    }
+    String method = request.method().name();
+    if (!METHODS.contains(method)) {
+      throw new MalformedException(501, "Not Implemented", "the HTTP method is not supported");
+    }
+    return fields(request, method, settings);
+  }
+
+  private static Head fields(HttpRequest request, String method, ListenerSettings settings)
+      throws MalformedException {
+    if (request.headers().size() > settings.maxHeaders()) {
+      throw new MalformedException(
+          "the request has more than " + settings.maxHeaders() + " headers");
+    }
+    List<HttpHeader> headers = new ArrayList<>(request.headers().size());
+    String host = "";
+    String type = "";
+    long length = 0;
+    Iterator<Map.Entry<CharSequence, CharSequence>> all = request.headers().iteratorCharSequence();
+    while (all.hasNext()) {
+      HttpHeader header = header(all.next(), settings);
+      headers.add(header);
+      if (header.is("Host")) {
+        host = only(header, host);
+      } else if (header.is("Content-Type")) {
+        type = only(header, type);
+      } else if (header.is("Content-Length") || header.is("Transfer-Encoding")) {
+        length = length(header, length);
+      }
+    }
+    if (host.isEmpty()) {
+      if (settings.defaultHost().isEmpty()) {
+        throw new MalformedException("the header 'Host' is required");
+      }
+      host = settings.defaultHost();
+      headers.add(0, new HttpHeader("Host", host));
+    }
+    return new Head(method, target(request.uri(), host), headers, length);
+  }
+
+  private static HttpHeader header(
+      Map.Entry<CharSequence, CharSequence> line, ListenerSettings settings)
+      throws MalformedException {
+    if (line.getKey().length() > settings.maxHeaderName()) {
+      throw tooLarge("a header name exceeds " + settings.maxHeaderName() + " characters");
+    }
+    String value = line.getValue().toString();
+    if (value.length() > settings.maxHeaderValue()) {
+      throw tooLarge("a header value exceeds " + settings.maxHeaderValue() + " characters");
+    }
+    for (int i = 0; i < value.length(); i++) {
+      if (value.charAt(i) > Byte.MAX_VALUE) {
+        return new HttpHeader(line.getKey().toString(), utf8(value));
+      }
+    }
+    return new HttpHeader(line.getKey().toString(), value);
+  }
+
+  /** Netty has turned each byte into a character. */
+  private static String utf8(String bytes) throws MalformedException {
+    String text = new String(bytes.getBytes(ISO_8859_1), UTF_8);
+    if (!new String(text.getBytes(UTF_8), ISO_8859_1).equals(bytes)) {
+      throw new MalformedException("a header value is not valid UTF-8");
+    }
+    return text;
+  }
+
+  private static String only(HttpHeader header, String before) throws MalformedException {
+    if (!before.isEmpty() && (header.is("Host") || !before.equalsIgnoreCase(header.value()))) {
+      throw new MalformedException("the header '" + header.name() + "' must be given once");
+    }
+    return header.value();
+  }
+
+  private static long length(HttpHeader header, long before) throws MalformedException {
+    if (before == 0 && header.is("Content-Length")) {
+      return Long.parseLong(header.value()); // the decoder has validated it
+    }
+    if (before == 0 && header.value().toLowerCase(Locale.ROOT).equals("chunked")) {
+      return RequestContent.UNKNOWN;
+    }
+    throw new MalformedException(
+        "a body must have either a Content-Length or the Transfer-Encoding chunked");
+  }
+
+  private static RequestTarget target(String uri, String host) throws MalformedException {
+    String relative = uri;
+    if (uri.equals("*")) {
+      relative = "/";
+    } else if (!uri.startsWith("/")) {
+      Matcher absolute = ABSOLUTE.matcher(uri);
+      if (!absolute.matches() || !absolute.group(1).equalsIgnoreCase(host)) {
+        throw new MalformedException(
+            "the URI must be a path, or name the host of the header 'Host'");
+      }
+      relative = absolute.group(2).startsWith("/") ? absolute.group(2) : "/" + absolute.group(2);
+    }
+    try {
+      return RequestTarget.parse(relative);
+    } catch (IllegalArgumentException e) {
+      throw new MalformedException(String.valueOf(e.getMessage()));
+    }
+  }
+
+  private static MalformedException tooLarge(String detail) {
+    return new MalformedException(431, "Request Header Fields Too Large", detail);
+  }
+}

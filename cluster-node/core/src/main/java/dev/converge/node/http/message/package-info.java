@@ -1,0 +1,5 @@
+/** HTTP requests, responses and WebSockets as routes see them, independent of their transport. */
+@NullMarked
+package dev.converge.node.http.message;
+
+import org.jspecify.annotations.NullMarked;
