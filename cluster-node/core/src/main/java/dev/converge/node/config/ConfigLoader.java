@@ -212,6 +212,7 @@ public final class ConfigLoader {
     // Only validated here: admission control reads it from the actor system's settings.
     httpSection.duration(
         "max-queue-time", Duration.ZERO, Duration.ofMinutes(1), "must be a duration from 0s to 1m");
+    httpSection.flag("http2"); // likewise, by the listener
     httpSection.finish();
 
     Section remoteSection = converge.section("remote");
