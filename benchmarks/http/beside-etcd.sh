@@ -1,49 +1,70 @@
 #!/usr/bin/env bash
-# Writes over HTTP beside those of etcd: three nodes each on this machine, 32 connections to one of them, one row after
-# the other. Prints a table; latencies are those of all requests of a row. A row with errors fails the run. Needs wrk and
-# etcd (Debian: wrk, etcd-server).
+# Writes over HTTP beside those of etcd: three nodes each on this machine, 32 and 256 connections to one of them, one row
+# after the other. Prints a table; latencies are those of all requests of a row. A row with errors fails the run. Needs wrk
+# and etcd (Debian: wrk, etcd-server).
 #
-#   benchmarks/http/beside-etcd.sh [SECONDS [WARM]]    by default 300 seconds a row, after 60 to warm up
+#   benchmarks/http/beside-etcd.sh [SECONDS [WARM]]    by default 30 seconds a row, after 90 to warm up
 set -euo pipefail
 cd "$(dirname "$0")/../.."
-seconds=${1:-300}
-warm=${2:-60}
+seconds=${1:-30}
+warm=${2:-90}
 . benchmarks/http/common.sh
-
-cluster=a=http://127.0.0.1:24801,b=http://127.0.0.1:24802,c=http://127.0.0.1:24803
-etcd=()
-number=1
-for name in a b c; do
-  etcd --name $name --data-dir "$folder/etcd-$name" --initial-cluster $cluster --initial-cluster-state new \
-    --listen-client-urls http://127.0.0.1:2479$number --advertise-client-urls http://127.0.0.1:2479$number \
-    --listen-peer-urls http://127.0.0.1:2480$number --initial-advertise-peer-urls http://127.0.0.1:2480$number \
-    >"$folder/etcd-$name.log" 2>&1 &
-  etcd+=($!)
-  number=$((number + 1))
-done
-start converge --http-port 24700 --remote-port 24750
-nodes=$(pgrep -f -- "--config $folder/converge" | paste -sd' ')
 
 # Hundredths of a second that these processes have taken.
 cpu() { cat $(printf '/proc/%s/stat ' "$@") | awk '{ sum += $14 + $15 } END { print sum }'; }
 
-load() { # NAME PORT SECONDS
+load() { # WORKLOAD CONNECTIONS SECONDS
   # wrk leaves responses beyond its timeout out of the latencies, and counts them among the socket errors.
-  ROW=$1 wrk -t1 -c32 -d"$3" --timeout 30 --latency -s benchmarks/http/rows.lua "http://127.0.0.1:$2" >"$folder/wrk"
+  ROW=$1 wrk -t1 -c"$2" -d"$3" --timeout 30 --latency -s benchmarks/http/rows.lua "http://127.0.0.1:$port" >"$folder/wrk"
   if grep -E 'Non-2xx|Socket errors|^ *0 requests in' "$folder/wrk" >&2; then
     echo "The row '$1' had errors." >&2
     exit 1
   fi
 }
 
-row() { # NAME PORT PIDS...
-  local name=$1 port=$2 before
-  shift 2
-  before=$(cpu "$@")
-  load "$name" "$port" "$seconds"
-  awk -v name="$name" -v cpu=$(($(cpu "$@") - before)) '
+row() { # WORKLOAD REMARK CONNECTIONS SECONDS
+  local before
+  before=$(cpu "${servers[@]}")
+  load "$1" "$3" "$4"
+  awk -v name="$1$2" -v connections="$3" -v cpu=$(($(cpu "${servers[@]}") - before)) '
     $1 == "50%" { p50 = $2 } $1 == "99%" { p99 = $2 } /requests in/ { count = $1 } /Requests\/sec/ { rate = $2 }
-    END { printf "| %s | %d | %s / %s | %d |\n", name, rate, p50, p99, cpu * 10000 / count }' "$folder/wrk"
+    END { printf "| %s | %d | %d | %s / %s | %d |\n", name, connections, rate, p50, p99, cpu * 10000 / count }' "$folder/wrk"
+}
+
+rows() { # WORKLOAD REMARK WARM
+  load "$1" 32 "$3"
+  row "$1" "$2" 32 "$seconds"
+  row "$1" "$2" 256 "$seconds"
+}
+
+# Only one side runs at a time, so that neither pays for the other's idle work.
+stop() {
+  kill $(jobs -p)
+  wait || true
+}
+
+measure_etcd() { # REMARK
+  local cluster=a=http://127.0.0.1:24801,b=http://127.0.0.1:24802,c=http://127.0.0.1:24803 number=1 name
+  port=24791 servers=()
+  for name in a b c; do
+    etcd --name $name --data-dir "$(mktemp -d -p "$folder")" --initial-cluster $cluster --initial-cluster-state new \
+      --listen-client-urls http://127.0.0.1:2479$number --advertise-client-urls http://127.0.0.1:2479$number \
+      --listen-peer-urls http://127.0.0.1:2480$number --initial-advertise-peer-urls http://127.0.0.1:2480$number \
+      >"$folder/etcd-$name.log" 2>&1 &
+    servers+=($!)
+    number=$((number + 1))
+  done
+  await 'ready to serve client requests' "$folder/etcd-a.log"
+  rows 'etcd: put' "$1" 2
+  # A graceful stop would wait for a transfer of leadership.
+  kill -KILL "${servers[@]}"
+  wait 2>/dev/null || true
+}
+
+start_converge() { # NAME
+  start "$1" --http-port 24700 --remote-port 24750
+  port=24700
+  mapfile -t servers < <(pgrep -f -- "--config $folder/$1")
 }
 
 # Writes each of the 100,000 keys, so that reads find them all.
@@ -54,14 +75,25 @@ create_keys() {
   done
 }
 
-echo '| | a second | p50 / p99 | CPU µs each, all three |'
-echo '| --- | --- | --- | --- |'
-row 'etcd: put' 24791 "${etcd[@]}"
+commands='commands to 1,000 entities'
+echo '| | connections | a second | p50 / p99 | CPU µs each, all three |'
+echo '| --- | --- | --- | --- | --- |'
+measure_etcd ', first'
+
+start_converge default
+age=$(ps -o etimes= -p "${servers[0]}")
+load "$commands" 32 $((age < 27 ? 27 - age : 1))
+row "$commands" ', 27 to 33 s after the start' 32 6
+rows "$commands" '' $((warm > 33 ? warm - 33 : 1))
 create_keys
-for name in 'commands to 1,000 entities' 'increments of 100,000 keys' 'commands, write=majority' \
-  'increments, write=majority' 'GET of 100,000 keys'; do
-  load "$name" 24700 "$warm"
-  # shellcheck disable=SC2086
-  row "$name" 24700 $nodes
-done
-row 'etcd: put' 24791 "${etcd[@]}"
+rows 'increments of 100,000 keys' '' $((warm / 3))
+rows 'GET of 100,000 keys' '' $((warm / 9))
+stop
+
+CONVERGE_JAVA_OPTS="${CONVERGE_JAVA_OPTS:-} -Dconverge.database.durability=power" start_converge durable
+rows 'commands, write=majority' ', durability = power' "$warm"
+create_keys
+rows 'increments, write=majority' ', durability = power' $((warm / 3))
+stop
+
+measure_etcd ', last'

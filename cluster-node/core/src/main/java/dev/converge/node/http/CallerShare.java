@@ -93,8 +93,12 @@ public record CallerShare(CallerLimits limits, String caller) {
   }
 
   private static boolean mayWait(Call call) {
-    return LEVELS.stream().anyMatch(level -> !call.query(level, "local").equals("local"))
-        || call.header(Responses.CONTEXT_HEADER).isPresent();
+    for (String level : LEVELS) {
+      if (!call.query(level, "local").equals("local")) {
+        return true;
+      }
+    }
+    return call.header(Responses.CONTEXT_HEADER).isPresent();
   }
 
   /**

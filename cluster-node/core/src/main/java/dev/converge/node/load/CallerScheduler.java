@@ -116,14 +116,21 @@ public final class CallerScheduler {
       Supplier<CompletionStage<T>> task,
       ToLongFunction<T> cost) {
     CompletableFuture<T> result = new CompletableFuture<>();
-    long before = THREADS.getCurrentThreadCpuTime();
+    boolean isExact = queue.needsExactCost();
+    long began = System.nanoTime();
+    long before = isExact ? THREADS.getCurrentThreadCpuTime() : 0;
     CompletableFuture<T> started = CompletableFuture.allOf().thenCompose(now -> task.get());
-    long spent = (THREADS.getCurrentThreadCpuTime() - before) / NANOS_PER_BYTE;
+    long elapsed = (System.nanoTime() - began) / NANOS_PER_BYTE;
+    long spent =
+        isExact
+            ? (THREADS.getCurrentThreadCpuTime() - before) / NANOS_PER_BYTE
+            : CallerTaskQueue.estimate(elapsed);
     started
         .whenComplete(
             (value, error) -> {
               // A task that fails after much work has cost as much as one that succeeds.
-              if (error == null || spent >= CallerTaskQueue.EXPENSIVE) {
+              if (error == null
+                  || spent >= (isExact ? CallerTaskQueue.EXPENSIVE : CallerTaskQueue.CHEAP)) {
                 queue.learn(error == null ? Math.max(spent, cost.applyAsLong(value)) : spent);
               }
             })

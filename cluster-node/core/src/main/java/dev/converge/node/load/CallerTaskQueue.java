@@ -33,6 +33,12 @@ final class CallerTaskQueue {
   /** The cost from which a task starts on the threads for expensive work. */
   static final long EXPENSIVE = LARGE / 16;
 
+  /** The number of cheap tasks in a row after which elapsed time stands in for processor time. */
+  static final int TRUSTED_AFTER = 32;
+
+  /** The highest cost that counts as cheap for that. */
+  static final long CHEAP = EXPENSIVE / 8;
+
   private static final int MAX_WINDOW = 1 << 20;
 
   /** The inverse weight of the latest cost in the average, if it is higher or lower. */
@@ -50,6 +56,7 @@ final class CallerTaskQueue {
   private int running;
   private long knownCost;
   private long average;
+  private volatile int cheapInARow;
   private int window;
   private long lastBusy;
   private boolean isGrowthScheduled;
@@ -98,8 +105,22 @@ final class CallerTaskQueue {
     return Math.max(minCost, average) >= EXPENSIVE;
   }
 
+  /** Returns whether to read the thread's processor time, which costs as much as a small task. */
+  boolean needsExactCost() {
+    return cheapInARow < TRUSTED_AFTER;
+  }
+
+  /**
+   * Returns the cost of a task from its elapsed time. A long time may only mean that the node is
+   * busy, so it counts little, and the next tasks are measured exactly.
+   */
+  static long estimate(long elapsed) {
+    return Math.min(elapsed, 2 * CHEAP);
+  }
+
   /** Records what a task has cost. */
   synchronized void learn(long cost) {
+    cheapInARow = cost > CHEAP ? 0 : Math.min(TRUSTED_AFTER, cheapInARow + 1);
     // Capped, so that a single outlier does not hold up the small tasks after it for long.
     long difference = Math.min(cost, 2 * LARGE) - average;
     average += difference / (difference > 0 ? RISE : FALL);

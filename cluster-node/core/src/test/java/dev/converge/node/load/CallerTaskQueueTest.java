@@ -65,4 +65,16 @@ class CallerTaskQueueTest {
     submit(200);
     assertThat(running).isEqualTo(FIRST);
   }
+
+  @Test
+  void aSlowTaskOfACheapCallerIsNotHeldAgainstItButHasTheNextOnesMeasured() {
+    assertThat(queue.needsExactCost()).isTrue();
+    submit(CallerTaskQueue.TRUSTED_AFTER + 1);
+    finish(CallerTaskQueue.TRUSTED_AFTER, 100);
+    assertThat(queue.needsExactCost()).isFalse();
+
+    finish(1, CallerTaskQueue.estimate(Long.MAX_VALUE));
+    assertThat(queue.isExpensive(0)).isFalse();
+    assertThat(queue.needsExactCost()).isTrue();
+  }
 }

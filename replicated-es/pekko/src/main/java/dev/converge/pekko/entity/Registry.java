@@ -4,12 +4,15 @@ import dev.converge.pekko.EntityDamagedException;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.IncompatibleDataException;
 import dev.converge.pekko.replication.ReplicaState.Frontier;
+import dev.converge.pekko.threads.BatchingExecutor;
+import dev.converge.pekko.threads.Scheduler;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -180,7 +183,11 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
             self.tell(new Balance());
           }
         };
-    this.cache = new EntityCache(limits, group, directory, context.getExecutionContext(), owner);
+    Executor turns =
+        new BatchingExecutor(
+            Scheduler.on(context.getExecutionContext()),
+            Runtime.getRuntime().availableProcessors());
+    this.cache = new EntityCache(limits, group, directory, turns, owner);
     group.join(cache);
   }
 

@@ -146,7 +146,7 @@ final class CommitQueue implements AutoCloseable {
     } else if (closed) {
       failQueued();
     } else {
-      committer.wake();
+      committer.submitted();
     }
   }
 

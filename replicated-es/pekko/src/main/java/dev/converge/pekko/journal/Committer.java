@@ -71,6 +71,12 @@ final class Committer implements AutoCloseable {
     wake();
   }
 
+  /** Signals that a job has been queued. */
+  void submitted() {
+    pace.arrived();
+    wake();
+  }
+
   /** Signals that a queue has changed. */
   void wake() {
     if (signal.availablePermits() == 0) {

@@ -54,7 +54,7 @@ final class LinkMachine {
    * The send interval under load, in milliseconds: a peer's commit costs as much as dozens of rows,
    * so larger batches speed up all nodes.
    */
-  private static final long GATHERING = 10;
+  private static final long GATHERING = 20;
 
   private final ReplicaLog log;
   private final ReplicaId self;
@@ -212,6 +212,7 @@ final class LinkMachine {
   /** Runs the timers; call it at the configured interval, except until {@link #quietUntil}. */
   void tick() {
     long now = millis.getAsLong();
+    gathersSince = now;
     sendable = last;
     questions.tick(now);
     for (Peer peer : List.copyOf(peers.values())) {

@@ -1,17 +1,25 @@
 package dev.converge.pekko.threads;
 
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The pacing of group commits. A transaction costs as much as dozens of rows, so under load waiting
- * speeds up all writers; a lone writer does not wait. Single-threaded.
+ * speeds up all writers; a lone writer does not wait.
+ *
+ * <p>The wait ends as soon as most of the known writers are ready: those of the last transaction,
+ * and those that arrived during it. Callers that wait for their responses are thus not held up by a
+ * timer. For independent callers, the same rule keeps the committer busy for a third of the time.
+ *
+ * <p>Single-threaded, except for {@link #arrived}.
  */
 public final class CommitPace {
   /** The number of writers in a transaction from which the next one is delayed. */
   private static final int BUSY = 6;
 
-  /** The interval between transaction starts under load. */
+  /** The longest interval between transaction starts under load. */
   private static final long APART_NANOS = 3_000_000;
 
   /** What each writer adds to the interval if the writers are spread over several journals. */
@@ -20,7 +28,22 @@ public final class CommitPace {
   /** The most by which that multiplies the interval. */
   private static final int MAX_FACTOR = 5;
 
+  /** The writers that have arrived since the last transaction took its own. */
+  private final AtomicInteger arrivals = new AtomicInteger();
+
+  /** The number of arrivals at which {@link #waiter} is woken; 0 while none waits. */
+  private volatile int awaited;
+
+  private volatile @Nullable Thread waiter;
   private long next = System.nanoTime();
+  private int lastWriters;
+
+  /** Counts a writer that has been queued for the next transaction. Thread-safe. */
+  public void arrived() {
+    if (arrivals.incrementAndGet() == awaited) {
+      LockSupport.unpark(waiter);
+    }
+  }
 
   /**
    * Waits for the time of the next transaction.
@@ -28,11 +51,21 @@ public final class CommitPace {
    * @param isEnough whether it is to begin at once; asked now and then
    */
   public void await(BooleanSupplier isEnough) {
+    int expected = expected(lastWriters, arrivals.get());
+    waiter = Thread.currentThread();
+    awaited = expected;
     for (long wait = next - System.nanoTime();
-        wait > 0 && !isEnough.getAsBoolean();
+        wait > 0 && arrivals.get() < expected && !isEnough.getAsBoolean();
         wait = next - System.nanoTime()) {
       LockSupport.parkNanos(wait);
     }
+    awaited = 0;
+    arrivals.set(0);
+  }
+
+  /** Returns how many writers to wait for. Some of the last ones may never return. */
+  static int expected(int lastWriters, int waiting) {
+    return (lastWriters + waiting) * 3 / 4;
   }
 
   /** Records the start of a transaction with this many writers. */
@@ -42,13 +75,14 @@ public final class CommitPace {
 
   /** Records a round of commits that started at a {@link System#nanoTime}. */
   public void began(long start, int writers, int journals) {
+    lastWriters = writers;
     next = start + interval(writers, journals);
   }
 
   /**
-   * Returns the nanoseconds between the starts of two rounds. Each journal in a round has a fixed
-   * cost, so writers that are spread over several need a longer interval for the same efficiency.
-   * It grows with their number, so that a light load keeps its latency.
+   * Returns the most nanoseconds between the starts of two rounds. Each journal in a round has a
+   * fixed cost, so writers that are spread over several need a longer interval for the same
+   * efficiency. It grows with their number, so that a light load keeps its latency.
    */
   static long interval(int writers, int journals) {
     long longest = APART_NANOS * Math.min(journals, MAX_FACTOR);

@@ -1,7 +1,14 @@
 package dev.converge.pekko.threads;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.fail;
 
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -11,5 +18,36 @@ class CommitPaceTest {
   void only_many_writers_in_several_journals_lengthen_the_interval(
       int writers, int journals, long millis) {
     assertThat(CommitPace.interval(writers, journals)).isEqualTo(millis * 1_000_000);
+  }
+
+  /** The deadline is an hour away, so only the writers can end the wait. */
+  @Test
+  @Timeout(60)
+  void a_commit_begins_as_soon_as_most_of_the_last_writers_have_returned() throws Exception {
+    CommitPace pace = new CommitPace();
+    pace.began(System.nanoTime() + TimeUnit.HOURS.toNanos(1), 24, 1);
+    IntStream.range(0, 8).forEach(writer -> pace.arrived());
+    CountDownLatch waits = new CountDownLatch(1);
+    CompletableFuture<Void> begun =
+        CompletableFuture.runAsync(
+            () ->
+                pace.await(
+                    () -> {
+                      waits.countDown();
+                      return false;
+                    }));
+    waits.await();
+
+    IntStream.range(8, 23).forEach(writer -> pace.arrived());
+    assertThat(begun).isNotDone();
+    pace.arrived();
+    begun.get();
+  }
+
+  @Test
+  void a_lone_writer_does_not_wait() {
+    CommitPace pace = new CommitPace();
+    pace.begin(1);
+    pace.await(() -> fail("it has begun to wait"));
   }
 }

@@ -2,6 +2,7 @@ package dev.converge.node.http.listener;
 
 import dev.converge.node.http.message.HttpRequest;
 import dev.converge.node.http.message.HttpResponse;
+import dev.converge.pekko.threads.BatchingExecutor;
 import dev.converge.pekko.threads.Materializers;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
@@ -20,6 +21,7 @@ import io.netty.handler.codec.http.HttpResponseEncoder;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.timeout.IdleStateHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.netty.util.concurrent.FastThreadLocalThread;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -27,6 +29,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
@@ -117,7 +120,33 @@ public final class HttpListener {
   /** The replacement of this class is not in Netty 4.1, which an application may have selected. */
   @SuppressWarnings("deprecation")
   private static EventLoopGroup threads(String name, int count) {
-    return new io.netty.channel.nio.NioEventLoopGroup(count, new DefaultThreadFactory(name, true));
+    EventLoopGroup group =
+        new io.netty.channel.nio.NioEventLoopGroup(
+            count,
+            new DefaultThreadFactory(name, true) {
+              @Override
+              protected Thread newThread(Runnable loop, String numbered) {
+                return new ConnectionThread(loop, numbered);
+              }
+            });
+    group.forEach(
+        loop -> loop.execute(() -> ((ConnectionThread) Thread.currentThread()).loop = loop));
+    return group;
+  }
+
+  /** Wakes the entities once for all the requests that it has read together. */
+  private static final class ConnectionThread extends FastThreadLocalThread
+      implements BatchingExecutor.Bursts {
+    private Executor loop = Runnable::run;
+
+    ConnectionThread(Runnable task, String name) {
+      super(task, name);
+    }
+
+    @Override
+    public void afterBurst(Runnable task) {
+      loop.execute(task);
+    }
   }
 
   private ServerBootstrap bootstrap(ListenerSettings settings) {

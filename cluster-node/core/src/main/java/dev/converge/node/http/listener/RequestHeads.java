@@ -67,6 +67,7 @@ final class RequestHeads {
             .setMaxInitialLineLength(settings.maxUri() + LINE_OVERHEAD)
             .setMaxHeaderSize(settings.maxHeaderBytes())
             .setMaxChunkSize(PIECE_BYTES)
+            .setStrictLineParsing(false) // a health check in a shell script ends lines with LF
             .setAllowDuplicateContentLengths(true);
     return new HttpRequestDecoder(config) {
       @Override

@@ -22,6 +22,9 @@ public record ChildCommand(String mainClass, List<String> jvmOptions) {
   /** From this Java version on, native code no longer blocks G1. */
   private static final int PINS_REGIONS = 22;
 
+  /** From this Java version on, the class data archive is an ahead-of-time cache. */
+  private static final int HAS_AOT_CACHE = 25;
+
   private static final Pattern COLLECTOR = Pattern.compile("-XX:\\+Use\\w*GC\\b");
 
   public ChildCommand {
@@ -86,9 +89,10 @@ public record ChildCommand(String mainClass, List<String> jvmOptions) {
     command.addAll(defaults(Runtime.version().feature(), inherited));
     String classes = System.getenv("CONVERGE_CLASS_ARCHIVE");
     if (classes != null) {
-      command.add("-XX:SharedArchiveFile=" + classes);
+      boolean isCache = Runtime.version().feature() >= HAS_AOT_CACHE;
+      command.add((isCache ? "-XX:AOTCache=" : "-XX:SharedArchiveFile=") + classes);
       command.add("-Xlog:cds=off");
-      command.add("-Xlog:cds+dynamic=off");
+      command.add(isCache ? "-Xlog:aot*=off" : "-Xlog:cds+dynamic=off");
     }
     command.add("-XX:ErrorFile=" + folder.resolve("jvm-crash.log"));
     command.add("-Dlogback.configurationFile=logback-file.xml");

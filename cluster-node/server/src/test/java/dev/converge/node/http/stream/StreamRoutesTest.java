@@ -34,7 +34,6 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.ActorSystem;
-import org.apache.pekko.stream.Materializer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -58,7 +57,7 @@ class StreamRoutesTest {
             new HostedTypes(List.of()),
             RuleCheck.NONE,
             listening.connections,
-            Materializer.matFromSystem(SYSTEM))
+            SYSTEM.dispatcher())
         .addTo(router);
     new StoreRoutes(STORE, new RequestMemory(System::nanoTime)).addTo(router);
     node = listening;
