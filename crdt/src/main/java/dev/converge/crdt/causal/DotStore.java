@@ -137,7 +137,7 @@ public abstract sealed class DotStore permits DotSet, DotFun, DotMap {
   /** Returns whether iterating over the seen dots is cheaper than comparing the stores. */
   private static boolean isFew(CausalContext seen, DotStore store) {
     long dots = seen.size();
-    return dots <= 4 || dots <= store.size() / 4;
+    return dots <= 16 || dots <= store.size() / 4;
   }
 
   @SuppressWarnings("unchecked") // apply keeps the shape.

@@ -1,5 +1,6 @@
 package dev.converge.node.store;
 
+import java.util.Arrays;
 import dev.converge.crdt.ORMap;
 import dev.converge.crdt.Variant;
 import dev.converge.crdt.binary.BinaryReader;
@@ -40,21 +41,23 @@ final class BucketCodec {
   private BucketCodec() {}
 
   public static byte[] encode(ORMap<String, Variant> bucket) {
-    DotRuns seen = DotRuns.of(Buckets.context(bucket));
-    TreeMap<ReplicaId, Long> least = new TreeMap<>();
-    seen.forEachRun((replica, first, last) -> least.merge(replica, first, Math::min));
-    StoreCodec.Table table = table(least);
+    List<Run> runs = new ArrayList<>(4);
+    Buckets.context(bucket)
+        .forEachRun((replica, first, last) -> runs.add(new Run(replica, first, last)));
+    runs.sort(null);
+    StoreCodec.Table table = table(runs);
     BinaryWriter out = new BinaryWriter(128);
-    StoreFormat.write(out).writeVarint(least.size());
-    least.forEach(
-        (replica, first) ->
-            out.writeString(replica.name()).writeVarint(replica.incarnation()).writeVarint(first));
-    out.writeVarint(seen.runCount());
-    seen.forEachRun(
-        (replica, first, last) -> {
-          table.write(out, replica, first);
-          out.writeVarint(last - first);
-        });
+    StoreFormat.write(out).writeVarint(table.replicas.length);
+    for (int i = 0; i < table.replicas.length; i++) {
+      ReplicaId replica = table.replicas[i];
+      out.writeString(replica.name()).writeVarint(replica.incarnation());
+      out.writeVarint(table.least[i]);
+    }
+    out.writeVarint(runs.size());
+    for (Run run : runs) {
+      table.write(out, run.replica(), run.first());
+      out.writeVarint(run.last() - run.first());
+    }
     StoreCodec.write(out, table, Buckets.store(bucket));
     return out.toByteArray();
   }
@@ -66,12 +69,25 @@ final class BucketCodec {
             Causal.of(DotMap.<String, DotStore>none(), Buckets.context(state))));
   }
 
-  private static StoreCodec.Table table(TreeMap<ReplicaId, Long> least) {
-    Map<ReplicaId, Integer> index = new HashMap<>();
-    for (ReplicaId replica : least.keySet()) {
-      index.put(replica, index.size());
+  private record Run(ReplicaId replica, long first, long last) implements Comparable<Run> {
+    @Override
+    public int compareTo(Run other) {
+      int byReplica = replica.compareTo(other.replica);
+      return byReplica != 0 ? byReplica : Long.compare(first, other.first);
     }
-    return new StoreCodec.Table(List.copyOf(least.keySet()), index, List.copyOf(least.values()));
+  }
+
+  private static StoreCodec.Table table(List<Run> sorted) {
+    ReplicaId[] replicas = new ReplicaId[sorted.size()];
+    long[] least = new long[replicas.length];
+    int count = 0;
+    for (Run run : sorted) {
+      if (count == 0 || !replicas[count - 1].equals(run.replica())) {
+        replicas[count] = run.replica();
+        least[count++] = run.first();
+      }
+    }
+    return new StoreCodec.Table(Arrays.copyOf(replicas, count), least);
   }
 
   /**
@@ -101,17 +117,17 @@ final class BucketCodec {
 
   private static StoreCodec.Table readTable(BinaryReader in) {
     int count = in.readCount(4);
-    List<ReplicaId> replicas = new ArrayList<>(count);
-    List<Long> least = new ArrayList<>(count);
+    ReplicaId[] replicas = new ReplicaId[count];
+    long[] least = new long[count];
     for (int i = 0; i < count; i++) {
       ReplicaId replica = new ReplicaId(in.readString(), in.readNatural());
-      if (i > 0 && replicas.get(i - 1).compareTo(replica) >= 0) {
+      if (i > 0 && replicas[i - 1].compareTo(replica) >= 0) {
         throw new WireFormatException("replicas out of order at " + replica);
       }
-      replicas.add(SharedReplicaIds.of(replica));
-      least.add(in.readNatural());
+      replicas[i] = SharedReplicaIds.of(replica);
+      least[i] = in.readNatural();
     }
-    return new StoreCodec.Table(replicas, Map.of(), least);
+    return new StoreCodec.Table(replicas, least);
   }
 
   private static CausalContext context(BinaryReader in, StoreCodec.Table table) {

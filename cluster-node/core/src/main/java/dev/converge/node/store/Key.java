@@ -37,6 +37,9 @@ public record Key<V extends CausalCrdt<V>>(String name, StoreType<V> type) {
    * @throws StoreLimitException if the name is empty, too long or not valid Unicode
    */
   public static void check(String name) {
+    if (isShortAscii(name)) {
+      return;
+    }
     int bytes = name.getBytes(StandardCharsets.UTF_8).length;
     if (bytes < 1 || bytes > MAX_BYTES) {
       throw StoreLimitException.badKey(
@@ -45,6 +48,20 @@ public record Key<V extends CausalCrdt<V>>(String name, StoreType<V> type) {
     if (name.indexOf('\0') >= 0 || !Json.isWellFormed(name)) {
       throw StoreLimitException.badKey("a key must be valid Unicode and must not contain U+0000");
     }
+  }
+
+  private static boolean isShortAscii(String name) {
+    int length = name.length();
+    if (length < 1 || length > MAX_BYTES) {
+      return false;
+    }
+    for (int i = 0; i < length; i++) {
+      char c = name.charAt(i);
+      if (c == 0 || c >= 0x80) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /**

@@ -36,6 +36,9 @@ public final class LocalBucket {
   /** The maximum length of a received run of dots that does not continue the causal context. */
   private static final long MAX_LOOSE_RUN = 10_000_000;
 
+  /** The number of earlier states that are recognized by their digest. */
+  private static final int HISTORY = 4;
+
   /**
    * A transition from one state to the next.
    *
@@ -135,6 +138,14 @@ public final class LocalBucket {
   private @Nullable CausalContext digested;
   private long contextDigest;
 
+  /** The digest of {@link #shared}, unless {@link #isDigestStale}. */
+  private long digest;
+
+  private boolean isDigestStale;
+
+  /** The digests of the last batches of changes, the latest first; null until there is one. */
+  private long @Nullable [] history;
+
   public LocalBucket(StoreLimits limits, boolean isDurable) {
     this.sizes = new SizeGuard(limits);
     this.isDurable = isDurable;
@@ -153,25 +164,61 @@ public final class LocalBucket {
 
   /** Returns whether peers may see the entire local state. */
   public boolean isFullyShared() {
-    return !isDurable || state == Buckets.EMPTY || shared().isAll();
+    return !isDurable || state == Buckets.EMPTY || isSaved();
+  }
+
+  private synchronized boolean isSaved() {
+    return savedState == state;
   }
 
   /** Returns the digest of {@link #shared}; 0 if that is empty. */
   public long digest() {
-    return state == Buckets.EMPTY ? 0 : digestOfAll();
+    return state == Buckets.EMPTY ? 0 : digestOfShared();
   }
 
-  private synchronized long digestOfAll() {
-    Shared shared = shared();
-    CausalContext context = Buckets.context(shared.state());
-    if (context.isEmpty()) {
-      return 0;
+  // Comparisons visit every bucket several times a second, so this rarely looks at the state.
+  private synchronized long digestOfShared() {
+    if (isDigestStale) {
+      CausalContext context = Buckets.context(isDurable ? savedState : state);
+      if (context != digested) {
+        contextDigest = Digest.of(context);
+        digested = context;
+      }
+      digest = context.isEmpty() ? 0 : Digest.mix(isDurable ? savedHash : hash) + contextDigest;
+      isDigestStale = false;
     }
-    if (context != digested) {
-      contextDigest = Digest.of(context);
-      digested = context;
+    return digest;
+  }
+
+  /**
+   * Returns whether {@link #shared} recently had this digest. A bucket only learns, so a copy with
+   * that digest holds nothing new. False means nothing.
+   */
+  synchronized boolean hasHad(long earlier) {
+    if (history != null && earlier != 0) {
+      for (long each : history) {
+        if (each == earlier) {
+          return true;
+        }
+      }
     }
-    return Digest.mix(shared.hash()) + contextDigest;
+    return false;
+  }
+
+  private void remember() {
+    if (history == null) {
+      history = new long[HISTORY];
+    }
+    long now = digestOfShared();
+    if (history[0] != now) {
+      System.arraycopy(history, 0, history, 1, HISTORY - 1);
+      history[0] = now;
+    }
+  }
+
+  private void become(ORMap<String, Variant> next) {
+    state = next;
+    isDigestStale |= !isDurable;
   }
 
   /** Applies a write that may use more memory. */
@@ -264,7 +311,7 @@ public final class LocalBucket {
                 hash -= own;
               }
             });
-    state = after;
+    become(after);
     unsent.add(delta, seen.next(writer.replica()));
     long base = unsent.base();
     ORMap<String, Variant> outgoing = delta;
@@ -365,7 +412,7 @@ public final class LocalBucket {
 
   private void widen(CausalContext context) {
     if (!context.equals(Buckets.context(state))) {
-      state = Buckets.widened(state, context);
+      become(Buckets.widened(state, context));
       isWidened = true;
     }
   }
@@ -414,7 +461,7 @@ public final class LocalBucket {
     }
     changed.forEach(key -> sizes.joined(key, old.get(key), now.get(key)));
     hash += change[0];
-    state = after;
+    become(after);
     if (isDurable) {
       unsavedOther = joined(unsavedOther, delta);
     }
@@ -490,6 +537,9 @@ public final class LocalBucket {
     UnsentDeltas own;
     Unsaved others;
     synchronized (this) {
+      if (!isDurable) {
+        remember();
+      }
       if (unsent.isEmpty() && unsavedOther == null && !isWidened && whenSaved == null) {
         return null;
       }
@@ -509,6 +559,8 @@ public final class LocalBucket {
     synchronized (this) {
       savedState = taken.state();
       savedHash = taken.hash();
+      isDigestStale = true;
+      remember();
       if (savedState == state) {
         waiter = whenSaved; // by a caller that arrived after takeUnsaved
         whenSaved = null;
@@ -560,5 +612,6 @@ public final class LocalBucket {
     hash = Digest.of(Buckets.store(loaded));
     savedState = loaded;
     savedHash = hash;
+    isDigestStale = true;
   }
 }

@@ -201,12 +201,29 @@ public final class LocalStore {
 
   /** Joins a peer's delta. */
   public void join(int index, ORMap<String, Variant> delta) {
+    joinUnannounced(index, delta);
+    announce();
+  }
+
+  /**
+   * Joins one of several deltas that should be saved together. The caller must then {@link
+   * #announce} them.
+   */
+  void joinUnannounced(int index, ORMap<String, Variant> delta) {
     changeByOther(index, bucket -> bucket.join(delta));
+  }
+
+  /** Reports pending changes to the action of {@link #onChange}. */
+  void announce() {
+    if (!changed.isEmpty()) {
+      onChange.run();
+    }
   }
 
   /** See {@link LocalBucket#finish}. */
   public void finish(Page page, ORMap<String, Variant> given, Writer own) {
     changeByOther(page.bucket(), bucket -> bucket.finish(page, given, own));
+    announce();
   }
 
   /** See {@link LocalBucket#seal}. */
@@ -234,7 +251,7 @@ public final class LocalStore {
       return;
     }
     try {
-      change(index, action);
+      changeUnannounced(index, action);
     } catch (DotConflictException e) {
       LOG.error(
           "Cannot merge bucket {} with a peer's copy: {}. The local state is unchanged.",
@@ -244,21 +261,35 @@ public final class LocalStore {
   }
 
   private LocalBucket.Step change(int index, Function<LocalBucket, LocalBucket.Step> action) {
+    LocalBucket.Step step = changeUnannounced(index, action);
+    if (step.isChange()) {
+      onChange.run();
+    }
+    return step;
+  }
+
+  private LocalBucket.Step changeUnannounced(
+      int index, Function<LocalBucket, LocalBucket.Step> action) {
     LocalBucket bucket = buckets.get(index);
     LocalBucket.Step step;
     synchronized (bucket) {
       step = action.apply(bucket);
-      step.created().forEach(keys::add);
-      step.removed().forEach(keys::remove);
+      if (!step.created().isEmpty() || !step.removed().isEmpty()) {
+        step.created().forEach(keys::add);
+        step.removed().forEach(keys::remove);
+      }
       if (!idle.isEmpty()) {
         step.changed().forEach(key -> idle.changed(key, this::known));
         step.removed().forEach(idle::gone);
       }
     }
     if (step.isChange()) {
-      step.changed().forEach(subscriptions::changed);
-      step.changed().forEach(onKeyChange);
-      markChanged(index);
+      List<String> changedKeys = step.changed();
+      for (int i = 0; i < changedKeys.size(); i++) {
+        subscriptions.changed(changedKeys.get(i));
+        onKeyChange.accept(changedKeys.get(i));
+      }
+      enqueue(index);
     }
     if (!step.removed().isEmpty()) {
       removedIn(index);
@@ -290,9 +321,13 @@ public final class LocalStore {
   }
 
   private void markChanged(int index) {
+    enqueue(index);
+    onChange.run();
+  }
+
+  private void enqueue(int index) {
     if (isChanged.get(index) == 0 && isChanged.compareAndSet(index, 0, 1)) {
       changed.add(index);
-      onChange.run();
     }
   }
 
@@ -321,9 +356,7 @@ public final class LocalStore {
   public void notSaved(List<BucketChanges> taken) {
     for (BucketChanges each : taken) {
       buckets.get(each.bucket()).notSaved(each.unsaved());
-      if (isChanged.compareAndSet(each.bucket(), 0, 1)) {
-        changed.add(each.bucket());
-      }
+      enqueue(each.bucket());
     }
   }
 

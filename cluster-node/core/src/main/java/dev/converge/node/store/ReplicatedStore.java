@@ -159,7 +159,7 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
       this.saver = null;
       local.onChange(loop::written);
     } else {
-      this.saver = new StoreSaver(local, database, writer.replica().name(), loop::push, resources);
+      this.saver = new StoreSaver(local, database, writer.replica().name(), loop::push, loop::together, resources);
       saver.ended().thenAccept(ended::complete);
       local.onChange(saver::wake);
     }
@@ -413,6 +413,9 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
   /** Waits until a write is saved, and the required number of nodes have it. */
   private <T> CompletionStage<T> replicate(
       int bucket, LocalBucket.Step step, int required, Consistency consistency, T result) {
+    if (saver == null && required <= 1) {
+      return CompletableFuture.completedFuture(result);
+    }
     CompletableFuture<Void> saved = local.whenSaved(bucket);
     if (required <= 1) {
       return unlessUnsaved(saved, saved, required, result).thenApply(done -> result);

@@ -34,6 +34,9 @@ import java.util.Set;
 final class RestartGapCloser {
   private static final int MOST_AT_ONCE = 512;
 
+  /** After a search without result, only a late dot of an earlier run can open a gap: rarely. */
+  private static final int SKIPPED_SEARCHES = 16;
+
   private final LocalStore store;
   private final Writer writer;
   private final int others;
@@ -57,6 +60,8 @@ final class RestartGapCloser {
 
   /** True once this node has been found to be the only one, and all gaps are closed. */
   private boolean isAlone;
+
+  private int searchesToSkip;
 
   /**
    * Creates an empty instance.
@@ -90,6 +95,7 @@ final class RestartGapCloser {
   void equal(String node, int bucket) {
     if (!known.get(bucket) && isAll(equal, node, bucket)) {
       known.set(bucket);
+      searchesToSkip = 0;
       if (!store.bucket(bucket).hasGap(writer)) {
         store.seal(bucket, writer);
       }
@@ -129,6 +135,10 @@ final class RestartGapCloser {
 
   /** Returns the gaps to ask each peer to close, as this writer's known dots by bucket. */
   List<BucketDots> open() {
+    if (searchesToSkip > 0) {
+      searchesToSkip--;
+      return List.of();
+    }
     List<BucketDots> open = new ArrayList<>();
     for (int i = known.nextSetBit(0);
         i >= 0 && open.size() < MOST_AT_ONCE;
@@ -137,6 +147,7 @@ final class RestartGapCloser {
         open.add(new BucketDots(i, store.bucket(i).known(writer.replica(), writer.life())));
       }
     }
+    searchesToSkip = open.isEmpty() ? SKIPPED_SEARCHES : 0;
     return open;
   }
 }

@@ -1,5 +1,6 @@
 package dev.converge.node.store;
 
+import java.util.Arrays;
 import dev.converge.crdt.Timestamped;
 import dev.converge.crdt.binary.BinaryReader;
 import dev.converge.crdt.binary.BinaryWriter;
@@ -41,19 +42,28 @@ final class StoreCodec {
   private static final int MAP = 2;
   private static final int MAX_SCALE = 1 << 20;
 
-  /** The sorted replicas that dots refer to, each with its lowest sequence number. */
-  public record Table(List<ReplicaId> replicas, Map<ReplicaId, Integer> index, List<Long> least) {
-    public void write(BinaryWriter out, ReplicaId replica, long sequence) {
-      Integer i = index.get(replica);
-      if (i == null) {
-        throw new IllegalStateException("a dot of " + replica + " is not in the context");
-      }
-      out.writeVarint(i).writeVarint(sequence - least.get(i));
+  /** The replicas of an encoding. A dot is written as an index and an offset into this table. */
+  static final class Table {
+    final ReplicaId[] replicas;
+    final long[] least;
+
+    /** Creates a table of sorted replicas, with the lowest sequence number of each. */
+    Table(ReplicaId[] replicas, long[] least) {
+      this.replicas = replicas;
+      this.least = least;
     }
 
-    public Dot read(BinaryReader in) {
-      int i = in.readInt(replicas.size() - 1);
-      return new Dot(replicas.get(i), Math.addExact(least.get(i), in.readNatural()));
+    void write(BinaryWriter out, ReplicaId replica, long sequence) {
+      int i = Arrays.binarySearch(replicas, replica);
+      if (i < 0) {
+        throw new IllegalStateException("a dot of " + replica + " is not in the context");
+      }
+      out.writeVarint(i).writeVarint(sequence - least[i]);
+    }
+
+    Dot read(BinaryReader in) {
+      int i = in.readInt(replicas.length - 1);
+      return new Dot(replicas[i], Math.addExact(least[i], in.readNatural()));
     }
   }
 

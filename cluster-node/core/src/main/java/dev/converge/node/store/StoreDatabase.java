@@ -395,18 +395,21 @@ public final class StoreDatabase implements AutoCloseable {
     for (ORMap<String, Variant> delta : change.large()) {
       largeBytes += SizeGuard.estimate(Buckets.store(delta));
     }
-    DotStore holds = Buckets.store(unsaved.state());
+    // Only a bucket with pages of its own is rewritten for having shrunk, so others go unmeasured.
+    boolean isMeasured = baseBytes[bucket] + addedBytes[bucket] + largeBytes > PAGE_BYTES;
+    DotStore held = Buckets.store(written.get(bucket));
+    long before =
+        !isMeasured ? -1 : heldBytes[bucket] < 0 ? SizeGuard.estimate(held) : heldBytes[bucket];
     long holdsBytes =
-        heldBytes[bucket] < 0
-            ? SizeGuard.estimate(holds)
-            : heldBytes[bucket] + SizeGuard.growth(Buckets.store(written.get(bucket)), holds);
-    boolean isWhole = isOldest || isGrown(bucket, largeBytes) || isShrunk(bucket, holdsBytes);
+        isMeasured ? before + SizeGuard.growth(held, Buckets.store(unsaved.state())) : -1;
+    long most = Math.max(mostHeldBytes[bucket], before);
+    boolean isWhole = isOldest || isGrown(bucket, largeBytes) || isShrunk(bucket, holdsBytes, most);
     Runnable rows =
         isWhole ? writeState(bucket, unsaved.state(), first, batch) : writeDeltas(change, batch);
     return () -> {
       written.set(bucket, unsaved.state());
       heldBytes[bucket] = holdsBytes;
-      mostHeldBytes[bucket] = isWhole ? holdsBytes : Math.max(mostHeldBytes[bucket], holdsBytes);
+      mostHeldBytes[bucket] = isWhole ? holdsBytes : Math.max(most, holdsBytes);
       rows.run();
     };
   }
@@ -416,8 +419,8 @@ public final class StoreDatabase implements AutoCloseable {
         || addedRows[bucket] > FEW_ROWS + baseBytes[bucket] / BYTES_A_ROW;
   }
 
-  private boolean isShrunk(int bucket, long holdsBytes) {
-    return holdsBytes < mostHeldBytes[bucket] / 2
+  private boolean isShrunk(int bucket, long holdsBytes, long most) {
+    return holdsBytes < most / 2
         && baseBytes[bucket] + addedBytes[bucket] > PAGE_BYTES;
   }
 

@@ -1,5 +1,8 @@
 package dev.converge.node.store;
 
+import dev.converge.node.store.sync.PushPause;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import dev.converge.crdt.ORMap;
 import dev.converge.crdt.Variant;
 import dev.converge.node.store.StoreSync.Outgoing;
@@ -50,6 +53,20 @@ public final class StoreLoop implements AutoCloseable {
   /** True while a notification of writes has been sent to the thread but not yet processed. */
   private final AtomicBoolean isFlushScheduled = new AtomicBoolean();
 
+  /** The saved writes and the quorums that the exchange has yet to see, in order. */
+  private final Queue<StoreSync.Input> inbox = new ConcurrentLinkedQueue<>();
+
+  private final AtomicBoolean isDrainScheduled = new AtomicBoolean();
+
+  /** True during the pause after a push of saved writes, which ends with another drain. */
+  private volatile boolean isPausing;
+
+  /** True if the inbox may hold a quorum, which does not wait for the end of a pause. */
+  private volatile boolean isAwaited;
+
+  /** The thread that is in {@link #together}, if any. */
+  private volatile @Nullable Thread gatherer;
+
   private volatile boolean hasMetPeers;
   private final List<PeerTransport> transports = new CopyOnWriteArrayList<>();
 
@@ -61,6 +78,9 @@ public final class StoreLoop implements AutoCloseable {
   private long lastConnectionId;
   private boolean isFlushDue;
   private boolean isCoalescing;
+
+  /** The pause that begins once a peer has acknowledged the last flush. */
+  private Duration owedPause = Duration.ZERO;
 
   /**
    * Creates a loop without transports.
@@ -104,7 +124,7 @@ public final class StoreLoop implements AutoCloseable {
 
   /** Signals local writes to push. */
   public void written() {
-    if (isStarted.get() && !store.isDurable() && isFlushScheduled.compareAndSet(false, true)) {
+    if (isStarted.get() && !store.isDurable() && !isFlushScheduled.get() && isFlushScheduled.compareAndSet(false, true)) {
       execute(
           () -> {
             isFlushDue = true;
@@ -116,13 +136,40 @@ public final class StoreLoop implements AutoCloseable {
   /** Pushes saved writes to the peers. */
   public void push(List<Part> parts) {
     if (isStarted.get()) {
-      execute(() -> step(new StoreSync.Written(parts)));
+      inbox.add(new StoreSync.Written(parts));
+      scheduleDrain();
     }
   }
 
   /** Registers a read or write that waits for other nodes. */
   public void await(Quorum quorum) {
-    execute(() -> step(new StoreSync.Await(quorum)));
+    if (quorum.isRead()) {
+      execute(() -> step(new StoreSync.Await(quorum)));
+    } else {
+      inbox.add(new StoreSync.Await(quorum));
+      isAwaited = true;
+      scheduleDrain();
+    }
+  }
+
+  /** Runs an action, and sends the writes that it pushes or awaits as one batch. For one thread. */
+  void together(Runnable action) {
+    gatherer = Thread.currentThread();
+    try {
+      action.run();
+    } finally {
+      gatherer = null;
+      scheduleDrain();
+    }
+  }
+
+  private void scheduleDrain() {
+    if (!Thread.currentThread().equals(gatherer)
+        && (isAwaited || !isPausing)
+        && !inbox.isEmpty()
+        && isDrainScheduled.compareAndSet(false, true)) {
+      execute(this::drain);
+    }
   }
 
   /** Returns whether the store has caught up with its peers at least once. */
@@ -180,6 +227,28 @@ public final class StoreLoop implements AutoCloseable {
     }
   }
 
+  private void drain() {
+    isDrainScheduled.set(false);
+    isAwaited = false;
+    List<StoreSync.Input> inputs = new ArrayList<>();
+    int deltas = 0;
+    for (StoreSync.Input input = inbox.poll(); input != null; input = inbox.poll()) {
+      inputs.add(input);
+      deltas += input instanceof StoreSync.Written written ? written.parts().size() : 0;
+    }
+    Duration pause = PushPause.afterSaved(deltas);
+    if (!isPausing && !pause.isZero()) {
+      isPausing = true;
+      thread.later(pause, this::paused);
+    }
+    deliver(exchange.stepAll(inputs, thread.millis()));
+  }
+
+  private void paused() {
+    isPausing = false;
+    drain();
+  }
+
   private void tick() {
     step(StoreSync.Tick.TICK);
     hasMetPeers |= exchange.hasMetPeers();
@@ -187,9 +256,15 @@ public final class StoreLoop implements AutoCloseable {
   }
 
   private void flush() {
-    if (isFlushDue && !isCoalescing && exchange.wantsWrites()) {
+    if (isCoalescing || (!isFlushDue && owedPause.isZero()) || !exchange.wantsWrites()) {
+      return;
+    }
+    isCoalescing = true;
+    if (!owedPause.isZero()) {
+      thread.later(owedPause, this::coalesced);
+      owedPause = Duration.ZERO;
+    } else {
       isFlushDue = false;
-      isCoalescing = true;
       thread.later(COALESCING, this::coalesced);
       isFlushScheduled.set(false);
       List<Part> parts = new ArrayList<>();
@@ -200,6 +275,7 @@ public final class StoreLoop implements AutoCloseable {
         }
       }
       if (!parts.isEmpty()) {
+        owedPause = PushPause.afterUnsaved(parts.size());
         step(new StoreSync.Written(parts));
       }
     }
@@ -215,7 +291,11 @@ public final class StoreLoop implements AutoCloseable {
   }
 
   private void step(StoreSync.Input input) {
-    for (Outgoing outgoing : exchange.step(input, thread.millis())) {
+    deliver(exchange.step(input, thread.millis()));
+  }
+
+  private void deliver(List<Outgoing> messages) {
+    for (Outgoing outgoing : messages) {
       if (outgoing.whenSaved().isEmpty() || !store.isDurable()) {
         send(outgoing);
       } else {

@@ -41,6 +41,7 @@ final class StoreSaver implements AutoCloseable {
   private final LocalStore store;
   private final StoreDatabase database;
   private final Consumer<List<Part>> sender;
+  private final Consumer<Runnable> together;
   private final Duration checkInterval;
   private final SerialExecutor executor;
   private final CompletableFuture<Throwable> ended = new CompletableFuture<>();
@@ -68,18 +69,21 @@ final class StoreSaver implements AutoCloseable {
    */
   public StoreSaver(
       LocalStore store, StoreDatabase database, String name, Consumer<List<Part>> sender) {
-    this(store, database, name, sender, StoreResources.OWN);
+    this(store, database, name, sender, Runnable::run, StoreResources.OWN);
   }
 
+  /** Starts saving; {@code together} runs all that follows from one commit. */
   StoreSaver(
       LocalStore store,
       StoreDatabase database,
       String name,
       Consumer<List<Part>> sender,
+      Consumer<Runnable> together,
       StoreResources resources) {
     this.store = store;
     this.database = database;
     this.sender = sender;
+    this.together = together;
     this.checkInterval = resources.checkInterval();
     this.executor = resources.database("converge-store-saver-" + name, ended);
     this.savedAt = executor.millis();
@@ -224,6 +228,11 @@ final class StoreSaver implements AutoCloseable {
     }
     recovered();
     savedAt = executor.millis();
+    together.accept(() -> release(taken, own));
+    return true;
+  }
+
+  private void release(List<LocalStore.BucketChanges> taken, List<Part> own) {
     CompletableFuture<Void> handover = new CompletableFuture<>();
     handedOver = handover;
     taken.forEach(each -> store.bucket(each.bucket()).saved(each.unsaved()));
@@ -231,7 +240,6 @@ final class StoreSaver implements AutoCloseable {
       sender.accept(own);
     }
     handover.complete(null);
-    return true;
   }
 
   /** Encodes a bucket's changes, and adds the deltas to send to {@code own}. */

@@ -1,5 +1,6 @@
 package dev.converge.node.store;
 
+import dev.converge.pekko.wire.SharedReplicaIds;
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.node.store.bucket.Buckets;
@@ -51,7 +52,8 @@ import org.jspecify.annotations.Nullable;
  * <p>The requesting node sets the pace, with one pull of limited size in flight for each peer.
  * {@link SyncResponder} implements the responding side. Joined data is kept even if a pull fails. A
  * bucket is requested only if it is empty locally or differs in several consecutive comparisons,
- * because pushes in flight also cause differences.
+ * because pushes in flight also cause differences. A difference does not count if the peer's copy
+ * is one that this node has had, or if this node has since had the peer's previous copy.
  *
  * <p>This is a state machine: it takes inputs and the time, updates the {@link LocalStore}, and
  * returns the messages to send. Not thread-safe.
@@ -141,6 +143,9 @@ final class StoreSync {
     /** Buckets that the peer has pushed something of since the last comparison. */
     final BitSet pushed = new BitSet();
 
+    /** The peer's digests at the last comparison; null if they were equal to the local ones. */
+    long @Nullable [] digests;
+
     /** True once everything that the peer had at some comparison has arrived. */
     boolean isMet;
 
@@ -181,6 +186,9 @@ final class StoreSync {
   private long lastNumber;
   private long retryAt;
   private List<Outgoing> out = new ArrayList<>();
+
+  /** True while pushes wait for the remaining inputs of {@link #stepAll}. */
+  private boolean isGathering;
 
   /**
    * Creates the state machine.
@@ -224,6 +232,24 @@ final class StoreSync {
   /** Processes one input, and returns the messages to send. */
   public List<Outgoing> step(Input input, long nowMillis) {
     out = new ArrayList<>();
+    process(input, nowMillis);
+    return out;
+  }
+
+  /** Processes inputs in order. Their writes share a push, and thus one commit of each peer. */
+  List<Outgoing> stepAll(List<Input> inputs, long nowMillis) {
+    out = new ArrayList<>();
+    isGathering = true;
+    try {
+      inputs.forEach(input -> process(input, nowMillis));
+    } finally {
+      isGathering = false;
+    }
+    peers.values().forEach(peer -> pushNext(peer, nowMillis));
+    return out;
+  }
+
+  private void process(Input input, long nowMillis) {
     if (input instanceof Received received) {
       received(received.peer(), received.message(), nowMillis);
     } else if (input instanceof Written written) {
@@ -237,7 +263,6 @@ final class StoreSync {
     } else {
       tick(nowMillis);
     }
-    return out;
   }
 
   private void send(Peer peer, Body body) {
@@ -318,15 +343,20 @@ final class StoreSync {
     for (Part part : parts) {
       if (part.delta().size() <= PeerQueue.BATCH_BYTES) { // more is left to anti-entropy
         PeerQueue.Item item = new PeerQueue.Item(part.bucket(), part.base(), part.delta(), null);
-        peers.values().stream()
-            .filter(peer -> !peer.isSilent)
-            .forEach(peer -> peer.queue.offer(item));
+        for (Peer peer : peers.values()) {
+          if (!peer.isSilent) {
+            peer.queue.offer(item);
+          }
+        }
       }
     }
     peers.values().forEach(peer -> pushNext(peer, now));
   }
 
   private void pushNext(Peer peer, long now) {
+    if (isGathering) {
+      return;
+    }
     peer.queue
         .next(now)
         .ifPresent(
@@ -374,7 +404,11 @@ final class StoreSync {
     heard(peer, now);
     Body body = message.body();
     if (body instanceof Push push) {
-      pushed(peer, sender, push);
+      try {
+        pushed(peer, sender, push);
+      } finally {
+        store.announce();
+      }
     } else if (body instanceof PushAck ack) {
       for (PeerQueue.Item item : peer.queue.confirmed(ack.batch())) {
         if (item.waiting() != null) {
@@ -386,6 +420,7 @@ final class StoreSync {
       send(peer, responder.respond(compare));
     } else if (body instanceof Equal equal) {
       Arrays.fill(peer.strikes, 0);
+      peer.digests = null;
       peer.isMet = true;
       if (equal.isAll()) {
         restartGaps.allEqual(sender.name());
@@ -419,15 +454,16 @@ final class StoreSync {
   private void pushed(Peer peer, Sender sender, Push push) {
     List<Integer> buckets = new ArrayList<>();
     boolean isComplete = true;
+    ReplicaId replica = SharedReplicaIds.of(ReplicaId.of(sender.name()));
     for (Part part : push.parts()) {
       CausalContext here = Buckets.context(store.bucket(part.bucket()).state());
-      if (!here.containsRange(ReplicaId.of(sender.name()), sender.process() + 1, part.base())) {
+      if (!here.containsRange(replica, sender.process() + 1, part.base())) {
         isComplete = false;
         peer.strikes[part.bucket()] = STRIKES;
         continue;
       }
       peer.pushed.set(part.bucket());
-      store.join(part.bucket(), BucketCodec.decode(part.delta().toArrayUnsafe()));
+      store.joinUnannounced(part.bucket(), BucketCodec.decode(part.delta().toArrayUnsafe()));
       if (push.isAwaited()) {
         buckets.add(part.bucket());
       }
@@ -449,24 +485,32 @@ final class StoreSync {
   }
 
   private void differs(Peer peer, String name, Digests theirs, long now) {
-    List<Long> mine = responder.digests();
+    long[] previous = peer.digests != null ? peer.digests : new long[Buckets.COUNT];
+    peer.digests = previous;
     int pushedStrike = hearsAll() ? PUSHED_STRIKE : RELAYED_STRIKE;
-    for (int i = 0; i < mine.size(); i++) {
+    for (int i = 0; i < Buckets.COUNT; i++) {
+      LocalBucket bucket = store.bucket(i);
       long their = theirs.digests().get(i);
-      long own = mine.get(i);
+      long own = bucket.digest();
       if (their == own) {
         peer.strikes[i] = 0;
         if (!theirs.partial().get(i)) {
           restartGaps.equal(name, i);
           store.peerTracker().same(name, i);
         }
-      } else if (their != 0) {
+      } else if (their != 0 && !bucket.hasHad(their)) {
+        if (peer.strikes[i] < STRIKES && bucket.hasHad(previous[i])) {
+          peer.strikes[i] = 0;
+        }
         peer.strikes[i] += peer.pushed.get(i) ? pushedStrike : STRIKE;
         if (own == 0 || peer.strikes[i] >= STRIKES) {
           peer.strikes[i] = 0;
           peer.todo.putIfAbsent(i, new BucketPosition(i, null));
         }
+      } else if (their != 0 && peer.strikes[i] < STRIKES) {
+        peer.strikes[i] = 0;
       }
+      previous[i] = their;
     }
     peer.pushed.clear();
     peer.roundSince = now;

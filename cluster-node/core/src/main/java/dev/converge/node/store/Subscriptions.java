@@ -90,6 +90,9 @@ public final class Subscriptions {
 
   /** Marks {@code key} as changed for its subscribers. */
   void changed(String key) {
+    if (byKey.isEmpty() && byPrefix.isEmpty()) {
+      return;
+    }
     byKey.getOrDefault(key, Set.of()).forEach(subscriber -> subscriber.mark(key));
     byPrefix.forEach(
         (subscriber, prefix) -> {

@@ -1,5 +1,9 @@
 package dev.converge.node.store.bucket;
 
+import java.util.Map;
+import java.util.HashMap;
+import dev.converge.crdt.causal.Causal;
+import dev.converge.crdt.causal.DotMap;
 import dev.converge.crdt.ORMap;
 import dev.converge.crdt.Variant;
 import dev.converge.crdt.causal.DotStore;
@@ -78,9 +82,12 @@ public final class UnsentDeltas {
 
   /** Returns the join of the deltas, of which there must be at least one. */
   public ORMap<String, Variant> joined() {
-    ORMap<String, Variant> all = deltas.get(0);
-    for (ORMap<String, Variant> delta : deltas.subList(1, deltas.size())) {
-      all = all.merge(delta);
+    ORMap<String, Variant> all = deltas.size() == 1 ? deltas.get(0) : latestOfEachKey();
+    if (all == null) {
+      all = deltas.get(0);
+      for (ORMap<String, Variant> delta : deltas.subList(1, deltas.size())) {
+        all = all.merge(delta);
+      }
     }
     if (!replaced.isEmpty()) {
       all = all.merge(Buckets.widened(Buckets.EMPTY, replaced));
@@ -90,5 +97,33 @@ public final class UnsentDeltas {
     deltas.clear();
     deltas.add(all);
     return all;
+  }
+
+  /**
+   * Returns the join without merging stores, if each delta writes one dot and at most one for each
+   * key survives, as with counters and registers; otherwise null.
+   */
+  private @Nullable ORMap<String, Variant> latestOfEachKey() {
+    Map<String, DotStore> latest = new HashMap<>();
+    CausalContext later = CausalContext.empty();
+    Dot[] written = new Dot[1];
+    for (int i = deltas.size() - 1; i >= 0; i--) {
+      DotMap<String, DotStore> store = Buckets.store(deltas.get(i));
+      if (store.size() != 1) {
+        return null;
+      }
+      store.forEachDot(dot -> written[0] = dot);
+      if (!later.contains(written[0])) {
+        int keys = latest.size();
+        store.forEach(latest::put);
+        if (latest.size() == keys) {
+          return null;
+        }
+      }
+      later = later.merge(Buckets.context(deltas.get(i)));
+    }
+    return Buckets.TYPE.restoreUnchecked(
+        Causal.of(
+            DotMap.ofLists(List.copyOf(latest.keySet()), List.copyOf(latest.values())), later));
   }
 }

@@ -1,5 +1,8 @@
 package dev.converge.node.store.disk;
 
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
 import dev.converge.pekko.sql.ColumnTypes;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -154,20 +157,14 @@ public final class StoreRows {
   /** The statements of one transaction. */
   public static final class Batch implements AutoCloseable {
     private final Connection connection;
-    private final PreparedStatement part;
-    private final PreparedStatement deletion;
+
+    // Each is prepared when it is first needed: most transactions need only one.
+    private @Nullable PreparedStatement part;
+    private @Nullable PreparedStatement deletion;
     private @Nullable PreparedStatement log;
 
-    public Batch(Connection connection) throws SQLException {
+    public Batch(Connection connection) {
       this.connection = connection;
-      part =
-          connection.prepareStatement(
-              "INSERT INTO \"store_part\" (\"bucket\", \"number\", \"kind\", \"body\") VALUES (?,"
-                  + " ?, ?, ?)");
-      deletion =
-          connection.prepareStatement(
-              "DELETE FROM \"store_part\" WHERE \"bucket\" = ? AND \"number\" < ? AND \"number\" >"
-                  + " 0");
     }
 
     /** Adds a row to the log. */
@@ -183,6 +180,12 @@ public final class StoreRows {
 
     /** Adds a row by its bucket. */
     public void part(Row row) throws SQLException {
+      if (part == null) {
+        part =
+            connection.prepareStatement(
+                "INSERT INTO \"store_part\" (\"bucket\", \"number\", \"kind\", \"body\") VALUES (?,"
+                    + " ?, ?, ?)");
+      }
       add(part, row);
     }
 
@@ -196,6 +199,12 @@ public final class StoreRows {
 
     /** Deletes the states and large deltas of a bucket that are older than a row. */
     public void deleteParts(int bucket, long before) throws SQLException {
+      if (deletion == null) {
+        deletion =
+            connection.prepareStatement(
+                "DELETE FROM \"store_part\" WHERE \"bucket\" = ? AND \"number\" < ? AND \"number\" >"
+                    + " 0");
+      }
       deletion.setInt(1, bucket);
       deletion.setLong(2, before);
       deletion.addBatch();
@@ -203,11 +212,13 @@ public final class StoreRows {
 
     /** Sends what is waiting, so that it is not kept in memory. */
     public void flush() throws SQLException {
-      deletion.executeBatch();
-      part.executeBatch();
-      if (log != null) {
-        log.executeBatch();
+      for (PreparedStatement statement : prepared()) {
+        statement.executeBatch();
       }
+    }
+
+    private List<PreparedStatement> prepared() {
+      return Stream.of(deletion, part, log).filter(Objects::nonNull).toList();
     }
 
     /** Deletes the beginning of the log. */
@@ -221,10 +232,8 @@ public final class StoreRows {
 
     @Override
     public void close() throws SQLException {
-      part.close();
-      deletion.close();
-      if (log != null) {
-        log.close();
+      for (PreparedStatement statement : prepared()) {
+        statement.close();
       }
     }
   }
