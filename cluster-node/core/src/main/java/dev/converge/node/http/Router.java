@@ -1,5 +1,7 @@
 package dev.converge.node.http;
 
+import java.util.EnumMap;
+import java.util.function.Predicate;
 import dev.converge.node.http.message.HttpHeader;
 import dev.converge.node.http.message.HttpResponse;
 import java.util.ArrayList;
@@ -110,6 +112,7 @@ public final class Router {
   }
 
   private final List<ParsedRoute> routes = new ArrayList<>();
+  private final Map<Workload, Predicate<Match>> quick = new EnumMap<>(Workload.class);
   private final Placement placement;
 
   /** Creates a table whose routes all run on this node. */
@@ -142,6 +145,19 @@ public final class Router {
     Handler placed = placement.placed(new Route(method, pattern, access, handler, showsValues), at);
     routes.add(new ParsedRoute(new Route(method, pattern, access, placed, showsValues)));
     return this;
+  }
+
+  /** Restricts {@link #isQuick} for a workload to the requests that meet a condition. */
+  public Router quickOnlyIf(Workload workload, Predicate<Match> condition) {
+    quick.put(workload, condition);
+    return this;
+  }
+
+  /** Returns whether a connection's thread may serve the request, if it is small. */
+  public boolean isQuick(Match match) {
+    Workload workload = match.route().workload();
+    Predicate<Match> condition = quick.get(workload);
+    return workload.isQuick() && (condition == null || condition.test(match));
   }
 
   /** Returns a route's access rule; empty if there is no such route. */

@@ -52,6 +52,18 @@ final class Generations {
     return bytes;
   }
 
+  /** Returns whether a key's value has a text or a list. */
+  static boolean hasSequence(@Nullable DotStore variant) {
+    if (variant instanceof DotMap<?, ?> values) {
+      for (StoreType<?> type : SEQUENCES) {
+        if (stored(values, type) != null) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
   private static List<Dot> in(
       @Nullable DotStore variant,
       CausalContext context,

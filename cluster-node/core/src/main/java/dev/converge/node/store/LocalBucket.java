@@ -1,5 +1,9 @@
 package dev.converge.node.store;
 
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import dev.converge.crdt.causal.Causal;
+import dev.converge.crdt.causal.CausalType;
 import dev.converge.crdt.ORMap;
 import dev.converge.crdt.Variant;
 import dev.converge.crdt.causal.CausalCrdt;
@@ -36,6 +40,9 @@ public final class LocalBucket {
   /** The maximum length of a received run of dots that does not continue the causal context. */
   private static final long MAX_LOOSE_RUN = 10_000_000;
 
+  /** The most dots of a bucket that can be visited in about a millisecond. */
+  private static final int QUICK_DOTS = 10_000;
+
   /** The number of earlier states that are recognized by their digest. */
   private static final int HISTORY = 4;
 
@@ -65,6 +72,11 @@ public final class LocalBucket {
 
     /** Returns a key's value after this step. */
     public <V extends CausalCrdt<V>> V valueOf(Key<V> key) {
+      CausalType<V> type = key.type().causal();
+      Causal<DotMap<String, DotStore>> variant = Variant.type().at(after.causal(), key.name()).causal();
+      if (variant.store().containsKey(type.name())) {
+        return type.at(variant, type.name());
+      }
       return after
           .get(key.name())
           .flatMap(v -> v.get(key.type().causal()))
@@ -155,6 +167,12 @@ public final class LocalBucket {
     return state;
   }
 
+  /** Returns false for a large bucket, and for a text or list, which may have to be decoded. */
+  boolean isQuick(String key) {
+    DotMap<String, DotStore> values = Buckets.store(state);
+    return values.size() <= QUICK_DOTS && !Generations.hasSequence(values.get(key));
+  }
+
   /** Returns the state that peers may see. */
   public synchronized Shared shared() {
     return isDurable
@@ -242,29 +260,24 @@ public final class LocalBucket {
           Buckets.widened(
               state,
               ProcessRuns.begun(Buckets.context(state), writer.replica(), writer.life(), isSealed));
-      NestedValues.requireType(before.get(key.name()), key.name(), key.type());
-      boolean[] isDeletion = {false};
+      Variant present = Variant.type().at(before.causal(), key.name());
+      DotStore was = present.causal().store().isEmpty() ? null : present.causal().store();
+      if (was != null) {
+        NestedValues.requireType(Optional.of(present), key.name(), key.type());
+      }
+      Edit<V> edit = new Edit<>(mutation, writer);
+      Variant change = present.update(writer.replica(), key.type().causal(), edit);
       ORMap<String, Variant> delta =
-          before.update(
-              key.name(),
-              v ->
-                  v.update(
-                      writer.replica(),
-                      key.type().causal(),
-                      value -> {
-                        V change = mutation.apply(value, writer);
-                        isDeletion[0] =
-                            change instanceof SequenceValue<?, ?> edit && edit.isDeletion();
-                        return change;
-                      }));
+          Buckets.TYPE.restoreUnchecked(Causal.nested(before.causal(), key.name(), change.causal()));
       ORMap<String, Variant> after = before.merge(delta);
       if (after == before) {
         return Step.none(delta, state);
       }
-      if (!mayGrow && !isDeletion[0]) {
+      if (!mayGrow && !edit.isDeletion) {
         SizeGuard.checkNoGrowth(key.name(), before, after);
       }
-      sizes.check(key.name(), delta, before, after, isDeletion[0]);
+      DotStore is = Buckets.store(after).get(key.name());
+      sizes.check(key.name(), change.causal().store(), was, is, edit.isDeletion);
       CausalContext seen = Buckets.context(state);
       boolean isOpening =
           before != state && isSealed && seen.next(writer.replica()).sequence() == 1;
@@ -275,6 +288,25 @@ public final class LocalBucket {
         unsent.widen(writer.replica(), writer.life());
       }
       return step;
+    }
+  }
+
+  /** Applies a mutation, and notes whether it only deletes from a list or a text. */
+  private static final class Edit<V extends CausalCrdt<V>> implements UnaryOperator<V> {
+    private final Mutation<V> mutation;
+    private final Writer writer;
+    private boolean isDeletion;
+
+    Edit(Mutation<V> mutation, Writer writer) {
+      this.mutation = mutation;
+      this.writer = writer;
+    }
+
+    @Override
+    public V apply(V value) {
+      V change = mutation.apply(value, writer);
+      isDeletion = change instanceof SequenceValue<?, ?> edit && edit.isDeletion();
+      return change;
     }
   }
 

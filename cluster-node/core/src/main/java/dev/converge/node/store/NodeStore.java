@@ -1,5 +1,7 @@
 package dev.converge.node.store;
 
+import dev.converge.node.store.bucket.Buckets;
+
 /**
  * The whole store of a node or the divided store of a worker, as the node's other parts see it.
  * Thread-safe.
@@ -22,6 +24,15 @@ public interface NodeStore {
 
   /** Returns the whole store; on a worker, that of its region. */
   StoreExport export();
+
+  /**
+   * Returns whether an operation on a key is sure to be brief, and to wait only briefly for the lock
+   * of its bucket. Takes no lock itself.
+   */
+  static boolean isQuick(DistributedData data, String key) {
+    return data instanceof ReplicatedStore whole
+        && whole.local().bucket(Buckets.of(key)).isQuick(key);
+  }
 
   /** Adapts an undivided store, whose class is API and so cannot implement this interface. */
   static NodeStore of(ReplicatedStore whole) {

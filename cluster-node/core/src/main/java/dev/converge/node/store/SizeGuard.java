@@ -54,14 +54,11 @@ public final class SizeGuard {
    */
   void check(
       String key,
-      ORMap<String, Variant> delta,
-      ORMap<String, Variant> before,
-      ORMap<String, Variant> after,
+      DotStore written,
+      @Nullable DotStore was,
+      @Nullable DotStore is,
       boolean isDeletion) {
-    DotStore written = Buckets.store(delta).get(key);
-    DotStore was = Buckets.store(before).get(key);
-    DotStore is = Buckets.store(after).get(key);
-    if (written == null || is == null) {
+    if (written.isEmpty() || is == null) {
       joined(key, was, is); // it only removes
       return;
     }

@@ -267,6 +267,7 @@ public final class StoreLoop implements AutoCloseable {
       isFlushDue = false;
       thread.later(COALESCING, this::coalesced);
       isFlushScheduled.set(false);
+      long start = thread.nanoTime();
       List<Part> parts = new ArrayList<>();
       for (LocalStore.BucketChanges taken : store.takeChanged()) {
         ORMap<String, Variant> own = taken.unsaved().own();
@@ -275,7 +276,7 @@ public final class StoreLoop implements AutoCloseable {
         }
       }
       if (!parts.isEmpty()) {
-        owedPause = PushPause.afterUnsaved(parts.size());
+        owedPause = PushPause.afterUnsaved(parts.size(), thread.nanoTime() - start);
         step(new StoreSync.Written(parts));
       }
     }

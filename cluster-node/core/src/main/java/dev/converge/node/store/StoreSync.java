@@ -141,7 +141,10 @@ final class StoreSync {
     final int[] strikes = new int[Buckets.COUNT];
 
     /** Buckets that the peer has pushed something of since the last comparison. */
-    final BitSet pushed = new BitSet();
+    BitSet pushed = new BitSet();
+
+    /** The same for the interval before, since a busy peer pauses for about one interval. */
+    BitSet pushedBefore = new BitSet();
 
     /** The peer's digests at the last comparison; null if they were equal to the local ones. */
     long @Nullable [] digests;
@@ -502,7 +505,7 @@ final class StoreSync {
         if (peer.strikes[i] < STRIKES && bucket.hasHad(previous[i])) {
           peer.strikes[i] = 0;
         }
-        peer.strikes[i] += peer.pushed.get(i) ? pushedStrike : STRIKE;
+        peer.strikes[i] += peer.pushed.get(i) || peer.pushedBefore.get(i) ? pushedStrike : STRIKE;
         if (own == 0 || peer.strikes[i] >= STRIKES) {
           peer.strikes[i] = 0;
           peer.todo.putIfAbsent(i, new BucketPosition(i, null));
@@ -512,7 +515,8 @@ final class StoreSync {
       }
       previous[i] = their;
     }
-    peer.pushed.clear();
+    peer.pushedBefore = peer.pushed;
+    peer.pushed = new BitSet();
     peer.roundSince = now;
     if (peer.pull == null) {
       nextPull(peer, now);

@@ -1,5 +1,6 @@
 package dev.converge.node.store;
 
+import dev.converge.node.store.bucket.Buckets;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -99,6 +100,46 @@ class LocalBucketTest {
       assertThat(to.state()).isEqualTo(from.state());
       assertThat(to.digest()).isEqualTo(from.digest());
     }
+  }
+
+  @Test
+  void theUnsentDeltasAreTakenAsTheirJoin() {
+    for (long seed = 0; seed < 200; seed++) {
+      Random random = new Random(seed);
+      LocalBucket bucket = new LocalBucket(StoreLimits.DEFAULT, false);
+      for (int round = 0; round < 20; round++) {
+        ORMap<String, Variant> expected = Buckets.EMPTY;
+        for (int i = random.nextInt(8); i >= 0; i--) {
+          expected = expected.merge(anyWrite(bucket, random).delta());
+        }
+        LocalBucket.Unsaved taken = bucket.takeUnsaved();
+        assertThat(taken == null ? Buckets.EMPTY : taken.own()).as("seed %s", seed).isEqualTo(expected);
+      }
+    }
+  }
+
+  private static LocalBucket.Step anyWrite(LocalBucket bucket, Random random) {
+    String key = "c" + random.nextInt(4);
+    return switch (random.nextInt(12)) {
+      case 0 -> bucket.remove(key, A, false);
+      case 1, 2 -> add(bucket, A, "e" + random.nextInt(3));
+      default -> bucket.update(Key.of(key, StoreType.PNCOUNTER), (c, w) -> c.increment(w.replica(), 1), A, false);
+    };
+  }
+
+  @Test
+  void aKeyIsNotQuickIfItIsATextOrItsBucketIsLarge() {
+    increment(here, A, 1);
+    Fields insertion = Fields.of("the body", Json.object().put("index", 0).put("text", "a"));
+    here.update(Key.of("t", StoreType.TEXT), StoreType.TEXT.operation("insert", insertion), A, false);
+    assertThat(here.isQuick("k")).isTrue();
+    assertThat(here.isQuick("absent")).isTrue();
+    assertThat(here.isQuick("t")).isFalse();
+
+    for (int i = 0; i < 10_000; i++) {
+      add(there, A, "e" + i);
+    }
+    assertThat(there.isQuick("absent")).isFalse();
   }
 
   private static LocalBucket anew(LocalBucket bucket) {

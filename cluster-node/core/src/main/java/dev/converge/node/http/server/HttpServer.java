@@ -215,7 +215,7 @@ public final class HttpServer {
             bytes -> {
               Call call = new Call(request, match.path(), query, bytes, who, share, Set.of());
               if (isHere && bytes.length <= CallerQuota.SMALL_MESSAGE) {
-                return match.route().workload().isQuick()
+                return router.isQuick(match)
                     ? serve(match, call, ticket)
                     : CompletableFuture.supplyAsync(() -> serve(match, call, ticket), aside)
                         .thenCompose(Function.identity());

@@ -1,5 +1,7 @@
 package dev.converge.node.http.store;
 
+import dev.converge.node.http.Workload;
+import dev.converge.node.store.NodeStore;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -72,7 +74,14 @@ public final class StoreRoutes {
         .add("DELETE", "/v1/data", Access.WRITE, call -> requests.once(call, writes::deleteNamed))
         .add("GET", "/v1/data/{key}/changes", Access.READ, this::changes)
         .add("POST", "/v1/data", Access.WRITE, call -> requests.once(call, writes::batch))
-        .add("GET", "/v1/data", Access.READ, this::keys);
+        .add("GET", "/v1/data", Access.READ, this::keys)
+        .quickOnlyIf(Workload.STORE, this::isQuick);
+  }
+
+  /** A batch is never quick, since its keys are known only after parsing. */
+  private boolean isQuick(Router.Match match) {
+    String key = match.path().get("key");
+    return key != null && NodeStore.isQuick(store, key);
   }
 
   /** A value is rendered at its host, so that a large one is never decoded on another worker. */

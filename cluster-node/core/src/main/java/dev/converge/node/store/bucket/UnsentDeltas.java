@@ -82,17 +82,16 @@ public final class UnsentDeltas {
 
   /** Returns the join of the deltas, of which there must be at least one. */
   public ORMap<String, Variant> joined() {
-    ORMap<String, Variant> all = deltas.size() == 1 ? deltas.get(0) : latestOfEachKey();
+    boolean isOne = deltas.size() == 1 && replaced.isEmpty();
+    ORMap<String, Variant> all = isOne ? deltas.get(0) : latestOfEachKey();
     if (all == null) {
       all = deltas.get(0);
       for (ORMap<String, Variant> delta : deltas.subList(1, deltas.size())) {
         all = all.merge(delta);
       }
+      all = replaced.isEmpty() ? all : all.merge(Buckets.widened(Buckets.EMPTY, replaced));
     }
-    if (!replaced.isEmpty()) {
-      all = all.merge(Buckets.widened(Buckets.EMPTY, replaced));
-      replaced = CausalContext.empty();
-    }
+    replaced = CausalContext.empty();
     lastWritten = null;
     deltas.clear();
     deltas.add(all);
@@ -105,7 +104,7 @@ public final class UnsentDeltas {
    */
   private @Nullable ORMap<String, Variant> latestOfEachKey() {
     Map<String, DotStore> latest = new HashMap<>();
-    CausalContext later = CausalContext.empty();
+    CausalContext later = replaced;
     Dot[] written = new Dot[1];
     for (int i = deltas.size() - 1; i >= 0; i--) {
       DotMap<String, DotStore> store = Buckets.store(deltas.get(i));

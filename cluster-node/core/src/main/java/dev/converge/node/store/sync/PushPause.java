@@ -17,6 +17,9 @@ public final class PushPause {
 
   private static final long MAX_SAVED_NANOS = 50_000_000;
 
+  /** Peers spend several times as long on a push as its sender does. */
+  private static final int IDLE_FACTOR = 12;
+
   private PushPause() {}
 
   /** Returns the pause of a durable store, at most 50 ms. A longer one would save nothing more. */
@@ -27,10 +30,15 @@ public final class PushPause {
   }
 
   /**
-   * Returns the pause of an in-memory store: less than 250 ms, since a push has one delta for each
+   * Returns the pause of an in-memory store: less than 500 ms, since a push has one delta for each
    * bucket. Writes to a key within the pause replace each other, and peers join only the last.
+   *
+   * @param nanos how long it took to join and encode the deltas
    */
-  public static Duration afterUnsaved(int buckets) {
-    return buckets < FEW ? Duration.ZERO : Duration.ofNanos(buckets * DELTA_NANOS);
+  public static Duration afterUnsaved(int buckets, long nanos) {
+    // The bound by size keeps a garbage collection from being mistaken for load.
+    return buckets < FEW
+        ? Duration.ZERO
+        : Duration.ofNanos(Math.min(IDLE_FACTOR * nanos, 2 * buckets * DELTA_NANOS));
   }
 }
