@@ -344,14 +344,21 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
       Key.checkNew(key.name());
     }
     condition.checkUpdate();
-    return local.update(key, mutation, writer, isAwaited);
+    return counted(local.update(key, mutation, writer, isAwaited));
   }
 
   /** Applies a deletion in memory. */
   LocalBucket.Step remove(String key, boolean isAwaited) {
     Key.check(key);
     condition.checkRemoval();
-    return local.remove(key, writer, isAwaited);
+    return counted(local.remove(key, writer, isAwaited));
+  }
+
+  private LocalBucket.Step counted(LocalBucket.Step step) {
+    if (saver != null && step.isChange()) {
+      saver.written();
+    }
+    return step;
   }
 
   /** Completes with true when a bucket's present state is saved, or false if saving fails. */
@@ -417,8 +424,16 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
       return CompletableFuture.completedFuture(result);
     }
     CompletableFuture<Void> saved = local.whenSaved(bucket);
-    if (required <= 1) {
-      return unlessUnsaved(saved, saved, required, result).thenApply(done -> result);
+    if (saver != null && required <= 1) {
+      return saver
+          .outcomeOf(saved)
+          .thenApply(
+              isSaved -> {
+                if (isSaved) {
+                  return result;
+                }
+                throw unsaved(saved, saved, required, result);
+              });
     }
     CompletionStage<Void> replicated =
         saved.thenCompose(
@@ -453,10 +468,14 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
               if (isSaved) {
                 return done;
               }
-              throw QuorumNotReachedException.ofUnsaved(
-                  required,
-                  new AppliedWrite(result, longer -> unlessUnsaved(saved, done, required, result)));
+              throw unsaved(saved, done, required, result);
             });
+  }
+
+  private QuorumNotReachedException unsaved(
+      CompletableFuture<Void> saved, CompletionStage<Void> done, int required, Object result) {
+    return QuorumNotReachedException.ofUnsaved(
+        required, new AppliedWrite(result, longer -> unlessUnsaved(saved, done, required, result)));
   }
 
   /** Waits for a write's quorum. After a timeout, the exception lets the caller resume the wait. */

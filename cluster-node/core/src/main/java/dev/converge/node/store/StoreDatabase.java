@@ -73,8 +73,17 @@ public final class StoreDatabase implements AutoCloseable {
    */
   private static final int LEAST_OLDEST = 8;
 
-  /** The obsolete start of the log is deleted in chunks of this size. */
+  /** As the log nears its limit, one bucket is rewritten for this many changes. */
+  private static final int CHANGES_A_REWRITE = 8;
+
+  /** The obsolete start of the log is deleted once it has this size. */
   private static final long DELETED_BYTES = 1 << 20;
+
+  /** The most rows that a transaction deletes from the log, beyond as many as it may add. */
+  private static final int DELETED_ROWS = 4_096;
+
+  /** The bytes of a context without gaps, in a cluster of several nodes. */
+  private static final int SHORT_CONTEXT = 256;
 
   /** The page cache is small, because the entire store is in memory anyway. */
   private static final int CACHE_KIB = 4_096;
@@ -298,9 +307,10 @@ public final class StoreDatabase implements AutoCloseable {
   public record Change(
       LocalStore.BucketChanges taken, List<byte[]> deltas, List<ORMap<String, Variant>> large) {}
 
-  /** Returns whether a delta is too large to be one row. */
+  /** Returns whether a delta is too large to be one row. One dot cannot be divided. */
   public static boolean isLarge(ORMap<String, Variant> delta) {
-    return SizeGuard.estimate(Buckets.store(delta)) > PIECE_BYTES;
+    DotStore values = Buckets.store(delta);
+    return values.size() > 1 && SizeGuard.estimate(values) > PIECE_BYTES;
   }
 
   /**
@@ -354,7 +364,7 @@ public final class StoreDatabase implements AutoCloseable {
     long first = nextNumber.get();
     boolean isLogCut = log.unusedBytes() >= DELETED_BYTES;
     List<Runnable> accounts = new ArrayList<>();
-    tables.write(
+    boolean isDropped = tables.write(
         connection -> {
           try (StoreRows.Batch batch = new StoreRows.Batch(connection)) {
             for (Change change : changes) {
@@ -365,13 +375,10 @@ public final class StoreDatabase implements AutoCloseable {
               accounts.add(writeState(bucket, written.get(bucket), first, batch));
             }
             batch.flush();
-            if (isLogCut) {
-              batch.deleteLog(log.start(first));
-            }
+            return isLogCut && batch.deleteLog(log.start(first), DELETED_ROWS + 3 * changes.size());
           }
-          return accounts.size();
         });
-    if (isLogCut) {
+    if (isDropped) {
       log.dropped();
     }
     accounts.forEach(Runnable::run);
@@ -380,7 +387,13 @@ public final class StoreDatabase implements AutoCloseable {
   /** Returns the buckets to rewrite so that the log stops growing. */
   private List<Integer> oldest(int changes) {
     long limit = Math.max(MIN_LOG_BYTES, Math.min(partBytes, MAX_LOG_BYTES));
-    return log.bytes() > limit ? log.oldest(Math.max(LEAST_OLDEST, changes)) : List.of();
+    if (log.bytes() > limit) {
+      return log.oldest(Math.max(LEAST_OLDEST, changes));
+    }
+    // Evenly spread writes make all buckets due at once. Starting early keeps each commit short.
+    return log.bytes() > limit - limit / 8
+        ? log.oldest(1 + changes / CHANGES_A_REWRITE)
+        : List.of();
   }
 
   /** Returns the bookkeeping to run after the commit, as do the methods below. */
@@ -431,7 +444,7 @@ public final class StoreDatabase implements AutoCloseable {
     batch.deleteParts(bucket, first);
     byte[] seen = BucketCodec.encodeSeen(state);
     batch.part(row(bucket, isLogging ? StoreRows.STATE : StoreRows.SEEN, seen));
-    long bytes = seen.length + writePieces(bucket, state, DotRuns.of(Buckets.store(state)), batch);
+    long bytes = seen.length + writeValues(bucket, state, seen.length, batch);
     return () -> {
       partBytes += bytes - baseBytes[bucket] - addedBytes[bucket];
       baseBytes[bucket] = bytes;
@@ -439,6 +452,19 @@ public final class StoreDatabase implements AutoCloseable {
       addedRows[bucket] = 0;
       log.saved(bucket);
     };
+  }
+
+  /** Writes a state's values, and returns their size. */
+  private long writeValues(
+      int bucket, ORMap<String, Variant> state, int contextBytes, StoreRows.Batch batch)
+      throws SQLException {
+    // A state is a delta too. Repeating a short context costs less than listing the live dots.
+    if (contextBytes > SHORT_CONTEXT || state.isEmpty() || isLarge(state)) {
+      return writePieces(bucket, state, DotRuns.of(Buckets.store(state)), batch);
+    }
+    byte[] whole = BucketCodec.encode(state);
+    addPart(bucket, whole, batch);
+    return whole.length;
   }
 
   private Runnable writeDeltas(Change change, StoreRows.Batch batch) throws SQLException {
@@ -490,13 +516,17 @@ public final class StoreDatabase implements AutoCloseable {
         PIECE_BYTES,
         piece -> {
           byte[] body = BucketCodec.encode(piece);
-          batch.part(row(bucket, StoreRows.DELTA, body));
-          if (body.length > PAGE_BYTES) {
-            batch.flush();
-          }
+          addPart(bucket, body, batch);
           bytes[0] += body.length;
         });
     return bytes[0];
+  }
+
+  private void addPart(int bucket, byte[] delta, StoreRows.Batch batch) throws SQLException {
+    batch.part(row(bucket, StoreRows.DELTA, delta));
+    if (delta.length > PAGE_BYTES) {
+      batch.flush();
+    }
   }
 
   private StoreRows.Row row(int bucket, int kind, byte[] body) {

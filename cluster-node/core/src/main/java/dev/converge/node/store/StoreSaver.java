@@ -1,5 +1,6 @@
 package dev.converge.node.store;
 
+import java.util.concurrent.atomic.AtomicInteger;
 import dev.converge.crdt.ORMap;
 import dev.converge.crdt.Variant;
 import dev.converge.node.store.disk.SaveWaiters;
@@ -48,6 +49,7 @@ final class StoreSaver implements AutoCloseable {
   private final CountDownLatch stopped = new CountDownLatch(1);
   private final CommitPace pace = new CommitPace();
   private final SaveWaiters waiters = new SaveWaiters();
+  private final AtomicInteger writers = new AtomicInteger();
   private final AtomicBoolean isWoken = new AtomicBoolean();
   private volatile @Nullable CommitFailure failure;
   private volatile CompletableFuture<Void> handedOver = CompletableFuture.allOf();
@@ -97,6 +99,15 @@ final class StoreSaver implements AutoCloseable {
     if (!isWoken.get() && isWoken.compareAndSet(false, true)) {
       executor.execute(() -> run(() -> round(false)));
     }
+  }
+
+  /**
+   * Counts a local write for the pacing of commits. Pushes do not count: their sender has already
+   * gathered them, and sends no more before the acknowledgement.
+   */
+  void written() {
+    writers.incrementAndGet();
+    pace.arrived();
   }
 
   /**
@@ -166,7 +177,7 @@ final class StoreSaver implements AutoCloseable {
     pace.await(() -> isClosing);
     isWoken.set(false);
     List<LocalStore.BucketChanges> taken = store.takeChanged();
-    pace.begin(taken.size());
+    pace.begin(writers.getAndSet(0));
     isFine = taken.isEmpty() || save(taken, isFine);
     if (!isFine) {
       wake();

@@ -30,19 +30,25 @@ final class ShownValues {
     if (call.wantsMinimal()) {
       return all.stream().map(WriteResult::result).toList();
     }
+    if (all.size() == 1) {
+      LazyJson value = all.get(0).value();
+      return List.of(result(all.get(0), value != null && value.size(MOST) <= MOST));
+    }
     Set<Integer> shown = shown(all);
     List<ObjectNode> results = new ArrayList<>(all.size());
     for (int i = 0; i < all.size(); i++) {
-      ObjectNode result = all.get(i).result();
-      LazyJson value = all.get(i).value();
-      results.add(
-          value == null
-              ? result
-              : shown.contains(i)
-                  ? result.deepCopy().set("value", value.tree())
-                  : result.deepCopy().put(OMITTED, true));
+      results.add(result(all.get(i), shown.contains(i)));
     }
     return results;
+  }
+
+  private static ObjectNode result(WriteResult done, boolean isShown) {
+    LazyJson value = done.value();
+    if (value == null) {
+      return done.result();
+    }
+    ObjectNode result = done.result().deepCopy();
+    return isShown ? result.set("value", value.tree()) : result.put(OMITTED, true);
   }
 
   /** Returns the indexes of the writes whose values are shown. */

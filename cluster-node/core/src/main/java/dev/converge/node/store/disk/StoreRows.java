@@ -221,12 +221,21 @@ public final class StoreRows {
       return Stream.of(deletion, part, log).filter(Objects::nonNull).toList();
     }
 
-    /** Deletes the beginning of the log. */
-    public void deleteLog(long before) throws SQLException {
-      try (PreparedStatement delete =
-          connection.prepareStatement("DELETE FROM \"store_log\" WHERE \"number\" < ?")) {
-        delete.setLong(1, before);
+    /** Deletes at most {@code most} rows before a number; returns whether none is left there. */
+    public boolean deleteLog(long before, int most) throws SQLException {
+      try (PreparedStatement query =
+              connection.prepareStatement(
+                  "SELECT \"number\" FROM \"store_log\" ORDER BY \"number\" LIMIT 1 OFFSET ?");
+          PreparedStatement delete =
+              connection.prepareStatement("DELETE FROM \"store_log\" WHERE \"number\" < ?")) {
+        query.setInt(1, most);
+        long end;
+        try (ResultSet row = query.executeQuery()) {
+          end = row.next() ? Math.min(row.getLong(1), before) : before;
+        }
+        delete.setLong(1, end);
         delete.executeUpdate();
+        return end == before;
       }
     }
 
