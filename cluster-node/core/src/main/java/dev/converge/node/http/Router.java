@@ -1,10 +1,9 @@
 package dev.converge.node.http;
 
-import java.util.EnumMap;
-import java.util.function.Predicate;
 import dev.converge.node.http.message.HttpHeader;
 import dev.converge.node.http.message.HttpResponse;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -13,6 +12,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 
 /**
  * The routing table, which maps a method and a path pattern to a handler. A pattern's {@code

@@ -1,6 +1,5 @@
 package dev.converge.node.store;
 
-import java.util.Arrays;
 import dev.converge.crdt.ORMap;
 import dev.converge.crdt.Variant;
 import dev.converge.crdt.binary.BinaryReader;
@@ -13,15 +12,13 @@ import dev.converge.crdt.causal.DotStore;
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.node.store.bucket.Buckets;
-import dev.converge.node.store.bucket.DotRuns;
 import dev.converge.node.store.type.StoreFormat;
 import dev.converge.node.store.type.WireFormatException;
 import dev.converge.pekko.wire.SharedReplicaIds;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 
 /**
  * Encodes a bucket's state or delta. The encoding consists of the {@link StoreFormat} header, the

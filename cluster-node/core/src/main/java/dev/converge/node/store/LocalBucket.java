@@ -1,12 +1,10 @@
 package dev.converge.node.store;
 
-import java.util.Optional;
-import java.util.function.UnaryOperator;
-import dev.converge.crdt.causal.Causal;
-import dev.converge.crdt.causal.CausalType;
 import dev.converge.crdt.ORMap;
 import dev.converge.crdt.Variant;
+import dev.converge.crdt.causal.Causal;
 import dev.converge.crdt.causal.CausalCrdt;
+import dev.converge.crdt.causal.CausalType;
 import dev.converge.crdt.causal.DotMap;
 import dev.converge.crdt.causal.DotStore;
 import dev.converge.crdt.clock.CausalContext;
@@ -23,7 +21,9 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -73,7 +73,8 @@ public final class LocalBucket {
     /** Returns a key's value after this step. */
     public <V extends CausalCrdt<V>> V valueOf(Key<V> key) {
       CausalType<V> type = key.type().causal();
-      Causal<DotMap<String, DotStore>> variant = Variant.type().at(after.causal(), key.name()).causal();
+      Causal<DotMap<String, DotStore>> variant =
+          Variant.type().at(after.causal(), key.name()).causal();
       if (variant.store().containsKey(type.name())) {
         return type.at(variant, type.name());
       }
@@ -268,7 +269,8 @@ public final class LocalBucket {
       Edit<V> edit = new Edit<>(mutation, writer);
       Variant change = present.update(writer.replica(), key.type().causal(), edit);
       ORMap<String, Variant> delta =
-          Buckets.TYPE.restoreUnchecked(Causal.nested(before.causal(), key.name(), change.causal()));
+          Buckets.TYPE.restoreUnchecked(
+              Causal.nested(before.causal(), key.name(), change.causal()));
       ORMap<String, Variant> after = before.merge(delta);
       if (after == before) {
         return Step.none(delta, state);

@@ -26,8 +26,8 @@ public interface NodeStore {
   StoreExport export();
 
   /**
-   * Returns whether an operation on a key is sure to be brief, and to wait only briefly for the lock
-   * of its bucket. Takes no lock itself.
+   * Returns whether an operation on a key is sure to be brief, and to wait only briefly for the
+   * lock of its bucket. Takes no lock itself.
    */
   static boolean isQuick(DistributedData data, String key) {
     return data instanceof ReplicatedStore whole

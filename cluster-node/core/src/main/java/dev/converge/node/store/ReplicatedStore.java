@@ -159,7 +159,9 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
       this.saver = null;
       local.onChange(loop::written);
     } else {
-      this.saver = new StoreSaver(local, database, writer.replica().name(), loop::push, loop::together, resources);
+      this.saver =
+          new StoreSaver(
+              local, database, writer.replica().name(), loop::push, loop::together, resources);
       saver.ended().thenAccept(ended::complete);
       local.onChange(saver::wake);
     }

@@ -1,6 +1,5 @@
 package dev.converge.node.store;
 
-import java.util.Arrays;
 import dev.converge.crdt.Timestamped;
 import dev.converge.crdt.binary.BinaryReader;
 import dev.converge.crdt.binary.BinaryWriter;
@@ -17,6 +16,7 @@ import dev.converge.node.store.type.SequencePart;
 import dev.converge.node.store.type.WireFormatException;
 import java.math.BigDecimal;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;

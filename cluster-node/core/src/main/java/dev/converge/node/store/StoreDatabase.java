@@ -364,20 +364,22 @@ public final class StoreDatabase implements AutoCloseable {
     long first = nextNumber.get();
     boolean isLogCut = log.unusedBytes() >= DELETED_BYTES;
     List<Runnable> accounts = new ArrayList<>();
-    boolean isDropped = tables.write(
-        connection -> {
-          try (StoreRows.Batch batch = new StoreRows.Batch(connection)) {
-            for (Change change : changes) {
-              boolean isOldest = oldest.remove(change.taken().bucket());
-              accounts.add(write(change, isOldest, first, batch));
-            }
-            for (int bucket : oldest) {
-              accounts.add(writeState(bucket, written.get(bucket), first, batch));
-            }
-            batch.flush();
-            return isLogCut && batch.deleteLog(log.start(first), DELETED_ROWS + 3 * changes.size());
-          }
-        });
+    boolean isDropped =
+        tables.write(
+            connection -> {
+              try (StoreRows.Batch batch = new StoreRows.Batch(connection)) {
+                for (Change change : changes) {
+                  boolean isOldest = oldest.remove(change.taken().bucket());
+                  accounts.add(write(change, isOldest, first, batch));
+                }
+                for (int bucket : oldest) {
+                  accounts.add(writeState(bucket, written.get(bucket), first, batch));
+                }
+                batch.flush();
+                return isLogCut
+                    && batch.deleteLog(log.start(first), DELETED_ROWS + 3 * changes.size());
+              }
+            });
     if (isDropped) {
       log.dropped();
     }
@@ -433,8 +435,7 @@ public final class StoreDatabase implements AutoCloseable {
   }
 
   private boolean isShrunk(int bucket, long holdsBytes, long most) {
-    return holdsBytes < most / 2
-        && baseBytes[bucket] + addedBytes[bucket] > PAGE_BYTES;
+    return holdsBytes < most / 2 && baseBytes[bucket] + addedBytes[bucket] > PAGE_BYTES;
   }
 
   /** Writes a bucket's whole state, replacing its previous rows. */

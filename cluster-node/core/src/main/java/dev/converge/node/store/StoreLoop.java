@@ -1,13 +1,11 @@
 package dev.converge.node.store;
 
-import dev.converge.node.store.sync.PushPause;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import dev.converge.crdt.ORMap;
 import dev.converge.crdt.Variant;
 import dev.converge.node.store.StoreSync.Outgoing;
 import dev.converge.node.store.bucket.BucketRange;
 import dev.converge.node.store.share.StoreResources;
+import dev.converge.node.store.sync.PushPause;
 import dev.converge.node.store.sync.Quorum;
 import dev.converge.node.store.sync.StoreMessage;
 import dev.converge.node.store.sync.StoreMessage.Part;
@@ -21,7 +19,9 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.pekko.util.ByteString;
@@ -124,7 +124,10 @@ public final class StoreLoop implements AutoCloseable {
 
   /** Signals local writes to push. */
   public void written() {
-    if (isStarted.get() && !store.isDurable() && !isFlushScheduled.get() && isFlushScheduled.compareAndSet(false, true)) {
+    if (isStarted.get()
+        && !store.isDurable()
+        && !isFlushScheduled.get()
+        && isFlushScheduled.compareAndSet(false, true)) {
       execute(
           () -> {
             isFlushDue = true;

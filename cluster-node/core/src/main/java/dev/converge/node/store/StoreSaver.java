@@ -1,6 +1,5 @@
 package dev.converge.node.store;
 
-import java.util.concurrent.atomic.AtomicInteger;
 import dev.converge.crdt.ORMap;
 import dev.converge.crdt.Variant;
 import dev.converge.node.store.disk.SaveWaiters;
@@ -20,6 +19,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,5 @@
 package dev.converge.node.store;
 
-import dev.converge.pekko.wire.SharedReplicaIds;
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.node.store.bucket.Buckets;
@@ -25,6 +24,7 @@ import dev.converge.node.store.sync.StoreMessage.Part;
 import dev.converge.node.store.sync.StoreMessage.Push;
 import dev.converge.node.store.sync.StoreMessage.PushAck;
 import dev.converge.node.store.sync.StoreMessage.Sender;
+import dev.converge.pekko.wire.SharedReplicaIds;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;

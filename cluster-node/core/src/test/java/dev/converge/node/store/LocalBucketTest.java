@@ -1,6 +1,5 @@
 package dev.converge.node.store;
 
-import dev.converge.node.store.bucket.Buckets;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,6 +9,7 @@ import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Fields;
 import dev.converge.node.json.Json;
+import dev.converge.node.store.bucket.Buckets;
 import dev.converge.pekko.NodeClock;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
@@ -113,7 +113,9 @@ class LocalBucketTest {
           expected = expected.merge(anyWrite(bucket, random).delta());
         }
         LocalBucket.Unsaved taken = bucket.takeUnsaved();
-        assertThat(taken == null ? Buckets.EMPTY : taken.own()).as("seed %s", seed).isEqualTo(expected);
+        assertThat(taken == null ? Buckets.EMPTY : taken.own())
+            .as("seed %s", seed)
+            .isEqualTo(expected);
       }
     }
   }
@@ -123,7 +125,9 @@ class LocalBucketTest {
     return switch (random.nextInt(12)) {
       case 0 -> bucket.remove(key, A, false);
       case 1, 2 -> add(bucket, A, "e" + random.nextInt(3));
-      default -> bucket.update(Key.of(key, StoreType.PNCOUNTER), (c, w) -> c.increment(w.replica(), 1), A, false);
+      default ->
+          bucket.update(
+              Key.of(key, StoreType.PNCOUNTER), (c, w) -> c.increment(w.replica(), 1), A, false);
     };
   }
 
@@ -131,7 +135,8 @@ class LocalBucketTest {
   void aKeyIsNotQuickIfItIsATextOrItsBucketIsLarge() {
     increment(here, A, 1);
     Fields insertion = Fields.of("the body", Json.object().put("index", 0).put("text", "a"));
-    here.update(Key.of("t", StoreType.TEXT), StoreType.TEXT.operation("insert", insertion), A, false);
+    here.update(
+        Key.of("t", StoreType.TEXT), StoreType.TEXT.operation("insert", insertion), A, false);
     assertThat(here.isQuick("k")).isTrue();
     assertThat(here.isQuick("absent")).isTrue();
     assertThat(here.isQuick("t")).isFalse();

@@ -1,7 +1,5 @@
 package dev.converge.node.store;
 
-import java.util.Collections;
-import java.util.concurrent.Delayed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.crdt.CausalPNCounter;
@@ -20,9 +18,11 @@ import dev.converge.pekko.threads.SerialExecutor;
 import dev.converge.pekko.threads.ThreadScheduler;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Delayed;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -112,7 +112,9 @@ class PushBatchesTest {
     here.onChange(() -> keysAtWakeUp.add(here.size()));
     keysAtWakeUp.clear();
 
-    receive(new Push(1, true, IntStream.range(0, 20).mapToObj(i -> increment(there, "k" + i)).toList()));
+    receive(
+        new Push(
+            1, true, IntStream.range(0, 20).mapToObj(i -> increment(there, "k" + i)).toList()));
 
     assertThat(keysAtWakeUp).containsExactly(20);
   }
@@ -123,8 +125,10 @@ class PushBatchesTest {
     assertThat(PushPause.afterUnsaved(1, 1_000_000)).isZero();
     assertThat(PushPause.afterSaved(100)).isGreaterThan(PushPause.afterSaved(10));
     assertThat(PushPause.afterSaved(1_000_000)).isEqualTo(Duration.ofMillis(50));
-    assertThat(PushPause.afterUnsaved(100, 200_000)).isGreaterThan(PushPause.afterUnsaved(100, 100_000));
-    assertThat(PushPause.afterUnsaved(Buckets.COUNT, 60_000_000_000L)).isLessThan(Duration.ofMillis(500));
+    assertThat(PushPause.afterUnsaved(100, 200_000))
+        .isGreaterThan(PushPause.afterUnsaved(100, 100_000));
+    assertThat(PushPause.afterUnsaved(Buckets.COUNT, 60_000_000_000L))
+        .isLessThan(Duration.ofMillis(500));
   }
 
   @Test

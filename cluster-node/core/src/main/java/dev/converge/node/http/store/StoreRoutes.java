@@ -1,7 +1,5 @@
 package dev.converge.node.http.store;
 
-import dev.converge.node.http.Workload;
-import dev.converge.node.store.NodeStore;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -18,6 +16,7 @@ import dev.converge.node.http.ProblemType;
 import dev.converge.node.http.ReadParameter;
 import dev.converge.node.http.Responses;
 import dev.converge.node.http.Router;
+import dev.converge.node.http.Workload;
 import dev.converge.node.http.auth.ScopeCheck;
 import dev.converge.node.http.message.HttpResponse;
 import dev.converge.node.json.Json;
@@ -25,6 +24,7 @@ import dev.converge.node.json.LazyJson;
 import dev.converge.node.store.Consistency;
 import dev.converge.node.store.DistributedData;
 import dev.converge.node.store.Entry;
+import dev.converge.node.store.NodeStore;
 import dev.converge.node.store.StoreType;
 import dev.converge.node.store.region.RegionStore;
 import java.time.Duration;

@@ -1,17 +1,17 @@
 package dev.converge.node.store.bucket;
 
-import java.util.Map;
-import java.util.HashMap;
-import dev.converge.crdt.causal.Causal;
-import dev.converge.crdt.causal.DotMap;
 import dev.converge.crdt.ORMap;
 import dev.converge.crdt.Variant;
+import dev.converge.crdt.causal.Causal;
+import dev.converge.crdt.causal.DotMap;
 import dev.converge.crdt.causal.DotStore;
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.ReplicaId;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**

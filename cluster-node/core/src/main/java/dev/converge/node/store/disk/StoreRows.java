@@ -1,13 +1,13 @@
 package dev.converge.node.store.disk;
 
-import java.util.List;
-import java.util.Objects;
-import java.util.stream.Stream;
 import dev.converge.pekko.sql.ColumnTypes;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 

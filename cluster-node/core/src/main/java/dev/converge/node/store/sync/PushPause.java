@@ -39,6 +39,6 @@ public final class PushPause {
     // The bound by size keeps a garbage collection from being mistaken for load.
     return buckets < FEW
         ? Duration.ZERO
-        : Duration.ofNanos(Math.min(IDLE_FACTOR * nanos, 2 * buckets * DELTA_NANOS));
+        : Duration.ofNanos(Math.min(IDLE_FACTOR * nanos, 2 * DELTA_NANOS * buckets));
   }
 }
