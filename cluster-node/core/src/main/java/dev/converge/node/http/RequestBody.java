@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
 import java.util.function.LongPredicate;
 import java.util.zip.GZIPInputStream;
@@ -32,9 +33,15 @@ public final class RequestBody {
   private static final long MAX_DISCARDED = 64L << 20;
 
   private final long max;
+  private final Executor decompressor;
 
-  /** Reads bodies of up to {@code max} bytes, both before and after decompression. */
-  public RequestBody(long max) {
+  /**
+   * Reads bodies of up to {@code max} bytes, both before and after decompression.
+   *
+   * @param decompressor takes the work that would hold up the other connections of a thread
+   */
+  public RequestBody(long max, Executor decompressor) {
+    this.decompressor = decompressor;
     this.max = max;
   }
 
@@ -44,15 +51,17 @@ public final class RequestBody {
    * @param reserve is given the size so far, and returns whether there is memory for it
    */
   public CompletionStage<byte[]> read(HttpRequest request, LongPredicate reserve) {
+    boolean isPacked = request.getHeader("Content-Encoding").isPresent();
     return bytes(request, max, reserve)
-        .thenApply(
+        .thenApplyAsync(
             bytes -> {
               byte[] body = decompressed(request, bytes, reserve);
               if (!reserve.test(body.length)) {
                 throw noMemory();
               }
               return body;
-            });
+            },
+            isPacked ? decompressor : Runnable::run);
   }
 
   /** Discards the body; completes when it has been received or has timed out. */

@@ -59,7 +59,7 @@ public final class HttpServer {
   private final RequestBody bodies;
   private final HttpListener listener;
 
-  /** Runs the handlers of small requests that may block or take long. */
+  /** Runs what may block or take long, and so must leave the thread of its connection. */
   private final Executor aside;
 
   /**
@@ -94,7 +94,8 @@ public final class HttpServer {
     this.aside = HttpListener.materializer(system.classicSystem()).executionContext();
     this.bodies =
         new RequestBody(
-            system.settings().config().getBytes("pekko.http.server.parsing.max-content-length"));
+            system.settings().config().getBytes("pekko.http.server.parsing.max-content-length"),
+            aside);
     try {
       this.listener =
           new HttpListener(
