@@ -145,6 +145,10 @@ class ConvergeScriptTest {
     Files.createFile(Path.of(classes));
     assertThat(run(17, Map.of(), "node")).contains("-XX:SharedArchiveFile=" + classes);
     assertThat(run(21, Map.of(), "node")).as("another Java").doesNotContain("Shared");
+    String cache = lib.toRealPath().resolve("classes-25.jsa").toString();
+    assertThat(run(25, Map.of(), "prepare")).contains("-XX:AOTCacheOutput=" + cache);
+    Files.createFile(Path.of(cache));
+    assertThat(run(25, Map.of(), "node")).contains("-XX:AOTCache=" + cache, "-Xlog:aot*=off");
     assertThat(run(17, Map.of(), "classpath")).isEqualTo(lib.toRealPath() + "/*");
   }
 }
