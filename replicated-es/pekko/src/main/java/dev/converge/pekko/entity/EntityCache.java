@@ -24,7 +24,7 @@ final class EntityCache {
   private static final int MIN_ARRIVING = 8;
 
   /** Enough to fill a commit. More would only live long enough to burden the garbage collector. */
-  private static final int MAX_ARRIVING = 256;
+  static final int MAX_ARRIVING = 256;
 
   /** The most busy entities passed in one search for memory to free. */
   private static final int MAX_BUSY = 100;
@@ -76,6 +76,11 @@ final class EntityCache {
     /** Returns whether the entity is being evicted. Called from any thread. */
     boolean isLeaving() {
       return isLeaving;
+    }
+
+    /** Marks an entity of {@link BulkCreations}, before other threads can find it. */
+    void neverStays() {
+      isLeaving = true;
     }
 
     private ActorState takeState() {
@@ -142,7 +147,10 @@ final class EntityCache {
       return null;
     }
     EntityHandle handle = new EntityHandle(key, new ActorState(directory.bytes));
-    directory.slots.put(key, handle);
+    EntityHandle created = directory.slots.putIfAbsent(key, handle);
+    if (created != null) {
+      return created; // a bulk write has just taken the slot
+    }
     deferred.add(handle);
     arrivals.add(handle);
     return handle;

@@ -91,6 +91,7 @@ public final class EntityRuntime implements EntityHost {
   private final ActorRef<Registry.Msg> registry;
   private final DispatchProgress dispatchProgress;
   private final Wakeups wakeups;
+  private final BulkCreations creations;
 
   /** True while a frontier notification has been sent but not yet processed. */
   private final AtomicBoolean isFrontierNotified = new AtomicBoolean();
@@ -142,6 +143,7 @@ public final class EntityRuntime implements EntityHost {
             Registry.create(this::actor, this::unseen, limits, caches, directory),
             shared.registryName,
             Props.empty());
+    this.creations = new BulkCreations(directory, limits, executor, this::actor, this::created);
     // The listener comes first, so that each row is either dispatched or already stored.
     this.dispatchProgress = new DispatchProgress();
     parts.log().addRowListener(this::committed);
@@ -201,6 +203,12 @@ public final class EntityRuntime implements EntityHost {
     return EntityActor.create(type, Keys.idOf(key), this, handle, state);
   }
 
+  private void created(EntityHandle handle, ActorState state) {
+    if (!tell(new Registry.Stopped(handle, state))) {
+      directory.slots.remove(handle.key, handle);
+    }
+  }
+
   private void unseen(String key) {
     conflicts.unseen(key);
   }
@@ -218,7 +226,9 @@ public final class EntityRuntime implements EntityHost {
         EntityHandle handle = directory.slots.get(event.key());
         if (handle != null) {
           handle.inbox.rows.add(LoggedEvent.of(row, event), parts.log().self());
-          touched.add(handle);
+          if (!handle.cacheEntry.isLeaving()) {
+            touched.add(handle);
+          }
         } else {
           preloader.committed(event);
         }
@@ -282,6 +292,13 @@ public final class EntityRuntime implements EntityHost {
       if (!tell(new Registry.Deliver(key, work))) {
         directory.turnAway(work);
       }
+    }
+  }
+
+  /** Works like {@link #give}, but does not keep a new entity in memory. */
+  void giveInBulk(String key, EntityMsg.Write write) {
+    if (parts.log().mayHave(key) || !creations.offer(key, write)) {
+      give(key, write);
     }
   }
 

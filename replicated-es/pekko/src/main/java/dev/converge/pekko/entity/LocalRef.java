@@ -20,6 +20,7 @@ import dev.converge.pekko.RunOptions;
 import dev.converge.pekko.SessionToken;
 import dev.converge.pekko.WriteLevel;
 import dev.converge.pekko.WriteLevelNotReachedException;
+import dev.converge.pekko.entity.command.BulkRef;
 import dev.converge.pekko.entity.command.CommandGuard;
 import dev.converge.pekko.entity.command.CommandRequest;
 import dev.converge.pekko.entity.command.Guardable;
@@ -54,7 +55,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A reference to the local replica of an entity. It waits for the requested consistency level. */
-public final class LocalRef<C, E, S> implements Guardable<C, E, S> {
+public final class LocalRef<C, E, S> implements Guardable<C, E, S>, BulkRef<C, E, S> {
   private final EntityRuntime runtime;
   private final PartitionId partition;
   private final EntityType<C, E, S> type;
@@ -62,7 +63,7 @@ public final class LocalRef<C, E, S> implements Guardable<C, E, S> {
   private final String id;
   private final @Nullable Supplier<CompletionStage<CommandGuard<S>>> guards;
 
-  /** Receives the writes instead of the entity, if they are parts of a batch. */
+  /** Receives the writes instead of the entity, if they are parts of a batch or a bulk write. */
   private final @Nullable Consumer<EntityMsg.Write> batch;
 
   /** Creates a reference to the entity of an id. */
@@ -91,6 +92,11 @@ public final class LocalRef<C, E, S> implements Guardable<C, E, S> {
   @Override
   public EntityRef<C, E, S> guardedBy(Supplier<CompletionStage<CommandGuard<S>>> guards) {
     return new LocalRef<>(runtime, partition, type, key, id, guards, batch);
+  }
+
+  @Override
+  public EntityRef<C, E, S> inBulk() {
+    return inBatch(write -> runtime.giveInBulk(key, write));
   }
 
   /** Returns a reference whose write goes to the coordinator of a batch. */

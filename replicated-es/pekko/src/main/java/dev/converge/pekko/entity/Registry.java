@@ -48,7 +48,6 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
   private final Directory directory;
   private final EntityCache cache;
   private final EntityCacheGroup group;
-  private boolean isStopping;
 
   /** The repairs that wait for their entity to leave memory. */
   private final List<Repaired> repairs = new ArrayList<>();
@@ -92,7 +91,7 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
   /** The last message: all that was sent before the directory closed has been handled. */
   private record Terminate() implements Msg {}
 
-  private record Stopped(EntityHandle handle, ActorState state) implements Msg {}
+  record Stopped(EntityHandle handle, ActorState state) implements Msg {}
 
   /** Memory is over its limit, or a deferred entity may be able to start. */
   private record Balance() implements Msg {}
@@ -130,6 +129,9 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
 
     /** True once messages may no longer reach the registry, so that senders must answer them. */
     volatile boolean isClosed;
+
+    /** True once no further entity may start. */
+    volatile boolean isStopping;
 
     private final String stopMessage;
 
@@ -229,7 +231,7 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
   }
 
   private void deliver(String key, EntityMsg.Work work) {
-    if (isStopping) {
+    if (directory.isStopping) {
       directory.turnAway(work);
       return;
     }
@@ -291,6 +293,8 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
   private Behavior<Msg> onStopped(Stopped stopped) {
     EntityHandle handle = stopped.handle();
     ActorState state = stopped.state();
+    // Unfinished work is in transit from now on, so that no bulk write takes the slot before it.
+    directory.inFlight.sent(handle.key);
     List<EntityMsg.Work> held = cache.removed(handle, state);
     handle.inbox.close();
     RuntimeException reason = state.reason;
@@ -330,6 +334,7 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
       deliver(handle.key, work);
       directory.inFlight.arrived(handle.key);
     }
+    directory.inFlight.arrived(handle.key);
     cache.balance();
     closeIfStopped();
     return this;
@@ -384,14 +389,14 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
   }
 
   private Behavior<Msg> onStopAll(StopAll stop) {
-    isStopping = true;
+    directory.isStopping = true;
     directory.slots.values().forEach(cache::leave);
     closeIfStopped();
     return this;
   }
 
   private void closeIfStopped() {
-    if (isStopping && directory.slots.isEmpty() && !directory.isClosed) {
+    if (directory.isStopping && directory.slots.isEmpty() && !directory.isClosed) {
       directory.isClosed = true;
       getContext().getSelf().tell(new Terminate());
     }
@@ -399,6 +404,7 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
 
   /** Also stops the entities, which are still there if the actor system terminates. */
   private Behavior<Msg> onPostStop() {
+    directory.isStopping = true;
     directory.isClosed = true;
     group.leave(cache);
     try {

@@ -13,6 +13,7 @@ import dev.converge.pekko.OpenConflict;
 import dev.converge.pekko.ReadLevel;
 import dev.converge.pekko.RunOptions;
 import dev.converge.pekko.WriteLevelNotReachedException;
+import dev.converge.pekko.entity.command.BulkRef;
 import dev.converge.pekko.entity.command.CommandGuard;
 import dev.converge.pekko.entity.command.Guardable;
 import dev.converge.pekko.threads.Failures;
@@ -29,37 +30,45 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A reference that finds the entity's partition for each call, and so outlasts its reopening. */
-public final class RoutedRef<C, E, S> implements Guardable<C, E, S> {
+public final class RoutedRef<C, E, S> implements Guardable<C, E, S>, BulkRef<C, E, S> {
   private final EntityRoute route;
   private final EntityType<C, E, S> type;
   private final String id;
   private final @Nullable Supplier<CompletionStage<CommandGuard<S>>> guards;
+  private final boolean isBulk;
 
   /** Creates a reference to an entity of the route's partition. */
   public RoutedRef(EntityRoute route, EntityType<C, E, S> type, String id) {
-    this(route, type, id, null);
+    this(route, type, id, null, false);
   }
 
   private RoutedRef(
       EntityRoute route,
       EntityType<C, E, S> type,
       String id,
-      @Nullable Supplier<CompletionStage<CommandGuard<S>>> guards) {
+      @Nullable Supplier<CompletionStage<CommandGuard<S>>> guards,
+      boolean isBulk) {
     this.route = route;
     this.type = type;
     this.id = id;
     this.guards = guards;
+    this.isBulk = isBulk;
   }
 
   @Override
   public EntityRef<C, E, S> guardedBy(Supplier<CompletionStage<CommandGuard<S>>> guards) {
-    return new RoutedRef<>(route, type, id, guards);
+    return new RoutedRef<>(route, type, id, guards, isBulk);
+  }
+
+  @Override
+  public EntityRef<C, E, S> inBulk() {
+    return new RoutedRef<>(route, type, id, guards, true);
   }
 
   private <A> CompletionStage<A> call(Function<EntityRef<C, E, S>, CompletionStage<A>> request) {
     EntityRef<C, E, S> ref;
     try {
-      ref = route.ref(type, id);
+      ref = isBulk ? BulkRef.of(route.ref(type, id)) : route.ref(type, id);
     } catch (EntityUnavailableException e) {
       return CompletableFuture.failedFuture(e);
     }

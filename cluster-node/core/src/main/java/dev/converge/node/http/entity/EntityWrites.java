@@ -48,6 +48,9 @@ import org.jspecify.annotations.Nullable;
 final class EntityWrites {
   private static final int MAX_BATCH = 1_000;
 
+  /** From this size on a batch is a bulk load, whose new entities are unlikely to be used soon. */
+  private static final int MIN_BULK = 32;
+
   /** The number of a batch's commands to one entity that may share a commit. */
   private static final int PIPELINE_DEPTH = 100;
 
@@ -57,12 +60,14 @@ final class EntityWrites {
   private final EntityHost entities;
   private final HostedTypes types;
   private final GuardedWrites guarded;
+  private final GuardedWrites inBulk;
   private final EntityJson json;
 
   EntityWrites(EntityHost entities, HostedTypes types, RuleCheck rules, EntityJson json) {
     this.entities = entities;
     this.types = types;
     this.guarded = new GuardedWrites(entities, rules);
+    this.inBulk = guarded.inBulk();
     this.json = json;
   }
 
@@ -226,6 +231,7 @@ final class EntityWrites {
                             call,
                             type,
                             execution,
+                            guarded,
                             new PageBudget(),
                             "command " + i,
                             commands.get(i))))
@@ -247,6 +253,10 @@ final class EntityWrites {
     // Others wait for rows or replicas before they reach the entity, and could be reordered.
     boolean isPipelined = isLocal && !RuleCheck.applies(call) && pipelines.tryAcquire();
     Map<String, Pipeline> byId = new HashMap<>();
+    Map<String, Boolean> isOnlyCommand = new HashMap<>(2 * commands.size());
+    for (JsonNode each : commands) {
+      isOnlyCommand.merge(each.path("id").asText(), true, (first, next) -> false);
+    }
     List<CompletableFuture<Done>> results = new ArrayList<>();
     PageBudget budget =
         isPart
@@ -258,9 +268,15 @@ final class EntityWrites {
         continue;
       }
       String where = "command " + i;
+      String entity = each.path("id").asText();
+      if (isOnlyCommand.getOrDefault(entity, false)) {
+        GuardedWrites writes = commands.size() >= MIN_BULK ? inBulk : guarded;
+        results.add(one(call, type, execution, writes, budget, where, each).toCompletableFuture());
+        continue;
+      }
       Pipeline pipeline =
           byId.computeIfAbsent(
-              each.path("id").asText(), id -> new Pipeline(isPipelined ? PIPELINE_DEPTH : 1));
+              entity, id -> new Pipeline(isPipelined ? PIPELINE_DEPTH : 1));
       // A command behind another to its entity is queued work that the entity does not see yet.
       boolean isQueued = isLocal && pipeline.wouldWait();
       if (isQueued) {
@@ -274,7 +290,7 @@ final class EntityWrites {
                         if (isQueued) {
                           entities.backlog().handOver(1);
                         }
-                        return one(call, type, execution, budget, where, each);
+                        return one(call, type, execution, guarded, budget, where, each);
                       })));
     }
     return all(results).whenComplete((done, error) -> pipelines.release(isPipelined ? 1 : 0));
@@ -284,6 +300,7 @@ final class EntityWrites {
       Call call,
       HostedType<C, E, S> type,
       Execution execution,
+      GuardedWrites writes,
       PageBudget budget,
       String where,
       JsonNode node) {
@@ -303,7 +320,7 @@ final class EntityWrites {
       RunOptions options =
           EntityLevels.named(type.type(), execution.options(), key, body, hasOwnKeys(call));
       written =
-          guarded.run(
+          writes.run(
               call,
               type,
               id,

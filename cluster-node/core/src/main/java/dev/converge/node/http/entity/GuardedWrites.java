@@ -8,7 +8,9 @@ import dev.converge.node.http.Problem;
 import dev.converge.node.http.rules.Readers;
 import dev.converge.node.http.rules.RuleCheck;
 import dev.converge.node.security.access.InvalidDocumentException;
+import dev.converge.node.security.access.EntitySource;
 import dev.converge.node.security.access.User;
+import dev.converge.pekko.entity.command.BulkRef;
 import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityRef;
 import dev.converge.pekko.EntityType;
@@ -32,12 +34,24 @@ import org.jspecify.annotations.Nullable;
  * was stored or is invalid; every other outcome is the same 403, whether or not the entity exists.
  */
 final class GuardedWrites {
-  private final EntityHost entities;
+  private final EntitySource entities;
   private final RuleCheck rules;
 
-  GuardedWrites(EntityHost entities, RuleCheck rules) {
+  GuardedWrites(EntitySource entities, RuleCheck rules) {
     this.entities = entities;
     this.rules = rules;
+  }
+
+  /** Returns an instance whose writes do not keep the entities that they create in memory. */
+  GuardedWrites inBulk() {
+    EntitySource inBulk =
+        new EntitySource() {
+          @Override
+          public <C, E, S> EntityRef<C, E, S> get(EntityType<C, E, S> type, String id) {
+            return BulkRef.of(entities.get(type, id));
+          }
+        };
+    return new GuardedWrites(inBulk, rules);
   }
 
   /** Returns whether the result of a write must be rendered without a state. */
