@@ -334,6 +334,9 @@ public final class Document
     if (value.isTextual()) {
       return 2 + 6L * value.textValue().length();
     }
+    if (value.isInt() || value.isLong()) {
+      return 20;
+    }
     if (!value.isContainerNode()) {
       return value.isIntegralNumber() || value.isBoolean() || value.isNull()
           ? value.asText().length()
@@ -437,7 +440,7 @@ public final class Document
    */
   private static boolean startsAfresh(
       State state, Update write, CausalContext seen, Set<Dot> sides) {
-    return state.deletions().stream()
+    return !state.deletions().isEmpty() && state.deletions().stream()
         .filter(deletion -> write.creates() || !sides.contains(deletion))
         .anyMatch(seen::contains);
   }

@@ -78,13 +78,17 @@ final class DocumentRules
     if (!(effect(event) instanceof Update write)) {
       return Set.of(DELETE);
     }
-    Set<String> kinds = new HashSet<>(Set.of(WRITE));
+    List<String> kinds = new ArrayList<>();
+    kinds.add(WRITE);
     if (write.creates()) {
       kinds.add(CREATE);
     }
     // Any later event may have a resolver that compares fields.
-    fields(write).forEach(field -> kinds.add(FIELD + field));
-    return kinds;
+    for (String field : fields(write)) {
+      kinds.add(FIELD.concat(field));
+    }
+    // Immutable, so that the fold does not copy it.
+    return Set.of(kinds.toArray(new String[0]));
   }
 
   @Override

@@ -166,7 +166,9 @@ public final class DocumentType
   @Override
   public JsonNode state(Document.State state) {
     ObjectNode values = Json.object();
-    state.values().forEach(values::set);
+    if (state.status() == Document.Status.LIVE) {
+      state.fields().forEach((name, field) -> values.set(name, field.value()));
+    }
     ObjectNode node = Json.object();
     node.set("fields", values);
     return node.put("deleted", state.status() == Document.Status.DELETED);

@@ -2,10 +2,12 @@ package dev.converge.pekko.entity;
 
 import dev.converge.pekko.entity.memory.EntityMemory;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.Executor;
-import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,7 +26,7 @@ final class BulkCreations {
   private final Registry.Directory directory;
   private final Executor executor;
   private final BiFunction<EntityHandle, ActorState, Mailbox.@Nullable Actor> actors;
-  private final BiConsumer<EntityHandle, ActorState> onStop;
+  private final Consumer<List<Registry.Stopped>> onStop;
   private final int maxLive;
   private final int maxStarted;
 
@@ -34,20 +36,21 @@ final class BulkCreations {
   // Guarded by this:
   private final Queue<Runnable> turns = new ArrayDeque<>();
   private final Queue<Runnable> unstarted = new ArrayDeque<>();
+  private final List<Registry.Stopped> stopped = new ArrayList<>();
   private int started;
   private int threads;
 
   /**
    * Creates an instance.
    *
-   * @param onStop passes an actor that has stopped to the registry
+   * @param onStop passes actors that have stopped to the registry
    */
   BulkCreations(
       Registry.Directory directory,
       EntityCache.Limits limits,
       Executor executor,
       BiFunction<EntityHandle, ActorState, Mailbox.@Nullable Actor> actors,
-      BiConsumer<EntityHandle, ActorState> onStop) {
+      Consumer<List<Registry.Stopped>> onStop) {
     this.directory = directory;
     this.executor = executor;
     this.actors = actors;
@@ -71,7 +74,7 @@ final class BulkCreations {
     // Only now is it certain that no earlier work is overtaken, and that a stop waits for this.
     if (directory.inFlight.any(key) || directory.isStopping) {
       state.clean = true;
-      onStop.accept(handle, state);
+      onStop.accept(List.of(new Registry.Stopped(handle, state)));
       return false;
     }
     Creation creation = new Creation(handle, state);
@@ -104,6 +107,11 @@ final class BulkCreations {
         }
       }
     } finally {
+      // Together, so that the registry is not woken for each.
+      List<Registry.Stopped> entities = takeStopped();
+      if (!entities.isEmpty()) {
+        onStop.accept(entities);
+      }
       if (hasMore) {
         executor.execute(this::runTurns);
       }
@@ -123,8 +131,15 @@ final class BulkCreations {
     return null;
   }
 
-  private synchronized void ended() {
+  private synchronized void ended(Registry.Stopped entity) {
     started--;
+    stopped.add(entity);
+  }
+
+  private synchronized List<Registry.Stopped> takeStopped() {
+    List<Registry.Stopped> all = List.copyOf(stopped);
+    stopped.clear();
+    return all;
   }
 
   /** Runs the turns of one entity, and stops it as soon as it no longer waits for the journal. */
@@ -158,8 +173,7 @@ final class BulkCreations {
 
     @Override
     public void stopped() {
-      ended();
-      onStop.accept(handle, state);
+      ended(new Registry.Stopped(handle, state));
     }
   }
 }

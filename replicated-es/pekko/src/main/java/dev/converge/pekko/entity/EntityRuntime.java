@@ -203,9 +203,9 @@ public final class EntityRuntime implements EntityHost {
     return EntityActor.create(type, Keys.idOf(key), this, handle, state);
   }
 
-  private void created(EntityHandle handle, ActorState state) {
-    if (!tell(new Registry.Stopped(handle, state))) {
-      directory.slots.remove(handle.key, handle);
+  private void created(List<Registry.Stopped> entities) {
+    if (!tell(new Registry.Created(entities))) {
+      entities.forEach(entity -> directory.slots.remove(entity.handle().key, entity.handle()));
     }
   }
 

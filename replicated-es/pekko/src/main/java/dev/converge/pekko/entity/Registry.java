@@ -93,6 +93,9 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
 
   record Stopped(EntityHandle handle, ActorState state) implements Msg {}
 
+  /** Entities of {@link BulkCreations} that have stopped. */
+  record Created(List<Stopped> entities) implements Msg {}
+
   /** Memory is over its limit, or a deferred entity may be able to start. */
   private record Balance() implements Msg {}
 
@@ -215,6 +218,7 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
         .onMessage(Replaced.class, this::onReplaced)
         .onMessage(Sweep.class, this::onSweep)
         .onMessage(Stopped.class, this::onStopped)
+        .onMessage(Created.class, this::onCreated)
         .onMessage(Balance.class, this::onBalance)
         .onMessage(Repaired.class, this::onRepaired)
         .onMessage(StopAll.class, this::onStopAll)
@@ -291,6 +295,20 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
   }
 
   private Behavior<Msg> onStopped(Stopped stopped) {
+    remove(stopped);
+    cache.balance();
+    closeIfStopped();
+    return this;
+  }
+
+  private Behavior<Msg> onCreated(Created created) {
+    created.entities().forEach(this::remove);
+    cache.balance();
+    closeIfStopped();
+    return this;
+  }
+
+  private void remove(Stopped stopped) {
     EntityHandle handle = stopped.handle();
     ActorState state = stopped.state();
     // Unfinished work is in transit from now on, so that no bulk write takes the slot before it.
@@ -335,9 +353,6 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
       directory.inFlight.arrived(handle.key);
     }
     directory.inFlight.arrived(handle.key);
-    cache.balance();
-    closeIfStopped();
-    return this;
   }
 
   /** Records why an entity stays down. One beyond the limit fails again at each request instead. */

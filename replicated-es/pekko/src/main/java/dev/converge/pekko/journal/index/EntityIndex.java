@@ -67,7 +67,7 @@ public final class EntityIndex {
 
   /** Ascending positions of one entity. */
   private static final class Positions {
-    private long[] positions = new long[4];
+    private long[] positions = new long[1];
     private int size;
 
     synchronized void add(long position) {
