@@ -60,12 +60,20 @@ class ConvergeScriptTest {
   void aNodeEndsWhenItIsOutOfMemoryAndHasTheCollectorOfItsOwner() throws Exception {
     assertThat(run(22, options("-Xmx8g -XX:+UseG1GC"), "node", "--config", "n.conf"))
         .isEqualTo(
-            "de_DE.UTF-8 -XX:+ExitOnOutOfMemoryError -Xmx8g -XX:+UseG1GC"
+            "de_DE.UTF-8 -XX:InitialRAMPercentage=0.5 -XX:-ShrinkHeapInSteps"
+                + " -XX:+ExitOnOutOfMemoryError -Xmx8g -XX:+UseG1GC"
                 + " dev.converge.node.cli.Main node --config n.conf");
     assertThat(run(22, options(""), "node")).doesNotContain("GC");
     assertThat(run(17, options(""), "node"))
         .doesNotContain("-XX:+Use")
         .contains("-XX:GCLockerRetryAllocationCount");
+  }
+
+  @Test
+  void aNodeStartsWithTheHeapThatItsOwnerHasChosen() throws Exception {
+    assertThat(run(17, options("-Xms2g"), "node")).doesNotContain("InitialRAM");
+    assertThat(run(17, Map.of("JAVA_TOOL_OPTIONS", "-XX:InitialRAMPercentage=50"), "node"))
+        .doesNotContain("InitialRAM");
   }
 
   @Test

@@ -27,6 +27,24 @@ public record ChildCommand(String mainClass, List<String> jvmOptions) {
 
   private static final Pattern COLLECTOR = Pattern.compile("-XX:\\+Use\\w*GC\\b");
 
+  private static final Pattern HEAP_SIZE =
+      Pattern.compile("-Xm[xsn]|-XX:\\w*(HeapSize|NewSize|RAMPercentage|Ratio)=");
+
+  /**
+   * Keeps the heap at about 200 MB until the data needs more. Otherwise G1 takes most of the
+   * maximum under any load, which cannot be lower, because the node's limits follow from it.
+   */
+  private static final List<String> SMALL_HEAP =
+      List.of(
+          "-XX:InitialHeapSize=208m",
+          // Grows only if pauses take a sixth of the time.
+          "-XX:GCTimeRatio=5",
+          // What a request keeps for a second dies young, and does not fill the old generation.
+          "-XX:SurvivorRatio=4",
+          "-XX:TargetSurvivorRatio=90",
+          // Loading classes would otherwise start collections, which resize the heap.
+          "-XX:MetaspaceSize=128m");
+
   public ChildCommand {
     jvmOptions = List.copyOf(jvmOptions);
   }
@@ -67,6 +85,9 @@ public record ChildCommand(String mainClass, List<String> jvmOptions) {
       options.add("-XX:+UseG1GC");
       // With the smaller default, each large request or response would waste most of a region.
       options.add("-XX:G1HeapRegionSize=4m");
+      if (!HEAP_SIZE.matcher(chosen).find()) {
+        options.addAll(SMALL_HEAP);
+      }
     } else if (chosen.contains("-XX:+UseSerialGC")) {
       // The store lives in the old generation, which this collector keeps at two thirds by default.
       options.add("-XX:NewRatio=7");

@@ -17,6 +17,17 @@ class ChildCommandTest {
   }
 
   @Test
+  void theHeapIsKeptSmallUnlessItsOwnerSizesIt() {
+    String initial = "-XX:InitialHeapSize=208m";
+    assertThat(defaults(17, "-Xss1m")).contains("-Xmx512m", initial);
+    for (String own : List.of("-Xmx128m", "-Xms64m", "-XX:MaxHeapSize=8g", "-XX:+UseSerialGC")) {
+      assertThat(defaults(17, own)).as(own).doesNotContain(initial);
+    }
+    assertThat(new ChildCommand("Main", List.of()).defaults(17, "-XX:GCTimeRatio=19"))
+        .doesNotContain("-XX:GCTimeRatio=5");
+  }
+
+  @Test
   void aCollectorFromTheEnvironmentIsRespected() {
     assertThat(new ChildCommand("Main", List.of()).defaults(17, "-Xss1m -XX:+UseSerialGC"))
         .doesNotContain("-XX:+UseG1GC")

@@ -1,0 +1,35 @@
+package dev.converge.node.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+class IdleMemoryTest {
+  /** Takes B for a busy tick and a dot for an idle one; marks the ticks that return memory. */
+  private static String returns(String ticks) {
+    IdleMemory memory = new IdleMemory();
+    StringBuilder result = new StringBuilder();
+    Duration cpu = Duration.ZERO;
+    for (char tick : ticks.toCharArray()) {
+      cpu = cpu.plusMillis(tick == 'B' ? 2_000 : 200);
+      result.append(memory.isDue(cpu) ? '!' : tick);
+    }
+    return result.toString();
+  }
+
+  @Test
+  void memoryIsReturnedOnceAfterEachPeriodOfWork() {
+    assertThat(returns("BB.......B.....")).isEqualTo("BB..!....B..!..");
+  }
+
+  @Test
+  void shortPausesDoNotCount() {
+    assertThat(returns("B..B..B..B")).doesNotContain("!");
+  }
+
+  @Test
+  void theCollectionItselfIsNotWork() {
+    assertThat(returns("B...B.......")).containsOnlyOnce("!");
+  }
+}
