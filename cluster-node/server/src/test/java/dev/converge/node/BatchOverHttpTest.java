@@ -105,6 +105,32 @@ class BatchOverHttpTest {
   }
 
   @Test
+  void aBulkLoadIsCheckedLikeSingleCommandsAndCanBeRepeated() throws Exception {
+    String cleo = node.member("cleo", "c", "write");
+    String[] commands = new String[60];
+    for (int i = 0; i < commands.length; i++) {
+      String fields = i == 0 ? "'team':'other'" : "'team':'c','title':" + (i == 1 ? "7" : "'t'");
+      commands[i] =
+          "{'id':'bulk/%d','key':'k%d','body':{'command':'patch','fields':{%s}}}"
+              .formatted(Math.min(i, 58), i, fields);
+    }
+
+    JsonNode first = node.post(cleo, "/v1/entities/job", batch(commands)).path("results");
+    JsonNode again = node.post(cleo, "/v1/entities/job", batch(commands), "Prefer", "outcomes");
+
+    assertThat(first.at("/0/status").asInt()).isEqualTo(403);
+    assertThat(first.at("/1/status").asInt()).isEqualTo(422);
+    assertThat(first.findValuesAsText("team")).hasSize(58).containsOnly("c");
+    assertThat(again.findValuesAsText("outcome")).hasSize(58).containsOnly("duplicate");
+    await()
+        .atMost(RuledNode.LIMIT)
+        .untilAsserted(
+            () ->
+                assertThat(node.get(cleo, "/v1/entities/job?prefix=bulk/").path("ids"))
+                    .hasSize(57));
+  }
+
+  @Test
   void aPartThatFailsIsNamedAndNothingIsStored() throws Exception {
     String ann = node.member("ann", "a", "write");
     String own = patch("job", "fail/own", "'team':'a'");

@@ -98,7 +98,7 @@ class BulkCreationsTest {
 
     List<String> newest = ids.subList(ids.size() - 100, ids.size());
     assertThat(newest).allSatisfy(id -> assertThat(notes(id)).containsExactly(id));
-    assertThat(newest.stream().filter(id -> LOADS.get(id) == 2)).hasSizeGreaterThan(80);
+    assertThat(newest.stream().filter(id -> LOADS.getOrDefault(id, 0) == 2)).hasSizeGreaterThan(80);
   }
 
   @Test

@@ -11,7 +11,8 @@ class IdleMemoryTest {
     IdleMemory memory = new IdleMemory();
     StringBuilder result = new StringBuilder();
     Duration cpu = Duration.ZERO;
-    for (char tick : ticks.toCharArray()) {
+    for (int i = 0; i < ticks.length(); i++) {
+      char tick = ticks.charAt(i);
       cpu = cpu.plusMillis(tick == 'B' ? 2_000 : 200);
       result.append(memory.isDue(cpu) ? '!' : tick);
     }

@@ -440,9 +440,10 @@ public final class Document
    */
   private static boolean startsAfresh(
       State state, Update write, CausalContext seen, Set<Dot> sides) {
-    return !state.deletions().isEmpty() && state.deletions().stream()
-        .filter(deletion -> write.creates() || !sides.contains(deletion))
-        .anyMatch(seen::contains);
+    return !state.deletions().isEmpty()
+        && state.deletions().stream()
+            .filter(deletion -> write.creates() || !sides.contains(deletion))
+            .anyMatch(seen::contains);
   }
 
   @Override

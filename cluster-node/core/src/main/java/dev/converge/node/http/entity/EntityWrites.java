@@ -275,8 +275,7 @@ final class EntityWrites {
         continue;
       }
       Pipeline pipeline =
-          byId.computeIfAbsent(
-              entity, id -> new Pipeline(isPipelined ? PIPELINE_DEPTH : 1));
+          byId.computeIfAbsent(entity, id -> new Pipeline(isPipelined ? PIPELINE_DEPTH : 1));
       // A command behind another to its entity is queued work that the entity does not see yet.
       boolean isQueued = isLocal && pipeline.wouldWait();
       if (isQueued) {
