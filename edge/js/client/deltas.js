@@ -1,7 +1,7 @@
 /** The size in bytes of the largest message that is sent as a delta. */
 export const LARGEST_DELTA = 1024;
 
-const DICTIONARY =
+export const DICTIONARY =
   '[{"frame":"write","batch":,"until":1,"run":"","seen":["AQ"],"items":[{"n":,"t":"","k":"","c":{"command":"patch","fields":{"}},"at":1,"sum":""}]}][{"frame":"mark","history":"AQ","now":1},{"frame":"verdicts","batch":,"is":"applied","place":"AQ"}],"safe":[]},{"frame":"changes","ask":,"items":[{"t":"","seen":"AQ","time":1,"state":{"fields":{"},"deleted":false}}]","form":1,"version":"AQ"}],"from":"AQ","finalTo":1[{"frame":"got","ask":,"delay":25000,"room":';
 const WINDOW = 2048;
 

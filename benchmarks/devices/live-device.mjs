@@ -1,0 +1,124 @@
+// A device that reports its position and follows its team's. It exchanges the messages of a client in live mode: one
+// batch of writes and one long poll at a time. It stores nothing, and does not reconnect.
+import { hash } from 'node:crypto';
+import { LiveSocket } from './live-socket.mjs';
+
+const CAPABILITIES = ['batches', 'delta', 'groups', 'history', 'patch', 'problems'];
+const BATCH = 50;
+
+/** Returns an integer as canonical JSON has it. */
+const canonical = (number) => String(number).replace(/(?<=.)0+$/, (zeros) => `e${zeros.length}`);
+
+export class LiveDevice {
+  /** For each write: when it was due, and how many teammates lack it. */
+  #writes = [];
+  /** For each member of the team: the number of its last write that this device shows. */
+  #shown;
+  #decided = 0;
+  #isSending = false;
+  #seen = '';
+  #cursor = null;
+  #counter = 0;
+  #socket;
+  #team;
+  #index;
+  #fleet;
+
+  /**
+   * Connects the device.
+   *
+   * @param team its `name`, its `size` and its `devices`
+   * @param fleet is told that the device is `online()`, that a write is `shown(due)` to the whole team or `safe(count)`,
+   *   and of each `problem(what)`
+   */
+  constructor(port, team, index, fleet) {
+    this.#team = team;
+    this.#index = index;
+    this.#fleet = fleet;
+    this.#shown = Array(team.size).fill(0);
+    const hello = {
+      frame: 'hello',
+      protocol: [1, 1],
+      device: `${team.name}-${index}`,
+      run: 'r',
+      client: 'live-sync',
+      types: { profile: 1 },
+      want: [{ type: 'profile', prefix: `${team.name}/` }],
+      can: CAPABILITIES,
+    };
+    this.#socket = new LiveSocket(
+      port,
+      () => this.#socket.send(JSON.stringify([{ ...hello, now: Date.now() }]), false),
+      (message) => this.#take(JSON.parse(message)),
+      () => fleet.problem('connection lost'),
+    );
+  }
+
+  write(due) {
+    this.#writes.push({ due, lacking: this.#team.size - 1 });
+    this.#send();
+  }
+
+  close() {
+    this.#socket.close();
+  }
+
+  #send() {
+    if (this.#isSending || this.#decided === this.#writes.length) return;
+    this.#isSending = true;
+    const [id, now, items] = [`${this.#team.name}/${this.#index}`, Date.now(), []];
+    for (let n = this.#decided + 1; n <= this.#writes.length && items.length < BATCH; n++) {
+      const [x, y] = [1 + ((n * 7919 + now) % 999), 1 + ((n * 104729 + now) % 997)];
+      const fields = `{"stop":${canonical(n)},"x":${canonical(x)},"y":${canonical(y)}}`;
+      const sum = hash('sha256', `["profile","${id}",{"command":"patch","fields":${fields}}]`).slice(0, 16);
+      const command = `{"command":"patch","fields":{"stop":${n},"x":${x},"y":${y}}}`;
+      const own = this.#shown[this.#index] < n - 1 ? `"own":[${n - 1}],` : '';
+      items.push(`{"n":${n},"t":"profile","k":"${id}","c":${command},${own}"at":${now},"sum":"${sum}"}`);
+    }
+    const head = `"frame":"write","batch":${++this.#counter},"until":${now + 15_000},"run":"r"`;
+    this.#socket.send(`[{${head},"seen":["${this.#seen}"],"items":[${items}]}]`, true);
+  }
+
+  #poll(delay) {
+    const from = this.#cursor ? `"from":"${this.#cursor}",` : '';
+    this.#socket.send(`[{"frame":"got","ask":${++this.#counter},${from}"delay":${delay},"room":16384}]`, true);
+  }
+
+  #take(frames) {
+    for (const frame of frames) {
+      if (frame.frame === 'changes') this.#changes(frame);
+      else if (frame.frame === 'verdicts') this.#verdicts(frame);
+      else if (frame.frame === 'welcome') this.#poll(0);
+      else if (frame.frame !== 'mark' && frame.frame !== 'slow') this.#fleet.problem(frame.code ?? frame.frame);
+    }
+  }
+
+  #verdicts({ batch, items, safe }) {
+    if (safe) this.#fleet.safe(safe.length);
+    if (!batch) return;
+    const open = items.find((verdict) => verdict.is !== 'applied');
+    this.#decided = open ? open.n - 1 : items.at(-1).n;
+    const resume = () => {
+      this.#isSending = false;
+      this.#send();
+    };
+    if (!open) resume();
+    else if (open.is === 'wait' || open.is === 'again') setTimeout(resume, open.after ?? 100);
+    else this.#fleet.problem(`${open.is}: ${open.why}`);
+  }
+
+  #changes({ items, from, more }) {
+    for (const { k, seen, state } of items) {
+      const member = Number(k.slice(k.indexOf('/') + 1));
+      const writes = this.#team.devices[member].#writes;
+      if (member === this.#index && state.fields.stop > this.#shown[member]) this.#seen = seen;
+      while (this.#shown[member] < state.fields.stop) {
+        const write = writes[this.#shown[member]++];
+        if (member !== this.#index && --write.lacking === 0) this.#fleet.shown(write.due);
+      }
+    }
+    if (!this.#cursor) this.#fleet.online();
+    this.#cursor = from;
+    this.#poll(more ? 0 : 25_000);
+  }
+}
