@@ -1,5 +1,8 @@
 package dev.converge.pekko;
 
+import dev.converge.crdt.clock.Dot;
+import java.util.ArrayList;
+import java.util.List;
 import dev.converge.crdt.binary.BinaryReader;
 import dev.converge.crdt.binary.BinaryWriter;
 import dev.converge.crdt.binary.DecodingException;
@@ -67,14 +70,13 @@ public final class SessionToken {
 
   /** Returns the string form, which {@link #parse} accepts. Equal tokens have equal strings. */
   public String text() {
-    BinaryWriter out = new BinaryWriter().writeByte(FORM).writeVarint(positions.entries().size());
-    positions
-        .entries()
-        .forEach(
-            (replica, lsn) ->
-                out.writeString(replica.name())
-                    .writeVarint(replica.incarnation())
-                    .writeVarint(lsn));
+    List<Dot> entries = positions.lastDots();
+    BinaryWriter out = new BinaryWriter().writeByte(FORM).writeVarint(entries.size());
+    for (Dot entry : entries) {
+      out.writeString(entry.replica().name())
+          .writeVarint(entry.replica().incarnation())
+          .writeVarint(entry.sequence());
+    }
     return Base64.getUrlEncoder().withoutPadding().encodeToString(out.toByteArray());
   }
 
@@ -113,18 +115,19 @@ public final class SessionToken {
     if (form != FORM) {
       throw in.malformed("it has format version " + form + ", but this node reads version " + FORM);
     }
-    Map<ReplicaId, Long> entries = new TreeMap<>();
+    List<Dot> entries = new ArrayList<>();
     for (int left = in.readInt(MAX_ENTRIES); left > 0; left--) {
       ReplicaId replica = new ReplicaId(in.readString(), in.readNatural());
       long lsn = in.readNatural();
-      if (lsn < 1 || entries.put(replica, lsn) != null) {
+      if (lsn < 1 || (!entries.isEmpty() && entries.get(entries.size() - 1).replica().equals(replica))) {
         throw in.malformed("it lists " + replica + " twice or without a position");
       }
+      entries.add(new Dot(replica, lsn));
     }
     if (in.remaining() > 0) {
       throw in.malformed("it has trailing bytes");
     }
-    return VersionVector.of(entries);
+    return VersionVector.ofLastDots(entries);
   }
 
   private static IllegalArgumentException bad(String why) {

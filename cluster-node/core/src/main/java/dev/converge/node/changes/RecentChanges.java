@@ -58,8 +58,7 @@ public final class RecentChanges implements RowListener {
   /** The positions of the newest batches, for the keys of {@link #newest} that have any. */
   private final Map<String, VersionVector> batched = new HashMap<>();
 
-  private final Map<String, Set<CompletableFuture<Void>>> waitingForKey = new HashMap<>();
-  private final Map<String, Set<CompletableFuture<Void>>> waitingForPrefix = new HashMap<>();
+  private final Watchers watchers = new Watchers();
 
   /** One for each worker that follows the partition. */
   private final List<CompletableFuture<Void>> waitingForRow = new ArrayList<>();
@@ -135,8 +134,7 @@ public final class RecentChanges implements RowListener {
   private void skip(VersionVector to, List<CompletableFuture<Void>> woken) {
     upTo = upTo.merge(to);
     since = since.merge(to);
-    waitingForKey.values().forEach(woken::addAll);
-    waitingForPrefix.values().forEach(woken::addAll);
+    watchers.wakeAll(woken);
     takeRowWaiters(woken);
   }
 
@@ -241,14 +239,12 @@ public final class RecentChanges implements RowListener {
     }
     VersionVector known = Objects.requireNonNullElse(newest.remove(key), VersionVector.empty());
     newest.put(key, known.with(origin, lsn));
-    keys.add(key);
+    if (known.isEmpty()) {
+      keys.add(key);
+    }
     positions(origin).remove(known.get(origin));
     positions(origin).put(lsn, key);
-    woken.addAll(Objects.requireNonNullElse(waitingForKey.remove(key), Set.of()));
-    for (int i = key.length(); i > 0 && !waitingForPrefix.isEmpty(); i--) {
-      woken.addAll(
-          Objects.requireNonNullElse(waitingForPrefix.remove(key.substring(0, i)), Set.of()));
-    }
+    watchers.changed(key, origin, lsn, woken);
     if (newest.size() > capacity) {
       dropEldest();
     }
@@ -314,7 +310,8 @@ public final class RecentChanges implements RowListener {
     return true;
   }
 
-  private boolean hasChanged(String key, VersionVector position) {
+  /** Returns whether an entity is known to have an event after a position. Needs the lock. */
+  boolean hasChanged(String key, VersionVector position) {
     VersionVector last = newest.get(key);
     return last != null && !position.covers(last);
   }
@@ -332,27 +329,25 @@ public final class RecentChanges implements RowListener {
     if (since(position, want, "", 1).map(those -> !those.keys().isEmpty()).orElse(true)) {
       return CompletableFuture.allOf();
     }
-    CompletableFuture<Void> changed = new CompletableFuture<>();
-    want.keys().forEach(key -> add(waitingForKey, key, changed));
-    want.prefixes().forEach(prefix -> add(waitingForPrefix, prefix, changed));
+    Watchers.Once changed = new Watchers.Once();
+    watchers.add(changed, want);
     return changed;
   }
 
   /** Removes a waiter. O(keys). */
   public synchronized void forget(CompletableFuture<Void> waiter, KeySelection want) {
-    want.keys().forEach(key -> remove(waitingForKey, key, waiter));
-    want.prefixes().forEach(prefix -> remove(waitingForPrefix, prefix, waiter));
+    if (waiter instanceof Watchers.Once once) {
+      watchers.remove(once, want);
+    }
   }
 
-  private static void add(
-      Map<String, Set<CompletableFuture<Void>>> to, String key, CompletableFuture<Void> waiter) {
-    to.computeIfAbsent(key, one -> new HashSet<>(2)).add(waiter);
+  /** Returns a subscription that has not been started. The caller has to close it. */
+  public Subscription subscription(KeySelection want) {
+    return new Subscription(this, watchers, want);
   }
 
-  @SuppressWarnings("CollectionUndefinedEquality") // identity is meant
-  private static void remove(
-      Map<String, Set<CompletableFuture<Void>>> from, String key, CompletableFuture<Void> waiter) {
-    from.computeIfPresent(
-        key, (one, waiters) -> waiters.remove(waiter) && waiters.isEmpty() ? null : waiters);
+  /** Returns whether all changes after a position are known. Needs the lock. */
+  boolean reaches(VersionVector position) {
+    return position.covers(since);
   }
 }

@@ -35,10 +35,17 @@ public record TimedPositions(VersionVector rows, long time) {
 
   /** Returns the text of {@code mark.history}: each stamp's token and time, joined by dots. */
   public static String text(TimedPositions known, List<TimedPositions> pending) {
-    return Stream.concat(Stream.of(known), pending.stream())
-        .filter(stamp -> !stamp.isEmpty())
-        .map(stamp -> SessionToken.of(stamp.rows).text() + '.' + stamp.time)
-        .collect(Collectors.joining("."));
+    StringBuilder text = new StringBuilder();
+    known.appendTo(text);
+    pending.forEach(stamp -> stamp.appendTo(text));
+    return text.toString();
+  }
+
+  private void appendTo(StringBuilder text) {
+    if (!isEmpty()) {
+      text.append(text.isEmpty() ? "" : ".");
+      text.append(SessionToken.of(rows).text()).append('.').append(time);
+    }
   }
 
   /**

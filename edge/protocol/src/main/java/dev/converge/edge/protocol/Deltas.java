@@ -1,6 +1,5 @@
 package dev.converge.edge.protocol;
 
-import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
@@ -34,25 +33,43 @@ public final class Deltas {
   private static final int SHORTEST_COPY = 4;
   private static final int LONGEST_COPY = 255;
 
+  private static final int HASH_BITS = 10;
+
+  /** The dictionary and the window, up to {@link #size}. */
   private byte[] base = DICTIONARY;
+
+  private int size = DICTIONARY.length;
 
   /** Creates the state of a new socket. */
   public Deltas() {}
 
   /** Encodes a message as {@link FrameCodec#write} gives it. O(message · window) at worst. */
   public byte[] encode(byte[] message) {
-    ByteArrayOutputStream delta = new ByteArrayOutputStream();
+    // Hash chains of the offsets in the base, ascending and plus one. Keeping them between messages
+    // would triple the heap of a socket.
+    short[] first = new short[1 << HASH_BITS];
+    short[] next = new short[size + 1];
+    int four = 0;
+    for (int from = size - 1; from >= 0; from--) {
+      four = four << 8 | (base[from] & 0xff);
+      int hash = hash(four);
+      next[from + 1] = first[hash];
+      first[hash] = (short) (from + 1);
+    }
+    byte[] delta = new byte[message.length];
+    int written = 0;
     int at = 0;
     while (at < message.length) {
       int most = Math.min(LONGEST_COPY, message.length - at);
       int offset = 0;
       int length = SHORTEST_COPY - 1;
-      for (int from = 0; length < most && from + length < base.length; from++) {
+      int link = most < SHORTEST_COPY ? 0 : first[hash(fourAt(message, at))];
+      for (; link != 0 && length < most && link + length <= size; link = next[link]) {
+        int from = link - 1;
         if (base[from + length] == message[at + length]) {
+          int end = Math.min(most, size - from);
           int same = 0;
-          while (same < most
-              && from + same < base.length
-              && base[from + same] == message[at + same]) {
+          while (same < end && base[from + same] == message[at + same]) {
             same++;
           }
           if (same > length) {
@@ -62,16 +79,27 @@ public final class Deltas {
         }
       }
       if (length < SHORTEST_COPY) {
-        delta.write(message[at++]);
+        delta[written++] = message[at++];
       } else {
-        delta.write(offset >> 8);
-        delta.write(offset);
-        delta.write(length);
+        delta[written++] = (byte) (offset >> 8);
+        delta[written++] = (byte) offset;
+        delta[written++] = (byte) length;
         at += length;
       }
     }
     remember(message);
-    return delta.toByteArray();
+    return Arrays.copyOf(delta, written);
+  }
+
+  private static int fourAt(byte[] bytes, int at) {
+    return (bytes[at] & 0xff)
+        | (bytes[at + 1] & 0xff) << 8
+        | (bytes[at + 2] & 0xff) << 16
+        | bytes[at + 3] << 24;
+  }
+
+  private static int hash(int four) {
+    return (four * 0x9e3779b1) >>> (Integer.SIZE - HASH_BITS);
   }
 
   /**
@@ -80,40 +108,45 @@ public final class Deltas {
    * @throws FrameProblem if it does not fit the previous ones or exceeds {@link #LARGEST} bytes
    */
   public byte[] decode(byte[] delta) {
-    ByteArrayOutputStream message = new ByteArrayOutputStream();
+    byte[] message = new byte[LARGEST + LONGEST_COPY];
+    int written = 0;
     int at = 0;
     while (at < delta.length) {
       int first = delta[at++] & 0xff;
       if (first >= COPY) {
-        message.write(first);
+        message[written++] = (byte) first;
       } else if (at + 2 > delta.length) {
         throw FrameProblem.bad("the delta-encoded message ends inside a copy instruction", null);
       } else {
         int offset = first << 8 | (delta[at++] & 0xff);
         int length = delta[at++] & 0xff;
-        if (offset + length > base.length) {
+        if (offset + length > size) {
           throw FrameProblem.bad("the delta-encoded message copies from outside its base", null);
         }
-        message.write(base, offset, length);
+        System.arraycopy(base, offset, message, written, length);
+        written += length;
       }
-      if (message.size() > LARGEST) {
+      if (written > LARGEST) {
         throw new FrameProblem(
             Frame.Problem.TOO_LARGE,
             "the delta-encoded message exceeds the limit of " + LARGEST + " bytes when decoded",
             null);
       }
     }
-    byte[] decoded = message.toByteArray();
+    byte[] decoded = Arrays.copyOf(message, written);
     remember(decoded);
     return decoded;
   }
 
+  /** Moves the window in place: a new array for each message would outlive young collections. */
   private void remember(byte[] message) {
     int added = Math.min(message.length, WINDOW);
-    int kept = Math.min(base.length - DICTIONARY.length, WINDOW - added);
-    byte[] next = Arrays.copyOf(DICTIONARY, DICTIONARY.length + kept + added);
-    System.arraycopy(base, base.length - kept, next, DICTIONARY.length, kept);
-    System.arraycopy(message, message.length - added, next, DICTIONARY.length + kept, added);
-    base = next;
+    int kept = Math.min(size - DICTIONARY.length, WINDOW - added);
+    if (base.length == DICTIONARY.length) {
+      base = Arrays.copyOf(DICTIONARY, DICTIONARY.length + WINDOW);
+    }
+    System.arraycopy(base, size - kept, base, DICTIONARY.length, kept);
+    System.arraycopy(message, message.length - added, base, DICTIONARY.length + kept, added);
+    size = DICTIONARY.length + kept + added;
   }
 }

@@ -114,6 +114,9 @@ final class FrameReader {
 
   private static List<Filter> holds(Part part) {
     List<Filter> holds = filters(part, "holds");
+    if (holds.isEmpty()) {
+      return holds;
+    }
     if (holds.stream().anyMatch(filter -> filter.ids().isEmpty())) {
       throw part.wrong("holds", "an array of filters with ids");
     }

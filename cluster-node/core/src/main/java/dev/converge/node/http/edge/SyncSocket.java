@@ -1,5 +1,6 @@
 package dev.converge.node.http.edge;
 
+import dev.converge.pekko.threads.Failures;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.converge.edge.protocol.Capabilities;
@@ -29,7 +30,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.util.ByteString;
@@ -103,7 +104,9 @@ final class SyncSocket {
   /** One message of a device, from its first byte until the gateway has it. */
   private final class Incoming {
     private final CallerQuota.Holding reservation;
-    private final AtomicBoolean isAwaited = new AtomicBoolean(true);
+
+    /** Completes once the device needs no signs of progress for it. */
+    private final CompletableFuture<Boolean> settled = new CompletableFuture<>();
 
     /**
      * Of a message that is too large, just enough for the gateway to say so. Null without memory.
@@ -131,7 +134,7 @@ final class SyncSocket {
     }
 
     void abandon() {
-      isAwaited.set(false);
+      settled.complete(true);
       reservation.release();
     }
   }
@@ -207,14 +210,17 @@ final class SyncSocket {
 
     @Override
     public CompletionStage<?> received(WebSocket.Part part) {
-      Incoming message = incoming;
-      if (message == null) {
-        message = new Incoming(share);
-        signalProgress(message.isAwaited, MOST_SIGNALS);
-      }
+      boolean isFirst = incoming == null;
+      Incoming message = incoming == null ? new Incoming(share) : incoming;
       message.add(part.data());
       incoming = part.isLast() ? null : message;
-      return part.isLast() ? submit(message, part.isText()) : completedFuture(true);
+      CompletionStage<?> next =
+          part.isLast() ? submit(message, part.isText()) : completedFuture(true);
+      if (isFirst) {
+        // Afterwards, since most messages are long polls, which need no timer then.
+        signalProgress(message.settled, MOST_SIGNALS);
+      }
+      return next;
     }
 
     /** Passes a message to the gateway; completes once the next one may follow. */
@@ -236,17 +242,17 @@ final class SyncSocket {
       return (isSmall ? completedFuture(true) : CompletableFuture.supplyAsync(() -> true, workers))
           .thenCompose(
               here ->
-                  share.decode(content, null, () -> respond(content, isText, message.isAwaited)))
+                  share.decode(content, null, () -> respond(content, isText, message.settled)))
           .whenComplete((response, error) -> message.reservation.release())
-          .thenCompose(response -> answer(response, message.isAwaited));
+          .thenCompose(response -> answer(response, message.settled));
     }
 
     private CompletionStage<byte[]> respond(
-        byte[] content, boolean isText, AtomicBoolean isAwaited) {
+        byte[] content, boolean isText, CompletableFuture<Boolean> settled) {
       boolean isDelta = !isText && !Compression.isPacked(content) && link.can(Capabilities.DELTA);
       try {
         return link.respond(
-            isDelta ? received.decode(content) : content, () -> isAwaited.set(false));
+            isDelta ? received.decode(content) : content, () -> settled.complete(true));
       } catch (FrameProblem e) {
         metrics.problem(e.problem().code());
         return completedFuture(FrameCodec.write(List.of(e.problem())));
@@ -255,7 +261,7 @@ final class SyncSocket {
 
     /** Sends a response when it is ready; completes once there is room for another. */
     private CompletionStage<Boolean> answer(
-        CompletionStage<byte[]> response, AtomicBoolean isAwaited) {
+        CompletionStage<byte[]> response, CompletableFuture<Boolean> settled) {
       CompletableFuture<Boolean> next = new CompletableFuture<>();
       synchronized (this) {
         if (++unanswered < AT_ONCE) {
@@ -264,10 +270,16 @@ final class SyncSocket {
           room = next;
         }
       }
-      response
-          .whenComplete((done, error) -> isAwaited.set(false))
-          .thenCompose(answer -> socket.send(encode(answer)))
-          .whenComplete((isSent, error) -> answered(error));
+      response.whenComplete(
+          (answer, error) -> {
+            settled.complete(true);
+            if (error != null) {
+              answered(error);
+            } else {
+              Failures.attempt(() -> socket.send(encode(answer)))
+                  .whenComplete((isSent, failure) -> answered(failure));
+            }
+          });
       return next;
     }
 
@@ -289,17 +301,20 @@ final class SyncSocket {
     /**
      * Keeps a device from giving up while its message waits: reconnecting would add to the load.
      */
-    private void signalProgress(AtomicBoolean isAwaited, int times) {
-      workers.later(
-          SIGNAL_EVERY,
-          () -> {
-            if (isAwaited.get()) {
-              link.signalProgress();
-              if (times > 1) {
-                signalProgress(isAwaited, times - 1);
-              }
-            }
-          });
+    private void signalProgress(CompletableFuture<Boolean> settled, int times) {
+      if (times == 0 || settled.isDone()) {
+        return;
+      }
+      settled
+          .copy()
+          .completeOnTimeout(false, SIGNAL_EVERY.toNanos(), TimeUnit.NANOSECONDS)
+          .thenAccept(
+              isSettled -> {
+                if (!isSettled) {
+                  workers.execute(link::signalProgress);
+                  signalProgress(settled, times - 1);
+                }
+              });
     }
 
     /** Prepares a message, except for its delta encoding, which depends on the order of sending. */

@@ -55,7 +55,7 @@ final class ChangesPage {
   private static final int MANY = 8;
 
   /** The typical bytes of an item beside its id and state. */
-  private static final int ENVELOPE = 64;
+  static final int ENVELOPE = 64;
 
   private final long deadline;
   private final BooleanSupplier isBusy;
@@ -274,20 +274,19 @@ final class ChangesPage {
    * @param fingerprint see {@link SyncCursor.Page#fingerprint}
    */
   Frame.Changes frame(long ask, SessionToken upTo, String fingerprint, long finalTo, long now) {
-    // While nothing happens the text stays the same, so that devices need not store it.
-    long time = upTo.equals(from.token()) && from.time() >= open.since() ? from.time() : now;
+    SyncCursor complete = from.advancedTo(upTo, open, now);
     String last = next < keys.size() ? keys.get(Math.max(0, next - 1)) : end;
     SyncCursor reached;
     if (last == null) {
       // Ignores what other gateways have sent beyond this token. They sent nothing for an entity
       // that the device has only just selected, and its changes have not arrived here.
-      reached = new SyncCursor(upTo, null, time, open.narrowedBy());
+      reached = complete;
     } else if (next < behind.keys().size() || (isCutShort && next == behind.keys().size())) {
       reached = from;
     } else {
       reached =
           new SyncCursor(
-              from.token(), new SyncCursor.Page(upTo, last, fingerprint), time, open.narrowedBy());
+              from.token(), new SyncCursor.Page(upTo, last, fingerprint), complete.time(), complete.scopes());
     }
     if (last == null && !together.isEmpty()) {
       together.forEach(position -> items.set(position, items.get(position).asTogether()));

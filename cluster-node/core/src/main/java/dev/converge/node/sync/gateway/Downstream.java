@@ -92,6 +92,34 @@ final class Downstream {
    */
   CompletionStage<Frame.Changes> changes(
       OpenSession open, Frame.Got got, SyncCursor from, @Nullable GroupCursor held) {
+    return changes(open, got, from, held, deadline(got));
+  }
+
+  /** Works like {@link #changes} for a long poll that asks only for what is after a fresh cursor. */
+  CompletionStage<Frame.Changes> live(OpenSession open, Frame.Got got, SyncCursor from) {
+    long until = deadline(got);
+    LivePolls live = LivePolls.of(node, states, metrics, open);
+    return live.poll(got.ask(), from, room(got), until)
+        .thenCompose(
+            changes ->
+                changes != null
+                    ? completedFuture(changes)
+                    : live.isReplaced()
+                        ? completedFuture(new Frame.Changes(got.ask(), List.of(), from.text(), 0, false))
+                        : changes(open, got, from, null, until));
+  }
+
+  private static long deadline(Frame.Got got) {
+    long delay = Math.min(got.delay(), LONGEST_DELAY.toMillis());
+    return System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(delay);
+  }
+
+  private int room(Frame.Got got) {
+    return got.room() == 0 ? responseLimits.size() : Math.min(got.room(), responseLimits.size());
+  }
+
+  private CompletionStage<Frame.Changes> changes(
+      OpenSession open, Frame.Got got, SyncCursor from, @Nullable GroupCursor held, long until) {
     // Ids outside the scopes are kept, so that the response reports their problem.
     KeySelection named =
         new KeySelection(
@@ -107,8 +135,6 @@ final class Downstream {
     long behind = LogPositions.rowsBetween(from.token().positions(), wanted.upTo());
     metrics.behind(behind);
     open.activity().behind(behind);
-    long delay = Math.min(got.delay(), LONGEST_DELAY.toMillis());
-    long until = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(delay);
     return poll(new Request(open, wanted, got, from, held), until);
   }
 
@@ -122,11 +148,6 @@ final class Downstream {
     /** Returns whether there may be batches, and the device shows them together. */
     boolean hasBatches() {
       return wanted.hasBatches() && open.can(Capabilities.BATCHES);
-    }
-
-    /** Ignores {@link #hasBatches}, because a lagging node may not know of the first batch. */
-    boolean isLaggingAt(SessionToken upTo) {
-      return open.can(Capabilities.BATCHES) && !wanted.covers(upTo, open.history().lastChecked());
     }
 
     /** Returns a response that makes no progress. */
@@ -312,8 +333,7 @@ final class Downstream {
       listed = listed.thenCompose(others -> list(part, from, after, user).thenApply(others::and));
     }
     wanted.requestFinality();
-    int room =
-        got.room() == 0 ? responseLimits.size() : Math.min(got.room(), responseLimits.size());
+    int room = room(got);
     return listed
         .thenCompose(
             listing ->
@@ -340,7 +360,7 @@ final class Downstream {
                         consistent.isTorn() ? null : start,
                         user == null ? Set.of() : user.user().groups());
               }
-              return finish(request, filled, changes, user, consistent, request.isLaggingAt(upTo));
+              return finish(request, filled, changes, user, consistent, wanted.isLaggingFor(open, upTo));
             });
   }
 

@@ -159,7 +159,7 @@ final class EncodedStates {
   }
 
   private static int heap(int jsonBytes) {
-    return (int) Math.min(Integer.MAX_VALUE, 1_000 + 5L * jsonBytes);
+    return (int) Math.min(Integer.MAX_VALUE, 1_000 + 6L * jsonBytes);
   }
 
   /**
@@ -347,13 +347,15 @@ final class EncodedStates {
     S state = response.state();
     @Nullable StateCodec<S> codec = type.type().states();
     if (!code || codec == null) {
-      JsonNode shown = type.state(state);
-      requireReadable(shown, 1);
+      JsonNode tree = type.state(state);
+      requireReadable(tree, 1);
+      byte[] text = FrameCodec.bytes(tree);
+      JsonNode shown = RenderedState.of(tree, text);
       return new Encoded(
           EntityState.shown(name, id, seen, time, shown),
           response.token(),
           () -> shown,
-          DecodedSize.ofJson(FrameCodec.bytes(shown)),
+          DecodedSize.ofJson(text),
           response.parked() == 0);
     }
     String bytes;

@@ -1,5 +1,6 @@
 package dev.converge.node.sync.gateway;
 
+import dev.converge.edge.protocol.Filter;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.converge.edge.protocol.Compression;
@@ -235,15 +236,16 @@ public final class Gateway implements AutoCloseable {
               + message.size(),
           null);
     }
-    long prefixes =
-        message.stream()
-            .flatMap(
-                frame ->
-                    frame instanceof Frame.Hello hello
-                        ? hello.want().stream()
-                        : frame instanceof Frame.Got got ? got.behind().stream() : Stream.empty())
-            .filter(filter -> filter.prefix() != null)
-            .count();
+    long prefixes = 0;
+    for (Frame frame : message) {
+      List<Filter> filters =
+          frame instanceof Frame.Hello hello
+              ? hello.want()
+              : frame instanceof Frame.Got got ? got.behind() : List.of();
+      for (Filter filter : filters) {
+        prefixes += filter.prefix() == null ? 0 : 1;
+      }
+    }
     if (prefixes > MOST_PREFIXES) {
       throw new FrameProblem(
           Frame.Problem.TOO_LARGE,
@@ -260,27 +262,47 @@ public final class Gateway implements AutoCloseable {
     if (isClosed) {
       exchange.response.add(STOPS);
     }
-    exchange.stateRequests =
-        message.stream()
-            .filter(one -> one instanceof Frame.Read || one instanceof Frame.Got)
-            .count();
-    long began = node.now();
-    CompletionStage<Void> all = CompletableFuture.allOf();
     for (Frame frame : message) {
-      all =
-          all.thenCompose(before -> exchange.isOver() ? reply() : take(exchange, frame))
-              .exceptionally(
-                  error ->
-                      List.of(
-                          frame instanceof Frame.Read read
-                              ? new Frame.Answer(read.ask(), null, failed(exchange, error))
-                              : failed(exchange, error)))
-              .thenAccept(exchange.response::addAll);
+      exchange.stateRequests += frame instanceof Frame.Read || frame instanceof Frame.Got ? 1 : 0;
     }
-    return all.thenApply(
-        done -> {
-          report(exchange, message, began);
-          return exchange.response;
+    CompletableFuture<List<Frame>> response = new CompletableFuture<>();
+    runFrom(0, exchange, message, node.now(), response);
+    return response;
+  }
+
+  /** Takes the frames one after the other, with a single stage for each: waiting polls keep them. */
+  private void runFrom(
+      int index,
+      Exchange exchange,
+      List<Frame> message,
+      long began,
+      CompletableFuture<List<Frame>> response) {
+    if (index == message.size() || exchange.isOver()) {
+      report(exchange, message, began);
+      response.complete(exchange.response);
+      return;
+    }
+    Frame frame = message.get(index);
+    CompletionStage<List<Frame>> taken;
+    try {
+      taken = take(exchange, frame);
+    } catch (RuntimeException | Error e) {
+      taken = CompletableFuture.failedFuture(e);
+    }
+    taken.whenComplete(
+        (frames, error) -> {
+          try {
+            exchange.response.addAll(
+                error == null
+                    ? frames
+                    : List.of(
+                        frame instanceof Frame.Read read
+                            ? new Frame.Answer(read.ask(), null, failed(exchange, error))
+                            : failed(exchange, error)));
+            runFrom(index + 1, exchange, message, began, response);
+          } catch (RuntimeException | Error e) {
+            response.completeExceptionally(e);
+          }
         });
   }
 

@@ -1,5 +1,6 @@
 package dev.converge.node.sync.gateway;
 
+import java.util.HashSet;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.converge.crdt.clock.ReplicaId;
@@ -178,7 +179,7 @@ final class HistoryVerifier {
 
   /** Returns the response to a frame if the device's history is lost; otherwise empty. */
   CompletionStage<Optional<Frame>> objection(OpenSession open, Frame frame) {
-    VersionVector named = named(frame);
+    VersionVector named = named(open, frame);
     return node.isMirror() && !(frame instanceof Frame.Presence || frame instanceof Frame.Piece)
         ? refresh(open, frame, named).thenCompose(fresh -> objection(open, frame, named))
         : objection(open, frame, named);
@@ -200,9 +201,7 @@ final class HistoryVerifier {
   private CompletionStage<Optional<Frame>> objection(
       OpenSession open, Frame frame, VersionVector named) {
     SessionHistory history = open.history();
-    boolean isGivenUp =
-        inOpenPartitions(named).entrySet().stream()
-            .anyMatch(part -> part.getKey().isGivenUp(part.getValue()));
+    boolean isGivenUp = isGivenUp(named);
     if (!open.can(Capabilities.HISTORY)) {
       return completedFuture(isGivenUp ? Optional.of(RESTORED) : Optional.empty());
     }
@@ -218,6 +217,17 @@ final class HistoryVerifier {
               new HistoryCheck(history.known(), history.pending(), Map.of(), isGivenUp, false)));
     }
     return pendingObjection(open);
+  }
+
+  private boolean isGivenUp(VersionVector rows) {
+    for (Map.Entry<Integer, VersionVector> own :
+        LogPositions.byPartition(node.layout(), rows).entrySet()) {
+      GatewayPartition partition = node.find(own.getKey()).orElse(null);
+      if (partition != null && partition.isGivenUp(own.getValue())) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Judges the events that this node lacked, and returns the session's reset if it has one. */
@@ -273,10 +283,10 @@ final class HistoryVerifier {
   }
 
   /** Merges the tokens that a frame names. A malformed one is reported where it is used. */
-  private static VersionVector named(Frame frame) {
+  private static VersionVector named(OpenSession open, Frame frame) {
     if (frame instanceof Frame.Got got && got.from() != null) {
       try {
-        return SyncCursor.parse(got.from()).rows();
+        return LivePolls.cursor(open, got.from()).rows();
       } catch (IllegalArgumentException e) {
         return VersionVector.empty();
       }
@@ -285,15 +295,16 @@ final class HistoryVerifier {
       return positions(read.after());
     }
     return frame instanceof Frame.Write write
-        ? merged(write.items().stream().map(WriteItem::seen))
+        ? merged(write.items().stream().<@Nullable String>map(WriteItem::seen).toList())
         : VersionVector.empty();
   }
 
-  private static VersionVector merged(Stream<@Nullable String> tokens) {
-    return tokens
-        .distinct()
-        .map(HistoryVerifier::positions)
-        .reduce(VersionVector.empty(), VersionVector::merge);
+  private static VersionVector merged(List<@Nullable String> tokens) {
+    VersionVector all = VersionVector.empty();
+    for (String token : tokens.size() > 1 ? new HashSet<>(tokens) : tokens) {
+      all = all.merge(positions(token));
+    }
+    return all;
   }
 
   private static VersionVector positions(@Nullable String token) {
@@ -349,7 +360,11 @@ final class HistoryVerifier {
       return response;
     }
     boolean hasRules = open.who().user().isPresent();
-    VersionVector given = merged(response.stream().flatMap(frame -> tokens(frame, hasRules)));
+    List<@Nullable String> tokens = new ArrayList<>();
+    for (Frame frame : response) {
+      addTokens(frame, hasRules, tokens);
+    }
+    VersionVector given = merged(tokens);
     boolean isWrite = request instanceof Frame.Write;
     if (given.isEmpty() && !isWrite) {
       return response;
@@ -361,18 +376,21 @@ final class HistoryVerifier {
     return marked;
   }
 
-  private static Stream<@Nullable String> tokens(Frame frame, boolean hasRules) {
+  private static void addTokens(Frame frame, boolean hasRules, List<@Nullable String> to) {
     if (frame instanceof Frame.Verdicts verdicts) {
-      return verdicts.items().stream().map(Verdict::place);
+      verdicts.items().forEach(verdict -> to.add(verdict.place()));
+    } else if (frame instanceof Frame.Changes changes) {
+      changes.items().forEach(state -> addToken(state, hasRules, to));
+    } else if (frame instanceof Frame.Answer response && response.item() != null) {
+      addToken(response.item(), hasRules, to);
     }
-    Stream<EntityState> states =
-        frame instanceof Frame.Changes changes
-            ? changes.items().stream()
-            : Stream.ofNullable(frame instanceof Frame.Answer response ? response.item() : null);
+  }
+
+  private static void addToken(EntityState state, boolean hasRules, List<@Nullable String> to) {
     // The token of an erasure is the end of the logs, which may not be an event. So is that of a
     // notice that access rules hide an entity.
-    return states
-        .filter(state -> state.erased() == null && !(hasRules && state.gone()))
-        .map(EntityState::seen);
+    if (state.erased() == null && !(hasRules && state.gone())) {
+      to.add(state.seen());
+    }
   }
 }

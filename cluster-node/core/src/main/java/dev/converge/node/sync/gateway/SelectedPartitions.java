@@ -1,5 +1,7 @@
 package dev.converge.node.sync.gateway;
 
+import dev.converge.edge.protocol.Capabilities;
+import dev.converge.node.sync.session.OpenSession;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.node.changes.KeySelection;
@@ -94,20 +96,37 @@ final class SelectedPartitions {
 
   /** Returns whether any of the open partitions still has to copy the data of its cluster. */
   boolean isJoining() {
-    return parts.stream().anyMatch(part -> part.partition().isJoining());
+    for (Part part : parts) {
+      if (part.partition().isJoining()) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Returns whether any of the open partitions has ever had a batch. */
   boolean hasBatches() {
-    return parts.stream().anyMatch(part -> part.partition().recent().hasBatches());
+    for (Part part : parts) {
+      if (part.partition().recent().hasBatches()) {
+        return true;
+      }
+    }
+    return false;
   }
 
-  /** Returns whether a token covers those of the positions that are in the open partitions. */
-  boolean covers(SessionToken token, VersionVector rows) {
+  /**
+   * Returns whether a device that shows batches together has events of the open partitions beyond a
+   * token. Ignores {@link #hasBatches}, because a lagging node may not know of the first batch.
+   */
+  boolean isLaggingFor(OpenSession open, SessionToken token) {
+    VersionVector rows = open.history().lastChecked();
+    if (token.positions().covers(rows) || !open.can(Capabilities.BATCHES)) {
+      return false;
+    }
     Map<Integer, VersionVector> divided = LogPositions.byPartition(node.layout(), rows);
     return parts.stream()
         .map(part -> divided.get(part.partition().id().number()))
-        .allMatch(own -> own == null || token.positions().covers(own));
+        .anyMatch(own -> own != null && !token.positions().covers(own));
   }
 
   /** Returns whether all the partitions were open. */
@@ -122,7 +141,12 @@ final class SelectedPartitions {
 
   /** Returns whether none of the open partitions has closed since. */
   boolean isCurrent() {
-    return parts.stream().allMatch(part -> node.isOpen(part.partition()));
+    for (Part part : parts) {
+      if (!node.isOpen(part.partition())) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /**
@@ -178,9 +202,11 @@ final class SelectedPartitions {
 
   /** Returns the lowest final time; 0 if that of a partition is unknown. */
   long finalTo() {
-    return isComplete()
-        ? parts.stream().mapToLong(part -> part.partition().finalTo()).min().orElse(0)
-        : 0;
+    long lowest = isComplete() && !parts.isEmpty() ? Long.MAX_VALUE : 0;
+    for (Part part : parts) {
+      lowest = Math.min(lowest, part.partition().finalTo());
+    }
+    return lowest;
   }
 
   /**

@@ -55,14 +55,12 @@ final class SessionFrames {
   }
 
   CompletionStage<List<Frame>> respond(Exchange exchange, OpenSession open, Frame frame) {
-    return historyVerifier
-        .objection(open, frame)
-        .thenCompose(
-            objection ->
-                objection.isPresent()
-                    ? reply(objection.get())
-                    : take(exchange, open, frame)
-                        .thenApply(response -> historyVerifier.marked(open, frame, response)));
+    return historyVerifier.objection(open, frame).thenCompose(
+        objection ->
+            objection.isPresent()
+                ? reply(objection.get())
+                : take(exchange, open, frame)
+                    .thenApply(response -> historyVerifier.marked(open, frame, response)));
   }
 
   private static CompletionStage<List<Frame>> reply(Frame frame) {
@@ -122,7 +120,7 @@ final class SessionFrames {
     if (got.delay() > 0) {
       exchange.onLongPoll.run();
     }
-    SyncCursor given = got.from() == null ? SyncCursor.START : SyncCursor.parse(got.from());
+    SyncCursor given = got.from() == null ? SyncCursor.START : LivePolls.cursor(open, got.from());
     boolean isRescoped =
         given.scopes() != 0 && given.scopes() != ScopedFilters.fingerprint(open.who().scopes());
     GroupCursor stored = GroupCursor.parse(got.from());
@@ -134,13 +132,17 @@ final class SessionFrames {
     GroupCursor held = isSameRules ? stored : hasRules ? GroupCursor.start(rules.hash()) : null;
     long decisions = open.with(GatewaySession::decisions);
     upstream.watch(open);
+    boolean isOnlyForNews = got.delay() > 0 && got.behind().isEmpty() && got.digest() == null;
+    if (isOnlyForNews && !hasRules && !isStale && given.isFreshIn(open)) {
+      return frames(open, got, downstream.live(open, got, given), decisions);
+    }
     return (isStale ? completedFuture(SyncCursor.AGAIN) : historyVerifier.verified(open, given))
         .thenCompose(
             from ->
                 differs(open, got, from)
                     .thenCompose(
                         differs ->
-                            differs ? reload(open) : changes(open, got, from, held, decisions)));
+                            differs ? reload(open) : frames(open, got, downstream.changes(open, got, from, held), decisions)));
   }
 
   private CompletionStage<Boolean> differs(OpenSession open, Frame.Got got, SyncCursor from) {
@@ -158,30 +160,28 @@ final class SessionFrames {
     return reply(historyVerifier.reload(open, "the digest of its states differs from this node's"));
   }
 
-  private CompletionStage<List<Frame>> changes(
-      OpenSession open,
-      Frame.Got got,
-      SyncCursor from,
-      @Nullable GroupCursor held,
-      long decisions) {
-    return downstream
-        .changes(open, got, from, held)
-        .thenCompose(
-            changes ->
-                // A state that overtakes the verdicts cannot be taken, and would be fetched again.
-                got.delay() > 0 && !changes.items().isEmpty()
-                    ? open.lastBatch().afterResponse().thenApply(done -> changes)
-                    : completedFuture(changes))
-        .thenCompose(
-            changes ->
-                // Checked again, because a replica may be retired during a long poll.
-                historyVerifier
-                    .pendingObjection(open)
-                    .thenApply(
-                        objection ->
-                            objection
-                                .map(List::of)
-                                .orElseGet(() -> withNotifications(open, changes, decisions))));
+  private CompletionStage<List<Frame>> frames(
+      OpenSession open, Frame.Got got, CompletionStage<Frame.Changes> found, long decisions) {
+    return found.thenCompose(
+        changes ->
+            // A state that overtakes the verdicts cannot be taken, and would be fetched again.
+            got.delay() > 0 && !changes.items().isEmpty() && !open.lastBatch().hasResponded()
+                ? open.lastBatch()
+                    .afterResponse()
+                    .thenCompose(done -> frames(open, changes, decisions))
+                : frames(open, changes, decisions));
+  }
+
+  private CompletionStage<List<Frame>> frames(
+      OpenSession open, Frame.Changes changes, long decisions) {
+    // Checked again, because a replica may be retired during a long poll.
+    return historyVerifier
+        .pendingObjection(open)
+        .thenApply(
+            objection ->
+                objection.isPresent()
+                    ? List.of(objection.get())
+                    : withNotifications(open, changes, decisions));
   }
 
   private List<Frame> withNotifications(

@@ -1,5 +1,7 @@
 package dev.converge.node.sync.gateway;
 
+import dev.converge.node.sync.session.OpenSession;
+import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.pekko.SessionToken;
@@ -84,6 +86,21 @@ public record SyncCursor(SessionToken token, @Nullable Page page, long time, int
     return page != null && page.fingerprint().equals(COMPLETING + fingerprint);
   }
 
+  /** Returns the cursor after a complete list. */
+  SyncCursor advancedTo(SessionToken upTo, OpenSession open, long now) {
+    // While nothing happens the text stays the same, so that devices need not store it.
+    long at = upTo.equals(token) && time >= open.since() ? time : now;
+    return new SyncCursor(upTo, null, at, open.narrowedBy());
+  }
+
+  /** Returns whether it lies between two lists, and needs no verification in this session. */
+  boolean isFreshIn(OpenSession open) {
+    return page == null
+        && time >= open.since()
+        && scopes == open.narrowedBy()
+        && rows().equals(token.positions());
+  }
+
   SyncCursor withoutPage() {
     return new SyncCursor(token, null, time, scopes);
   }
@@ -126,8 +143,10 @@ public record SyncCursor(SessionToken token, @Nullable Page page, long time, int
   }
 
   private static SessionToken without(SessionToken token, Predicate<ReplicaId> which) {
-    Map<ReplicaId, Long> entries = new TreeMap<>(token.positions().entries());
-    return entries.keySet().removeIf(which) ? SessionToken.of(VersionVector.of(entries)) : token;
+    List<Dot> entries = token.positions().lastDots();
+    return entries.removeIf(entry -> which.test(entry.replica()))
+        ? SessionToken.of(VersionVector.ofLastDots(entries))
+        : token;
   }
 
   private static boolean isStamp(ReplicaId replica) {
@@ -167,10 +186,14 @@ public record SyncCursor(SessionToken token, @Nullable Page page, long time, int
           "invalid sync cursor (checkpoint): it has " + parts.length + " parts");
     }
     SessionToken stamped = SessionToken.parse(parts[parts.length == 1 ? 0 : 1]);
-    Optional<ReplicaId> stamp =
-        stamped.positions().entries().keySet().stream().filter(SyncCursor::isStamp).findFirst();
-    long time = stamp.map(stamped.positions()::get).orElse(0L);
-    int scopes = stamp.map(entry -> (int) entry.incarnation()).orElse(0);
+    long time = 0;
+    int scopes = 0;
+    for (Dot entry : stamped.positions().lastDots()) {
+      if (time == 0 && isStamp(entry.replica())) {
+        time = entry.sequence();
+        scopes = (int) entry.replica().incarnation();
+      }
+    }
     SessionToken last = without(stamped, SyncCursor::isStamp);
     if (parts.length == 1) {
       return new SyncCursor(last, null, time, scopes);

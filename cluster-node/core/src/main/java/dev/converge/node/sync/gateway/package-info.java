@@ -11,6 +11,7 @@
  * HistoryVerifier     devices that hold what the cluster has lost; DigestCheck finds the rest
  * Upstream            Throttle, Quotas, then WriteValidator: commands to entities, and verdicts
  * Downstream          the states that have changed since a SyncCursor
+ * LivePolls           the same for a session that is up to date, without a search
  * EncodedStates       states and patches, encoded once for all devices
  * DeviceDirectory     which devices are online, and how far behind
  * </pre>

@@ -1,5 +1,6 @@
 package dev.converge.node.sync.session;
 
+import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.edge.protocol.Filter;
 import dev.converge.edge.protocol.Frame;
@@ -204,7 +205,16 @@ public final class GatewaySession {
 
   /** Returns the positions of those writes. */
   public VersionVector unsafeRows() {
-    return unsafe.values().stream().reduce(SessionToken.EMPTY, SessionToken::merge).positions();
+    VersionVector rows = VersionVector.empty();
+    for (SessionToken place : unsafe.values()) {
+      rows = rows.merge(place.positions());
+    }
+    return rows;
+  }
+
+  /** Returns whether an event is the latest of those writes in its log. */
+  public boolean isUnsafe(Dot event) {
+    return unsafeRows().get(event.replica()) == event.sequence();
   }
 
   /** Records that a majority has these rows. */
@@ -247,6 +257,9 @@ public final class GatewaySession {
 
   /** Takes the writes that have become safe and must be reported to the device. */
   public List<WriteName> takeNewlySafe() {
+    if (newlySafe.isEmpty()) {
+      return List.of();
+    }
     List<WriteName> all = new ArrayList<>(newlySafe);
     all.sort(Comparator.naturalOrder());
     newlySafe.clear();

@@ -8,7 +8,8 @@ import java.util.concurrent.TimeUnit;
  * The response to a session's latest batch of writes, which states should not overtake. Lock-free.
  */
 public final class LastBatch {
-  private static final long WAIT_MILLIS = 250;
+  /** The longest that a batch holds back states. */
+  public static final long WAIT_MILLIS = 250;
 
   private volatile CompletableFuture<Void> responded = CompletableFuture.allOf();
 
@@ -17,7 +18,7 @@ public final class LastBatch {
     responded = response;
   }
 
-  boolean hasResponded() {
+  public boolean hasResponded() {
     return responded.isDone();
   }
 

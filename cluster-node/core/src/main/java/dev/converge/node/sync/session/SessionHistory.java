@@ -33,7 +33,7 @@ public final class SessionHistory {
 
   /** Returns the events that the device had at the last check, possibly from other nodes. */
   public synchronized VersionVector lastChecked() {
-    return checked.merge(TimedPositions.rowsOf(pending));
+    return pending.isEmpty() ? checked : checked.merge(TimedPositions.rowsOf(pending));
   }
 
   public synchronized VersionVector known() {

@@ -1,5 +1,6 @@
 package dev.converge.node.sync.session;
 
+import java.util.function.Supplier;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.Verdict;
 import dev.converge.node.changes.KeySelection;
@@ -21,6 +22,12 @@ public final class SessionState {
   /** A device has one poll, and for a moment the one that it has given up. */
   private static final int MAX_POLLS = 4;
 
+  /** What the gateway keeps for a session's present filters. */
+  public interface Attachment {
+    /** Is called outside the monitor when the session or its filters end. */
+    void close();
+  }
+
   private final GatewaySession session;
   private final SessionStatistics activity;
   private final List<CompletableFuture<Void>> polls = new ArrayList<>(1);
@@ -32,6 +39,7 @@ public final class SessionState {
   private @Nullable Runnable link;
 
   private Frame.@Nullable Problem end;
+  private volatile @Nullable Attachment attachment;
 
   SessionState(Frame.Hello hello, SessionStatistics activity) {
     this.session = new GatewaySession(hello);
@@ -48,11 +56,39 @@ public final class SessionState {
 
   /** Replaces what the device wants, and wakes the polls for what it wanted before. */
   public void hello(Frame.Hello again, long now) {
+    replaceAttachment(
+        () -> {
+          session.hello(again);
+          activity.hello(again, now);
+          return null;
+        });
+  }
+
+  public @Nullable Attachment attachment() {
+    return attachment;
+  }
+
+  /** Sets the attachment, or closes it if the session or these filters have ended. */
+  public void attach(Attachment next, KeySelection want) {
+    replaceAttachment(() -> end == null && !hasReplaced(want) ? next : attachment);
+    if (attachment != next) {
+      next.close();
+    }
+  }
+
+  /** Wakes the polls too, since they may depend on the former attachment. */
+  private void replaceAttachment(Supplier<@Nullable Attachment> change) {
+    Attachment before;
+    Attachment after;
     List<CompletableFuture<Void>> woken;
     synchronized (this) {
-      session.hello(again);
-      activity.hello(again, now);
+      before = attachment;
+      after = change.get();
+      attachment = after;
       woken = List.copyOf(polls);
+    }
+    if (before != null && before != after) {
+      before.close();
     }
     woken.forEach(poll -> poll.complete(null));
   }
@@ -104,6 +140,7 @@ public final class SessionState {
           end = why;
           activity.disconnected();
         });
+    replaceAttachment(() -> null);
   }
 
   public synchronized Frame.@Nullable Problem end() {
@@ -138,7 +175,7 @@ public final class SessionState {
     synchronized (this) {
       change.run();
       woken = hasNotifications() ? List.copyOf(polls) : List.of();
-      pushing = link;
+      pushing = end == null && changedRooms.isEmpty() ? null : link;
     }
     if (pushing != null) {
       pushing.run();
