@@ -267,6 +267,9 @@ final class LivePolls implements SessionState.Attachment {
           items.add(states.send(open, keys.get(i), state, false));
         }
       }
+      if (items.isEmpty() && !keys.isEmpty()) {
+        return null; // the cursor is ahead of this node, and the poll has to go on waiting
+      }
       metrics.lookup("memory");
       SyncCursor reached = from.advancedTo(upTo, open, node.now());
       String text = reached.text();
