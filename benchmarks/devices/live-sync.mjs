@@ -1,9 +1,10 @@
 // Live sync for a fleet: devices in teams of five write at a fixed total rate, and each write has to show on the four
 // teammates' devices. Measures `converge local` of this checkout, and then that of release 3. Linux only.
 //
-//   node benchmarks/devices/live-sync.mjs [devices=5000] [rates=2000,500] [warmup=120] [seconds=20] [nodes=3] [release=COMMIT|none]
+//   node benchmarks/devices/live-sync.mjs [devices=5000] [rates=2000,500] [warmup=150] [seconds=20] [nodes=3] [release=COMMIT|none]
 //
 // BASELINE names the launcher of an existing checkout, which saves building the release.
+import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
@@ -11,7 +12,7 @@ import { checkOut, childrenOf, cpu, folder, freePorts, launcher, run, start, sto
 import { percentile } from '../statistics.mjs';
 import { LiveDevice } from './live-device.mjs';
 
-const defaults = { devices: 5000, rates: '2000,500', warmup: 120, seconds: 20, nodes: 3, release: 'bf356546' };
+const defaults = { devices: 5000, rates: '2000,500', warmup: 150, seconds: 20, nodes: 3, release: 'bf356546' };
 const options = { ...defaults, ...Object.fromEntries(process.argv.slice(2).map((option) => option.split('='))) };
 const [DEVICES, WARM_UP, SECONDS, NODES] = [options.devices, options.warmup, options.seconds, options.nodes].map(Number);
 const RATES = options.rates.split(',').map(Number);
@@ -96,6 +97,12 @@ function compilers(pid) {
   return nanos / 1000;
 }
 
+/** Returns the bytes of a JVM's live objects. */
+function liveHeap(pid) {
+  const histogram = execFileSync('jcmd', [String(pid), 'GC.class_histogram'], { encoding: 'utf8', maxBuffer: 1 << 26 });
+  return Number(/^Total\s+\d+\s+(\d+)/m.exec(histogram)[1]);
+}
+
 /** Runs `load`, waits for its writes to show, and returns the figures. */
 async function measure(fleet, pids, load) {
   const total = (of) => pids.reduce((sum, pid) => sum + of(pid), 0);
@@ -119,9 +126,11 @@ async function measureSide(name, command) {
   const isUp = async () => fs.readFileSync(path.join(folder, `${name}.log`), 'utf8').includes('The cluster is up');
   const supervisor = await start(name, command, ['local', '--nodes', NODES, ...where], {}, isUp);
   const pids = childrenOf(supervisor.pid);
-  const [fleet, began] = [new Fleet(), Date.now()];
+  const [empty, fleet, began] = [liveHeap(pids[0]), new Fleet(), Date.now()];
   await fleet.connect(port);
   console.error(`${name}: ${DEVICES} devices online after ${Date.now() - began} ms, at processes ${pids.join(' ')}`);
+  const kibibytes = (liveHeap(pids[0]) - empty) / (DEVICES / NODES) / 1024;
+  console.error(`${name}: ${kibibytes.toFixed(1)} KiB of heap for each idle device`);
   for (let left = WARM_UP; left > 0; left -= 10) {
     // Without a backlog, since writes that pile up are sent and delivered together, by other code.
     const figures = await measure(fleet, pids, () => fleet.write(RATES[0], Math.min(10, left), DEVICES / 10));

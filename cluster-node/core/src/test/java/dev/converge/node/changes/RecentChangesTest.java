@@ -49,6 +49,55 @@ class RecentChangesTest {
   }
 
   @Test
+  void a_subscription_keeps_changes_until_a_position_covers_them() {
+    Subscription subscription = recent.subscription(many("t|x"));
+    CompletableFuture<Void> next = new CompletableFuture<>();
+    assertThat(subscription.follow(at(9, 0))).as("older than the memory").isFalse();
+    assertThat(subscription.follow(at(10, 0))).isTrue();
+    assertThat(subscription.news(next).keys()).isEmpty();
+
+    row(A, 11, "t|y");
+    assertThat(next).isNotDone();
+    row(A, 12, "t|x1");
+    assertThat(next).isDone();
+
+    for (long lsn : List.of(11L, 12L, 10L)) {
+      assertThat(subscription.follow(at(lsn, 0))).isTrue();
+      assertThat(subscription.news(next).keys()).hasSize(lsn < 12 ? 1 : 0);
+    }
+  }
+
+  @Test
+  void a_subscription_lapses_while_nobody_asks_and_can_start_again() {
+    Subscription subscription = recent.subscription(ALL);
+    subscription.follow(at(10, 0));
+    for (int i = 0; i <= Subscription.MOST_EVENTS; i++) {
+      row(A, 11 + i, "t|x");
+    }
+    row(B, 1, "t|y");
+    assertThat(subscription.news(new CompletableFuture<>())).isNull();
+
+    assertThat(subscription.follow(at(10, 0))).isTrue();
+    assertThat(subscription.news(new CompletableFuture<>()).keys()).containsExactly("t|x", "t|y");
+
+    subscription.close();
+    assertThat(subscription.follow(at(10, 0))).isFalse();
+  }
+
+  @Test
+  void imported_rows_wake_a_subscription_and_make_its_changes_unknown() {
+    Subscription subscription = recent.subscription(ALL);
+    CompletableFuture<Void> next = new CompletableFuture<>();
+    subscription.follow(at(10, 0));
+    subscription.news(next);
+
+    recent.skipTo(at(10, 5));
+
+    assertThat(next).isDone();
+    assertThat(subscription.news(new CompletableFuture<>())).isNull();
+  }
+
+  @Test
   void imported_rows_wake_all_who_wait_and_make_no_state_count_as_unchanged() {
     CompletableFuture<Void> waiting = recent.next(at(10, 0), ALL);
     assertThat(recent.isUnchanged("t|x", at(10, 0))).isTrue();

@@ -1,5 +1,6 @@
 package dev.converge.edge.protocol;
 
+import java.util.Random;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -33,6 +34,25 @@ class EncodingVectorsTest {
       byte[] encoded = sender.encode(text);
       assertThat(encoded.length).isLessThanOrEqualTo(delta.length);
       assertThat(sendersPeer.decode(encoded)).isEqualTo(text);
+    }
+  }
+
+  @Test
+  void messagesOfAnySizeSurviveManyTurnsOfTheWindow() {
+    Random random = new Random(1);
+    Deltas sender = new Deltas();
+    Deltas receiver = new Deltas();
+    for (int i = 0; i < 500; i++) {
+      StringBuilder text = new StringBuilder();
+      for (int left = random.nextInt(Deltas.LARGEST / 2 + 1); left > 0; left--) {
+        text.append("abé".charAt(random.nextInt(1 + i % 3)));
+      }
+      byte[] message = text.toString().getBytes(UTF_8);
+      assertThat(receiver.decode(sender.encode(message))).isEqualTo(message);
+
+      byte[] repeated = sender.encode(message);
+      assertThat(repeated.length).as("a few copies").isLessThanOrEqualTo(15);
+      assertThat(receiver.decode(repeated)).isEqualTo(message);
     }
   }
 
