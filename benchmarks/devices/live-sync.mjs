@@ -14,7 +14,9 @@ import { LiveDevice } from './live-device.mjs';
 
 const defaults = { devices: 5000, rates: '2000,500', warmup: 150, seconds: 20, nodes: 3, release: 'bf356546' };
 const options = { ...defaults, ...Object.fromEntries(process.argv.slice(2).map((option) => option.split('='))) };
-const [DEVICES, WARM_UP, SECONDS, NODES] = [options.devices, options.warmup, options.seconds, options.nodes].map(Number);
+const [DEVICES, WARM_UP, SECONDS, NODES] = [options.devices, options.warmup, options.seconds, options.nodes].map(
+  Number,
+);
 const RATES = options.rates.split(',').map(Number);
 const TEAM = 5;
 const CONNECTING_AT_ONCE = 200;

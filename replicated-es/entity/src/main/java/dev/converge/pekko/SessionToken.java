@@ -1,17 +1,15 @@
 package dev.converge.pekko;
 
-import dev.converge.crdt.clock.Dot;
-import java.util.ArrayList;
-import java.util.List;
 import dev.converge.crdt.binary.BinaryReader;
 import dev.converge.crdt.binary.BinaryWriter;
 import dev.converge.crdt.binary.DecodingException;
 import dev.converge.crdt.binary.DecodingLimits;
+import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
+import java.util.ArrayList;
 import java.util.Base64;
-import java.util.Map;
-import java.util.TreeMap;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -119,7 +117,8 @@ public final class SessionToken {
     for (int left = in.readInt(MAX_ENTRIES); left > 0; left--) {
       ReplicaId replica = new ReplicaId(in.readString(), in.readNatural());
       long lsn = in.readNatural();
-      if (lsn < 1 || (!entries.isEmpty() && entries.get(entries.size() - 1).replica().equals(replica))) {
+      if (lsn < 1
+          || (!entries.isEmpty() && entries.get(entries.size() - 1).replica().equals(replica))) {
         throw in.malformed("it lists " + replica + " twice or without a position");
       }
       entries.add(new Dot(replica, lsn));

@@ -5,8 +5,6 @@ import dev.converge.pekko.SessionToken;
 import dev.converge.pekko.partition.PartitionLayout;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Log positions with a time at which they existed. Positions alone do not identify a history: a

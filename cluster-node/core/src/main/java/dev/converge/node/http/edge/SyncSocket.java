@@ -1,6 +1,5 @@
 package dev.converge.node.http.edge;
 
-import dev.converge.pekko.threads.Failures;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.converge.edge.protocol.Capabilities;
@@ -24,6 +23,7 @@ import dev.converge.node.load.CallerQuota;
 import dev.converge.node.metrics.SyncMetrics;
 import dev.converge.node.sync.gateway.Gateway;
 import dev.converge.node.sync.gateway.SyncLink;
+import dev.converge.pekko.threads.Failures;
 import dev.converge.pekko.threads.Scheduler;
 import java.time.Duration;
 import java.util.List;
@@ -241,8 +241,7 @@ final class SyncSocket {
           RequestBody.claimedSize(content, Long.MAX_VALUE) <= CallerQuota.SMALL_MESSAGE;
       return (isSmall ? completedFuture(true) : CompletableFuture.supplyAsync(() -> true, workers))
           .thenCompose(
-              here ->
-                  share.decode(content, null, () -> respond(content, isText, message.settled)))
+              here -> share.decode(content, null, () -> respond(content, isText, message.settled)))
           .whenComplete((response, error) -> message.reservation.release())
           .thenCompose(response -> answer(response, message.settled));
     }

@@ -286,7 +286,10 @@ final class ChangesPage {
     } else {
       reached =
           new SyncCursor(
-              from.token(), new SyncCursor.Page(upTo, last, fingerprint), complete.time(), complete.scopes());
+              from.token(),
+              new SyncCursor.Page(upTo, last, fingerprint),
+              complete.time(),
+              complete.scopes());
     }
     if (last == null && !together.isEmpty()) {
       together.forEach(position -> items.set(position, items.get(position).asTogether()));

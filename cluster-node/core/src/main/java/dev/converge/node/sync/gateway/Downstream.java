@@ -95,7 +95,9 @@ final class Downstream {
     return changes(open, got, from, held, deadline(got));
   }
 
-  /** Works like {@link #changes} for a long poll that asks only for what is after a fresh cursor. */
+  /**
+   * Works like {@link #changes} for a long poll that asks only for what is after a fresh cursor.
+   */
   CompletionStage<Frame.Changes> live(OpenSession open, Frame.Got got, SyncCursor from) {
     long until = deadline(got);
     LivePolls live = LivePolls.of(node, states, metrics, open);
@@ -105,7 +107,8 @@ final class Downstream {
                 changes != null
                     ? completedFuture(changes)
                     : live.isReplaced()
-                        ? completedFuture(new Frame.Changes(got.ask(), List.of(), from.text(), 0, false))
+                        ? completedFuture(
+                            new Frame.Changes(got.ask(), List.of(), from.text(), 0, false))
                         : changes(open, got, from, null, until));
   }
 
@@ -360,7 +363,8 @@ final class Downstream {
                         consistent.isTorn() ? null : start,
                         user == null ? Set.of() : user.user().groups());
               }
-              return finish(request, filled, changes, user, consistent, wanted.isLaggingFor(open, upTo));
+              return finish(
+                  request, filled, changes, user, consistent, wanted.isLaggingFor(open, upTo));
             });
   }
 

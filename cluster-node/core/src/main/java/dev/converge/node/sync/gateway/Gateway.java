@@ -1,9 +1,9 @@
 package dev.converge.node.sync.gateway;
 
-import dev.converge.edge.protocol.Filter;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.converge.edge.protocol.Compression;
+import dev.converge.edge.protocol.Filter;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.FrameCodec;
 import dev.converge.edge.protocol.FrameProblem;
@@ -39,7 +39,6 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /**
  * The server side of the sync protocol. It returns one response for each message, independently of
@@ -270,7 +269,9 @@ public final class Gateway implements AutoCloseable {
     return response;
   }
 
-  /** Takes the frames one after the other, with a single stage for each: waiting polls keep them. */
+  /**
+   * Takes the frames one after the other, with a single stage for each: waiting polls keep them.
+   */
   private void runFrom(
       int index,
       Exchange exchange,

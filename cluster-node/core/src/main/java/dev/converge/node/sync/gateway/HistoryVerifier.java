@@ -1,6 +1,5 @@
 package dev.converge.node.sync.gateway;
 
-import java.util.HashSet;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.converge.crdt.clock.ReplicaId;
@@ -24,6 +23,7 @@ import dev.converge.pekko.partition.PartitionId;
 import dev.converge.pekko.threads.Polling;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +31,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**

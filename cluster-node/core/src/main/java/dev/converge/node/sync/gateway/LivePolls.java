@@ -12,14 +12,13 @@ import dev.converge.node.changes.Subscription;
 import dev.converge.node.metrics.SyncMetrics;
 import dev.converge.node.sync.gateway.EncodedStates.Encoded;
 import dev.converge.node.sync.partition.GatewayNode;
+import dev.converge.node.sync.session.GatewaySession;
 import dev.converge.node.sync.session.LastBatch;
 import dev.converge.node.sync.session.OpenSession;
 import dev.converge.node.sync.session.SessionState;
 import dev.converge.pekko.SessionToken;
-import dev.converge.node.sync.session.GatewaySession;
 import dev.converge.pekko.sql.IdOrder;
 import dev.converge.pekko.wire.Keys;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -248,7 +247,10 @@ final class LivePolls implements SessionState.Attachment {
     }
 
     private Frame.@Nullable Changes changes(
-        List<String> keys, List<CompletableFuture<Encoded>> reads, SessionToken upTo, long finalTo) {
+        List<String> keys,
+        List<CompletableFuture<Encoded>> reads,
+        SessionToken upTo,
+        long finalTo) {
       long size = 0;
       for (int i = 0; i < keys.size(); i++) {
         Encoded state = reads.get(i).join();

@@ -1,14 +1,14 @@
 package dev.converge.node.sync.gateway;
 
-import dev.converge.edge.protocol.Capabilities;
-import dev.converge.node.sync.session.OpenSession;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.edge.protocol.Capabilities;
 import dev.converge.node.changes.KeySelection;
 import dev.converge.node.changes.LogPositions;
 import dev.converge.node.changes.RecentChanges;
 import dev.converge.node.sync.partition.GatewayNode;
 import dev.converge.node.sync.partition.GatewayPartition;
+import dev.converge.node.sync.session.OpenSession;
 import dev.converge.pekko.PartitionUnavailableException;
 import dev.converge.pekko.SessionToken;
 import dev.converge.pekko.wire.Keys;

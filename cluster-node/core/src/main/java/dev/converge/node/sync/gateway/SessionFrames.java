@@ -19,7 +19,6 @@ import dev.converge.node.sync.session.ScopedFilters;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
-import org.jspecify.annotations.Nullable;
 
 /** Handles the frames of a session, other than {@code hello}. Thread-safe. */
 final class SessionFrames {
@@ -55,12 +54,14 @@ final class SessionFrames {
   }
 
   CompletionStage<List<Frame>> respond(Exchange exchange, OpenSession open, Frame frame) {
-    return historyVerifier.objection(open, frame).thenCompose(
-        objection ->
-            objection.isPresent()
-                ? reply(objection.get())
-                : take(exchange, open, frame)
-                    .thenApply(response -> historyVerifier.marked(open, frame, response)));
+    return historyVerifier
+        .objection(open, frame)
+        .thenCompose(
+            objection ->
+                objection.isPresent()
+                    ? reply(objection.get())
+                    : take(exchange, open, frame)
+                        .thenApply(response -> historyVerifier.marked(open, frame, response)));
   }
 
   private static CompletionStage<List<Frame>> reply(Frame frame) {
@@ -142,7 +143,13 @@ final class SessionFrames {
                 differs(open, got, from)
                     .thenCompose(
                         differs ->
-                            differs ? reload(open) : frames(open, got, downstream.changes(open, got, from, held), decisions)));
+                            differs
+                                ? reload(open)
+                                : frames(
+                                    open,
+                                    got,
+                                    downstream.changes(open, got, from, held),
+                                    decisions)));
   }
 
   private CompletionStage<Boolean> differs(OpenSession open, Frame.Got got, SyncCursor from) {

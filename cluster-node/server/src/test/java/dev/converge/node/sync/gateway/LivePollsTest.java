@@ -12,6 +12,7 @@ import dev.converge.edge.protocol.WriteName;
 import dev.converge.engine.event.OriginId;
 import dev.converge.node.config.EdgeConfig;
 import dev.converge.node.metrics.SyncMetrics;
+import dev.converge.node.sync.gateway.TagsType.Tag;
 import dev.converge.node.sync.session.SessionState;
 import dev.converge.pekko.PeerQuestions;
 import dev.converge.pekko.memory.MemoryBudget;
@@ -28,7 +29,6 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import dev.converge.node.sync.gateway.TagsType.Tag;
 
 /** The long polls of sessions that are up to date. */
 class LivePollsTest {
@@ -70,7 +70,8 @@ class LivePollsTest {
     at.partitionOf(id).next(key);
     writes++;
     at.partitionOf(id)
-        .mint(key, new Tag("t" + writes, false), new OriginId("r." + writes), CausalContext.empty());
+        .mint(
+            key, new Tag("t" + writes, false), new OriginId("r." + writes), CausalContext.empty());
   }
 
   /** Starts a session on a node that has data, and returns its cursor. */
