@@ -16,8 +16,8 @@ public record ConnectionLimits(int streams, int each, int inProgress) {
   /** The connections for requests other than streams. */
   private static final int ORDINARY = 4_096;
 
-  /** The heap of a connection in Pekko HTTP. */
-  private static final long CONNECTION_BYTES = 52 << 10;
+  /** An idle device takes 15 KiB with its socket and session; the rest is a margin for TLS. */
+  private static final long CONNECTION_BYTES = 24 << 10;
 
   /** The heap that connections leave to everything else. */
   private static final long OTHER_BYTES = 220 << 20;
