@@ -87,6 +87,12 @@ public final class CommitWitness {
     if (held.covers(written) && (!written.covers(held) || count != storeCommits)) {
       write(held, count);
     }
+    if (isLost && isFailing) {
+      LOG.error(
+          "the store's database has lost commits, but {} cannot be written; make it writable and"
+              + " restart this node, which then recovers",
+          file);
+    }
     // Unless the file has the new count, each restart would find the same loss again.
     return isLost && !isFailing;
   }

@@ -20,8 +20,8 @@ public final class BatchingExecutor implements Executor {
   /** The longest wait behind a task that is slow or blocks. */
   static final Duration PATIENCE = Duration.ofMillis(2);
 
-  /** After so many tasks, a runner queues behind the pool's other work. */
-  private static final int TURN = 256;
+  /** After this time, a runner queues behind the pool's other work. */
+  private static final long TURN_NANOS = 1_000_000;
 
   /** A thread that submits tasks in bursts, and knows when one ends. */
   public interface Bursts {
@@ -61,8 +61,9 @@ public final class BatchingExecutor implements Executor {
   }
 
   private void run() {
+    long end = pool.nanoTime() + TURN_NANOS;
     try {
-      for (int count = 0; count < TURN; count++) {
+      do {
         Runnable task = waiting.poll();
         if (task == null) {
           break;
@@ -71,12 +72,16 @@ public final class BatchingExecutor implements Executor {
           watch();
         }
         task.run();
-      }
+      } while (pool.nanoTime() - end < 0);
     } finally {
       // A task that has arrived meanwhile relies on this runner.
-      runners.decrementAndGet();
+      int others = runners.decrementAndGet();
       if (!waiting.isEmpty()) {
-        addRunner();
+        if (others < processors) {
+          addRunner();
+        } else {
+          watch();
+        }
       }
     }
   }

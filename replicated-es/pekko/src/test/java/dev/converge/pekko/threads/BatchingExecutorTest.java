@@ -19,13 +19,14 @@ class BatchingExecutorTest {
   private final Queue<Runnable> started = new ArrayDeque<>();
   private final Queue<Runnable> timers = new ArrayDeque<>();
   private final List<Integer> ran = new ArrayList<>();
+  private long nanos;
 
   private final BatchingExecutor executor =
       new BatchingExecutor(
           new Scheduler() {
             @Override
             public long nanoTime() {
-              return 0;
+              return nanos;
             }
 
             @Override
@@ -67,6 +68,23 @@ class BatchingExecutorTest {
       started.remove().run();
     }
     assertThat(ran).hasSize(1_000).isSorted();
+  }
+
+  @Test
+  void a_runner_of_slow_tasks_lets_the_other_work_of_the_pool_go_first() {
+    IntStream.range(0, 3)
+        .forEach(
+            i ->
+                executor.execute(
+                    () -> {
+                      ran.add(i);
+                      nanos += Duration.ofMillis(20).toNanos();
+                    }));
+    started.add(() -> ran.add(-1));
+    while (!started.isEmpty()) {
+      started.remove().run();
+    }
+    assertThat(ran).containsExactly(0, -1, 1, 2);
   }
 
   @Test
