@@ -78,7 +78,8 @@ public final class Requests implements AutoCloseable {
   private ByteString bytes(HttpResponse response) throws Exception {
     return response
         .body()
-        .bytes().runFold(ByteString.emptyByteString(), ByteString::concat, system)
+        .bytes()
+        .runFold(ByteString.emptyByteString(), ByteString::concat, system)
         .toCompletableFuture()
         .get(5, TimeUnit.SECONDS);
   }

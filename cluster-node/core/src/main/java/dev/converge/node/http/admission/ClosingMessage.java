@@ -76,9 +76,9 @@ final class ClosingMessage<T> extends GraphStage<FlowShape<T, T>> {
     return new Logic();
   }
 
-  private final class Logic extends GraphStageLogic {
+  private final class Logic extends GraphStageLogic implements Runnable {
     private final AsyncCallback<NotUsed> ending = createAsyncCallback(none -> end());
-    private final Runnable end = () -> ending.invoke(NotUsed.getInstance());
+
     private boolean isBetweenMessages = true;
     private boolean isSent;
 
@@ -112,14 +112,20 @@ final class ClosingMessage<T> extends GraphStage<FlowShape<T, T>> {
 
     @Override
     public void preStart() {
-      if (!open.add(end)) {
+      if (!open.add(this)) {
         completeStage();
       }
     }
 
     @Override
     public void postStop() {
-      open.remove(end);
+      open.remove(this);
+    }
+
+    /** Ends the stream; called on any thread. */
+    @Override
+    public void run() {
+      ending.invoke(NotUsed.getInstance());
     }
 
     /**
