@@ -149,7 +149,8 @@ class OverloadOverHttpTest {
               singles.add(post("/single?timeout=60s", "{'command':'add'}"));
               return singles.stream().anyMatch(one -> one.isDone() && isRefusal(one.join()));
             });
-    assertThat(firstMessageToADevice()).as("a sign of progress").isEqualTo("[]");
+    assertThat(firstMessageToADevice(0)).as("needs no thread of entities").contains("hello-first");
+    assertThat(firstMessageToADevice(8_000)).as("a sign of progress").isEqualTo("[]");
     assertThat(get("/health/ready").statusCode()).isEqualTo(200);
     assertThat(get("/v1/status").statusCode()).isEqualTo(200);
     assertThat(metric("converge_admission_refused_total{reason=\"queue-time\"}")).isPositive();
@@ -175,7 +176,7 @@ class OverloadOverHttpTest {
     waiting.cancel(true);
   }
 
-  private static String firstMessageToADevice() throws Exception {
+  private static String firstMessageToADevice(int padding) throws Exception {
     CompletableFuture<String> first = new CompletableFuture<>();
     WebSocket.Listener listener =
         new WebSocket.Listener() {
@@ -191,7 +192,7 @@ class OverloadOverHttpTest {
             .buildAsync(URI.create("ws://" + url.getAuthority() + "/v1/sync"), listener)
             .get(LIMIT.toSeconds(), TimeUnit.SECONDS);
     try {
-      socket.sendText("[{\"frame\":\"got\",\"ask\":1}]", true);
+      socket.sendText("[{\"frame\":\"got\",\"ask\":1}]" + " ".repeat(padding), true);
       return first.get(LIMIT.toSeconds(), TimeUnit.SECONDS);
     } finally {
       socket.abort();

@@ -15,6 +15,7 @@ import dev.converge.node.http.RequestBody;
 import dev.converge.node.http.Subprotocols;
 import dev.converge.node.http.UnsentData;
 import dev.converge.node.http.admission.Connections;
+import dev.converge.node.http.listener.HttpListener;
 import dev.converge.node.http.message.HttpHeader;
 import dev.converge.node.http.message.HttpResponse;
 import dev.converge.node.http.message.WebSocket;
@@ -30,6 +31,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -72,7 +74,10 @@ final class SyncSocket {
   private final Connections connections;
   private final SyncMetrics metrics;
   private final CallerQuota bytes;
-  private final Scheduler workers;
+  private final Executor workers;
+
+  /** For what must happen even while entities occupy all of the {@link #workers}. */
+  private final Scheduler aside;
 
   SyncSocket(
       Gateway gateway,
@@ -84,7 +89,8 @@ final class SyncSocket {
     this.connections = connections;
     this.metrics = metrics;
     this.bytes = bytes;
-    this.workers = Scheduler.on(system.executionContext());
+    this.workers = system.executionContext();
+    this.aside = Scheduler.on(HttpListener.materializer(system.classicSystem()).executionContext());
   }
 
   HttpResponse accept(Call call) {
@@ -174,7 +180,7 @@ final class SyncSocket {
         incoming.abandon();
       }
       unsent.close();
-      workers.execute(link::close);
+      aside.execute(link::close);
     }
 
     /** Sends what the gateway pushes, one message at a time, until the link is to be closed. */
@@ -196,7 +202,7 @@ final class SyncSocket {
     private CompletionStage<Boolean> pushed(List<Frame> frames) {
       return SyncLink.isMessage(frames)
           ? share.compute(() -> encode(FrameCodec.write(frames))).thenCompose(socket::send)
-          : CompletableFuture.supplyAsync(() -> true, workers);
+          : CompletableFuture.supplyAsync(() -> true, aside);
     }
 
     private void fail(Throwable error) {
@@ -232,7 +238,7 @@ final class SyncSocket {
         // Otherwise the device could keep the node busy with receiving messages only to refuse
         // them.
         CompletableFuture<Boolean> pause = new CompletableFuture<>();
-        workers.later(Duration.ofMillis(NO_MEMORY_PAUSE), () -> pause.complete(true));
+        aside.later(Duration.ofMillis(NO_MEMORY_PAUSE), () -> pause.complete(true));
         return socket.send(encode(NO_MEMORY)).thenCompose(done -> pause);
       }
       metrics.bytes("up", "sent", content.length);
@@ -310,7 +316,7 @@ final class SyncSocket {
           .thenAccept(
               isSettled -> {
                 if (!isSettled) {
-                  workers.execute(link::signalProgress);
+                  aside.execute(link::signalProgress);
                   signalProgress(settled, times - 1);
                 }
               });

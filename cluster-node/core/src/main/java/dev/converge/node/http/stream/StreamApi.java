@@ -2,6 +2,7 @@ package dev.converge.node.http.stream;
 
 import dev.converge.node.http.Router;
 import dev.converge.node.http.entity.EntityHost;
+import dev.converge.node.http.listener.HttpListener;
 import dev.converge.node.http.server.RouteContext;
 import dev.converge.node.http.server.RouteGroup;
 import dev.converge.node.store.DistributedData;
@@ -27,7 +28,7 @@ public final class StreamApi implements RouteGroup {
             context.types(),
             context.rules(),
             context.connections(),
-            context.system().executionContext())
+            HttpListener.materializer(context.system().classicSystem()).executionContext())
         .addTo(router);
   }
 }
