@@ -21,6 +21,7 @@ record ListenerSettings(
     int maxConnections,
     int backlog,
     int maxUri,
+    boolean isUriRelaxed,
     int maxHeaderName,
     int maxHeaderValue,
     int maxHeaders,
@@ -35,7 +36,8 @@ record ListenerSettings(
   /** For the settings that {@code converge-http.conf} leaves at Pekko HTTP's defaults. */
   private static final Config DEFAULTS =
       ConfigFactory.parseString(
-          "max-connections = 1024, default-host-header = \"\", max-header-name-length = 64, max-header-count = 64");
+          "max-connections = 1024, default-host-header = \"\", max-header-name-length = 64, max-header-count = 64,"
+              + " uri-parsing-mode = strict");
 
   private static final Map<String, String> SIZES =
       Map.of("so-receive-buffer-size", "SO_RCVBUF", "so-send-buffer-size", "SO_SNDBUF");
@@ -61,6 +63,7 @@ record ListenerSettings(
         server.getInt("max-connections"),
         server.getInt("backlog"),
         size(parsing, "max-uri-length"),
+        parsing.getString("uri-parsing-mode").equals("relaxed"),
         size(parsing, "max-header-name-length"),
         size(parsing, "max-header-value-length"),
         size(parsing, "max-header-count"),

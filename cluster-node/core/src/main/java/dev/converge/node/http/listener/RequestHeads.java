@@ -134,7 +134,7 @@ final class RequestHeads {
       host = settings.defaultHost();
       headers.add(0, new HttpHeader("Host", host));
     }
-    return new Head(method, target(request.uri(), host), headers, length);
+    return new Head(method, target(request.uri(), host, settings), headers, length);
   }
 
   private static HttpHeader header(
@@ -182,7 +182,8 @@ final class RequestHeads {
         "a body must have either a Content-Length or the Transfer-Encoding chunked");
   }
 
-  private static RequestTarget target(String uri, String host) throws MalformedException {
+  private static RequestTarget target(String uri, String host, ListenerSettings settings)
+      throws MalformedException {
     String relative = uri;
     if (uri.equals("*")) {
       relative = "/";
@@ -195,7 +196,9 @@ final class RequestHeads {
       relative = absolute.group(2).startsWith("/") ? absolute.group(2) : "/" + absolute.group(2);
     }
     try {
-      return RequestTarget.parse(relative);
+      return settings.isUriRelaxed()
+          ? RequestTarget.parseRelaxed(relative)
+          : RequestTarget.parse(relative);
     } catch (IllegalArgumentException e) {
       throw new MalformedException(String.valueOf(e.getMessage()));
     }

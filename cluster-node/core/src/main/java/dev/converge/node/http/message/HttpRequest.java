@@ -29,7 +29,7 @@ public record HttpRequest(
   public static HttpRequest of(String method, String target) {
     return new HttpRequest(
         method,
-        RequestTarget.parse(target),
+        RequestTarget.parseRelaxed(target),
         List.of(),
         RequestContent.of(new byte[0]),
         Optional.empty(),

@@ -37,6 +37,20 @@ public record RequestTarget(String path, String query) {
         : new RequestTarget(text.substring(0, mark), text.substring(mark + 1));
   }
 
+  /** Works like {@link #parse}, but also accepts visible ASCII characters that need encoding. */
+  public static RequestTarget parseRelaxed(String text) {
+    StringBuilder encoded = new StringBuilder();
+    for (int i = 0; i < text.length(); i++) {
+      char c = text.charAt(i);
+      if (c > ' ' && c < '~' && c != '%' && c != '#' && !isPlain(c)) {
+        encoded.append('%').append(HexFormat.of().toHexDigits((byte) c));
+      } else {
+        encoded.append(c);
+      }
+    }
+    return parse(encoded.toString());
+  }
+
   private static boolean isPlain(char c) {
     return (c >= 'a' && c <= 'z')
         || (c >= '0' && c <= '9')

@@ -594,4 +594,26 @@ class HttpListenerTest {
       plain.terminate();
     }
   }
+
+  @Test
+  void theSettingsOfPekkoHttpApply() throws Exception {
+    ActorSystem configured =
+        system(
+            """
+        pekko.http.server {
+          server-header = shop, default-host-header = here, request-timeout = infinite
+          socket-options { tcp-keep-alive = on, so-send-buffer-size = 64 KiB, so-traffic-class = undefined }
+          parsing { uri-parsing-mode = relaxed, max-header-count = 1 }
+        }
+        """);
+    try (Server server = new Server(configured, PLAIN);
+        Socket socket = server.connect()) {
+      send(socket, "GET /who?a={[1]} HTTP/1.1\n\n" + post("/echo", "two headers"));
+      assertThat(untilClosed(socket))
+          .startsWith("HTTP/1.1 200")
+          .contains("Server: shop", "more than 1 headers");
+    } finally {
+      configured.terminate();
+    }
+  }
 }
