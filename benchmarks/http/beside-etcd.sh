@@ -3,11 +3,11 @@
 # after the other. Prints a table; latencies are those of all requests of a row. A row with errors fails the run. Needs wrk
 # and etcd (Debian: wrk, etcd-server).
 #
-#   benchmarks/http/beside-etcd.sh [SECONDS [WARM]]    by default 30 seconds a row, after 90 to warm up
+#   benchmarks/http/beside-etcd.sh [SECONDS [WARM]]    by default 30 seconds a row, after 150 to warm up
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 seconds=${1:-30}
-warm=${2:-90}
+warm=${2:-150}
 . benchmarks/http/common.sh
 
 # Hundredths of a second that these processes have taken.
@@ -46,6 +46,7 @@ stop() {
 measure_etcd() { # REMARK
   local cluster=a=http://127.0.0.1:24801,b=http://127.0.0.1:24802,c=http://127.0.0.1:24803 number=1 name
   port=24791 servers=()
+  rm -f "$folder"/etcd-*.log
   for name in a b c; do
     etcd --name $name --data-dir "$(mktemp -d -p "$folder")" --initial-cluster $cluster --initial-cluster-state new \
       --listen-client-urls http://127.0.0.1:2479$number --advertise-client-urls http://127.0.0.1:2479$number \
@@ -86,14 +87,14 @@ load "$commands" 32 $((age < 27 ? 27 - age : 1))
 row "$commands" ', 27 to 33 s after the start' 32 6
 rows "$commands" '' $((warm > 33 ? warm - 33 : 1))
 create_keys
-rows 'increments of 100,000 keys' '' $((warm / 3))
-rows 'GET of 100,000 keys' '' $((warm / 9))
+rows 'increments of 100,000 keys' '' $((warm / 4))
+rows 'GET of 100,000 keys' '' $((warm / 12))
 stop
 
 CONVERGE_JAVA_OPTS="${CONVERGE_JAVA_OPTS:-} -Dconverge.database.durability=power" start_converge durable
 rows 'commands, write=majority' ', durability = power' "$warm"
 create_keys
-rows 'increments, write=majority' ', durability = power' $((warm / 3))
+rows 'increments, write=majority' ', durability = power' $((warm / 4))
 stop
 
 measure_etcd ', last'
