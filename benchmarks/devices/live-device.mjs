@@ -108,7 +108,11 @@ export class LiveDevice {
   }
 
   #changes({ items, from, more }) {
-    for (const { k, seen, state } of items) {
+    for (const { k, seen, state, problem } of items) {
+      if (!state) {
+        this.#fleet.problem(`no state: ${problem?.code}`);
+        continue;
+      }
       const member = Number(k.slice(k.indexOf('/') + 1));
       const writes = this.#team.devices[member].#writes;
       if (member === this.#index && state.fields.stop > this.#shown[member]) this.#seen = seen;

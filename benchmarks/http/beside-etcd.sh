@@ -58,8 +58,7 @@ measure_etcd() { # REMARK
   await 'ready to serve client requests' "$folder/etcd-a.log"
   rows 'etcd: put' "$1" 2
   # A graceful stop would wait for a transfer of leadership.
-  kill -KILL "${servers[@]}"
-  wait 2>/dev/null || true
+  { kill -KILL "${servers[@]}" && wait; } 2>/dev/null || true
 }
 
 start_converge() { # NAME
