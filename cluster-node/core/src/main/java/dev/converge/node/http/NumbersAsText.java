@@ -66,11 +66,6 @@ public final class NumbersAsText {
     return response;
   }
 
-  /** Converts an API message. */
-  public static String converted(String json) {
-    return new String(converted(json.getBytes(UTF_8)), UTF_8);
-  }
-
   /** Converts an API document without building its tree, which can be forty times as large. */
   public static byte[] converted(byte[] json) {
     ByteArrayOutputStream out = new ByteArrayOutputStream(json.length + json.length / 4);

@@ -3,6 +3,7 @@ package dev.converge.node.http;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -12,8 +13,7 @@ class NumberConversionTest {
   private static final int ROWS = 400_000;
 
   private static void assertConverts(String json, String expected) {
-    assertThat(NumbersAsText.converted(json.replace('\'', '"')))
-        .isEqualTo(expected.replace('\'', '"'));
+    assertThat(converted(json.replace('\'', '"'))).isEqualTo(expected.replace('\'', '"'));
   }
 
   @Test
@@ -68,11 +68,15 @@ class NumberConversionTest {
   /** Converts 4 MB of JSON, whose tree would take more than 100 MB. */
   static final class DensePage {
     public static void main(String[] args) {
-      String converted =
-          NumbersAsText.converted("{\"state\":[" + "{\"n\":[1]},".repeat(ROWS) + "null]}");
+      String converted = converted("{\"state\":[" + "{\"n\":[1]},".repeat(ROWS) + "null]}");
       if (!converted.equals("{\"state\":[" + "{\"n\":[\"1\"]},".repeat(ROWS) + "null]}")) {
         throw new AssertionError("the page was not converted");
       }
     }
+  }
+
+  private static String converted(String json) {
+    return new String(
+        NumbersAsText.converted(json.getBytes(StandardCharsets.UTF_8)), StandardCharsets.UTF_8);
   }
 }
