@@ -238,6 +238,8 @@ class EncryptedNodesTest {
     Files.copy(both, folder.resolve("ca.crt"), StandardCopyOption.REPLACE_EXISTING);
     String issued = Files.readString(next.resolve("node-1.crt"));
     await().atMost(LIMIT).until(() -> issued.contains(presentCertificate()));
+    // The caller keeps these sessions, and must not get in by resuming them.
+    awaitLetIn(true, old, both);
     Files.copy(
         next.resolve("ca.crt"), folder.resolve("ca.crt"), StandardCopyOption.REPLACE_EXISTING);
     awaitLetIn(false, old, both);
@@ -278,9 +280,11 @@ class EncryptedNodesTest {
             authorities,
             Duration.ofMinutes(1),
             Set.of());
+    List<Integer> ports = new ArrayList<>(LINK_PORTS);
+    ports.addAll(List.of(peers.get(0).http().port(), peers.get(1).remote().port()));
     await()
         .atMost(LIMIT)
-        .until(() -> LINK_PORTS.stream().allMatch(port -> isLetInNow(node, port) == isLetIn));
+        .until(() -> ports.stream().allMatch(port -> isLetInNow(node, port) == isLetIn));
   }
 
   private static boolean isLetInNow(TlsConfig who, int port) {

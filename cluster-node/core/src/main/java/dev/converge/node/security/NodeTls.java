@@ -30,6 +30,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
+import javax.net.ssl.SSLSessionContext;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
@@ -52,10 +53,10 @@ public final class NodeTls implements ConnectionTls {
 
   private final TlsConfig files;
   private final NodeNames names;
-  private final SSLContext forNodes;
-  private final SSLContext forAll;
+  private final SSLContext forClients;
   private final Set<String> refused = ConcurrentHashMap.newKeySet();
   private final WatchedKeys own;
+  private volatile Servers servers;
 
   /** The certificate for HTTP clients that ask for one of its names. */
   private volatile @Nullable WatchedKeys forHttp;
@@ -63,9 +64,33 @@ public final class NodeTls implements ConnectionTls {
   private NodeTls(TlsConfig files) throws IOException, GeneralSecurityException {
     this.files = files;
     this.names = new NodeNames(files.nodes());
-    this.own = new WatchedKeys(files, refused::clear);
-    this.forNodes = context(true);
-    this.forAll = context(false);
+    this.forClients = context(true);
+    this.servers = new Servers(context(true), context(false));
+    this.own = new WatchedKeys(files, this::reloaded);
+  }
+
+  private record Servers(SSLContext forNodes, SSLContext forAll) {}
+
+  /**
+   * A resumed session is not checked against the authorities, so none may outlive them. A server's
+   * sessions are tickets that its clients hold, which only a new context rejects.
+   */
+  private void reloaded() {
+    refused.clear();
+    servers = new Servers(context(true), context(false));
+    SSLSessionContext sessions = forClients.getClientSessionContext();
+    for (byte[] id : Collections.list(sessions.getIds())) {
+      SSLSession session = sessions.getSession(id);
+      if (session != null) {
+        session.invalidate();
+      }
+    }
+  }
+
+  /** Checks the files first, because a resumed handshake would not. */
+  private Servers servers() {
+    own.current();
+    return servers;
   }
 
   /**
@@ -117,11 +142,16 @@ public final class NodeTls implements ConnectionTls {
     return forHttp != null;
   }
 
-  private SSLContext context(boolean onlyNodes) throws GeneralSecurityException {
-    SSLContext context = SSLContext.getInstance("TLS");
-    context.init(
-        new LiveKey[] {new LiveKey(onlyNodes)}, new TrustManager[] {new Trust(onlyNodes)}, null);
-    // Who was let in once may have been taken out of the authorities since.
+  private SSLContext context(boolean onlyNodes) {
+    SSLContext context;
+    try {
+      context = SSLContext.getInstance("TLS");
+      context.init(
+          new LiveKey[] {new LiveKey(onlyNodes)}, new TrustManager[] {new Trust(onlyNodes)}, null);
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("converge.security.tls: " + e.getMessage(), e);
+    }
+    // The certificate of a session may have expired since its handshake.
     context.getServerSessionContext().setSessionTimeout(SESSION_SECONDS);
     context.getClientSessionContext().setSessionTimeout(SESSION_SECONDS);
     return context;
@@ -155,7 +185,8 @@ public final class NodeTls implements ConnectionTls {
   /** Creates an engine for a connection of this node to another one. */
   @Override
   public SSLEngine client(String host, int port) {
-    SSLEngine engine = forNodes.createSSLEngine(host, port);
+    own.current();
+    SSLEngine engine = forClients.createSSLEngine(host, port);
     engine.setUseClientMode(true);
     return engine;
   }
@@ -163,7 +194,7 @@ public final class NodeTls implements ConnectionTls {
   /** Creates an engine for a connection that only another node may make. */
   @Override
   public SSLEngine server() {
-    SSLEngine engine = forNodes.createSSLEngine();
+    SSLEngine engine = servers().forNodes().createSSLEngine();
     engine.setUseClientMode(false);
     engine.setNeedClientAuth(true);
     return engine;
@@ -171,7 +202,7 @@ public final class NodeTls implements ConnectionTls {
 
   /** Creates an engine that accepts any client, and requests an optional certificate. */
   public SSLEngine serverForAll() {
-    SSLEngine engine = forAll.createSSLEngine();
+    SSLEngine engine = servers().forAll().createSSLEngine();
     engine.setUseClientMode(false);
     engine.setWantClientAuth(true);
     return engine;
@@ -179,7 +210,7 @@ public final class NodeTls implements ConnectionTls {
 
   /** Returns a context for JDK clients that connect to nodes. */
   public SSLContext clientContext() {
-    return forNodes;
+    return forClients;
   }
 
   /** Returns whether a node is at the other end. */
