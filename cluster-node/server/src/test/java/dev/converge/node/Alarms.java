@@ -31,6 +31,7 @@ final class Alarms extends ReplicatedEntity<Alarms.Change, Alarms.Change, Alarms
           Resolver.FIELD_MERGE,
           node ->
               node.serve(TYPE)
+                  .host(Holds.TYPE)
                   .settings(ConfigFactory.parseString("converge.timers.takeover-delay = 500ms")));
 
   enum Mode {

@@ -16,8 +16,10 @@ import dev.converge.pekko.ReadLevel;
 import dev.converge.pekko.SessionToken;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
@@ -196,5 +198,32 @@ class ClusterTimersTest {
     heal();
     assertRangOnce(fired);
     assertRangOnce(unfired);
+  }
+
+  @Test
+  void itemsThatBothSidesOfANetworkPartitionFireTakeEffectOnce() {
+    Instant due = Instant.ofEpochMilli(CLOCK.wallMillis()).plus(HOUR);
+    Holds.hold(cluster.node(0), "stock", Map.of("a", due, "b", due));
+    for (int node : cluster.running()) {
+      await("the holds").until(() -> Holds.state(cluster.node(node), "stock").holds().size() == 2);
+    }
+    cluster.node(0).faults().cut(Set.of(cluster.name(1), cluster.name(2)));
+    Holds.hold(cluster.node(0), "stock", Map.of("c", due));
+    Holds.hold(cluster.node(1), "stock", Map.of("d", due));
+    CLOCK.advance(HOUR);
+    for (int node : List.of(0, 1)) {
+      await("each side")
+          .until(() -> Holds.state(cluster.node(node), "stock").expired().size() == 3);
+    }
+
+    heal();
+    for (int node : cluster.running()) {
+      await("both sides")
+          .untilAsserted(
+              () ->
+                  assertThat(Holds.state(cluster.node(node), "stock"))
+                      .isEqualTo(
+                          new Holds.Stock(Map.of(), Map.of("a", 1, "b", 1, "c", 1, "d", 1))));
+    }
   }
 }

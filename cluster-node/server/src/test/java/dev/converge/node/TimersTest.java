@@ -21,6 +21,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -164,6 +166,42 @@ class TimersTest {
               CLOCK.advance(Duration.ofMinutes(1));
               return stuck().isEmpty() && gauge("converge_timer_overdue_seconds") == 0;
             });
+  }
+
+  @Test
+  void eachItemFiresOnceAtItsTimeWhateverEarlierItemsDo() {
+    Instant soon = Instant.ofEpochMilli(CLOCK.wallMillis()).plus(HOUR);
+    Map<String, Instant> holds = new TreeMap<>();
+    Map<String, Integer> expired = new TreeMap<>();
+    // More items with one due time than one attempt fires, and keys that fit no request id.
+    for (int i = 0; i < 250; i++) {
+      String key = i < 5 ? "Zoë/\u001f" + "x".repeat(100 * i) : "hold-" + i;
+      holds.put(key, soon);
+      expired.put(key, 1);
+    }
+    List.of("rejects", "stays", "throws").forEach(key -> holds.put(key, soon.minusSeconds(60)));
+    expired.put("stays", 1);
+    holds.put("later", soon.plus(HOUR.multipliedBy(2)));
+    ConvergeNode node = cluster.node(0);
+    Holds.hold(node, "h/stock", holds);
+
+    CLOCK.advance(HOUR);
+    await("the items that are due")
+        .untilAsserted(() -> assertThat(Holds.state(node, "h/stock").expired()).isEqualTo(expired));
+    await("the alarm").until(() -> !stuck().isEmpty());
+    assertThat(stuck().get(0).path("detail").asText())
+        .contains("timer 'expire' for item 'throws' of holds/h/stock");
+
+    Holds.hold(node, "h/stock", Map.of("throws", Instant.MAX, "hold-7", soon));
+    expired.put("hold-7", 2);
+    await("the item that was set again")
+        .untilAsserted(() -> assertThat(Holds.state(node, "h/stock").expired()).isEqualTo(expired));
+    passAnotherTimer("h", "other");
+    CLOCK.advance(HOUR);
+    expired.put("later", 1);
+    await("the last item, behind those that stay set")
+        .untilAsserted(() -> assertThat(Holds.state(node, "h/stock").expired()).isEqualTo(expired));
+    await("the end of the alarm").until(() -> stuck().isEmpty());
   }
 
   @Test

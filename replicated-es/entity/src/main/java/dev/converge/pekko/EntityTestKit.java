@@ -35,7 +35,7 @@ public final class EntityTestKit {
       EntityType<C, E, S> type, String... replicas) {
     ReplicatedEntityTestKit<S, E, C> kit = of(type.factory().apply("example"), replicas);
     kit.all().forEach(replica -> replica.revision(type.revision()));
-    type.timers().forEach(timer -> kit.timer(timer.name(), timer.due(), timer.command()));
+    type.timers().forEach(timer -> kit.timerPerItem(timer.name(), timer.due(), timer.command()));
     return kit;
   }
 

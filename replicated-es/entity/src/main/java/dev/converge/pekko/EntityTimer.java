@@ -1,10 +1,12 @@
 package dev.converge.pekko;
 
 import dev.converge.engine.event.OriginId;
-import dev.converge.engine.replica.TimerRepeats;
+import dev.converge.engine.replica.TimerItem;
 import java.time.Instant;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /**
@@ -13,12 +15,13 @@ import java.util.function.Function;
  * <p>For Converge's own modules; not part of the API.
  *
  * @param name unique within the type
- * @param due returns when the timer is due in a state, or empty if it is not set
- * @param command what a firing runs
+ * @param due returns the due times of a state, by the key of their {@link TimerItem}
+ * @param command creates what a firing runs from the item's key and due time
  * @param <C> the command type
  * @param <S> the state type
  */
-public record EntityTimer<C, S>(String name, Function<S, Optional<Instant>> due, C command) {
+public record EntityTimer<C, S>(
+    String name, Function<S, Map<String, Instant>> due, BiFunction<String, Instant, C> command) {
   /** A shorter deduplication window could end before a late node has learned what others fired. */
   static final long MIN_WINDOW_MILLIS = 10_000;
 
@@ -36,9 +39,15 @@ public record EntityTimer<C, S>(String name, Function<S, Optional<Instant>> due,
     Objects.requireNonNull(command, "command");
   }
 
-  /** Returns the request id under which every node first fires this timer for a due time. */
-  public OriginId request(Instant time) {
-    return TimerRepeats.request(name, time, 1);
+  /** Returns the items of a state in the order in which they fire. */
+  public List<TimerItem<Instant>> items(S state) {
+    return TimerItem.inOrder(name, due.apply(state));
+  }
+
+  /** Returns the command that fires an item. */
+  public C commandOf(TimerItem<Instant> item) {
+    return Objects.requireNonNull(
+        command.apply(item.key(), item.due()), "the command of timer '" + name + "' is null");
   }
 
   /** Returns whether a request id could be that of one of this timer's firings. */

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.crdt.platform.Backports;
+import dev.converge.engine.replica.TimerItem;
 import dev.converge.pekko.TypeCodecs.CborEventCodec;
 import dev.converge.pekko.TypeCodecs.CborStateCodec;
 import dev.converge.pekko.TypeCodecs.EntityClasses;
@@ -14,10 +15,12 @@ import dev.converge.pekko.wire.TypeGraph;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -232,6 +235,22 @@ public record EntityType<C, E, S>(
    *     ReplicatedEntity#rememberRequestsMillis remembers requests} for less than 10 seconds
    */
   public EntityType<C, E, S> timer(String name, Function<S, Optional<Instant>> due, C command) {
+    Objects.requireNonNull(due, "due");
+    Objects.requireNonNull(command, "command");
+    return timerPerItem(name, state -> TimerItem.single(due.apply(state)), (key, time) -> command);
+  }
+
+  /**
+   * Works like {@link #timer} for a state with several due times, such as the holds of a stock.
+   * Each item fires on its own, earliest first, under the request id {@code timer/NAME/KEY/DUE}. An
+   * item whose command is rejected, fails or leaves it set does not delay the others.
+   *
+   * @param due a pure function that returns the due times by the key of their item. It is called
+   *     for each firing, so for a state with thousands of items, return a map that the state holds
+   * @param command creates the command from an item's key and due time
+   */
+  public EntityType<C, E, S> timerPerItem(
+      String name, Function<S, Map<String, Instant>> due, BiFunction<String, Instant, C> command) {
     EntityTimer<C, S> timer = new EntityTimer<>(name, due, command);
     if (timers().stream().anyMatch(other -> other.name().equals(name))) {
       throw new IllegalArgumentException(

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import dev.converge.engine.fold.EventContext;
+import dev.converge.engine.replica.TimerItem;
 import dev.converge.engine.testkit.ReplicatedEntityTestKit;
 import java.time.Duration;
 import java.time.Instant;
@@ -100,7 +101,7 @@ class TimerTestKitTest {
     assertThat(kit.at("b").state().count()).isEqualTo(1);
     assertThat(kit.at("b").history()).hasSize(3);
     assertThat(kit.at("b").history().get(2).event().originId())
-        .isEqualTo(type.timers().get(0).request(Instant.ofEpochMilli(MINUTE)))
+        .isEqualTo(new TimerItem<>("tick", "", Instant.ofEpochMilli(MINUTE)).request(1))
         .hasToString("timer/tick/1970-01-01T00:01:00Z");
   }
 

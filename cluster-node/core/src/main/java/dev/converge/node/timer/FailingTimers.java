@@ -27,7 +27,7 @@ final class FailingTimers {
     }
   }
 
-  private record Failure(Key key, Instant due, Instant retry, String cause) {}
+  private record Failure(Key key, String subject, Instant due, Instant retry, String cause) {}
 
   private final Map<Key, Failure> failures = new HashMap<>();
 
@@ -36,8 +36,7 @@ final class FailingTimers {
     Key key = Key.of(timer);
     Failure before = failures.remove(key);
     Throwable cause = result.cause();
-    boolean isStuck = result.outcome() == Outcome.FAILED || result.outcome() == Outcome.WAITING;
-    if (!isStuck || cause == null || retry == null || failures.size() >= CAPACITY) {
+    if (!result.isStuck() || cause == null || retry == null || failures.size() >= CAPACITY) {
       return;
     }
     Instant due = result.due();
@@ -49,7 +48,7 @@ final class FailingTimers {
       due = now;
     }
     String why = result.outcome() == Outcome.WAITING ? "" + cause.getMessage() : cause.toString();
-    failures.put(key, new Failure(key, due, retry, why));
+    failures.put(key, new Failure(key, result.shown(key.timer()), due, retry, why));
   }
 
   /**
@@ -94,8 +93,8 @@ final class FailingTimers {
   private static StuckWork.Alarm alarm(Failure failure) {
     Key key = failure.key();
     String detail =
-        "timer '%s' of %s/%s has been due since %s: %s"
-            .formatted(key.timer(), key.type(), key.id(), failure.due(), failure.cause());
+        "%s of %s/%s has been due since %s: %s"
+            .formatted(failure.subject(), key.type(), key.id(), failure.due(), failure.cause());
     return new StuckWork.Alarm("timer", new EntityKey(key.type(), key.id()), detail);
   }
 }

@@ -1,15 +1,12 @@
 package dev.converge.node.timer;
 
-import dev.converge.crdt.clock.CausalContext;
-import dev.converge.crdt.clock.HybridTimestamp;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import dev.converge.crdt.clock.ReplicaId;
-import dev.converge.engine.event.OriginId;
-import dev.converge.engine.replica.TimerRepeats;
+import dev.converge.engine.replica.TimerItem;
 import dev.converge.node.index.IndexDefinition;
 import dev.converge.pekko.CommandRefusedException;
 import dev.converge.pekko.CommandTooLateException;
-import dev.converge.pekko.Effect;
-import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityErasedException;
 import dev.converge.pekko.EntityRef;
 import dev.converge.pekko.EntityTimer;
@@ -18,7 +15,6 @@ import dev.converge.pekko.Partition;
 import dev.converge.pekko.PreconditionFailedException;
 import dev.converge.pekko.ReadLevel;
 import dev.converge.pekko.ReplicatedEntity;
-import dev.converge.pekko.RunOptions;
 import dev.converge.pekko.SessionToken;
 import dev.converge.pekko.threads.Failures;
 import java.time.Instant;
@@ -26,10 +22,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** One timer of one type: its index, and the attempt to fire it for an entity. Thread-safe. */
@@ -37,13 +31,74 @@ record Firing<C, E, S>(EntityType<C, E, S> type, EntityTimer<C, S> timer, IndexD
   /** The index key of a timer whose due time cannot be computed. */
   static final Instant UNKNOWN_TIME = Instant.EPOCH;
 
+  /** The most items that one attempt fires, so that an entity with many leaves room for others. */
+  private static final int MAX_FIRED = 100;
+
   /**
-   * The end of an attempt.
+   * The end of an attempt for one item.
    *
+   * @param key the item's key; empty if the timer has one due time, or none could be read
    * @param due the due time in the state, or that of the index entry if the state has none
    * @param cause why the command was rejected, waits or failed
    */
-  record Result(Outcome outcome, Instant due, @Nullable Throwable cause) {}
+  record Result(Outcome outcome, String key, Instant due, @Nullable Throwable cause) {
+    static Result of(Outcome outcome, TimerItem<Instant> item, @Nullable Throwable cause) {
+      return new Result(outcome, item.key(), item.due(), cause);
+    }
+
+    static Result failed(Throwable error, String key, Instant due) {
+      Throwable cause = Failures.cause(error);
+      if (cause instanceof PreconditionFailedException) {
+        return new Result(Outcome.MOVED, key, due, null);
+      }
+      if (cause instanceof EntityErasedException) {
+        return new Result(Outcome.CANCELLED, key, due, null);
+      }
+      if (cause instanceof CommandTooLateException) {
+        String why =
+            "it is overdue by more than the deduplication window, so it fires once all members have"
+                + " responded; start or retire those that are down";
+        return new Result(Outcome.WAITING, key, due, new IllegalStateException(why));
+      }
+      boolean isRejected = cause instanceof CommandRefusedException;
+      return new Result(isRejected ? Outcome.REJECTED : Outcome.FAILED, key, due, cause);
+    }
+
+    boolean isStuck() {
+      return outcome == Outcome.FAILED || outcome == Outcome.WAITING;
+    }
+
+    /** Returns the subject for messages. */
+    String shown(String timer) {
+      return "timer '" + timer + "'" + (key.isEmpty() ? "" : " for item '" + key + "'");
+    }
+  }
+
+  /**
+   * The end of an attempt for an entity.
+   *
+   * @param results at least one
+   * @param next the due time of the first item that was not attempted
+   */
+  record Attempt(List<Result> results, @Nullable Instant next) {
+    static Attempt of(Result only) {
+      return new Attempt(List.of(only), null);
+    }
+
+    /** Returns when to try again if the entity gets no new events; empty for never. */
+    Optional<Instant> retry(Instant now) {
+      return Stream.concat(
+              Stream.ofNullable(next),
+              results.stream()
+                  .flatMap(it -> TimerRules.retry(it.outcome(), it.due(), now).stream()))
+          .min(Instant::compareTo);
+    }
+
+    /** Returns the result for the alarm: the earliest item that is stuck, if there is one. */
+    Result worst() {
+      return results.stream().filter(Result::isStuck).findFirst().orElse(results.get(0));
+    }
+  }
 
   static <C, E, S> List<Firing<?, ?, ?>> of(EntityType<C, E, S> type) {
     List<Firing<?, ?, ?>> all = new ArrayList<>();
@@ -59,165 +114,68 @@ record Firing<C, E, S>(EntityType<C, E, S> type, EntityTimer<C, S> timer, IndexD
   /** Makes a timer whose function throws due at once, so that its attempt reports the error. */
   private static <S> Optional<Instant> key(EntityTimer<?, S> timer, S state) {
     try {
-      return Objects.requireNonNull(timer.due().apply(state));
+      return timer.due().apply(state).values().stream()
+          .filter(Objects::nonNull)
+          .min(Instant::compareTo);
     } catch (RuntimeException e) {
       return Optional.of(UNKNOWN_TIME);
     }
   }
 
-  /** Checks the entity's state, and runs the command if the timer is due. Never fails. */
-  CompletionStage<Result> attempt(Partition partition, DueTimer entry, Instant now) {
+  /** Checks the entity's state, and runs the commands of its due items. Never fails. */
+  CompletionStage<Attempt> attempt(Partition partition, DueTimer entry, Instant now) {
     try {
       EntityRef<C, E, S> ref = partition.entities().get(type, entry.id());
       long finalMillis = partition.entities().finalTime().millis();
       ReplicaId self = partition.entities().self();
+      ReplicatedEntity<C, E, S> entity = type.factory().apply(entry.id());
       // A plain local read may lag behind the journal. The state must include the final events,
       // and those from which the entry was made, or a timer could be taken for cancelled.
       ReadLevel stored = ReadLevel.session(SessionToken.of(partition.database().held()));
       return ref.get(stored, null)
-          .thenCompose(read -> check(ref, read, entry, now, finalMillis, self))
-          .exceptionally(error -> failed(error, entry.time()));
+          .thenCompose(
+              read ->
+                  check(
+                      new ItemFiring<>(type, entity, timer, ref, read, now, finalMillis, self),
+                      entry))
+          .exceptionally(error -> Attempt.of(Result.failed(error, "", entry.time())));
     } catch (RuntimeException e) {
-      return CompletableFuture.completedFuture(failed(e, entry.time()));
+      return completedFuture(Attempt.of(Result.failed(e, "", entry.time())));
     }
   }
 
-  private CompletionStage<Result> check(
-      EntityRef<C, E, S> ref,
-      EntityAnswer<S> read,
-      DueTimer entry,
-      Instant now,
-      long finalMillis,
-      ReplicaId self) {
-    Instant due = timer.due().apply(read.state()).orElse(null);
-    if (due == null) {
-      return ended(Outcome.CANCELLED, entry.time(), null);
+  private CompletionStage<Attempt> check(ItemFiring<C, E, S> firing, DueTimer entry) {
+    List<TimerItem<Instant>> items = timer.items(firing.read().state());
+    if (items.isEmpty()) {
+      return completedFuture(Attempt.of(new Result(Outcome.CANCELLED, "", entry.time(), null)));
     }
-    if (due.isAfter(now)) {
-      return ended(Outcome.MOVED, due, null);
+    TimerItem<Instant> first = items.get(0);
+    if (first.due().isAfter(firing.now())) {
+      return completedFuture(Attempt.of(Result.of(Outcome.MOVED, first, null)));
     }
-    if (read.parked() > 0) {
-      String why = "it has events that this node's code cannot read; upgrade this node";
-      return ended(Outcome.WAITING, due, new IllegalStateException(why));
+    // A chain of stages, because a recursion over thousands of items could overflow the stack.
+    List<Result> results = new ArrayList<>();
+    CompletionStage<Integer> fired = completedFuture(0);
+    for (TimerItem<Instant> item : items) {
+      if (item.due().isAfter(firing.now())) {
+        break;
+      }
+      fired =
+          fired.thenCompose(
+              count ->
+                  count == MAX_FIRED
+                      ? completedFuture(count)
+                      : firing.fire(item).thenApply(result -> count + add(result, results)));
     }
-    ReplicatedEntity<C, E, S> entity = type.factory().apply(entry.id());
-    long deadline = TimerRules.deadline(due, finalMillis, entity.rememberRequestsMillis());
-    HybridTimestamp time = read.time().max(new HybridTimestamp(Math.max(0, now.toEpochMilli()), 0));
-    Predicate<EntityAnswer<S>> endsDueTime =
-        at -> repeats(entity).endsDueTime(timer.name(), at.state(), self, at.version(), time, now);
-    return run(ref, due, 1, deadline, present -> true)
-        .thenCompose(
-            first ->
-                first.outcome() == Outcome.DUPLICATE
-                    ? repeat(ref, read, first, deadline, endsDueTime)
-                    : CompletableFuture.completedFuture(first))
-        .exceptionally(error -> failed(error, due));
+    return fired.thenApply(
+        count ->
+            new Attempt(
+                results, results.size() < items.size() ? items.get(results.size()).due() : null));
   }
 
-  /** Fires a due time that has fired before, if {@link TimerRepeats} allows it. */
-  private CompletionStage<Result> repeat(
-      EntityRef<C, E, S> ref,
-      EntityAnswer<S> read,
-      Result duplicate,
-      long deadline,
-      Predicate<EntityAnswer<S>> endsDueTime) {
-    Instant due = duplicate.due();
-    long events = CausalContext.of(read.version()).size();
-    return ref.history((int) Math.min(Integer.MAX_VALUE, Math.max(0, events - 1)), 1)
-        .thenCompose(
-            last -> {
-              boolean sawAll =
-                  last.events().stream()
-                      .anyMatch(
-                          it -> TimerRepeats.sawAll(it.event(), timer.name(), due, read.version()));
-              if (sawAll || !endsDueTime.test(read)) {
-                return CompletableFuture.completedFuture(duplicate);
-              }
-              return TimerRules.nextRound(round -> hasFired(ref, due, round))
-                  .thenCompose(round -> run(ref, due, round, deadline, endsDueTime));
-            });
-  }
-
-  private TimerRepeats<S, E, Instant> repeats(ReplicatedEntity<C, E, S> entity) {
-    List<TimerRepeats.Timer<S, E, Instant>> all = new ArrayList<>();
-    for (EntityTimer<C, S> one : type.timers()) {
-      all.add(
-          new TimerRepeats.Timer<>(
-              one.name(), one.due(), state -> events(entity, state, one.command())));
-    }
-    return new TimerRepeats<>(entity.model(), all);
-  }
-
-  private List<E> events(ReplicatedEntity<C, E, S> entity, S state, C command) {
-    try {
-      return entity.onCommand(state, command, () -> state) instanceof Effect.Persist<E> persist
-          ? persist.events()
-          : List.of();
-    } catch (IllegalArgumentException e) {
-      return List.of(); // a rejection, as for any command
-    }
-  }
-
-  /** Asks without an effect: the entity tests a condition only for a request that it lacks. */
-  private CompletionStage<Boolean> hasFired(EntityRef<C, E, S> ref, Instant due, long round) {
-    RunOptions options =
-        RunOptions.DEFAULT.withRequest(TimerRepeats.request(timer.name(), due, round));
-    return ref.runIf(present -> false, timer.command(), options)
-        .thenApply(known -> true)
-        .exceptionallyCompose(
-            error ->
-                Failures.cause(error) instanceof PreconditionFailedException
-                    ? CompletableFuture.completedFuture(false)
-                    : CompletableFuture.failedFuture(error));
-  }
-
-  private CompletionStage<Result> run(
-      EntityRef<C, E, S> ref,
-      Instant due,
-      long round,
-      long deadline,
-      Predicate<EntityAnswer<S>> condition) {
-    // The entity does not test the condition for a request that it already has.
-    AtomicBoolean isNew = new AtomicBoolean();
-    Predicate<EntityAnswer<S>> isStillDue =
-        present -> {
-          isNew.set(true);
-          return timer.due().apply(present.state()).equals(Optional.of(due))
-              && condition.test(present);
-        };
-    OriginId request = TimerRepeats.request(timer.name(), due, round);
-    RunOptions options = RunOptions.DEFAULT.withRequest(request).notAfter(deadline);
-    return ref.runIf(isStillDue, timer.command(), options)
-        .thenApply(answer -> new Result(outcome(answer, isNew.get()), due, null));
-  }
-
-  private static Outcome outcome(EntityAnswer<?> answer, boolean isNew) {
-    if (!isNew) {
-      return Outcome.DUPLICATE;
-    }
-    return answer.written().isEmpty() ? Outcome.REJECTED : Outcome.FIRED;
-  }
-
-  private static CompletionStage<Result> ended(
-      Outcome outcome, Instant due, @Nullable Throwable cause) {
-    return CompletableFuture.completedFuture(new Result(outcome, due, cause));
-  }
-
-  private static Result failed(Throwable error, Instant due) {
-    Throwable cause = Failures.cause(error);
-    if (cause instanceof PreconditionFailedException) {
-      return new Result(Outcome.MOVED, due, null);
-    }
-    if (cause instanceof EntityErasedException) {
-      return new Result(Outcome.CANCELLED, due, null);
-    }
-    if (cause instanceof CommandTooLateException) {
-      String why =
-          "it is overdue by more than the deduplication window, so it fires once all members have"
-              + " responded; start or retire those that are down";
-      return new Result(Outcome.WAITING, due, new IllegalStateException(why));
-    }
-    boolean isRejected = cause instanceof CommandRefusedException;
-    return new Result(isRejected ? Outcome.REJECTED : Outcome.FAILED, due, cause);
+  /** Returns the number of firings in the result. */
+  private static int add(Result result, List<Result> results) {
+    results.add(result);
+    return result.outcome() == Outcome.FIRED ? 1 : 0;
   }
 }

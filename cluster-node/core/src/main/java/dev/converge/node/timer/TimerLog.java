@@ -20,7 +20,7 @@ final class TimerLog {
         || !isTime(timer.type(), timer.timer(), outcome.label(), nowMillis)) {
       return;
     }
-    String name = "timer '%s' of %s/%s".formatted(timer.timer(), timer.type(), timer.id());
+    String name = "%s of %s/%s".formatted(result.shown(timer.timer()), timer.type(), timer.id());
     if (cause == null) {
       LOG.info(
           "{} has already fired for {}; to fire again, its command must clear or move the due time",

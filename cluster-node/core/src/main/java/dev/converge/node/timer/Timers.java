@@ -211,7 +211,7 @@ public final class Timers implements AutoCloseable {
     timers
         .of(due)
         .attempt(in.partition, due, now)
-        .thenComposeAsync(result -> settle(due, result), thread)
+        .thenComposeAsync(attempt -> settle(due, attempt), thread)
         .whenComplete((done, error) -> hold.get().close())
         .whenCompleteAsync(
             (done, error) -> {
@@ -223,7 +223,18 @@ public final class Timers implements AutoCloseable {
             thread);
   }
 
-  private CompletableFuture<Void> settle(DueTimer due, Firing.Result result) {
+  private CompletableFuture<Void> settle(DueTimer due, Firing.Attempt attempt) {
+    attempt.results().forEach(result -> record(due, result));
+    // A firing's entry is removed too, or an index that lags would offer it again.
+    Instant retry = attempt.retry(now()).orElse(null);
+    if (open.containsKey(due.partition())) {
+      failing.attempted(due, attempt.worst(), retry, now());
+    }
+    IndexService.Due entry = new IndexService.Due(due.time(), due.id(), due.stamp());
+    return bounded(() -> indexes.postpone(due.partition(), timers.of(due).index(), entry, retry));
+  }
+
+  private void record(DueTimer due, Firing.Result result) {
     metrics.attempted(due.type(), due.timer(), result.outcome().label());
     log.attempted(due, result, thread.millis());
     if (result.outcome() == Outcome.FIRED) {
@@ -235,13 +246,6 @@ public final class Timers implements AutoCloseable {
         in.partition.replicas().requestFinality();
       }
     }
-    // A firing's entry is removed too, or an index that lags would offer it again.
-    Instant retry = TimerRules.retry(result.outcome(), result.due(), now()).orElse(null);
-    if (open.containsKey(due.partition())) {
-      failing.attempted(due, result, retry, now());
-    }
-    IndexService.Due entry = new IndexService.Due(due.time(), due.id(), due.stamp());
-    return bounded(() -> indexes.postpone(due.partition(), timers.of(due).index(), entry, retry));
   }
 
   /** Calls the index so that the result always completes, and no failure is thrown. */

@@ -12,8 +12,9 @@ import dev.converge.engine.fold.EntityModel;
 import dev.converge.engine.fold.EventContext;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
 import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -40,14 +41,14 @@ public final class TimerRepeats<S, E, T extends Comparable<T>> {
    * A timer of the entity.
    *
    * @param name unique within the entity
-   * @param due returns when it is due in a state
-   * @param events returns the events of its command in a state; none if that is rejected
+   * @param due returns the due times of its items in a state, by key
+   * @param events returns the events of an item's command in a state; none if that is rejected
    * @param <S> the state type
    * @param <E> the event type
    * @param <T> the type of due times
    */
-  public record Timer<S, E, T>(
-      String name, Function<S, Optional<T>> due, Function<S, List<E>> events) {}
+  public record Timer<S, E, T extends Comparable<T>>(
+      String name, Function<S, Map<String, T>> due, BiFunction<S, TimerItem<T>, List<E>> events) {}
 
   /** Creates the rule for an entity with these timers. */
   public TimerRepeats(EntityModel<S, E> model, List<Timer<S, E, T>> timers) {
@@ -55,21 +56,10 @@ public final class TimerRepeats<S, E, T extends Comparable<T>> {
     this.timers = List.copyOf(timers);
   }
 
-  /**
-   * Returns the request id of a firing. Journals store these ids, and nodes of different releases
-   * deduplicate by them, so they must never change.
-   *
-   * @param round the number of the firing among those for this due time, from 1
-   */
-  public static OriginId request(String timer, Comparable<?> due, long round) {
-    return new OriginId("timer/" + timer + "/" + due + (round == 1 ? "" : "/" + round));
-  }
-
-  /** Returns whether an event is a firing for this due time that had seen all other events. */
-  public static boolean sawAll(
-      ReplicatedEvent<?> event, String timer, Comparable<?> due, VersionVector version) {
+  /** Returns whether an event is a firing of this item that had seen all other events. */
+  public static boolean sawAll(ReplicatedEvent<?> event, TimerItem<?> item, VersionVector version) {
     OriginId origin = event.originId();
-    String first = request(timer, due, 1).value();
+    String first = item.request(1).value();
     return origin != null
         && (origin.request().value() + "/").startsWith(first + "/")
         && event.context().with(event.dot()).vector().covers(version);
@@ -82,24 +72,23 @@ public final class TimerRepeats<S, E, T extends Comparable<T>> {
    * @param time the present by the node's hybrid clock, which the trial's events follow
    */
   public boolean endsDueTime(
-      String name, S state, ReplicaId self, VersionVector version, HybridTimestamp time, T now) {
-    Timer<S, E, T> timer =
-        timers.stream()
-            .filter(one -> one.name().equals(name))
-            .findFirst()
-            .orElseThrow(IllegalStateException::new);
-    Optional<T> due = timer.due().apply(state);
+      TimerItem<T> item,
+      S state,
+      ReplicaId self,
+      VersionVector version,
+      HybridTimestamp time,
+      T now) {
     Trial trial = new Trial(state, self, CausalContext.of(version), time);
-    trial.fire(timer);
-    boolean isEnded = !timer.due().apply(trial.state).equals(due);
+    trial.fire(item);
+    boolean isEnded = !trial.isSet(item);
     for (int firings = 1; isEnded && firings < MAX_TRIAL_FIRINGS; firings++) {
       try {
-        Timer<S, E, T> next = trial.next(now);
+        TimerItem<T> next = trial.next(now);
         if (next == null) {
           break;
         }
         trial.fire(next);
-        isEnded = !timer.due().apply(trial.state).equals(due);
+        isEnded = !trial.isSet(item);
       } catch (RuntimeException e) {
         break; // a later firing that throws is reported when its turn comes, and ends any cycle
       }
@@ -110,7 +99,7 @@ public final class TimerRepeats<S, E, T extends Comparable<T>> {
   /** An entity as it would be if only its timers wrote to it. */
   private final class Trial {
     private final ReplicaId self;
-    private final Set<OriginId> fired = new HashSet<>();
+    private final Set<TimerItem<T>> fired = new HashSet<>();
     private S state;
     private CausalContext context;
     private HybridTimestamp time;
@@ -122,28 +111,36 @@ public final class TimerRepeats<S, E, T extends Comparable<T>> {
       this.time = time;
     }
 
-    /** Returns the earliest due timer that the trial has not fired for its present due time. */
-    @Nullable Timer<S, E, T> next(T now) {
-      Timer<S, E, T> first = null;
-      T earliest = now;
+    private Timer<S, E, T> timerOf(TimerItem<T> item) {
+      return timers.stream()
+          .filter(one -> one.name().equals(item.timer()))
+          .findFirst()
+          .orElseThrow(IllegalStateException::new);
+    }
+
+    boolean isSet(TimerItem<T> item) {
+      return item.due().equals(timerOf(item).due().apply(state).get(item.key()));
+    }
+
+    /** Returns the earliest due item that the trial has not fired for its present due time. */
+    @Nullable TimerItem<T> next(T now) {
+      TimerItem<T> first = null;
       for (Timer<S, E, T> timer : timers) {
-        T due = timer.due().apply(state).orElse(null);
-        if (due != null
-            && (first == null ? due.compareTo(now) <= 0 : due.compareTo(earliest) < 0)
-            && !fired.contains(request(timer.name(), due, 1))) {
-          first = timer;
-          earliest = due;
+        for (TimerItem<T> item : TimerItem.inOrder(timer.name(), timer.due().apply(state))) {
+          T due = item.due();
+          if ((first == null ? due.compareTo(now) <= 0 : due.compareTo(first.due()) < 0)
+              && !fired.contains(item)) {
+            first = item;
+          }
         }
       }
       return first;
     }
 
-    void fire(Timer<S, E, T> timer) {
-      OriginId request =
-          request(
-              timer.name(), timer.due().apply(state).orElseThrow(IllegalStateException::new), 1);
-      fired.add(request);
-      for (E payload : timer.events().apply(state)) {
+    void fire(TimerItem<T> item) {
+      OriginId request = item.request(1);
+      fired.add(item);
+      for (E payload : timerOf(item).events().apply(state, item)) {
         Dot dot = context.next(self);
         time = time.next();
         // The bytes only feed the event's hash, which an event handler cannot read.

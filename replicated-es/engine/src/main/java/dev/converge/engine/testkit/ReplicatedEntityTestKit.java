@@ -9,6 +9,7 @@ import dev.converge.engine.event.ReplicatedEvent;
 import dev.converge.engine.fold.EntityModel;
 import dev.converge.engine.fold.Folded;
 import dev.converge.engine.fold.NaiveFold;
+import dev.converge.engine.replica.TimerItem;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /**
@@ -132,6 +134,17 @@ public final class ReplicatedEntityTestKit<S, E, C> {
    */
   public ReplicatedEntityTestKit<S, E, C> timer(
       String name, Function<S, Optional<Instant>> due, C command) {
+    return timerPerItem(name, state -> TimerItem.single(due.apply(state)), (key, time) -> command);
+  }
+
+  /**
+   * Works like {@link #timer} for a timer with a due time for each item of the state.
+   *
+   * @param due returns the due times of a state, by the key of their item
+   * @param command creates the command from an item's key and due time
+   */
+  public ReplicatedEntityTestKit<S, E, C> timerPerItem(
+      String name, Function<S, Map<String, Instant>> due, BiFunction<String, Instant, C> command) {
     timers.add(name, due, command);
     return this;
   }

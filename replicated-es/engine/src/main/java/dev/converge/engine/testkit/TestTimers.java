@@ -5,6 +5,7 @@ import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.event.ReplicatedEvent;
 import dev.converge.engine.fold.Folded;
+import dev.converge.engine.replica.TimerItem;
 import dev.converge.engine.replica.TimerRepeats;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -12,7 +13,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
@@ -23,17 +24,22 @@ final class TestTimers<S, E, C> {
   /** Ends a test whose timer keeps setting itself to a time that has passed. */
   private static final int MAX_FIRINGS = 100_000;
 
-  private record Timer<S, C>(String name, Function<S, Optional<Instant>> due, C command) {}
+  private record Timer<S, C>(
+      String name, Function<S, Map<String, Instant>> due, BiFunction<String, Instant, C> command) {
+    C commandOf(TimerItem<Instant> item) {
+      return command.apply(item.key(), item.due());
+    }
+  }
 
-  private record Slot(String replica, String timer) {}
+  private record Slot(String replica, String timer, String key) {}
 
-  /** A firing at {@code time} by the kit's clock, which is {@code due} by the replica's. */
+  /** A firing at {@code time} by the kit's clock, which is the due time by the replica's. */
   private record Firing<S, E, C>(
-      TestReplica<S, E, C> replica, Timer<S, C> timer, Instant due, Instant time) {}
+      TestReplica<S, E, C> replica, Timer<S, C> timer, TimerItem<Instant> item, Instant time) {}
 
   private final Map<String, Timer<S, C>> timers = new LinkedHashMap<>();
 
-  /** The events that a replica had when it last tried a timer. */
+  /** The events that a replica had when it last tried an item. */
   private final Map<Slot, VersionVector> tried = new HashMap<>();
 
   private final LongSupplier kitMillis;
@@ -42,7 +48,8 @@ final class TestTimers<S, E, C> {
     this.kitMillis = kitMillis;
   }
 
-  void add(String name, Function<S, Optional<Instant>> due, C command) {
+  void add(
+      String name, Function<S, Map<String, Instant>> due, BiFunction<String, Instant, C> command) {
     if (timers.putIfAbsent(name, new Timer<>(name, due, command)) != null) {
       throw new IllegalArgumentException("duplicate timer name " + name);
     }
@@ -69,35 +76,36 @@ final class TestTimers<S, E, C> {
       }
       reach.accept(next.time().toEpochMilli());
       TestReplica<S, E, C> replica = next.replica();
-      tried.put(new Slot(replica.name(), name), replica.vector());
+      tried.put(new Slot(replica.name(), name, next.item().key()), replica.vector());
       long round = 1;
-      while (replica.hasRequest(TimerRepeats.request(name, next.due(), round))) {
+      while (replica.hasRequest(next.item().request(round))) {
         round++;
       }
       if (round == 1 || isDueAgain(next)) {
-        replica.run(next.timer().command(), TimerRepeats.request(name, next.due(), round));
+        replica.run(next.timer().commandOf(next.item()), next.item().request(round));
       }
     }
   }
 
   private boolean isDueAgain(Firing<S, E, C> firing) {
     TestReplica<S, E, C> replica = firing.replica();
-    String name = firing.timer().name();
     List<Folded<E>> history = replica.history();
     ReplicatedEvent<E> last = history.get(history.size() - 1).event();
-    if (TimerRepeats.sawAll(last, name, firing.due(), replica.vector())) {
+    if (TimerRepeats.sawAll(last, firing.item(), replica.vector())) {
       return false;
     }
     List<TimerRepeats.Timer<S, E, Instant>> all = new ArrayList<>();
     for (Timer<S, C> timer : timers.values()) {
       all.add(
           new TimerRepeats.Timer<>(
-              timer.name(), timer.due(), state -> replica.decide(state, timer.command()).events()));
+              timer.name(),
+              timer.due(),
+              (state, item) -> replica.decide(state, timer.commandOf(item)).events()));
     }
     long millis = Math.max(0, kitMillis.getAsLong() + replica.aheadMillis());
     return new TimerRepeats<>(replica.model(), all)
         .endsDueTime(
-            name,
+            firing.item(),
             replica.state(),
             ReplicaId.of(replica.name()),
             replica.vector(),
@@ -121,19 +129,23 @@ final class TestTimers<S, E, C> {
   private @Nullable Firing<S, E, C> dueBy(
       Instant end, TestReplica<S, E, C> replica, Timer<S, C> timer) {
     // A node knows only entities that have events, so the empty state sets no timer.
-    VersionVector last =
-        tried.getOrDefault(new Slot(replica.name(), timer.name()), VersionVector.empty());
-    if (replica.vector().equals(last)) {
+    if (replica.vector().equals(VersionVector.empty())) {
       return null;
     }
-    Instant due = timer.due().apply(replica.state()).orElse(null);
     long ahead = replica.aheadMillis();
-    if (due == null || due.isAfter(end.plusMillis(ahead))) {
-      return null;
+    for (TimerItem<Instant> item :
+        TimerItem.inOrder(timer.name(), timer.due().apply(replica.state()))) {
+      Instant due = item.due();
+      if (due.isAfter(end.plusMillis(ahead))) {
+        break;
+      }
+      if (!replica.vector().equals(tried.get(new Slot(replica.name(), timer.name(), item.key())))) {
+        // Half the range keeps the order of past times, and leaves room to subtract the skew.
+        Instant earliest = Instant.ofEpochMilli(Long.MIN_VALUE / 2);
+        Instant time = (due.isBefore(earliest) ? earliest : due).minusMillis(ahead);
+        return new Firing<>(replica, timer, item, time);
+      }
     }
-    // Half the range keeps the order of past times, and leaves room to subtract the skew.
-    Instant earliest = Instant.ofEpochMilli(Long.MIN_VALUE / 2);
-    Instant time = (due.isBefore(earliest) ? earliest : due).minusMillis(ahead);
-    return new Firing<>(replica, timer, due, time);
+    return null;
   }
 }
