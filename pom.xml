@@ -105,6 +105,7 @@
     <awaitility.version>4.3.0</awaitility.version>
     <archunit.version>1.5.0</archunit.version>
     <swagger-parser.version>2.1.49</swagger-parser.version>
+    <cloudevents.version>5.1.0</cloudevents.version>
     <jmh.version>1.37</jmh.version>
     <!-- 2.42.0 is the last Error Prone that runs on JDK 17. -->
     <errorprone.version>2.42.0</errorprone.version>

@@ -58,7 +58,7 @@ record HttpWiring(HttpApi api, Optional<DeviceServices> edge) {
             leave);
     List<RouteGroup> routes =
         List.of(
-            new EntityApi(entities, partitions, services.indexes()),
+            new EntityApi(entities, partitions, services.indexes(), types.webhooks()),
             new FileApi(services.files()),
             new StoreApi(store.data()),
             new StreamApi(entities, store.data()),

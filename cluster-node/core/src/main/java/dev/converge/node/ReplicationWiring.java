@@ -47,6 +47,7 @@ record ReplicationWiring(
     ConnectionSettings link = LinkAddresses.settings(setup.config(), network, setup.raw());
     PeerConnections connections =
         LinkWiring.connect(setup, storage.system(), partitions, link, lifetime.parts());
+    storage.shared().entities().deliverTo(types.webhooks());
     Optional<Entities> routed = routed(setup, storage, types.all());
     if (routed.isPresent()) {
       Entities all = routed.get();

@@ -4,6 +4,7 @@ import dev.converge.node.config.IndexSettings;
 import dev.converge.node.config.InvalidConfigException;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.RuleSettings;
+import dev.converge.node.config.WebhookSettings;
 import dev.converge.node.entity.CrdtTypes;
 import dev.converge.node.entity.DocumentSettings;
 import dev.converge.node.entity.HostedType;
@@ -16,6 +17,7 @@ import dev.converge.node.security.access.AccessRulesProvider;
 import dev.converge.node.sync.registry.DeviceRegistry;
 import dev.converge.node.telemetry.TelemetryService;
 import dev.converge.node.timer.TimerIndexes;
+import dev.converge.node.webhook.Webhook;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.Partitions;
 import dev.converge.pekko.region.Region;
@@ -28,7 +30,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * The entity types of a node, with their indexes, timers and access rules.
+ * The entity types of a node, with their indexes, timers, webhooks and access rules.
  *
  * @param plugins loads the classes of plugins
  * @param all includes the types in {@code hosted}
@@ -41,6 +43,7 @@ record TypeWiring(
     List<HostedType<?, ?, ?>> hosted,
     List<IndexDefinition> indexes,
     TimerIndexes timers,
+    List<Webhook> webhooks,
     AccessRules rules) {
 
   /** Loads the types and validates what the configuration declares for them. */
@@ -65,8 +68,18 @@ record TypeWiring(
             IndexDefinition.declared(IndexSettings.from(setup.raw(), config), all, hosted));
     TimerIndexes timers = new TimerIndexes(all);
     indexes.addAll(timers.definitions());
+    List<Webhook> webhooks =
+        WebhookSettings.from(setup.raw()).stream()
+            .map(settings -> new Webhook(settings, hosted))
+            .toList();
     return new TypeWiring(
-        plugins, List.copyOf(all), List.copyOf(hosted), List.copyOf(indexes), timers, rules);
+        plugins,
+        List.copyOf(all),
+        List.copyOf(hosted),
+        List.copyOf(indexes),
+        timers,
+        webhooks,
+        rules);
   }
 
   /** Compiles the rules and schemas, which only HTTP callers and devices are subject to. */

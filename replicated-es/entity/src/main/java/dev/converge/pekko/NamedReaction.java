@@ -68,7 +68,8 @@ public record NamedReaction<E, S>(
    * @return completes when the reaction and its commands are done
    */
   public CompletionStage<?> call(FinalEvent<E> event, S state, Commands commands) {
-    ReactionCall<S> at = new ReactionCall<>(event.id(), state, key(event), commands);
+    ReactionCall<S> at =
+        new ReactionCall<>(event.id(), state, key(name, awaitsFinality, event), commands);
     E effect = event.outcome().effect().orElseThrow(IllegalStateException::new);
     CompletionStage<?> returned =
         Objects.requireNonNull(
@@ -76,15 +77,27 @@ public record NamedReaction<E, S>(
     return returned.thenCompose(done -> at.commandsDone());
   }
 
-  /** Receivers and journals store these keys, so the derivation must never change. */
-  private String key(FinalEvent<E> event) {
+  /**
+   * Returns a reaction's idempotency key for an event. Receivers and journals store these keys, so
+   * the derivation must never change.
+   */
+  public static String key(String name, boolean awaitsFinality, FinalEvent<?> event) {
     // Until finality, two nodes that ran one request may each see their own event take effect.
     OriginId origin = awaitsFinality ? null : event.outcome().event().originId();
     String identity =
         origin == null
             ? "event " + event.dot()
             : "request " + origin.number() + " " + origin.request().value();
-    String text = event.type() + " " + event.id().length() + " " + event.id() + " " + identity;
+    return key(name, event.type(), event.id(), identity);
+  }
+
+  /** Returns a reaction's idempotency key for the erasure of an entity. */
+  public static String erasureKey(String name, String type, String id) {
+    return key(name, type, id, "erasure");
+  }
+
+  private static String key(String name, String type, String id, String identity) {
+    String text = type + " " + id.length() + " " + id + " " + identity;
     return name + "-" + Sha256.hex(text.getBytes(UTF_8)).substring(0, KEY_DIGITS);
   }
 

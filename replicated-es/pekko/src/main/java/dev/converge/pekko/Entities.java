@@ -10,7 +10,6 @@ import dev.converge.pekko.entity.EntityResources;
 import dev.converge.pekko.entity.EntityRuntime;
 import dev.converge.pekko.entity.LocalBatch;
 import dev.converge.pekko.entity.StateReader;
-import dev.converge.pekko.entity.hooks.HookGroups;
 import dev.converge.pekko.entity.repair.EntityMaintenance;
 import dev.converge.pekko.journal.JournalBinding;
 import dev.converge.pekko.journal.JournalDatabase;
@@ -166,7 +165,7 @@ public final class Entities {
                         settings,
                         partition,
                         shared.entities(),
-                        HookGroups::start)));
+                        PartitionEntities::startHooks)));
   }
 
   /**
@@ -231,7 +230,7 @@ public final class Entities {
                         settings,
                         PartitionId.WHOLE,
                         new EntityResources(MemoryBudget.of(system.settings().config()), 1),
-                        HookGroups::start)));
+                        PartitionEntities::startHooks)));
   }
 
   Entities(

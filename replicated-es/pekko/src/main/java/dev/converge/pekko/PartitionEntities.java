@@ -1,5 +1,6 @@
 package dev.converge.pekko;
 
+import com.typesafe.config.Config;
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.ReplicaId;
@@ -9,6 +10,7 @@ import dev.converge.pekko.entity.BatchRecovery;
 import dev.converge.pekko.entity.EntityRuntime;
 import dev.converge.pekko.entity.LocalBatch;
 import dev.converge.pekko.entity.LocalRef;
+import dev.converge.pekko.entity.hooks.HookGroups;
 import dev.converge.pekko.entity.repair.EntityMaintenance;
 import dev.converge.pekko.entity.repair.MigrationCheck;
 import dev.converge.pekko.journal.ReplicaLog;
@@ -26,6 +28,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.apache.pekko.Done;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The entities of one opening of a partition. Its runtime uses replica names; this class takes and
@@ -63,6 +66,16 @@ final class PartitionEntities implements EntityPlacement {
     this.hosting = runtime.get();
     this.care = new EntityMaintenance(hosting);
     this.feed = new FinalFeed(parts, types, hosting, care);
+  }
+
+  /** Starts the hooks of a runtime, which happens before its {@code PartitionEntities} exists. */
+  static @Nullable HookGroups startHooks(EntityRuntime runtime, Config config) {
+    int count = runtime.shared().partitions();
+    return HookGroups.start(
+        runtime,
+        config,
+        replica ->
+            new ReplicaNames(runtime.log().held().entries().keySet(), count).display(replica));
   }
 
   PartitionId partition() {

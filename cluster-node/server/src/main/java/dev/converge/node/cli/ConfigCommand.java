@@ -8,6 +8,7 @@ import dev.converge.node.config.PartitionSettings;
 import dev.converge.node.config.Problem;
 import dev.converge.node.config.RegionSettings;
 import dev.converge.node.config.RuleSettings;
+import dev.converge.node.config.WebhookSettings;
 import dev.converge.node.entity.CrdtTypes;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.entity.Plugins;
@@ -17,6 +18,8 @@ import dev.converge.node.security.access.AccessRules;
 import dev.converge.node.security.access.AccessRulesProvider;
 import dev.converge.node.storage.DatabaseCheck;
 import dev.converge.node.storage.Finding;
+import dev.converge.node.telemetry.TelemetryService;
+import dev.converge.node.webhook.Webhook;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -58,6 +61,7 @@ final class ConfigCommand implements Callable<Integer> {
     LoadedConfig loaded = ConfigLoader.load(file, warnings::add);
     NodeConfig node = loaded.node();
     String rules = compile(RuleSettings.from(loaded.raw(), node), node).hash();
+    checkWebhooks(loaded);
     PrintWriter out = spec.commandLine().getOut();
     warnings.forEach(warning -> out.println("Warning: " + warning));
     DatabaseCheck check =
@@ -110,12 +114,26 @@ final class ConfigCommand implements Callable<Integer> {
     if (settings.access().isEmpty()) {
       return AccessRules.NONE;
     }
-    List<HostedType<?, ?, ?>> served =
-        CrdtTypes.addedTo(
-            ReadyMadeTypes.with(node.documents(), Plugins.in(node.entities().plugins())),
-            List.of(),
-            node.entities());
     return AccessRulesProvider.load(settings)
-        .compile(settings, node.documents(), served, () -> false);
+        .compile(settings, node.documents(), served(node), () -> false);
+  }
+
+  private void checkWebhooks(LoadedConfig loaded) throws StartupException {
+    for (WebhookSettings settings : WebhookSettings.from(loaded.raw())) {
+      List<HostedType<?, ?, ?>> served = new ArrayList<>(served(loaded.node()));
+      TelemetryService.addType(served, List.of());
+      try {
+        var unused = new Webhook(settings, served);
+      } catch (IllegalArgumentException e) {
+        throw new StartupException(file + ": " + e.getMessage(), e);
+      }
+    }
+  }
+
+  private static List<HostedType<?, ?, ?>> served(NodeConfig node) throws StartupException {
+    return CrdtTypes.addedTo(
+        ReadyMadeTypes.with(node.documents(), Plugins.in(node.entities().plugins())),
+        List.of(),
+        node.entities());
   }
 }

@@ -145,6 +145,10 @@ final class HooksCommand implements Callable<Integer> {
     out.printf(
         "%s failing entities: %d, waiting events: %d%n",
         node, total, body.path("waiting").asLong());
+    if (body.has("heldBackBy")) {
+      List<String> nodes = body.get("heldBackBy").valueStream().map(JsonNode::asText).toList();
+      out.println("  Finality waits for " + String.join(", ", nodes) + ".");
+    }
     List<List<String>> rows = new ArrayList<>();
     rows.add(List.of("TYPE", "ID", "REACTION", "EVENT", "WAITING", "SINCE", "ERROR"));
     body.path("failing").forEach(failure -> rows.add(row(failure)));

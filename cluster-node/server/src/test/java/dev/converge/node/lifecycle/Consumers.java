@@ -4,8 +4,11 @@ import static dev.converge.node.lifecycle.ClockedCluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.typesafe.config.ConfigFactory;
+import dev.converge.node.NodeBuilder;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -15,8 +18,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 
-/** The outside world: a hook that sends a mail for each ledger event, and a reader of the feed. */
-final class Consumers {
+/**
+ * The outside world: a hook that sends a mail for each ledger event, a webhook's receiver, and a
+ * reader of the feed.
+ */
+final class Consumers implements AutoCloseable {
+  private final WebhookReceiver receiver;
   private final ClockedCluster cluster;
   private final List<Integer> mails = new CopyOnWriteArrayList<>();
   private final List<Integer> read = new ArrayList<>();
@@ -25,8 +32,24 @@ final class Consumers {
   private String cursor = "start";
   private volatile String unreachable = "";
 
-  Consumers(ClockedCluster cluster) {
+  Consumers(ClockedCluster cluster, Path folder) {
     this.cluster = cluster;
+    this.receiver = new WebhookReceiver(folder.resolve("webhook.key"));
+  }
+
+  NodeBuilder addWebhook(NodeBuilder node) {
+    return node.settings(ConfigFactory.parseString(receiver.settings("books", "ledger", "final")));
+  }
+
+  private List<Integer> posted() {
+    return receiver.accepted().stream()
+        .map(one -> one.envelope().at("/data/event/reference").asInt(-1))
+        .toList();
+  }
+
+  @Override
+  public void close() {
+    receiver.close();
   }
 
   CompletionStage<?> mail(String ledger, int reference) {
@@ -77,6 +100,8 @@ final class Consumers {
             });
     await("the hook has had every event")
         .untilAsserted(() -> assertThat(missing(references, mails)).as("missing mails").isEmpty());
+    await("the webhook has had every event")
+        .untilAsserted(() -> assertThat(missing(references, posted())).as("not posted").isEmpty());
     Set<Integer> twice = repeated(mails);
     twice.removeAll(repeatable);
     assertThat(twice).as("repeated mails").isEmpty();

@@ -82,7 +82,7 @@ final class Lifecycle implements AutoCloseable {
     this.accounts = new Accounts(folder);
     this.cluster = new ClockedCluster(folder, versions.length, clock, databases, accounts);
     this.workload = new Workload(random, oracle);
-    this.consumers = new Consumers(cluster);
+    this.consumers = new Consumers(cluster, folder);
     this.reminders = new Reminders(cluster, clock);
     this.jobs = new TeamJobs(cluster);
     this.authors = new OfflineAuthors(cluster, clock, oracle, workload, random, this::acknowledged);
@@ -476,7 +476,10 @@ final class Lifecycle implements AutoCloseable {
     return new Deployment(
         ledgers.offers(),
         node ->
-            rules(version).addTo(Reminders.addTo(IndexQueries.addTo(ledgers.types().apply(node)))));
+            rules(version)
+                .addTo(
+                    Reminders.addTo(
+                        IndexQueries.addTo(ledgers.types().apply(consumers.addWebhook(node))))));
   }
 
   private static TeamRules rules(int version) {
@@ -501,6 +504,7 @@ final class Lifecycle implements AutoCloseable {
       troubled.close();
     }
     cluster.close();
+    consumers.close();
     accounts.close();
   }
 }

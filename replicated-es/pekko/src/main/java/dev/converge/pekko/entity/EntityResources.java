@@ -55,6 +55,7 @@ public final class EntityResources implements AutoCloseable {
   private final Map<Duration, Ticker> tickers = new ConcurrentHashMap<>();
   private final AtomicLong openings = new AtomicLong();
   private volatile @Nullable Router router;
+  private volatile List<ChangeReceiver> receivers = List.of();
   private volatile PartitionLayout layout = PartitionLayout.SINGLE;
 
   /** The entities of all partitions of a node. */
@@ -82,6 +83,11 @@ public final class EntityResources implements AutoCloseable {
   public void routeBy(Router all, PartitionLayout placement) {
     layout = placement;
     router = all;
+  }
+
+  /** Sets the reactions of the node's configuration. Call it before a partition opens. */
+  public void deliverTo(List<? extends ChangeReceiver> all) {
+    receivers = List.copyOf(all);
   }
 
   MemoryBudget budget() {
@@ -142,6 +148,16 @@ public final class EntityResources implements AutoCloseable {
       this.largeLoads = group(name, largeLoadPool, largeLoadLimit);
       this.hookThreads = group(name, hookPool, HOOK_CALLS);
       this.oldEvents = allOldEvents.viewFor(name);
+    }
+
+    /** Returns the reactions of the node's configuration. */
+    public List<ChangeReceiver> receivers() {
+      return receivers;
+    }
+
+    /** Returns the number of the cluster's partitions. */
+    public int partitions() {
+      return partition.count();
     }
 
     /** Runs a task periodically until {@link #close}; it must not block. */

@@ -10,6 +10,8 @@ import dev.converge.node.index.IndexService;
 import dev.converge.node.sync.partition.ConflictFormat;
 import dev.converge.pekko.Entities;
 import dev.converge.pekko.Partitions;
+import dev.converge.pekko.entity.ChangeReceiver;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
@@ -18,9 +20,15 @@ public final class EntityApi implements RouteGroup {
   private final Entities entities;
   private final Partitions partitions;
   private final IndexService indexes;
+  private final List<ChangeReceiver> webhooks;
 
   /** Serves {@code entities}, and exports their histories from the journals of their partitions. */
-  public EntityApi(Entities entities, Partitions partitions, IndexService indexes) {
+  public EntityApi(
+      Entities entities,
+      Partitions partitions,
+      IndexService indexes,
+      List<? extends ChangeReceiver> webhooks) {
+    this.webhooks = List.copyOf(webhooks);
     this.entities = entities;
     this.partitions = partitions;
     this.indexes = indexes;
@@ -49,9 +57,9 @@ public final class EntityApi implements RouteGroup {
     }
     new ReaderRoutes(host, types, rules, linked).addTo(router);
     new ConflictRoutes(host, types, rules).addTo(router, partitions.layout());
-    new HookRoutes(entities.hooks(), entities.names())
+    new HookRoutes(entities.hooks(), entities.names(), FeedHost.of(entities)::heldBackBy)
         .addTo(router, context.forwarding().isEnabled() ? context.blocking() : Runnable::run);
     new FeedRoutes(FeedHost.of(entities), types, entities.names()).addTo(router);
-    new TypeRoutes(types, rules.rules()).addTo(router);
+    new TypeRoutes(types, rules.rules(), webhooks).addTo(router);
   }
 }

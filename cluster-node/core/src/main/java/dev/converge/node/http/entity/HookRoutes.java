@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.crdt.clock.Dot;
+import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.node.http.Access;
 import dev.converge.node.http.Call;
 import dev.converge.node.http.Problem;
@@ -21,6 +22,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /** {@code /v1/hooks}: lists, retries and skips the failing hooks and reactions of this node. */
@@ -32,8 +34,18 @@ public final class HookRoutes {
 
   private final FinalHooks hooks;
   private final EntityJson json;
+  private final ReplicaNames names;
+  private final Supplier<CompletionStage<List<ReplicaId>>> heldBackBy;
 
-  public HookRoutes(FinalHooks hooks, ReplicaNames names) {
+  /**
+   * Creates the routes.
+   *
+   * @param heldBackBy returns the replicas that finality has long been waiting for
+   */
+  public HookRoutes(
+      FinalHooks hooks, ReplicaNames names, Supplier<CompletionStage<List<ReplicaId>>> heldBackBy) {
+    this.names = names;
+    this.heldBackBy = heldBackBy;
     this.hooks = hooks;
     this.json = new EntityJson(names);
   }
@@ -66,7 +78,19 @@ public final class HookRoutes {
         Json.object().put("waiting", selected.waiting()).put("total", failures.size());
     ArrayNode failing = node.putArray("failing");
     failures.stream().limit(limit).forEach(one -> failing.add(shown(one.name(), one.failure())));
-    return completedFuture(Responses.json(node));
+    if (node.path("waiting").asLong() == 0) {
+      return completedFuture(Responses.json(node));
+    }
+    return heldBackBy
+        .get()
+        .handle(
+            (replicas, error) -> {
+              // The list matters most while a partition is unavailable, so it must not fail then.
+              if (error == null && !replicas.isEmpty()) {
+                node.set("heldBackBy", Json.tree(replicas.stream().map(names::display).toList()));
+              }
+              return Responses.json(node);
+            });
   }
 
   private FinalHooks selected(Call call) {

@@ -13,6 +13,8 @@ import dev.converge.node.json.Json;
 import dev.converge.node.security.access.AccessRules;
 import dev.converge.node.store.StoreType;
 import dev.converge.pekko.EntityType;
+import dev.converge.pekko.entity.ChangeReceiver;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -20,8 +22,10 @@ import java.util.concurrent.CompletionStage;
 public final class TypeRoutes {
   private final HostedTypes types;
   private final AccessRules rules;
+  private final List<ChangeReceiver> webhooks;
 
-  public TypeRoutes(HostedTypes types, AccessRules rules) {
+  public TypeRoutes(HostedTypes types, AccessRules rules, List<? extends ChangeReceiver> webhooks) {
+    this.webhooks = List.copyOf(webhooks);
     this.types = types;
     this.rules = rules;
   }
@@ -73,8 +77,9 @@ public final class TypeRoutes {
   }
 
   /** Lets a bulk writer, such as {@code converge import}, warn about what its events start. */
-  private static void putSideEffects(ObjectNode node, EntityType<?, ?, ?> type) {
-    node.put("hooks", type.reactions().size() + (type.finalHook() == null ? 0 : 1));
+  private void putSideEffects(ObjectNode node, EntityType<?, ?, ?> type) {
+    int configured = (int) webhooks.stream().filter(one -> one.covers(type.name())).count();
+    node.put("hooks", configured + type.reactions().size() + (type.finalHook() == null ? 0 : 1));
     node.put("timers", type.timers().size());
   }
 }

@@ -111,8 +111,12 @@ class OpenApiTest {
         .addTo(router);
     new ListRoutes(entities, new FakeLists(), types, RuleCheck.NONE, Runnable::run).addTo(router);
     new ConflictRoutes(entities, types, RuleCheck.NONE).addTo(router);
-    new HookRoutes(new OneFailingHook(), entities.names()).addTo(router);
-    new TypeRoutes(types, AccessRules.NONE).addTo(router);
+    new HookRoutes(
+            new OneFailingHook(),
+            entities.names(),
+            () -> CompletableFuture.completedFuture(List.of()))
+        .addTo(router);
+    new TypeRoutes(types, AccessRules.NONE, List.of()).addTo(router);
     new SessionRoutes(AccessGuard.NONE, RuleCheck.NONE).addTo(router);
     Region.WorkerState worker = new Region.WorkerState("eu-1", 1, "Up", true, List.of(0), Map.of());
     new RegionRoutes(() -> Optional.of(RegionView.of("eu", "eu-1", 2, List.of(worker))))

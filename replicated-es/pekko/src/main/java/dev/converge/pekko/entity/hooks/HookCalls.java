@@ -3,12 +3,14 @@ package dev.converge.pekko.entity.hooks;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
+import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.engine.fold.Folded;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.FinalEvent;
 import dev.converge.pekko.FinalHook;
 import dev.converge.pekko.NamedReaction;
+import dev.converge.pekko.entity.ChangeReceiver;
 import dev.converge.pekko.entity.EntityResources;
 import dev.converge.pekko.entity.EntityRuntime;
 import dev.converge.pekko.entity.LocalRef;
@@ -25,6 +27,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,11 +45,18 @@ final class HookCalls {
   private final int groups;
   private final Duration timeout;
   private final ReactionOrder order;
+  private final Function<ReplicaId, String> names;
   private final EntityResources.View shared;
 
   /** Creates the caller for one of a partition's groups, which divide its threads equally. */
   HookCalls(
-      EntityRuntime runtime, HookGroup group, int groups, Duration timeout, ReactionOrder order) {
+      EntityRuntime runtime,
+      HookGroup group,
+      int groups,
+      Duration timeout,
+      ReactionOrder order,
+      Function<ReplicaId, String> names) {
+    this.names = names;
     this.order = order;
     this.runtime = runtime;
     this.group = group;
@@ -76,8 +86,13 @@ final class HookCalls {
       return failedFuture(
           new EntityUnavailableException("this node does not host the entity's type", null));
     }
-    CompletionStage<?> called =
-        group.isNamed() ? react(type, entry, sinceNanos) : call(type, entry);
+    ChangeReceiver receiver = group.receiver();
+    CompletionStage<?> called;
+    if (receiver != null) {
+      called = deliver(receiver, type, entry);
+    } else {
+      called = group.isNamed() ? react(type, entry, sinceNanos) : call(type, entry);
+    }
     shared.hookCalls.incrementAndGet();
     called.whenComplete((done, error) -> shared.hookCalls.decrementAndGet());
     return called;
@@ -91,6 +106,46 @@ final class HookCalls {
     return new Outcomes(runtime)
         .of(type, entry.key(), List.of(entry.dot()))
         .thenCompose(found -> call(entry, found, event -> withTimeout(() -> hook.onFinal(event))));
+  }
+
+  private <C, E, S> CompletionStage<?> deliver(
+      ChangeReceiver receiver, EntityType<C, E, S> type, HookQueue.Entry entry) {
+    if (entry.isErasure()) {
+      String key = NamedReaction.erasureKey(group.name(), type.name(), Keys.idOf(entry.key()));
+      return withTimeout(() -> receiver.receive(change(entry, key, null, null)));
+    }
+    return new Outcomes(runtime)
+        .withStates(type, entry.key(), List.of(entry.dot()))
+        .thenCompose(
+            result ->
+                call(entry, result.found(), event -> deliver(receiver, entry, event, result)));
+  }
+
+  private <E, S> CompletionStage<Boolean> deliver(
+      ChangeReceiver receiver,
+      HookQueue.Entry entry,
+      FinalEvent<E> event,
+      Outcomes.WithStates<E, S> result) {
+    E effect = event.outcome().effect().orElse(null);
+    if (effect == null || event.outcome().duplicateOf() != null) {
+      return completedFuture(true);
+    }
+    S state = Objects.requireNonNull(result.states().get(event.dot()), "state");
+    String key = NamedReaction.key(group.name(), group.awaitsFinality(), event);
+    return withTimeout(() -> receiver.receive(change(entry, key, effect, state)));
+  }
+
+  private ChangeReceiver.Change change(
+      HookQueue.Entry entry, String key, @Nullable Object event, @Nullable Object state) {
+    return new ChangeReceiver.Change(
+        Keys.typeOf(entry.key()),
+        Keys.idOf(entry.key()),
+        names.apply(entry.dot().replica()),
+        entry.dot().sequence(),
+        entry.time(),
+        key,
+        event,
+        state);
   }
 
   private <C, E, S> CompletionStage<?> react(

@@ -2,6 +2,7 @@ package dev.converge.pekko.entity.hooks;
 
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.NamedReaction;
+import dev.converge.pekko.entity.ChangeReceiver;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,20 +11,25 @@ import org.jspecify.annotations.Nullable;
  * {@link ReactionOrder}.
  *
  * @param name the reaction's name; empty for the unnamed hooks
+ * @param receiver the group's only hook, if the node's configuration has added it
  */
-record HookGroup(String name, boolean awaitsFinality) {
-  static final HookGroup UNNAMED = new HookGroup("", true);
+record HookGroup(String name, boolean awaitsFinality, @Nullable ChangeReceiver receiver) {
+  static final HookGroup UNNAMED = new HookGroup("", true, null);
 
   private static final String FINAL = "final/";
   private static final String STORED = "stored/";
 
   static HookGroup of(NamedReaction<?, ?> reaction) {
-    return new HookGroup(reaction.name(), reaction.awaitsFinality());
+    return new HookGroup(reaction.name(), reaction.awaitsFinality(), null);
+  }
+
+  static HookGroup of(ChangeReceiver receiver) {
+    return new HookGroup(receiver.name(), receiver.awaitsFinality(), receiver);
   }
 
   /** Reverses {@link #id}. */
   static HookGroup parse(String id) {
-    return new HookGroup(id.substring(id.indexOf('/') + 1), id.startsWith(FINAL));
+    return new HookGroup(id.substring(id.indexOf('/') + 1), id.startsWith(FINAL), null);
   }
 
   /** Returns the identifier of a named group in stored data and in peer requests. */
@@ -35,8 +41,16 @@ record HookGroup(String name, boolean awaitsFinality) {
     return !name.isEmpty();
   }
 
+  /** Returns whether erasures are delivered. Otherwise, they drop the entity's pending calls. */
+  boolean receivesErasures() {
+    return receiver != null;
+  }
+
   /** Returns whether a type has a hook in this group. */
   boolean covers(EntityType<?, ?, ?> type) {
+    if (receiver != null) {
+      return receiver.covers(type.name());
+    }
     return isNamed() ? reactionOf(type) != null : type.finalHook() != null;
   }
 

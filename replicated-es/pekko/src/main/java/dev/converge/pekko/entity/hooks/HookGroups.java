@@ -1,9 +1,11 @@
 package dev.converge.pekko.entity.hooks;
 
 import com.typesafe.config.Config;
+import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.NamedReaction;
+import dev.converge.pekko.entity.ChangeReceiver;
 import dev.converge.pekko.entity.EntityRuntime;
 import dev.converge.pekko.entity.HookRunner;
 import dev.converge.pekko.journal.JournalException;
@@ -21,6 +23,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The hooks and reactions of a partition, with one {@link Hooks} for each group. Thread-safe. */
@@ -41,14 +44,16 @@ public final class HookGroups implements HookRunner {
   /**
    * Records which types have hooks now, and resumes them. Blocks shortly on the database.
    *
+   * @param names returns the display name of a replica
    * @return null if no type has a hook or a reaction
    * @throws JournalException if the progress cannot be read
    */
-  public static @Nullable HookGroups start(EntityRuntime runtime, Config config) {
+  public static @Nullable HookGroups start(
+      EntityRuntime runtime, Config config, Function<ReplicaId, String> names) {
     Collection<EntityType<?, ?, ?>> types = runtime.types().values();
     Map<HookGroup, HookLedger> ledgers = new LinkedHashMap<>();
     deployUnnamed(runtime.log(), types, ledgers);
-    deployNamed(runtime.log(), types, ledgers);
+    deployNamed(runtime.log(), types, runtime.shared().receivers(), ledgers);
     ledgers.keySet().removeIf(group -> types.stream().noneMatch(group::covers));
     if (ledgers.isEmpty()) {
       return null;
@@ -65,8 +70,10 @@ public final class HookGroups implements HookRunner {
                 new Hooks(
                     runtime,
                     ledger,
-                    new HookCalls(runtime, group, ledgers.size(), timeout, order))));
-    groups.stream().filter(one -> one.group().isNamed()).forEach(order::add);
+                    new HookCalls(runtime, group, ledgers.size(), timeout, order, names))));
+    groups.stream()
+        .filter(one -> one.group().isNamed() && one.group().receiver() == null)
+        .forEach(order::add);
     return new HookGroups(List.copyOf(groups), types);
   }
 
@@ -90,9 +97,17 @@ public final class HookGroups implements HookRunner {
 
   /** Also visits the groups of removed reactions, so that they start anew if they come back. */
   private static void deployNamed(
-      ReplicaLog log, Collection<EntityType<?, ?, ?>> types, Map<HookGroup, HookLedger> into) {
+      ReplicaLog log,
+      Collection<EntityType<?, ?, ?>> types,
+      List<ChangeReceiver> receivers,
+      Map<HookGroup, HookLedger> into) {
     List<HookGroup> stored = HookMarks.namedGroups(log);
     Set<HookGroup> all = new LinkedHashSet<>(stored);
+    for (ChangeReceiver receiver : receivers) {
+      HookGroup group = HookGroup.of(receiver);
+      all.remove(HookGroup.parse(group.id())); // the stored form does not know its receiver
+      all.add(group);
+    }
     for (EntityType<?, ?, ?> type : types) {
       for (NamedReaction<?, ?> reaction : NamedReaction.allOf(type)) {
         all.add(HookGroup.of(reaction));

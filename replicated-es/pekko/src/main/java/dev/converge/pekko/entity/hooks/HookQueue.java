@@ -30,8 +30,8 @@ final class HookQueue {
   private final RetrySchedule failing = new RetrySchedule();
   private long scanned;
 
-  /** An event that waits for its hook. */
-  record Entry(long lsn, String key, Dot dot, HybridTimestamp time) {
+  /** An event or an erasure that waits for its hook. */
+  record Entry(long lsn, String key, Dot dot, HybridTimestamp time, boolean isErasure) {
     /** Returns whether this event comes first in the total order. */
     boolean precedes(Entry other) {
       return EventOrder.compare(time, dot, other.time, other.dot) < 0;

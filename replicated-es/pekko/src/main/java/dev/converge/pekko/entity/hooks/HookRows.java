@@ -4,6 +4,7 @@ import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.pekko.entity.hooks.HookQueue.Entry;
 import dev.converge.pekko.entity.hooks.RetrySchedule.Retry;
 import dev.converge.pekko.journal.ReplicaLog;
+import dev.converge.pekko.wire.Erased;
 import dev.converge.pekko.wire.EventRecord;
 import dev.converge.pekko.wire.Keys;
 import dev.converge.pekko.wire.LogEntry;
@@ -27,11 +28,13 @@ final class HookRows {
   private final ReplicaLog log;
   private final ReplicaId origin;
   private final HookLedger ledger;
+  private final boolean withErasures;
 
   /** An event and its position in the journal. */
   record Found(Entry entry, long position) {}
 
-  HookRows(ReplicaLog log, ReplicaId origin, HookLedger ledger) {
+  HookRows(ReplicaLog log, ReplicaId origin, HookLedger ledger, boolean withErasures) {
+    this.withErasures = withErasures;
     this.log = log;
     this.origin = origin;
     this.ledger = ledger;
@@ -40,13 +43,15 @@ final class HookRows {
   /** Returns a row's event; null if the row needs no hook. */
   @Nullable Entry entry(LogRow row) {
     if (!(row.entry() instanceof LogEntry.Event event)
-        || !ledger.isHooked(Keys.typeOf(event.key()), origin, row.lsn())
-        || log.isErased(event.key())) {
+        || !ledger.isHooked(Keys.typeOf(event.key()), origin, row.lsn())) {
       return null;
     }
     try {
       EventRecord record = event.record();
-      return new Entry(row.lsn(), event.key(), record.dot(), record.time());
+      boolean isErasure = Erased.isRecord(record);
+      return (isErasure ? withErasures : !log.isErased(event.key()))
+          ? new Entry(row.lsn(), event.key(), record.dot(), record.time(), isErasure)
+          : null;
     } catch (WireException e) {
       LOG.error("cannot read row {} of {}; its hook is not called", row.lsn(), origin, e);
       return null;

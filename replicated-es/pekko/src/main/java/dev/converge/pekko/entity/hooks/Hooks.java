@@ -159,7 +159,9 @@ final class Hooks {
       if (hooks != null) {
         hooks.committed(row);
       }
-      if (row.entry() instanceof LogEntry.Event event && runtime.isErased(event.key())) {
+      if (!group.receivesErasures()
+          && row.entry() instanceof LogEntry.Event event
+          && runtime.isErased(event.key())) {
         logs().forEach(log -> log.forget(event.key()));
         ledger.forget(event.key());
       }

@@ -58,12 +58,12 @@ final class OriginHooks {
     this.calls = calls;
     this.ledger = ledger;
     this.majority = calls.group().awaitsFinality() ? null : new MajorityMark(runtime, origin);
-    this.rows = new HookRows(runtime.log(), origin, ledger);
+    this.rows = new HookRows(runtime.log(), origin, ledger, calls.group().receivesErasures());
     HookProgress progress = ledger.progress(origin);
     this.queue = new HookQueue(progress, rows.at(progress.pending()), runtime.nanoTime());
     progress.failing().stream()
         .map(HookProgress.Failing::key)
-        .filter(runtime::isErased)
+        .filter(key -> !calls.group().receivesErasures() && runtime.isErased(key))
         .forEach(queue::forget);
     // Differs from any real progress, so that the first save writes.
     this.written = new HookProgress(progress.sequence(), -1, List.of(), List.of());
@@ -171,7 +171,7 @@ final class OriginHooks {
   private void called(Entry entry, @Nullable Throwable error) {
     synchronized (this) {
       running--;
-      if (error == null || runtime.isErased(entry.key())) {
+      if (error == null || (!entry.isErasure() && runtime.isErased(entry.key()))) {
         queue.done(entry.lsn());
       } else if (Failures.cause(error) instanceof ReactionOrder.Deferred deferred) {
         queue.deferred(

@@ -140,7 +140,7 @@ final class ReactionOrder {
     if (!check.matters() || check.group().progressOf(check.log(), key).doneUpTo(key) >= end) {
       return completedFuture(Optional.empty());
     }
-    HookRows rows = new HookRows(runtime.log(), check.log(), check.group().ledger());
+    HookRows rows = new HookRows(runtime.log(), check.log(), check.group().ledger(), false);
     return check
         .group()
         .requestProgressOf(check.log(), key)

@@ -21,7 +21,7 @@ class HookQueueTest {
   }
 
   private static HookQueue.Entry entry(long lsn, String key) {
-    return new HookQueue.Entry(lsn, key, Dot.of(ReplicaId.of("n1"), lsn), at(lsn));
+    return new HookQueue.Entry(lsn, key, Dot.of(ReplicaId.of("n1"), lsn), at(lsn), false);
   }
 
   private List<Long> begin(long finalTime) {
