@@ -8,25 +8,28 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class TutorialTest {
-  private static final Path PAGE = Path.of("../docs/team-app.md");
+  private static final Path DOCS = Path.of("../docs");
 
   /** A code block after a line that ends with a link to its file. */
   private static final Pattern EXCERPT =
       Pattern.compile("\\]\\(([^)]+)\\):\n\n```\\w+\n(.*?)```", Pattern.DOTALL);
 
-  private static final Pattern BLOCK = Pattern.compile("```(?!sh )\\w+");
+  private static final Pattern BLOCK = Pattern.compile("```(?!sh |text)\\w+");
 
-  @Test
-  void everyCodeBlockIsAnExcerptOfTheFileThatItNames() throws IOException {
-    String page = Files.readString(PAGE);
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"team-app", "access-rules", "attachments", "hooks", "react", "schemas", "timers"})
+  void everyCodeBlockIsAnExcerptOfTheFileThatItNames(String name) throws IOException {
+    String page = Files.readString(DOCS.resolve(name + ".md"));
     List<MatchResult> excerpts = EXCERPT.matcher(page).results().toList();
 
     assertThat(excerpts).isNotEmpty().hasSameSizeAs(BLOCK.matcher(page).results().toList());
     for (MatchResult excerpt : excerpts) {
-      assertThat(Files.readString(PAGE.resolveSibling(excerpt.group(1))))
+      assertThat(Files.readString(DOCS.resolve(excerpt.group(1))))
           .as("%s", excerpt.group(1))
           .containsIgnoringWhitespaces(excerpt.group(2));
     }
