@@ -334,7 +334,10 @@ class FleetTest {
             "refused:1",
             "enrolledBy:fleet")
         .doesNotContain("hash");
-    assertThat(Phone.metrics(at)).contains("converge_sync_backlog_writes{tenant=\"fleet\"}");
+    assertThat(Phone.metrics(at))
+        .contains(
+            "converge_sync_backlog_writes{tenant=\"fleet\"}",
+            "converge_sync_latency_seconds_count{tenant=\"fleet\"}");
 
     assertThat(refusal(token, hello("van-9"))).isEqualTo("not-allowed");
     assertThat(refusal("writer", hello("van-1"))).isEqualTo("not-allowed");

@@ -90,9 +90,12 @@ public final class SyncMetrics {
             .help(
                 "Time from a write on the device to its commit on this node, based on the"
                     + " device's clock.")
+            .labelNames("tenant")
             .classicOnly()
             .classicUpperBounds(0.01, 0.1, 0.5, 1, 5, 30, 60, 600, 3_600, 86_400, 604_800)
             .register(registry);
+    // Prometheus reads an empty label as none, so the series exist before the first write.
+    latency.initLabelValues("");
     this.failures =
         Counter.builder()
             .name("converge_sync_failures")
@@ -238,9 +241,13 @@ public final class SyncMetrics {
     verdicts.labelValues(is).inc();
   }
 
-  /** Records the time from a write's creation to its acceptance. */
-  public void stands(long millis) {
-    latency.observe(Math.max(0, millis) / 1_000.0);
+  /**
+   * Records the time from a write's creation to its acceptance.
+   *
+   * @param tenant as in {@link Backlog}
+   */
+  public void stands(String tenant, long millis) {
+    latency.labelValues(label(tenant)).observe(Math.max(0, millis) / 1_000.0);
   }
 
   /** Counts a message that was answered with a problem. */

@@ -141,7 +141,7 @@ class DeviceReportsTest {
                   .filter(line -> line.matches("converge_sync\\S+ [1-9].*"))
                   .map(line -> line.split(" ")[0]))
           .contains(
-              "converge_sync_latency_seconds_count",
+              "converge_sync_latency_seconds_count{tenant=}",
               "converge_sync_apply_seconds_count",
               "converge_sync_behind_rows_count",
               "converge_sync_failures_total",

@@ -145,7 +145,7 @@ final class Upstream {
       Verdict verdict = verdicts.get(i);
       metrics.verdict(verdict.is().name().toLowerCase(Locale.ROOT));
       if (verdict.place() != null) {
-        metrics.stands(now - write.items().get(i).at());
+        metrics.stands(open.activity().tenant(), now - write.items().get(i).at());
       } else if (verdict.is() == Verdict.Is.REFUSED || Verdict.UNDECIDED.equals(verdict.rule())) {
         metrics.failed();
       }

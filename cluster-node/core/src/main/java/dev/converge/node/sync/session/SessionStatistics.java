@@ -102,6 +102,10 @@ public final class SessionStatistics {
     return device;
   }
 
+  public String tenant() {
+    return tenant;
+  }
+
   public String user() {
     return user;
   }
