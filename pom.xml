@@ -34,6 +34,7 @@
     <module>cluster-node/sharding</module>
     <module>cluster-node/server</module>
     <module>cluster-node/spring-boot-starter</module>
+    <module>cluster-node/kafka</module>
     <module>examples</module>
     <module>examples/distributed-data</module>
     <module>cluster-node/distribution</module>

@@ -63,6 +63,11 @@
       </dependency>
       <dependency>
         <groupId>dev.converge</groupId>
+        <artifactId>converge-kafka</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.converge</groupId>
         <artifactId>converge-cluster-node</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -316,6 +316,16 @@
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
           <execution>
+            <!-- For the tests of cluster-node/kafka, which start nodes without Kafka's libraries. -->
+            <id>runtime-class-path</id>
+            <phase>generate-test-resources</phase>
+            <goals><goal>build-classpath</goal></goals>
+            <configuration>
+              <includeScope>runtime</includeScope>
+              <outputFile>${project.build.directory}/runtime.classpath</outputFile>
+            </configuration>
+          </execution>
+          <execution>
             <!-- For ShardingPluginTest, which deploys them beside a plugin. -->
             <id>sharding-jars</id>
             <phase>generate-test-resources</phase>
