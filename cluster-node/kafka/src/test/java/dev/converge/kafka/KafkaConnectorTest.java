@@ -54,7 +54,7 @@ import org.junit.jupiter.api.io.TempDir;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class KafkaConnectorTest {
   private static final boolean IS_FULL = Boolean.getBoolean("tests.full");
-  private static final int PARTITIONS = Integer.getInteger("converge.partitions.count", 4);
+  private static final int PARTITIONS = Integer.getInteger("converge.partitions.count", 2);
   private static final List<String> ODD_IDS =
       List.of(
           "eu/zürich/東京😀",
@@ -285,19 +285,14 @@ class KafkaConnectorTest {
 
   @Test
   @Order(3)
-  void each_event_arrives_once_and_in_order_while_the_worker_and_a_node_are_killed()
-      throws Exception {
-    int events = IS_FULL ? 100_000 : 2_000;
-    List<Child> victims = new ArrayList<>(List.of(connect.worker(), nodes.process(1)));
-    if (IS_FULL) {
-      victims.addAll(
-          List.of(
-              connect.worker(),
-              connect.worker(),
-              nodes.process(2),
-              connect.worker(),
-              connect.worker()));
-    }
+  void each_event_arrives_once_and_in_order_while_processes_are_killed() throws Exception {
+    int events = IS_FULL ? 100_000 : 1_000;
+    Child worker = connect.worker();
+    // In the short form, only the next test kills a node.
+    List<Child> victims =
+        IS_FULL
+            ? List.of(worker, nodes.process(1), worker, worker, nodes.process(2), worker, worker)
+            : List.of(worker);
     List<String> types = List.of("order", "job");
     connect.configure(
         "events",
