@@ -22,7 +22,16 @@ class TutorialTest {
 
   @ParameterizedTest
   @ValueSource(
-      strings = {"team-app", "access-rules", "attachments", "hooks", "react", "schemas", "timers"})
+      strings = {
+        "team-app",
+        "access-rules",
+        "attachments",
+        "hooks",
+        "production",
+        "react",
+        "schemas",
+        "timers"
+      })
   void everyCodeBlockIsAnExcerptOfTheFileThatItNames(String name) throws IOException {
     String page = Files.readString(DOCS.resolve(name + ".md"));
     List<MatchResult> excerpts = EXCERPT.matcher(page).results().toList();

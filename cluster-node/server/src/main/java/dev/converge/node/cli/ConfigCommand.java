@@ -6,6 +6,7 @@ import dev.converge.node.config.LoadedConfig;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.PartitionSettings;
 import dev.converge.node.config.Problem;
+import dev.converge.node.config.ProductionCheck;
 import dev.converge.node.config.RegionSettings;
 import dev.converge.node.config.RuleSettings;
 import dev.converge.node.config.WebhookSettings;
@@ -55,6 +56,12 @@ final class ConfigCommand implements Callable<Integer> {
   @Option(names = "--offline", description = "Do not connect to the database.")
   private boolean isOffline;
 
+  @Option(
+      names = "--production",
+      description =
+          "Also report the settings of the production checklist that the file lacks, and exit with code 1 if there are any.")
+  private boolean isProduction;
+
   @Override
   public Integer call() throws InvalidConfigException, StartupException {
     List<Problem> warnings = new ArrayList<>();
@@ -93,8 +100,21 @@ final class ConfigCommand implements Callable<Integer> {
                   + (isOffline || check.servers().size() == 1 ? "." : ", or only in part.")
               : "The database was checked.");
     }
+    boolean isFit = !isProduction || reportGaps(loaded, out);
     out.flush();
-    return 0;
+    return isFit ? 0 : 1;
+  }
+
+  /** Returns whether there are none. */
+  private static boolean reportGaps(LoadedConfig loaded, PrintWriter out) {
+    List<String> gaps = ProductionCheck.gaps(loaded);
+    gaps.forEach(gap -> out.println("Production: " + gap));
+    out.println(
+        (gaps.isEmpty()
+                ? "It has the settings for production."
+                : "It lacks settings for production.")
+            + " Backups and alerts were not checked; see docs/production.md.");
+    return gaps.isEmpty();
   }
 
   private static boolean has(List<Finding> findings, Finding.Kind kind) {

@@ -1,0 +1,153 @@
+package dev.converge.node.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.converge.node.ConvergeNode;
+import dev.converge.node.RestartingNode;
+import dev.converge.node.cli.local.FreePorts;
+import dev.converge.node.config.ConfigLoader;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The configuration and the commands of {@code docs/production.md}. */
+class ProductionTest {
+  private static final Path EXAMPLE = Path.of("../../config/production/node.conf");
+
+  @TempDir Path folder;
+  private final StringWriter out = new StringWriter();
+
+  private int run(Object... arguments) {
+    out.getBuffer().setLength(0);
+    return Main.commandLine(Main.class, RestartingNode::start)
+        .setOut(new PrintWriter(out, true))
+        .setErr(new PrintWriter(out, true))
+        .execute(List.of(arguments).stream().map(Object::toString).toArray(String[]::new));
+  }
+
+  private String succeed(Object... arguments) {
+    assertThat(run(arguments)).as("%s", out).isZero();
+    return out.toString();
+  }
+
+  @Test
+  void theExampleLacksNothing() {
+    assertThat(succeed("config", "--check", EXAMPLE, "--production"))
+        .contains("is valid: node-1", "has the settings for production")
+        .doesNotContain("Warning");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          database.durability = process         | database.durability = power
+          database.kind = h2                    | database.kind
+          store.durability = off                | store.durability = on
+          peers = []                            | peers to at least three
+          replicas.retire-after = off           | replicas.retire-after
+          security.tls { certificate = null, key = null, authorities = null } | security.tls
+          security.tokens-file = null           | security.tokens-file
+          security.without-token = write        | security.without-token
+          security.idempotency-per-caller = off | security.idempotency-per-caller
+          faults.enabled = on                   | faults.enabled = off
+          node.drain-time = 0s                  | node.drain-time
+          """)
+  void eachGapIsReportedAloneAndOnlyOnRequest(String setting, String remedy) throws IOException {
+    Path file = folder.resolve("node.conf");
+    Files.writeString(file, Files.readString(EXAMPLE) + "converge." + setting);
+    assertThat(succeed("config", "--check", file)).doesNotContain("Production:");
+    assertThat(run("config", "--check", file, "--production")).isEqualTo(1);
+    assertThat(out.toString().lines().filter(line -> line.startsWith("Production:")))
+        .singleElement()
+        .asString()
+        .contains("Set converge." + remedy);
+  }
+
+  @Test
+  @Tag("integration")
+  void threeNodesOfTheExampleAcceptAWriteAndABackup() throws IOException {
+    Path certs = folder.resolve("certs");
+    succeed("certs", "--out", certs, "node-1=127.0.0.1", "node-2=127.0.0.1", "node-3=127.0.0.1");
+    String created =
+        succeed(
+            "token", "create", "ops", "--role", "operate", "--file", folder.resolve("tokens.conf"));
+    Path token =
+        Files.writeString(
+            folder.resolve("ops.token"),
+            created.lines().filter(line -> !line.contains(" ")).findFirst().orElseThrow());
+    int port = FreePorts.row(6, new Random());
+    List<ConvergeNode> nodes = new CopyOnWriteArrayList<>();
+    try {
+      sideBySide(List.of(1, 2, 3), number -> nodes.add(start(number, port)));
+      String ca = "--ca=" + certs.resolve("ca.crt");
+      String auth = "--token-file=" + token;
+      String first = "--url=https://127.0.0.1:" + port;
+      String last = "--url=https://127.0.0.1:" + (port + 4);
+      Awaitility.await()
+          .atMost(Duration.ofMinutes(1))
+          .untilAsserted(() -> succeed("status", first, last, ca, auth));
+      succeed("run", "order", "o-1", "patch", "fields.total=20", first, ca, auth);
+      Path backup = folder.resolve("monday.backup");
+      succeed("backup", "--complete", "--out", backup, last, ca, auth);
+      assertThat(succeed("backup", "--check", backup)).contains("Backup is intact", "1 entit");
+      assertThat(run("get", "order", "o-1", first, ca)).as("without a token").isNotZero();
+    } finally {
+      sideBySide(new ArrayList<>(nodes), ConvergeNode::stop);
+    }
+  }
+
+  /** Starts a node of the example, with only its name, addresses and directories replaced. */
+  private ConvergeNode start(int number, int port) {
+    try {
+      String text =
+          Files.readString(EXAMPLE).replace("name = node-1\n", "name = node-" + number + "\n");
+      text = text.replace("  remote { host = 10.0.0.1", "  remote { host = 10.0.0." + number);
+      text = text.replace("0.0.0.0, port", "10.0.0." + number + ", port");
+      for (int i : IntStream.rangeClosed(1, 3).toArray()) {
+        text =
+            text.replace(
+                "10.0.0." + i + ", port = 8551", "127.0.0.1, port = " + (port + 2 * i - 2));
+        text =
+            text.replace(
+                "10.0.0." + i + ", port = 25551", "127.0.0.1, port = " + (port + 2 * i - 1));
+      }
+      text =
+          text.replace("/var/lib/converge", folder + "/data-" + number)
+              .replace("/etc/converge", folder.toString());
+      Path file = Files.writeString(folder.resolve("node-" + number + ".conf"), text);
+      return ConvergeNode.builder(ConfigLoader.load(file)).start();
+    } catch (Exception e) {
+      throw new CompletionException(e);
+    }
+  }
+
+  private static <T> void sideBySide(List<T> items, Consumer<T> action) {
+    CompletableFuture.allOf(
+            items.stream()
+                .map(
+                    item ->
+                        CompletableFuture.runAsync(
+                            () -> action.accept(item), task -> new Thread(task).start()))
+                .toArray(CompletableFuture<?>[]::new))
+        .join();
+  }
+}
