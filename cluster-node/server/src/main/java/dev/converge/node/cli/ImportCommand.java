@@ -18,7 +18,8 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "import",
     description = {
-      "Import entities from a CSV or JSON Lines file.",
+      "Import entities from a CSV, Excel or JSON file.",
+      "JSON may be JSON Lines, an array, a dump of CouchDB or the output of mongoexport.",
       "The whole file is checked before the first write. Repeat an interrupted command to resume"
           + " it; each row is applied once. Importing the same rows again within 30 days has no"
           + " effect unless --label differs, except that exported states and deleted documents are"
@@ -31,7 +32,10 @@ final class ImportCommand implements Callable<Integer> {
 
   @Mixin private TransferOptions transfer = new TransferOptions();
 
-  @Parameters(index = "1", paramLabel = "FILE", description = "File to import; may be gzipped.")
+  @Parameters(
+      index = "1",
+      paramLabel = "FILE",
+      description = "File to import. CSV and JSON may be gzipped.")
   private Path file = Path.of("");
 
   @Mixin private ImportOptions options = new ImportOptions();

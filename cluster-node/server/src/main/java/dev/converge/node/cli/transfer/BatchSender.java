@@ -72,7 +72,7 @@ final class BatchSender {
       pending = temporary.stream().map(Result::step).toList();
       if (!temporary.isEmpty()) {
         Result first = temporary.get(0);
-        retries.pause("Line " + first.step().origin().line() + " failed: " + first.reason());
+        retries.pause(first.step().origin().capitalizedPlace() + " failed: " + first.reason());
       }
     }
     return attempts.results;

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.BigIntegerNode;
 import com.fasterxml.jackson.databind.node.BooleanNode;
 import com.fasterxml.jackson.databind.node.DecimalNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import dev.converge.node.cli.transfer.format.DecimalMark;
 import java.math.BigDecimal;
 import java.util.Locale;
 
@@ -17,7 +18,9 @@ enum CellType {
   BOOLEAN,
   JSON,
   /** A string in ISO 8601, which spreadsheets save with a space in place of the T. */
-  TIMESTAMP;
+  TIMESTAMP,
+  /** A date as people write it; {@link CellValues} converts it by the order of the whole file. */
+  DATE;
 
   /** Returns the type for a field with this JSON Schema. */
   static CellType of(JsonNode schema) {
@@ -36,7 +39,7 @@ enum CellType {
 
   JsonNode parse(String cell, DecimalMark mark) throws InvalidRowException {
     return switch (this) {
-      case TEXT -> TextNode.valueOf(Cells.text(cell));
+      case TEXT, DATE -> TextNode.valueOf(Cells.text(cell));
       case NUMBER -> number(cell, mark);
       case BOOLEAN -> flag(cell);
       case JSON -> ExactJson.parse(cell);

@@ -16,12 +16,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The meaning of a CSV file's columns, from its header, the options and the type's schemas.
+ * The meaning of a table's columns, from its header, the options and the type's schemas.
  *
+ * @param id null if ids are generated
  * @param unnamed the positions of columns that must be empty
  * @param width the number of cells that a complete row has at least
  */
-record CsvColumns(Column id, List<Column> fields, List<Integer> unnamed, int width) {
+record CsvColumns(@Nullable Column id, List<Column> fields, List<Integer> unnamed, int width) {
   /** Names with dots, but not abbreviations such as "No." or "Rev. date", or "v1.2". */
   private static final Pattern PATH =
       Pattern.compile("[\\p{L}_][\\p{L}\\p{N}_-]*(?:\\.[\\p{L}_][\\p{L}\\p{N}_-]*){1,31}");
@@ -31,8 +32,10 @@ record CsvColumns(Column id, List<Column> fields, List<Integer> unnamed, int wid
    *
    * @param path the names that lead to its field; more than one if the field is nested
    * @param isDeclared whether the header or an option gives its type
+   * @param isUntyped whether no schema does either, so that a cell of a workbook keeps its own
    */
-  record Column(Heading heading, List<String> path, CellType type, boolean isDeclared) {
+  record Column(
+      Heading heading, List<String> path, CellType type, boolean isDeclared, boolean isUntyped) {
     /** Returns the cell in a row, without a spreadsheet's escape. */
     String value(List<String> cells) {
       String cell = cells.get(heading.position());
@@ -44,7 +47,7 @@ record CsvColumns(Column id, List<Column> fields, List<Integer> unnamed, int wid
       CsvHeader header, ImportOptions options, TargetType type, Consumer<String> notices) {
     List<Heading> headings = header.headings();
     requireKnown(headings, options);
-    Heading id = idColumn(headings, options.id);
+    Heading id = options.generatesIds ? null : idColumn(headings, options.id);
     List<Heading> used = new ArrayList<>();
     List<Integer> unnamed = new ArrayList<>();
     for (Heading heading : headings) {
@@ -58,11 +61,15 @@ record CsvColumns(Column id, List<Column> fields, List<Integer> unnamed, int wid
         used.add(heading);
       }
     }
-    CellType idType = declared(id, options);
-    Column idColumn =
-        new Column(id, List.of("id"), idType == null ? CellType.TEXT : idType, idType != null);
     List<Column> fields = fields(used, options, type, notices);
     int last = fields.stream().mapToInt(column -> column.heading().position()).max().orElse(0);
+    if (id == null) {
+      return new CsvColumns(null, fields, unnamed, last + 1);
+    }
+    CellType idType = declared(id, options);
+    Column idColumn =
+        new Column(
+            id, List.of("id"), idType == null ? CellType.TEXT : idType, idType != null, false);
     return new CsvColumns(idColumn, fields, unnamed, Math.max(last, id.position()) + 1);
   }
 
@@ -102,7 +109,8 @@ record CsvColumns(Column id, List<Column> fields, List<Integer> unnamed, int wid
               heading,
               isNested(heading, used, options, type) ? List.of(field.split("\\.")) : List.of(field),
               declared == null ? CellType.of(schema) : declared,
-              declared != null));
+              declared != null,
+              declared == null && !schema.has("type")));
     }
     for (String required : shape.required()) {
       if (!names.contains(required)) {
@@ -130,6 +138,7 @@ record CsvColumns(Column id, List<Column> fields, List<Integer> unnamed, int wid
   /** A quoted or renamed column is exact. */
   private static boolean isPath(Heading heading, ImportOptions options, TargetType type) {
     return type.takesAnyField()
+        && !options.isFlat
         && PATH.matcher(heading.name()).matches()
         && !heading.isQuoted()
         && renamed(heading, options) == null;
@@ -148,7 +157,12 @@ record CsvColumns(Column id, List<Column> fields, List<Integer> unnamed, int wid
       return;
     }
     String name = first.get().heading().name();
-    String flat = "To keep the dot in the field's name, pass --rename " + name + "=" + name + ".";
+    String flat =
+        "To keep the dots in the names, pass --flat, or for one column --rename "
+            + name
+            + "="
+            + name
+            + ".";
     if (!type.isReplacing()) {
       throw new TransferException(
           ("The column " + quoted(name) + " is a nested field, but patch would replace all of ")
@@ -164,6 +178,7 @@ record CsvColumns(Column id, List<Column> fields, List<Integer> unnamed, int wid
                 options.booleans,
                 options.jsonValues,
                 options.texts,
+                options.dates,
                 options.ignored,
                 List.copyOf(options.renames.keySet()))
             .flatMap(List::stream)
@@ -213,6 +228,9 @@ record CsvColumns(Column id, List<Column> fields, List<Integer> unnamed, int wid
     }
     if (isAmong(heading, options.numbers)) {
       return CellType.NUMBER;
+    }
+    if (isAmong(heading, options.dates)) {
+      return CellType.DATE;
     }
     if (isAmong(heading, options.booleans)) {
       return CellType.BOOLEAN;

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import dev.converge.node.cli.transfer.format.Scratch;
 import dev.converge.node.json.Json;
 import java.io.BufferedReader;
 import java.io.BufferedWriter;

@@ -7,13 +7,12 @@ import java.io.IOException;
 import java.io.StringReader;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /**
- * The header of a CSV file. It is the first line that names the id column, which identifies the
- * delimiter too and skips titles, comments and {@code sep=} lines. A line that is as wide as the
- * header is not a title: it may be the real header, above a row that happens to contain "ID".
+ * The header of a table. In CSV, it is the first line that names the id column, which identifies
+ * the delimiter too and skips titles, comments and {@code sep=} lines. A line that is as wide as
+ * the header is not a title: it may be the real header, above a row that happens to contain "ID".
  *
  * @param line from 1
  */
@@ -21,13 +20,13 @@ record CsvHeader(int line, char delimiter, List<String> cells) {
   private static final int MAX_LINES = 50;
   private static final int HEAD_CHARACTERS = 1 << 18;
 
-  /** A number sign before a delimiter or a word can be a column's name. */
-  private static final Pattern COMMENT = Pattern.compile("(?i)\"?sep=|#+ |//|```");
-
   static CsvHeader find(InputFile file, ImportOptions options) throws IOException {
     Integer given = options.headerLine;
     int first = given == null ? 1 : given;
     String rest = head(file, first);
+    if (options.generatesIds && !rest.isBlank()) {
+      return withoutId(rest, first, file, options);
+    }
     String sample = rest.strip().lines().findFirst().orElse("");
     List<String> skipped = new ArrayList<>();
     int last = given == null ? MAX_LINES : first;
@@ -50,32 +49,62 @@ record CsvHeader(int line, char delimiter, List<String> cells) {
     throw new TransferException(
         (file.path() + " has no header with the column '" + options.id + "'; it starts with ")
             + quoted(sample)
-            + ". Name the id column with --id, or pass --delimiter or --header-line.");
+            + ". Name the id column with --id, or pass --generate-ids, --delimiter or --header-line.");
   }
 
   private void requireTitles(List<String> skipped, InputFile file, String id) throws IOException {
-    for (int i = 0; i < skipped.size(); i++) {
-      String text = Cells.strip(skipped.get(i));
-      List<String> other = firstRecord(text, delimiter);
-      long filled = other.stream().filter(cell -> !cell.isEmpty()).count();
-      if (!COMMENT.matcher(text).lookingAt()
-          && width(other) >= width(cells)
-          && filled >= Math.min(2, width(cells))) {
-        throw new TransferException(
-            ("Line " + (i + 1) + " of " + file.path() + ", " + quoted(text) + ", looks like a")
-                + (" header, but has no column '" + id + "'. Name its id column with --id, or pass")
-                + (" --header-line " + line + " if that line is the header."));
-      }
-    }
+    HeaderSearch.requireTitles(
+        split(skipped, 1, delimiter), new Origin(line, cells), file.path().toString(), id);
   }
 
-  /** Counts cells up to the last one that is not empty, because spreadsheets pad short rows. */
-  private static int width(List<String> cells) {
-    int width = cells.size();
-    while (width > 0 && cells.get(width - 1).isEmpty()) {
-      width--;
+  /** Chooses the delimiter that gives most lines as many cells as the header. */
+  private static CsvHeader withoutId(String text, int first, InputFile file, ImportOptions options)
+      throws IOException {
+    List<String> lines = text.lines().limit(HeaderSearch.SAMPLE).toList();
+    List<Origin> best = List.of();
+    char delimiter = ',';
+    int index = 0;
+    long bestScore = -1;
+    for (int i = 0; i < options.delimiters().length(); i++) {
+      List<Origin> rows = split(lines, first, options.delimiters().charAt(i));
+      if (rows.isEmpty()) {
+        continue;
+      }
+      int header = options.headerLine == null ? HeaderSearch.byShape(rows) : 0;
+      int size = rows.get(header).cells().size();
+      long fitting = rows.stream().skip(header).filter(row -> row.cells().size() == size).count();
+      long score = size == 1 ? 0 : fitting * CsvRecords.MAX_COLUMNS + size;
+      if (score > bestScore) {
+        best = rows;
+        delimiter = options.delimiters().charAt(i);
+        index = header;
+        bestScore = score;
+      }
     }
-    return width;
+    if (best.isEmpty()) {
+      throw new TransferException(file.path() + " has no header. Add one, or pass --delimiter.");
+    }
+    if (options.headerLine == null) {
+      HeaderSearch.requireNames(best, index, file.path().toString());
+    }
+    int line = (int) best.get(index).line();
+    return new CsvHeader(line, delimiter, firstRecord(head(file, line), delimiter));
+  }
+
+  /** Returns the records that start on these lines and have a value. */
+  private static List<Origin> split(List<String> lines, int first, char delimiter)
+      throws IOException {
+    List<Origin> rows = new ArrayList<>();
+    for (int i = 0; i < lines.size(); i++) {
+      Origin row =
+          new Origin(
+              first + i, firstRecord(String.join("\n", lines.subList(i, lines.size())), delimiter));
+      if (HeaderSearch.filled(row) > 0) {
+        rows.add(row);
+      }
+      i += (int) String.join("", row.cells()).chars().filter(c -> c == '\n').count();
+    }
+    return rows;
   }
 
   /** Opens a file at the start of a line. */

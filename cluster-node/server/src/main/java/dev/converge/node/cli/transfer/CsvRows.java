@@ -2,78 +2,103 @@ package dev.converge.node.cli.transfer;
 
 import static dev.converge.node.cli.transfer.TransferException.quoted;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.node.cli.transfer.CsvColumns.Column;
+import dev.converge.node.cli.transfer.format.DateEvidence;
+import dev.converge.node.cli.transfer.format.SheetCell.Kind;
 import dev.converge.node.json.Json;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The rows of a CSV file. An empty cell omits its field. */
+/** The rows of a CSV file or a sheet. An empty cell omits its field. */
 final class CsvRows implements RowSource {
   /** What spreadsheets and data frames make of an id that they took for a number. */
   private static final Pattern REFORMATTED_ID = Pattern.compile("\\d+[.,]0|\\d([.,]\\d+)?E\\+\\d+");
 
-  private final InputFile file;
+  private final Table table;
   private final CsvHeader header;
+  private final List<Heading> headings;
   private final CsvColumns columns;
   private final @Nullable Integer footerRows;
+  private final CellValues values;
 
   /** The positions of the columns that a rejects file replaces. */
   private final List<Integer> replaced;
 
-  private DecimalMark mark = DecimalMark.POINT;
-
   private CsvRows(
-      InputFile file, CsvHeader header, CsvColumns columns, @Nullable Integer footerRows) {
-    this.file = file;
-    this.header = header;
+      Table table, CsvColumns columns, ImportOptions options, Consumer<String> notices) {
+    this.table = table;
+    this.header = table.header();
     this.columns = columns;
-    this.footerRows = footerRows;
+    this.footerRows = options.footerRows;
+    this.values = new CellValues(options, notices);
+    this.headings = header.headings();
     this.replaced =
-        header.headings().stream()
+        headings.stream()
             .filter(heading -> CsvColumns.isOfRejectsFile(heading, header))
             .map(Heading::position)
             .toList();
   }
 
-  static CsvRows of(
-      InputFile file, ImportOptions options, TargetType type, Consumer<String> notices)
+  /** Returns the rows of a table, which they then own. */
+  static CsvRows of(Table table, ImportOptions options, TargetType type, Consumer<String> notices)
       throws IOException {
-    CsvHeader header = CsvHeader.find(file, options);
-    if (header.line() > 1 && options.headerLine == null) {
-      notices.accept("Using line " + header.line() + " as the header, and ignoring earlier lines.");
+    try {
+      CsvHeader header = table.header();
+      if (header.line() > 1 && options.headerLine == null) {
+        String unit = table instanceof SheetTable ? "row" : "line";
+        notices.accept(
+            "Using %s %d as the header, and ignoring earlier %ss."
+                .formatted(unit, header.line(), unit));
+      }
+      CsvRows rows =
+          new CsvRows(table, CsvColumns.of(header, options, type, notices), options, notices);
+      rows.detectNotation(options);
+      return rows;
+    } catch (IOException | RuntimeException e) {
+      table.close();
+      throw e;
     }
-    CsvColumns columns = CsvColumns.of(header, options, type, notices);
-    CsvRows rows = new CsvRows(file, header, columns, options.footerRows);
-    DecimalMark given = options.decimal;
-    rows.mark = given == null ? rows.detectMark() : given;
-    return rows;
   }
 
-  private DecimalMark detectMark() throws IOException {
-    List<Column> numbers =
-        Stream.concat(Stream.of(columns.id()), columns.fields().stream())
-            .filter(column -> column.type() == CellType.NUMBER)
+  /** Finds the decimal mark and the order of dates, unless options give them. */
+  private void detectNotation(ImportOptions options) throws IOException {
+    List<Column> evident =
+        Stream.concat(Stream.ofNullable(columns.id()), columns.fields().stream())
+            .filter(
+                column ->
+                    (column.type() == CellType.NUMBER && options.decimal == null)
+                        || (column.type() == CellType.DATE && options.dateOrder == null))
             .toList();
-    DecimalEvidence evidence = new DecimalEvidence();
-    if (!numbers.isEmpty()) {
+    DecimalEvidence numbers = new DecimalEvidence();
+    DateEvidence dates = new DateEvidence();
+    if (!evident.isEmpty()) {
       read(
           origin -> {
-            if (hasExpectedWidth(origin.cells())) {
-              numbers.forEach(column -> evidence.add(origin.line(), column.value(origin.cells())));
+            if (!hasExpectedWidth(origin.cells())) {
+              return;
+            }
+            for (Column column : evident) {
+              if (column.type() == CellType.DATE) {
+                dates.add(origin.place(), column.value(origin.cells()));
+              } else if (origin.kind(column.heading().position()) == Kind.TEXT) {
+                numbers.add(origin, column.value(origin.cells()));
+              }
             }
           });
     }
-    return evidence.mark();
+    values.useNotation(
+        options.decimal == null ? numbers.mark() : options.decimal,
+        options.dateOrder == null ? dates.order() : options.dateOrder);
   }
 
   @Override
@@ -81,21 +106,19 @@ final class CsvRows implements RowSource {
     // Without --footer-rows, one row is held back to see whether it is a row of totals.
     int held = footerRows == null ? 1 : footerRows;
     Deque<Origin> last = new ArrayDeque<>();
-    long count = 0;
-    try (CsvRecords records =
-        new CsvRecords(CsvHeader.openAt(file, header.line()), header.delimiter(), header.line())) {
-      for (Origin row = records.next(); row != null; row = records.next()) {
-        if (isData(row.cells())) {
-          count++;
-          last.addLast(row);
-          if (last.size() > held) {
-            consumer.accept(last.removeFirst());
+    AtomicLong count = new AtomicLong();
+    table.read(
+        row -> {
+          if (isData(row.cells())) {
+            count.incrementAndGet();
+            last.addLast(row);
+            if (last.size() > held) {
+              consumer.accept(last.removeFirst());
+            }
           }
-        }
-      }
-    }
-    if (footerRows == null && count > 0) {
-      if (count > 1) {
+        });
+    if (footerRows == null && count.get() > 0) {
+      if (count.get() > 1) {
         requireNoTotals(last.getLast());
       }
       consumer.accept(last.getLast());
@@ -113,7 +136,7 @@ final class CsvRows implements RowSource {
     String label = row.cells().stream().filter(cell -> !cell.isEmpty()).findFirst().orElse("");
     if (Cells.TOTAL.matcher(label).matches()) {
       throw new TransferException(
-          ("The last row, on line " + row.line() + ", starts with " + quoted(label))
+          ("The last row, on " + row.place() + ", starts with " + quoted(label))
               + " and may contain totals. Pass --footer-rows 1 to omit it, or --footer-rows 0 to"
               + " import it.");
     }
@@ -133,9 +156,8 @@ final class CsvRows implements RowSource {
               + "; keep empty cells, and quote those that contain the delimiter");
     }
     requireUnambiguous(origin);
-    if (cells.get(columns.id().heading().position()).isEmpty()) {
-      throw new InvalidRowException("the id is empty");
-    }
+    Column idColumn = columns.id();
+    String id = idColumn == null ? origin.id() : id(idColumn, origin);
     ObjectNode fields = Json.object();
     for (Column column : columns.fields()) {
       if (!cells.get(column.heading().position()).isEmpty()) {
@@ -144,10 +166,10 @@ final class CsvRows implements RowSource {
         for (String name : path.subList(0, path.size() - 1)) {
           parent = parent.withObjectProperty(name);
         }
-        parent.set(path.get(path.size() - 1), value(column, cells));
+        parent.set(path.get(path.size() - 1), values.of(column, origin));
       }
     }
-    return new Row(Cells.id(value(columns.id(), cells)), fields, false);
+    return new Row(id, fields, false);
   }
 
   private void requireUnambiguous(Origin origin) {
@@ -156,28 +178,50 @@ final class CsvRows implements RowSource {
       if (position < cells.size() && !cells.get(position).isEmpty()) {
         String column = "#" + (position + 1);
         throw new TransferException(
-            ("Line " + origin.line() + " has the value " + quoted(cells.get(position)))
+            (origin.capitalizedPlace() + " has the value " + quoted(cells.get(position)))
                 + (" in a column without a name. Pass --ignore '" + column + "' or --rename '")
                 + (column + "=FIELD'."));
       }
     }
-    String id = columns.id().value(cells);
-    if (!columns.id().isDeclared() && REFORMATTED_ID.matcher(id).matches()) {
-      String column = quoted(columns.id().heading().name());
-      throw new TransferException(
-          ("The id " + quoted(id) + " on line " + origin.line() + " looks like a number that")
-              + (" another program reformatted. Pass --text " + column + " to keep it as it is, or")
-              + (" --number " + column + " to use the integer."));
-    }
   }
 
-  private JsonNode value(Column column, List<String> cells) throws InvalidRowException {
-    try {
-      return column.type().parse(column.value(cells), mark);
-    } catch (InvalidRowException e) {
-      throw new InvalidRowException(
-          "column " + quoted(column.heading().name()) + ": " + e.reason());
+  private String id(Column column, Origin origin) throws InvalidRowException {
+    int position = column.heading().position();
+    if (origin.cells().get(position).isEmpty()) {
+      throw new InvalidRowException("the id is empty");
     }
+    String id = column.value(origin.cells());
+    String name = quoted(column.heading().name());
+    if (!column.isDeclared() && origin.kind(position) == Kind.LONG_NUMBER) {
+      throw new TransferException(
+          ("The id " + quoted(id) + " on " + origin.place() + " is stored as a number, of which")
+              + " spreadsheets keep only 15 digits. Export the column as text, or pass --text "
+              + (name + " to use the id as it is."));
+    }
+    if (!column.isDeclared() && REFORMATTED_ID.matcher(id).matches()) {
+      throw new TransferException(
+          ("The id " + quoted(id) + " on " + origin.place() + " looks like a number that")
+              + (" another program reformatted. Pass --text " + name + " to keep it as it is, or")
+              + (" --number " + name + " to use the integer."));
+    }
+    return Cells.id(values.of(column, origin));
+  }
+
+  @Override
+  public byte[] content(Origin origin) {
+    ObjectNode content = Json.object();
+    for (Heading heading : headings.subList(0, Math.min(headings.size(), origin.cells().size()))) {
+      String cell = origin.cells().get(heading.position());
+      if (!cell.isEmpty() && !replaced.contains(heading.position())) {
+        content.withArrayProperty(heading.name()).add(Cells.text(cell));
+      }
+    }
+    return ExactJson.sorted(content);
+  }
+
+  @Override
+  public void close() throws IOException {
+    table.close();
   }
 
   @Override
@@ -187,7 +231,15 @@ final class CsvRows implements RowSource {
 
   @Override
   public String rejectsHeader() {
-    return CsvRecords.BYTE_ORDER_MARK + format(LINE, REASON, header.cells());
+    return CsvRecords.BYTE_ORDER_MARK
+        + format(LINE, REASON, headings.stream().map(this::typed).toList());
+  }
+
+  /** Returns a cell of the header with the type of the sheet's cells, which CSV would lose. */
+  private String typed(Heading heading) {
+    String cell = header.cells().get(heading.position());
+    CellType type = values.commonType(heading);
+    return type == CellType.TEXT || cell.isEmpty() ? cell : cell + ":" + type.suffix();
   }
 
   @Override

@@ -4,38 +4,92 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.node.json.Json;
+import java.nio.ByteBuffer;
 import java.time.Instant;
+import java.util.Base64;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
 import java.util.regex.Pattern;
 
-/** The rows of CouchDB's {@code _all_docs} and of {@code mongoexport}, as ordinary rows. Pure. */
+/** The rows of CouchDB's dumps and of {@code mongoexport}, as ordinary rows. Pure. */
 final class DatabaseDumps {
-  /** CouchDB responds with this line, one line for each row, and a line that closes the array. */
-  static final Pattern COUCHDB_START = Pattern.compile("\\{\"total_rows\":[^\\[]*\"rows\":\\[");
+  private static final Set<String> COUCHDB_FIELDS =
+      Set.of(
+          "total_rows",
+          "offset",
+          "update_seq",
+          "rows",
+          "docs",
+          "new_edits",
+          "bookmark",
+          "warning",
+          "execution_stats");
+  private static final Pattern REVISION = Pattern.compile("(\\d{1,9})-\\w+");
 
-  private static final Pattern COUCHDB_DESIGN = Pattern.compile("\\{\\s*\"id\"\\s*:\\s*\"_design/");
+  /** Sorts the rows of one document so that the revision that CouchDB shows is the last. */
+  static final Comparator<JsonNode> BY_REVISION =
+      Comparator.comparing(
+          row -> row.path("value").path("rev").asText(),
+          Comparator.comparingInt((String revision) -> revision.indexOf('-'))
+              .thenComparing(Comparator.naturalOrder()));
 
   private DatabaseDumps() {}
 
-  /** Returns whether a line is a design document of CouchDB, which has code instead of data. */
-  static boolean isDesignDocument(String line) {
-    return COUCHDB_DESIGN.matcher(line).lookingAt() && line.contains("\"rev\"");
+  /** Returns whether these are the fields around the documents of CouchDB. */
+  static boolean isEnvelope(List<String> fields) {
+    return COUCHDB_FIELDS.containsAll(fields);
+  }
+
+  /** Returns whether a line of couchbackup describes the backup, and has no documents. */
+  static boolean isBackupMetadata(String json) {
+    return json.startsWith("{\"name\":\"@cloudant/couchbackup\"")
+        || json.startsWith("{\"marker\":\"@cloudant/couchbackup:");
+  }
+
+  /** Returns a document of CouchDB as {@code _all_docs} lists it, and any other value as it is. */
+  static JsonNode listed(JsonNode value, boolean isKnownDocument) {
+    JsonNode id = value.path("_id");
+    String revision = value.path("_rev").asText();
+    if (!id.isTextual() || !(isKnownDocument || REVISION.matcher(revision).matches())) {
+      return value;
+    }
+    ObjectNode row = Json.object().put("id", id.asText()).put("key", id.asText());
+    row.putObject("value").put("rev", revision);
+    return row.set("doc", value);
+  }
+
+  /** Returns whether a value is a row of {@code _all_docs}. */
+  static boolean isListed(JsonNode row) {
+    return row.has("key") && row.path("id").equals(row.path("key")) && row.path("value").has("rev");
+  }
+
+  /** Returns the notice for a row of {@code _all_docs} that has no data; empty for the others. */
+  static String omission(JsonNode row) {
+    if (row.path("id").asText().startsWith("_design/")) {
+      return "Ignoring CouchDB's design documents, whose ids start with _design/.";
+    }
+    return row.path("value").path("deleted").asBoolean()
+            || row.path("doc").path("_deleted").asBoolean()
+        ? "Ignoring the documents that are deleted in CouchDB."
+        : "";
   }
 
   /** Returns a row without the wrappers of these databases. Changes its argument. */
   static ObjectNode plain(ObjectNode row) throws InvalidRowException {
-    if (row.has("total_rows") && row.path("rows").isArray()) {
-      throw new TransferException(
-          "The file has a whole CouchDB response on one line. Convert it with: jq -c '.rows[]'");
-    }
-    if (row.has("key") && row.path("id").equals(row.path("key")) && row.path("value").has("rev")) {
+    if (isListed(row)) {
       if (!(row.path("doc") instanceof ObjectNode document)) {
         throw new InvalidRowException(
-            row.has("doc")
-                ? "the document is deleted in CouchDB; remove the row"
-                : "the row of CouchDB has no document; request _all_docs?include_docs=true");
+            "the row of CouchDB has no document; request _all_docs?include_docs=true");
       }
-      document.remove("_rev");
+      document.remove(List.of("_rev", "_revisions"));
+      for (JsonNode attachment : document.path("_attachments")) {
+        if (attachment instanceof ObjectNode description) {
+          description.remove("data");
+        }
+      }
       return document;
     }
     if (row.has("_id")) {
@@ -61,6 +115,7 @@ final class DatabaseDumps {
     JsonNode value = only.getValue();
     return switch (only.getKey()) {
       case "$oid", "$uuid" -> value;
+      case "$binary" -> uuid(value, node);
       case "$date" ->
           value.isIntegralNumber() && value.canConvertToLong()
               ? Json.text(Instant.ofEpochMilli(value.asLong()).toString())
@@ -68,6 +123,16 @@ final class DatabaseDumps {
       case "$numberInt", "$numberLong", "$numberDouble", "$numberDecimal" -> number(value, node);
       default -> node;
     };
+  }
+
+  private static JsonNode uuid(JsonNode binary, JsonNode otherwise) {
+    String encoded = binary.path("base64").asText();
+    if (!binary.path("subType").asText().matches("0?4")
+        || !encoded.matches("[A-Za-z0-9+/]{22}==")) {
+      return otherwise;
+    }
+    ByteBuffer bytes = ByteBuffer.wrap(Base64.getDecoder().decode(encoded));
+    return Json.text(new UUID(bytes.getLong(), bytes.getLong()).toString());
   }
 
   private static JsonNode number(JsonNode text, JsonNode otherwise) {

@@ -2,6 +2,7 @@ package dev.converge.node.cli.transfer;
 
 import static dev.converge.node.cli.transfer.TransferException.quoted;
 
+import dev.converge.node.cli.transfer.format.DecimalMark;
 import java.math.BigDecimal;
 import org.jspecify.annotations.Nullable;
 
@@ -13,7 +14,7 @@ final class DecimalEvidence {
   private @Nullable String comma;
   private @Nullable String ambiguous;
 
-  void add(long line, String cell) {
+  void add(Origin row, String cell) {
     if (cell.chars().allMatch(Character::isDigit)) {
       return;
     }
@@ -22,18 +23,18 @@ final class DecimalEvidence {
     if (withPoint != null && withComma != null) {
       if (ambiguous == null && withPoint.compareTo(withComma) != 0) {
         ambiguous =
-            ("The number " + place(line, cell) + " is ambiguous: it can mean ")
+            ("The number " + place(row, cell) + " is ambiguous: it can mean ")
                 + (withPoint.toPlainString() + " or " + withComma.toPlainString() + ".");
       }
     } else if (withPoint != null && point == null) {
-      point = place(line, cell);
+      point = place(row, cell);
     } else if (withComma != null && comma == null) {
-      comma = place(line, cell);
+      comma = place(row, cell);
     }
   }
 
-  private static String place(long line, String cell) {
-    return quoted(cell) + " on line " + line;
+  private static String place(Origin row, String cell) {
+    return quoted(cell) + " on " + row.place();
   }
 
   /** Returns the mark, or stops the import if the numbers allow both or contradict each other. */

@@ -3,6 +3,7 @@ package dev.converge.node.cli.transfer;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import dev.converge.client.ConvergeClient;
+import dev.converge.node.cli.transfer.format.Scratch;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.OutputStream;

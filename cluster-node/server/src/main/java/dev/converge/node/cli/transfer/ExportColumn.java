@@ -57,7 +57,8 @@ final class ExportColumn {
 
   String cell(JsonNode value) {
     return switch (finalType()) {
-      case TEXT, TIMESTAMP -> needsEscape(value.asText()) ? "'" + value.asText() : value.asText();
+      case TEXT, TIMESTAMP, DATE ->
+          needsEscape(value.asText()) ? "'" + value.asText() : value.asText();
       case BOOLEAN -> value.asText();
       case NUMBER -> number(value);
       case JSON ->

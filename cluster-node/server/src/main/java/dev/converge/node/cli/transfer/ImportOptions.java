@@ -1,7 +1,10 @@
 package dev.converge.node.cli.transfer;
 
+import dev.converge.node.cli.transfer.format.DateOrder;
+import dev.converge.node.cli.transfer.format.DecimalMark;
 import java.nio.charset.Charset;
 import java.nio.file.Path;
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -12,6 +15,13 @@ import picocli.CommandLine.Option;
 
 /** The options of {@code converge import}. */
 public final class ImportOptions {
+  enum Format {
+    CSV,
+    XLSX,
+    JSON,
+    JSONL
+  }
+
   @Option(
       names = "--command",
       paramLabel = "NAME",
@@ -29,6 +39,19 @@ public final class ImportOptions {
               + " #N is column number N. Default: ${DEFAULT-VALUE}.")
   String id = "id";
 
+  @Option(
+      names = "--generate-ids",
+      description =
+          "Derive each row's id from its content, for a file without an id column. A row gets the"
+              + " same id in every import, and identical rows of a file get different ids.")
+  boolean generatesIds;
+
+  @Option(
+      names = "--id-prefix",
+      paramLabel = "TEXT",
+      description = "Start of the generated ids. It keeps identical rows of different files apart.")
+  String idPrefix = "";
+
   @Option(names = "--keep-id", description = "Also use the id column as a field.")
   boolean keepId;
 
@@ -37,7 +60,7 @@ public final class ImportOptions {
       paramLabel = "COLUMN",
       split = ",",
       description =
-          "CSV columns that contain numbers. Other cells are strings, unless the command's schema"
+          "Columns that contain numbers. Other CSV cells are strings, unless the command's schema"
               + " or a header such as credit:number gives their type.")
   List<String> numbers = new ArrayList<>();
 
@@ -45,22 +68,49 @@ public final class ImportOptions {
       names = "--boolean",
       paramLabel = "COLUMN",
       split = ",",
-      description = "CSV columns that contain true or false, yes or no, or 1 or 0.")
+      description = "Columns that contain true or false, yes or no, or 1 or 0.")
   List<String> booleans = new ArrayList<>();
 
   @Option(
       names = "--json",
       paramLabel = "COLUMN",
       split = ",",
-      description = "CSV columns that contain JSON values.")
+      description = "Columns that contain JSON values.")
   List<String> jsonValues = new ArrayList<>();
 
   @Option(
       names = "--text",
       paramLabel = "COLUMN",
       split = ",",
-      description = "CSV columns that contain strings, whatever they look like.")
+      description = "Columns that contain strings, whatever they look like.")
   List<String> texts = new ArrayList<>();
+
+  @Option(
+      names = "--date",
+      paramLabel = "COLUMN",
+      split = ",",
+      description = "Columns that contain dates, with or without a time. They become ISO 8601.")
+  List<String> dates = new ArrayList<>();
+
+  @Option(
+      names = "--date-order",
+      paramLabel = "ORDER",
+      description =
+          "Order of day, month and year: dmy, mdy or ymd. Default: detected from the dates.")
+  @Nullable DateOrder dateOrder;
+
+  @Option(
+      names = "--time-zone",
+      paramLabel = "ZONE",
+      description =
+          "Zone of the dates that have a time but no offset, such as Europe/Berlin or UTC."
+              + " Default: they stay without an offset.")
+  @Nullable ZoneId timeZone;
+
+  @Option(
+      names = "--flat",
+      description = "Keep the dots in column names. Default: address.city is a nested field.")
+  boolean isFlat;
 
   @Option(
       names = "--rename",
@@ -74,8 +124,24 @@ public final class ImportOptions {
   @Option(
       names = "--format",
       paramLabel = "FORMAT",
-      description = "csv or jsonl. Default: detected from the file's name or content.")
-  @Nullable FileFormat format;
+      description =
+          "csv, xlsx, json or jsonl; the last two are synonyms. Default: detected from the file's name or content.")
+  @Nullable Format format;
+
+  @Option(
+      names = "--sheet",
+      paramLabel = "NAME",
+      description =
+          "Sheet of a workbook; #N is sheet number N. Default: the first visible sheet that has the"
+              + " id column.")
+  @Nullable String sheet;
+
+  @Option(
+      names = "--array",
+      paramLabel = "FIELD",
+      description =
+          "Field with the rows, if a JSON file is an object. Default: its only array of objects.")
+  @Nullable String array;
 
   @Option(
       names = "--encoding",
@@ -100,13 +166,13 @@ public final class ImportOptions {
   @Option(
       names = "--header-line",
       paramLabel = "N",
-      description = "Line of the CSV header. Default: the first line that has the id column.")
+      description = "Line or row of the header. Default: the first line that has the id column.")
   @Nullable Integer headerLine;
 
   @Option(
       names = "--footer-rows",
       paramLabel = "N",
-      description = "Number of CSV rows to omit at the end, such as totals. At most 20.")
+      description = "Number of rows of a table to omit at the end, such as totals. At most 20.")
   @Nullable Integer footerRows;
 
   @Option(
@@ -163,6 +229,15 @@ public final class ImportOptions {
     }
     if (delimiter != null && !delimiter.matches("tab|\\\\t|[^\"\\r\\n\\x{10000}-\\x{10FFFF}]")) {
       return Optional.of("--delimiter must be one character other than a quote, or the word tab");
+    }
+    if (generatesIds && (keepId || !id.equals("id"))) {
+      return Optional.of("--generate-ids cannot be combined with --id or --keep-id");
+    }
+    if (!generatesIds && !idPrefix.isEmpty()) {
+      return Optional.of("--id-prefix requires --generate-ids");
+    }
+    if (dateOrder != null && dates.isEmpty()) {
+      return Optional.of("--date-order requires --date");
     }
     return Optional.empty();
   }

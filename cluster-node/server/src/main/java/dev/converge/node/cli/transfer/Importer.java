@@ -3,9 +3,11 @@ package dev.converge.node.cli.transfer;
 import static dev.converge.node.cli.transfer.Terminal.number;
 
 import dev.converge.node.cli.transfer.ProgressFile.Progress;
+import dev.converge.node.cli.transfer.format.FormatException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Imports a file: checks it, decides where to start, and reports the result. */
@@ -18,18 +20,19 @@ public final class Importer {
   private final ImportOptions options;
   private final InputFile file;
   private final TargetType type;
-  private final RowSource source;
   private final Survey survey;
   private final ProgressFile progressFile;
   private final RejectsFile rejects;
 
-  private Importer(Endpoint endpoint, Path path, ImportOptions options) throws IOException {
+  private Importer(
+      Endpoint endpoint, InputFile file, TargetType type, RowSource source, ImportOptions options)
+      throws IOException {
+    Path path = file.path();
     this.endpoint = endpoint;
     this.terminal = endpoint.terminal();
     this.options = options;
-    this.type = new TargetType(endpoint.type(), endpoint.description(), options.command);
-    this.file = InputFile.of(path, options.encoding, terminal::notice);
-    this.source = RowSource.of(file, options, type, terminal::notice);
+    this.type = type;
+    this.file = file;
     this.survey = Survey.of(source, type, options, terminal);
     this.progressFile = new ProgressFile(orBeside(options.progress, path, ".progress"));
     this.rejects =
@@ -48,10 +51,17 @@ public final class Importer {
    */
   public static boolean run(Endpoint endpoint, Path path, ImportOptions options)
       throws IOException {
-    Importer importer = new Importer(endpoint, path, options);
-    importer.announceSideEffects();
-    importer.survey.repeated().examples().forEach(importer.terminal::notice);
-    return options.dryRun ? importer.preview() : importer.write();
+    Consumer<String> notices = endpoint.terminal()::notice;
+    TargetType type = new TargetType(endpoint.type(), endpoint.description(), options.command);
+    InputFile file = InputFile.of(path, options.encoding, notices);
+    try (RowSource source = RowSource.of(file, options, type, notices)) {
+      Importer importer = new Importer(endpoint, file, type, source, options);
+      importer.announceSideEffects();
+      importer.survey.repeated().examples().forEach(notices);
+      return options.dryRun ? importer.preview() : importer.write();
+    } catch (FormatException e) {
+      throw new TransferException(String.valueOf(e.getMessage()), e);
+    }
   }
 
   private void announceSideEffects() {
@@ -142,7 +152,7 @@ public final class Importer {
     if (survey.repeated().rows() > 0) {
       terminal.notice(
           ("Warning: rows that overwrite an earlier row: " + number(survey.repeated().rows()) + ".")
-              + " To keep all rows, choose a column with unique values with --id.");
+              + " To keep all rows, choose a column with unique values with --id, or pass --generate-ids.");
     }
   }
 

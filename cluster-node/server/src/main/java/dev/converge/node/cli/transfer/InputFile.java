@@ -1,9 +1,11 @@
 package dev.converge.node.cli.transfer;
 
+import static dev.converge.node.cli.transfer.TransferException.quoted;
 import static java.nio.charset.StandardCharsets.UTF_16BE;
 import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.converge.node.cli.transfer.format.Workbook;
 import java.io.BufferedInputStream;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -20,7 +22,7 @@ import java.util.function.Consumer;
 import java.util.zip.GZIPInputStream;
 import org.jspecify.annotations.Nullable;
 
-/** A text file, possibly compressed, whose encoding is known and valid throughout. */
+/** A workbook, or a text file, possibly compressed, whose encoding is valid throughout. */
 final class InputFile {
   private static final Charset WINDOWS_1252 = Charset.forName("windows-1252");
   private static final int BYTE_ORDER_MARK = 0xFEFF;
@@ -49,6 +51,9 @@ final class InputFile {
               : path + " not found.");
     }
     String stamp = stamp(path);
+    if (Workbook.isWorkbook(path)) {
+      return new InputFile(path, UTF_8, stamp);
+    }
     Charset known = encoding == null ? marked(path) : encoding;
     Charset first = known == null ? UTF_8 : known;
     if (isValid(path, first)) {
@@ -62,8 +67,29 @@ final class InputFile {
     }
     notices.accept(
         ("Reading " + path + " as windows-1252, because line " + damage.line())
-            + " is not UTF-8. Use --encoding for another encoding.");
+            + (" is not UTF-8. Its bytes fit other encodings too: if "
+                + quoted(firstAccented(path)))
+            + " is misspelled, pass --encoding, such as windows-1250 or MacRoman.");
     return new InputFile(path, WINDOWS_1252, stamp);
+  }
+
+  /** Returns the first word outside ASCII, by which a reader can tell a wrong encoding. */
+  private static String firstAccented(Path path) throws IOException {
+    StringBuilder word = new StringBuilder();
+    boolean isFound = false;
+    try (Reader reader = new BufferedReader(strict(path, WINDOWS_1252))) {
+      for (int c = reader.read(); c >= 0; c = reader.read()) {
+        if ((c >= 0x80 || Character.isLetter(c)) && word.length() < 40) {
+          word.append((char) c);
+        } else if (isFound) {
+          break;
+        } else {
+          word.setLength(0);
+        }
+        isFound |= c >= 0x80;
+      }
+    }
+    return word.toString();
   }
 
   Path path() {
@@ -117,7 +143,7 @@ final class InputFile {
     }
     String hex = HexFormat.of().formatHex(head);
     if (hex.startsWith("504b0304") || hex.startsWith("d0cf11e0")) {
-      throw new TransferException(path + " is a workbook or an archive. Save the sheet as CSV.");
+      throw new TransferException(path + " is a compressed workbook or archive. Unpack it.");
     }
     if (hex.startsWith("efbbbf")) {
       return UTF_8;

@@ -3,39 +3,32 @@ package dev.converge.node.cli.transfer;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.node.json.Json;
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The rows of a JSON Lines file. Values are imported exactly, except as {@link DatabaseDumps} says.
- */
+/** The rows of a JSON file. Values are imported exactly, except as {@link DatabaseDumps} says. */
 final class JsonRows implements RowSource {
-  private final InputFile file;
+  private final JsonRecords records;
   private final ImportOptions options;
   private final TargetType type;
   private final Consumer<String> notices;
 
-  /** The file is read twice, and many rows can have the same cause. */
-  private final Set<String> given = new HashSet<>();
-
   /** Of the rows that have an {@code _id}, the field that the first one takes its id from. */
   private @Nullable String firstIdField;
 
-  JsonRows(InputFile file, ImportOptions options, TargetType type, Consumer<String> notices) {
-    if (Stream.of(options.numbers, options.booleans, options.jsonValues, options.texts)
+  JsonRows(JsonRecords records, ImportOptions options, TargetType type, Consumer<String> notices) {
+    if (Stream.of(
+            options.numbers, options.booleans, options.jsonValues, options.texts, options.dates)
         .anyMatch(columns -> !columns.isEmpty())) {
       throw new TransferException(
-          "--number, --boolean, --json and --text apply only to CSV. In JSON Lines, each value"
+          "--number, --boolean, --json, --text and --date apply only to tables. In JSON, each value"
               + " keeps its type; remove these options.");
     }
-    this.file = file;
+    this.records = records;
     this.options = options;
     this.type = type;
     this.notices = notices;
@@ -43,51 +36,28 @@ final class JsonRows implements RowSource {
 
   @Override
   public void read(OriginConsumer consumer) throws IOException {
-    try (RowLimit limit = new RowLimit(file.open());
-        BufferedReader reader = new BufferedReader(limit)) {
-      boolean isInDump = false;
-      for (long line = 1; ; line++) {
-        limit.startRow(line);
-        String raw = reader.readLine();
-        if (raw == null && isInDump) {
-          throw new TransferException(
-              file.path() + " ends before CouchDB's list of rows does. Download it again.");
-        } else if (raw == null) {
-          return;
-        }
-        String text = Cells.strip(raw);
-        if (DatabaseDumps.COUCHDB_START.matcher(text).matches()
-            || (isInDump && text.startsWith("]"))) {
-          isInDump = !text.startsWith("]");
-          continue;
-        }
-        if (isInDump && text.endsWith(",")) {
-          text = text.substring(0, text.length() - 1);
-        }
-        if (DatabaseDumps.isDesignDocument(text)) {
-          notice("Ignoring CouchDB's design documents, whose ids start with _design/.");
-          continue;
-        }
-        if (text.equals("{")) {
-          throw new TransferException(
-              ("Line "
-                      + line
-                      + " of "
-                      + file.path()
-                      + " starts an object that spans several lines,")
-                  + " but JSON Lines has one object per line. Convert the file with: jq -c .");
-        }
-        if (!text.isEmpty() && !text.startsWith("//") && !Cells.isCodeFence(text)) {
-          consumer.accept(new Origin(line, List.of(text)));
-        }
-      }
+    records.read(consumer);
+  }
+
+  @Override
+  public byte[] content(Origin origin) {
+    try {
+      return ExactJson.sorted(object(origin));
+    } catch (InvalidRowException e) {
+      return new byte[0];
     }
   }
+
+  @Override
+  public void close() {}
 
   @Override
   public Row parse(Origin origin) throws InvalidRowException {
     ObjectNode row = object(origin);
     ObjectNode object = DatabaseDumps.plain(row);
+    if (options.generatesIds) {
+      return new Row(origin.id(), selected(object), false);
+    }
     // The id of a CouchDB row is its document's _id, even if that has a field named id.
     String idField = object != row && options.id.equals("id") ? "_id" : idField(object);
     JsonNode id = object.path(idField);
@@ -95,7 +65,7 @@ final class JsonRows implements RowSource {
       requireSameIdField(idField, origin);
     }
     if (object != row && object.has("_attachments")) {
-      notice("Attachments are not imported; the field _attachments only describes them.");
+      notices.accept("Attachments are not imported; the field _attachments only describes them.");
     }
     JsonNode state = object.path("state");
     if (object.size() == 2 && state instanceof ObjectNode fields && type.isExportedState(fields)) {
@@ -106,7 +76,7 @@ final class JsonRows implements RowSource {
       return new Row(Cells.id(id), selected(fields), true);
     }
     if (object.size() == 2 && state.isObject() && type.isDocument()) {
-      notice(
+      notices.accept(
           "Rows with only an id and a state become documents with the field 'state'. If the file is the export of another type, import it into that type.");
     }
     if (!options.keepId) {
@@ -119,14 +89,8 @@ final class JsonRows implements RowSource {
     firstIdField = firstIdField == null ? field : firstIdField;
     if (!field.equals(firstIdField)) {
       throw new TransferException(
-          "Line %d has its id in '%s', but earlier lines have it in '%s'. Pass --id _id."
-              .formatted(origin.line(), field, firstIdField));
-    }
-  }
-
-  private void notice(String text) {
-    if (given.add(text)) {
-      notices.accept(text);
+          "%s has its id in '%s', but earlier rows have it in '%s'. Pass --id _id."
+              .formatted(origin.capitalizedPlace(), field, firstIdField));
     }
   }
 
@@ -134,7 +98,7 @@ final class JsonRows implements RowSource {
     if (ExactJson.parse(origin.cells().get(0)) instanceof ObjectNode object) {
       return object.has(LINE) && object.has(REASON) ? object.remove(List.of(LINE, REASON)) : object;
     }
-    throw new InvalidRowException("the line is not a JSON object");
+    throw new InvalidRowException("the " + origin.unit() + " is not a JSON object");
   }
 
   private String idField(ObjectNode object) throws InvalidRowException {
@@ -152,7 +116,9 @@ final class JsonRows implements RowSource {
             .toList();
     if (similar.size() != 1) {
       throw new InvalidRowException(
-          "the field '" + options.id + "' is missing; name the id field with --id");
+          "the field '"
+              + options.id
+              + "' is missing; name the id field with --id, or pass --generate-ids");
     }
     return similar.get(0);
   }

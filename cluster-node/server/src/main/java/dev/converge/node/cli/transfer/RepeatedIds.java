@@ -25,6 +25,7 @@ final class RepeatedIds implements Closeable {
 
   private final Connection database;
   private final PreparedStatement insert;
+  private String unit = "line";
 
   /**
    * The result.
@@ -46,10 +47,11 @@ final class RepeatedIds implements Closeable {
     }
   }
 
-  void add(String id, long line) throws IOException {
+  void add(String id, Origin origin) throws IOException {
+    unit = origin.unit();
     try {
       insert.setString(1, id);
-      insert.setLong(2, line);
+      insert.setLong(2, origin.line());
       insert.addBatch(); // unlike executeUpdate, it does not query the generated keys
       insert.executeBatch();
     } catch (SQLException e) {
@@ -64,8 +66,14 @@ final class RepeatedIds implements Closeable {
         ResultSet rows = query.executeQuery(REPEATED)) {
       while (rows.next()) {
         examples.add(
-            "Line %s overwrites line %s: both have the id %s."
-                .formatted(rows.getLong(3), rows.getLong(2), quoted(rows.getString(1))));
+            "%S%s %s overwrites %s %s: both have the id %s."
+                .formatted(
+                    unit.charAt(0),
+                    unit.substring(1),
+                    rows.getLong(3),
+                    unit,
+                    rows.getLong(2),
+                    quoted(rows.getString(1))));
         count = rows.getLong(4);
       }
     } catch (SQLException e) {
@@ -83,7 +91,7 @@ final class RepeatedIds implements Closeable {
     }
   }
 
-  private static IOException failure(SQLException cause) {
+  static IOException failure(SQLException cause) {
     return new IOException(
         "cannot compare the ids in a temporary file (" + cause.getMessage() + ")", cause);
   }

@@ -1,12 +1,17 @@
 package dev.converge.node.cli.transfer;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.converge.node.cli.transfer.ImportOptions.Format;
+import dev.converge.node.cli.transfer.format.Workbook;
 import java.io.BufferedReader;
+import java.io.Closeable;
 import java.io.IOException;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /** The rows of a file. They can be read repeatedly. */
-interface RowSource {
+interface RowSource extends Closeable {
   /** The fields that a rejects file adds to each row. An import ignores them. */
   String LINE = "_line";
 
@@ -29,6 +34,9 @@ interface RowSource {
 
   Row parse(Origin origin) throws InvalidRowException;
 
+  /** Returns what a generated id derives from. No option and no order of columns changes it. */
+  byte[] content(Origin origin);
+
   /** Returns the extension of a rejects file, with its dot. */
   String extension();
 
@@ -42,6 +50,27 @@ interface RowSource {
   static RowSource of(
       InputFile file, ImportOptions options, TargetType type, Consumer<String> notices)
       throws IOException {
+    Set<String> given = new HashSet<>();
+    // The file is read several times, and many rows can have the same cause.
+    Consumer<String> once =
+        notice -> {
+          if (given.add(notice)) {
+            notices.accept(notice);
+          }
+        };
+    RowSource source = open(file, options, type, once);
+    return options.generatesIds ? new GeneratedIds(source, options.idPrefix) : source;
+  }
+
+  private static RowSource open(
+      InputFile file, ImportOptions options, TargetType type, Consumer<String> notices)
+      throws IOException {
+    if (options.format == Format.XLSX || Workbook.isWorkbook(file.path())) {
+      return CsvRows.of(SheetTable.open(file.path(), options, notices), options, type, notices);
+    }
+    if (options.sheet != null) {
+      throw new TransferException(file.path() + " is not a workbook. Remove --sheet.");
+    }
     int first;
     try (BufferedReader reader = file.open()) {
       first = reader.read();
@@ -49,28 +78,21 @@ interface RowSource {
         first = reader.read();
       }
     }
-    FileFormat format = options.format;
-    if (format == null) {
-      format =
-          FileFormat.ofName(file.path())
-              .orElse(first == '{' || first == '[' ? FileFormat.JSONL : FileFormat.CSV);
-    }
+    boolean isCsv =
+        options.format == null
+            ? FileFormat.ofName(file.path())
+                .map(FileFormat.CSV::equals)
+                .orElse(first != '{' && first != '[')
+            : options.format == Format.CSV;
     if (first < 0) {
       // The export of a type without entities is empty in JSON Lines, but has a header in CSV.
-      if (format == FileFormat.CSV) {
+      if (isCsv) {
         throw new TransferException(file.path() + " is empty; a CSV file needs a header.");
       }
       notices.accept(file.path() + " is empty.");
     }
-    if (format == FileFormat.CSV) {
-      return CsvRows.of(file, options, type, notices);
-    }
-    if (first == '[') {
-      throw new TransferException(
-          file.path()
-              + " contains a JSON array, but JSON Lines has one object per line. Convert it with:"
-              + " jq -c '.[]'");
-    }
-    return new JsonRows(file, options, type, notices);
+    return isCsv
+        ? CsvRows.of(new Table.Csv(file, CsvHeader.find(file, options)), options, type, notices)
+        : new JsonRows(JsonRecords.of(file, options, notices), options, type, notices);
   }
 }

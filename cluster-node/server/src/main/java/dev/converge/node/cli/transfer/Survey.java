@@ -101,14 +101,14 @@ record Survey(
         show(problems, step, problem);
       } else {
         isAllStates &= step.isState();
-        if (type.overwrites(step)) {
-          ids.add(step.id(), step.origin().line());
+        if (type.overwrites(step) && step.origin().id().isEmpty()) {
+          ids.add(step.id(), step.origin());
         }
         if (commands.size() < SHOWN) {
           show(commands, step, step.id() + " " + step.body());
         }
       }
-      terminal.count("Checking line", step.origin().line());
+      terminal.count("Checking " + step.origin().unit(), step.origin().line());
     }
   }
 
@@ -116,7 +116,7 @@ record Survey(
     if (lines.size() < SHOWN) {
       String shown =
           text.length() > SHOWN_CHARACTERS ? text.substring(0, SHOWN_CHARACTERS) + "..." : text;
-      lines.add("line " + step.origin().line() + ": " + shown);
+      lines.add(step.origin().place() + ": " + shown);
     }
   }
 
@@ -129,7 +129,7 @@ record Survey(
     return Base64.getUrlEncoder().encodeToString(Arrays.copyOf(hash, bytes));
   }
 
-  private static MessageDigest sha256() {
+  static MessageDigest sha256() {
     try {
       return MessageDigest.getInstance("SHA-256");
     } catch (NoSuchAlgorithmException e) {

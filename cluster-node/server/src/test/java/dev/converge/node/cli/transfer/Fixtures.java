@@ -61,18 +61,19 @@ final class Fixtures {
     TargetType type = new TargetType(hosted.type().name(), description(hosted), options.command);
     List<String> notices = new ArrayList<>();
     InputFile input = InputFile.of(file, options.encoding, notices::add);
-    RowSource source = RowSource.of(input, options, type, notices::add);
-    List<String> steps = new ArrayList<>();
-    Step.readAll(
-        source,
-        type,
-        step ->
-            steps.add(
-                step.problem() == null
-                    ? step.id() + " " + step.body()
-                    : "line " + step.origin().line() + ": " + step.problem()));
-    Survey survey = Survey.of(source, type, options, terminal(new StringWriter(), false));
-    return new Reading(steps, survey, notices);
+    try (RowSource source = RowSource.of(input, options, type, notices::add)) {
+      List<String> steps = new ArrayList<>();
+      Step.readAll(
+          source,
+          type,
+          step ->
+              steps.add(
+                  step.problem() == null
+                      ? step.id() + " " + step.body()
+                      : "line " + step.origin().line() + ": " + step.problem()));
+      Survey survey = Survey.of(source, type, options, terminal(new StringWriter(), false));
+      return new Reading(steps, survey, notices);
+    }
   }
 
   /** Returns JSON that is written with apostrophes in place of quotes. */

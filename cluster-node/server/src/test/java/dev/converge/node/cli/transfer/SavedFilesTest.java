@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.converge.node.cli.transfer.Fixtures.Reading;
+import dev.converge.node.cli.transfer.format.DecimalMark;
 import dev.converge.node.entity.CartType;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -154,8 +155,6 @@ class SavedFilesTest {
     assertStops(csv(" \n"), "is empty");
     byte[] cyrillic = "id,n\nИванов,1\n".getBytes(Charset.forName("windows-1251"));
     assertStops(file("other.csv", cyrillic), "Line 2", "--encoding");
-    assertStops(file("book.xlsx", new byte[] {'P', 'K', 3, 4}), "as CSV");
-    assertStops(file("array.json", "[{}]".getBytes(UTF_8)), "JSON array");
   }
 
   @Test
@@ -232,8 +231,7 @@ class SavedFilesTest {
         .singleElement()
         .asString()
         .contains("include_docs=true");
-    assertThatThrownBy(() -> Fixtures.read(NOTE, jsonLines(start + row + "]}")))
-        .hasMessageContaining("jq -c '.rows[]'");
+    assertThat(Fixtures.read(NOTE, jsonLines(start + row + "]}")).steps()).hasSize(1);
     assertThatThrownBy(() -> Fixtures.read(NOTE, jsonLines(start, row + ",", row)))
         .hasMessageContaining("ends before");
   }

@@ -1,11 +1,11 @@
-package dev.converge.node.cli.transfer;
+package dev.converge.node.cli.transfer.format;
 
 import java.math.BigDecimal;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** The two ways to write a decimal number, each with the other mark between thousands. */
-enum DecimalMark {
+public enum DecimalMark {
   POINT('.', ','),
   COMMA(',', '.');
 
@@ -23,7 +23,7 @@ enum DecimalMark {
   }
 
   /** Returns the number, or null if the cell is not a number with this decimal mark. */
-  @Nullable BigDecimal parse(String cell) {
+  public @Nullable BigDecimal parse(String cell) {
     if (cell.length() > MAX_LENGTH) {
       return null;
     }

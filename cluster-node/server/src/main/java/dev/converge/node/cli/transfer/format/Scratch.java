@@ -1,22 +1,24 @@
-package dev.converge.node.cli.transfer;
+package dev.converge.node.cli.transfer.format;
 
 import java.io.Closeable;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.StandardOpenOption;
 
 /**
- * A temporary file that is written and then read once. On Unix it has no name while it is open, so
- * a killed command leaves no data behind.
+ * A temporary file that is written and then read. On Unix it has no name while it is open, so a
+ * killed command leaves no data behind.
  */
-final class Scratch implements Closeable {
+public final class Scratch implements Closeable {
   private final FileChannel channel;
 
-  Scratch() throws IOException {
+  public Scratch() throws IOException {
     this.channel =
         FileChannel.open(
             Files.createTempFile("converge-", ".tmp"),
@@ -26,13 +28,23 @@ final class Scratch implements Closeable {
   }
 
   /** Returns an unbuffered stream that appends. Closing it deletes the file. */
-  OutputStream output() {
+  public OutputStream output() {
     return Channels.newOutputStream(channel);
   }
 
   /** Returns an unbuffered stream from the start. Closing it deletes the file. */
-  InputStream input() throws IOException {
+  public InputStream input() throws IOException {
     return Channels.newInputStream(channel.position(0));
+  }
+
+  byte[] read(long position, int length) throws IOException {
+    ByteBuffer bytes = ByteBuffer.allocate(length);
+    while (bytes.hasRemaining()) {
+      if (channel.read(bytes, position + bytes.position()) < 0) {
+        throw new EOFException("a temporary file is incomplete");
+      }
+    }
+    return bytes.array();
   }
 
   @Override
