@@ -113,6 +113,15 @@ class MemberOverHttpTest {
   }
 
   @Test
+  void aUserCannotRestoreAState() throws Exception {
+    String batch = "{'commands':[{'id':'restored','state':{'fields':{'team':'restoring'}}}]}";
+    JsonNode result =
+        node.post(node.member("rea", "restoring", "write"), JOBS, batch).at("/results/0");
+    assertThat(result.path("status").asInt()).isEqualTo(403);
+    assertThat(result.path("detail").asText()).contains("cannot restore states");
+  }
+
+  @Test
   void aReaderGetsTheRealReasonOfARejection() throws Exception {
     String cem = node.member("cem", "reasons", "write");
     node.put(cem, "job/reasons", "'team':'reasons'", "Idempotency-Key", "r");

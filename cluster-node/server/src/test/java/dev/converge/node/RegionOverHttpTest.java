@@ -68,6 +68,7 @@ class RegionOverHttpTest {
             Token.of(new Principal("scoped", Role.WRITE, own, Optional.empty()), SCOPED).line()));
     region =
         new TestRegion(directory, "eu", 4)
+            .building(node -> node.serve(Stock.TYPE))
             .settings(
                 """
                 converge {
@@ -412,5 +413,14 @@ class RegionOverHttpTest {
     assertThat(send(1, SCOPED, "/v1/batch", body.formatted(id, id + "/b")).statusCode())
         .isEqualTo(403);
     assertThat(ok("/v1/entities/counter/" + id, "").body()).contains("\"value\":1");
+  }
+
+  @Test
+  void a_state_is_restored_at_the_host_of_its_entity() {
+    String id = region.idAt(2, "restored");
+    String batch = "{'commands':[{'id':'" + id + "','state':{'pieces':7,'tags':[],'weight':0}}]}";
+    assertThat(ok("/v1/entities/stock", batch, "Prefer", "outcomes").body()).contains("created");
+    assertThat(ok("/v1/entities/stock", batch, "Prefer", "outcomes").body()).contains("unchanged");
+    assertThat(ok("/v1/entities/stock/" + id, "").body()).contains("\"pieces\":7");
   }
 }

@@ -50,6 +50,17 @@ public abstract class ReplicatedEntity<C, E, S> {
         "entity type '" + conflict.type() + "' does not support manual conflict resolution");
   }
 
+  /**
+   * Returns the events that give this entity an exported state, for {@code converge import}. One
+   * event that holds the state is enough, unless the entity {@linkplain #commutes commutes}. The
+   * node stores the events only if they lead to {@code exported}, and does not call this method if
+   * the entity has that state already. The default implementation rejects the import.
+   */
+  public Effect<E> onRestore(S state, S exported) {
+    return Effect.refuse(
+        "the entity type does not restore states; override ReplicatedEntity.onRestore");
+  }
+
   /** Returns the state after {@code event}. Must be a pure function. */
   public abstract S onEvent(S state, E event, EventContext context);
 

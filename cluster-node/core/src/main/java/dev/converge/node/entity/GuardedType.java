@@ -58,6 +58,11 @@ public final class GuardedType<C, E, S> implements HostedType<C, E, S> {
   }
 
   @Override
+  public S parseState(JsonNode state) {
+    return parsed("parsing a state", () -> served.parseState(state));
+  }
+
+  @Override
   public List<String> commands() {
     return rendered("listing the commands", served::commands).stream()
         .filter(name -> !isInternal(name))

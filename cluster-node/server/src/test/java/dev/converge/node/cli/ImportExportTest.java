@@ -9,7 +9,9 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.client.ConvergeClient;
 import dev.converge.engine.fold.EventContext;
 import dev.converge.node.ConvergeNode;
+import dev.converge.node.Stock;
 import dev.converge.node.cli.local.FreePorts;
+import dev.converge.node.cli.transfer.Workbooks;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.DocumentTypeConfig;
 import dev.converge.node.config.NodeConfig.OnCreateCreate;
@@ -32,6 +34,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -93,6 +96,7 @@ class ImportExportTest {
     node =
         ConvergeNode.builder(config)
             .serve(ACCOUNT.withFinalHook(event -> CompletableFuture.completedFuture("done")))
+            .serve(Stock.TYPE)
             .start();
     url = "http://127.0.0.1:" + port;
     client = ConvergeClient.of(URI.create(url));
@@ -394,7 +398,104 @@ class ImportExportTest {
     assertRoundTrip("account", List.of("{'owner':'007','balance':-5}"), "--command", "restore");
     assertThat(run("import", "account", folder.resolve("account.jsonl").toString()))
         .startsWith("1 ")
-        .contains("has hooks", "--command with one of: restore");
+        .contains("has hooks", "--command with one of: restore", "onRestore");
+  }
+
+  @Test
+  void the_export_of_a_custom_type_is_restored_without_a_command() throws IOException {
+    String shelf =
+        "{'pieces':7,'tags':['b','007','a'],'counted':'2027-01-01T10:00:00Z','weight':0.1}";
+    String row = ("{'id':'moved','state':" + shelf + "}").replace('\'', '"');
+    assertThat(run("import", "stock", write("stock.jsonl", row)))
+        .startsWith("0 ")
+        .contains("Created: 1");
+    JsonNode exported = state("stock", "moved");
+    assertThat(exported.path("tags")).hasSize(3);
+    for (String extension : List.of("jsonl", "csv")) {
+      String file = export("stock", "moved", extension).toString();
+      assertThat(run("import", "stock", file)).startsWith("0 ").contains("unchanged: 1");
+      assertThat(run("run", "stock", "moved", "received", "pieces:=5")).contains("12");
+      assertThat(run("import", "stock", file)).startsWith("0 ").contains(" changed: 1");
+      assertThat(state("stock", "moved")).isEqualTo(exported);
+    }
+  }
+
+  @Test
+  void a_custom_state_that_would_not_be_restored_exactly_is_rejected() throws IOException {
+    String rows =
+        """
+        {"id":"odd-1","state":{"tags":[],"weight":0}}
+        {"id":"odd-2","state":{"pieces":1.5,"tags":[],"weight":0}}
+        {"id":"odd-3","state":{"pieces":1,"tags":[],"weight":0,"colour":"red"}}
+        {"id":"odd-4","state":{"pieces":-1,"tags":[],"weight":0}}
+        {"id":"odd-5","state":{"pieces":1,"tags":[],"weight":0}}
+        """;
+    String file = write("odd.jsonl", rows);
+    assertThat(run("import", "stock", file)).startsWith("1 ").contains("rows: 1, rejected: 4");
+    assertThat(Files.readAllLines(Path.of(file + ".rejected.jsonl")))
+        .satisfiesExactly(
+            line -> assertThat(line).contains("in the fields [pieces]"),
+            line -> assertThat(line).contains("in the fields [pieces]"),
+            line -> assertThat(line).contains("field 'colour' is unknown"),
+            line -> assertThat(line).contains("do not lead to the imported state"));
+    assertThat(Files.readAllLines(export("stock", "odd", "jsonl")))
+        .singleElement()
+        .asString()
+        .contains("odd-5");
+  }
+
+  @Test
+  void generated_ids_keep_identical_rows_and_do_not_duplicate_an_overlap() throws IOException {
+    String january = "Day;Amount\n31.01.2027;-3,50\n31.01.2027;-3,50\n";
+    String both = january.replace("Amount\n", "Amount\n01.02.2027;9,00\n");
+    String options = " --generate-ids --id-prefix bank/ --date day --number amount";
+    for (String file :
+        List.of(write("1.csv", january), write("1.csv", january), write("2.csv", both))) {
+      List<String> arguments = new ArrayList<>(List.of("import", "note", file));
+      arguments.addAll(List.of(options.strip().split(" ")));
+      assertThat(run(arguments.toArray(String[]::new))).startsWith("0 ");
+    }
+    assertThat(
+            run("list", "note", "--prefix", "bank/", "--states")
+                .lines()
+                .filter(line -> line.contains("bank/")))
+        .hasSize(3)
+        .filteredOn(line -> line.contains("2027-01-31") && line.contains("-3.5"))
+        .hasSize(2);
+  }
+
+  @Test
+  @Tag("full")
+  @Timeout(900)
+  void a_workbook_of_500_000_rows_imports_with_the_heap_of_one_of_50_000() throws Exception {
+    for (int rows : new int[] {50_000, 500_000}) {
+      Path file = Workbooks.distinct(folder.resolve(rows + ".xlsx"), "sheet-" + rows + "-", rows);
+      List<String> command =
+          new ArrayList<>(
+              List.of(
+                  Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                  "-Xmx32m",
+                  "-XX:+UseSerialGC",
+                  "-cp",
+                  System.getProperty("java.class.path"),
+                  Main.class.getName()));
+      command.addAll(List.of(withUrl("import", "note", file.toString())));
+      Path log = folder.resolve("import.log");
+      Process importer =
+          new ProcessBuilder(command)
+              .redirectErrorStream(true)
+              .redirectOutput(log.toFile())
+              .start();
+      try {
+        assertThat(importer.waitFor(800, TimeUnit.SECONDS)).isTrue();
+      } finally {
+        importer.destroyForcibly();
+      }
+      assertThat(Files.readString(log).replace(",", ""))
+          .contains("Imported rows: " + rows + " rejected: 0");
+      assertThat(state("note", "sheet-" + rows + "-" + rows).at("/fields/name").asText())
+          .isEqualTo("Customer number " + rows);
+    }
   }
 
   @Test

@@ -151,15 +151,8 @@ final class DerivedCommands<C> {
               .findContextualValueDeserializer(command.type(), null)
               .deserialize(parser, context);
     } catch (JsonMappingException e) {
-      String path =
-          e.getPath().stream()
-              .map(
-                  step ->
-                      step.getFieldName() == null
-                          ? String.valueOf(step.getIndex())
-                          : step.getFieldName())
-              .collect(Collectors.joining("."));
-      String what = "command '" + name + "' " + complaint(e);
+      String path = path(e);
+      String what = "command '" + name + "' " + complaint(e, mapper, schemas);
       throw path.isEmpty()
           ? new BadInputException(what)
           : new BadInputException("field '" + path + "' of " + what, path);
@@ -168,8 +161,16 @@ final class DerivedCommands<C> {
     }
   }
 
+  static String path(JsonMappingException e) {
+    return e.getPath().stream()
+        .map(
+            step ->
+                step.getFieldName() == null ? String.valueOf(step.getIndex()) : step.getFieldName())
+        .collect(Collectors.joining("."));
+  }
+
   /** Words the error for a client, who knows neither the Java classes nor Jackson. */
-  private String complaint(JsonMappingException e) {
+  static String complaint(JsonMappingException e, ObjectMapper mapper, DerivedSchemas schemas) {
     if (e instanceof ValueInstantiationException && e.getCause() != null) {
       return "is invalid: " + e.getCause().getMessage();
     } else if (e instanceof InvalidNullException) {

@@ -2,12 +2,14 @@ package dev.converge.node.entity;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.util.TokenBuffer;
+import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Fields;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.TypeCodecs.EntityClasses;
@@ -84,6 +86,26 @@ public class DerivedType<C, E, S> implements HostedType<C, E, S> {
   @Override
   public JsonNode state(S state) {
     return tree(states, classes.states(), state);
+  }
+
+  @Override
+  public S parseState(JsonNode state) {
+    String cause = "it is null";
+    try {
+      S parsed = states.readerFor(classes.states()).readValue(state);
+      if (parsed != null) {
+        return parsed;
+      }
+    } catch (IOException e) {
+      cause = e instanceof JsonMappingException wrong ? complaint(wrong) : e.toString();
+    }
+    throw new BadInputException("the state does not fit type '" + type.name() + "': " + cause);
+  }
+
+  private String complaint(JsonMappingException e) {
+    String path = DerivedCommands.path(e);
+    return (path.isEmpty() ? "it " : "field '" + path + "' ")
+        + DerivedCommands.complaint(e, states, new DerivedSchemas(states));
   }
 
   @Override

@@ -67,6 +67,19 @@ public interface HostedType<C, E, S> {
   /** Returns the JSON representation of a state. */
   JsonNode state(S state);
 
+  /**
+   * Parses a state in the format that {@link #state} returns. Only a type that {@linkplain
+   * dev.converge.pekko.ReplicatedEntity#onRestore restores exports} needs this.
+   *
+   * @throws BadInputException if the input is not a valid state of this type
+   */
+  default S parseState(JsonNode state) {
+    throw new BadInputException(
+        "entity type '"
+            + type().name()
+            + "' cannot read states from JSON; send commands, or implement HostedType.parseState");
+  }
+
   /** Returns the JSON representation of an event, as shown in a history. */
   JsonNode event(E event);
 

@@ -309,13 +309,18 @@ final class EntityWrites {
       Fields fields = Fields.of(where, node);
       String id = Call.checkNewKey("id", fields.text("id"));
       ScopeCheck.entity(call.who(), type.type().name(), id);
+      // A state needs no key, because restoring it again changes nothing.
+      boolean isState = fields.has("state") && !fields.has("body");
       Optional<OriginId> key =
-          fields.has("key")
+          fields.has("key") && !isState
               ? Optional.of(IdempotencyKey.parse("field 'key' of " + where, fields.text("key")))
               : Optional.empty();
-      JsonNode body = fields.any("body");
+      JsonNode body = fields.any(isState ? "state" : "body");
       fields.end();
-      C command = command(type, "'body' of " + where, body);
+      C command =
+          isState
+              ? ExportedStates.restoration(call, type, body)
+              : command(type, "'body' of " + where, body);
       RunOptions options =
           EntityLevels.named(type.type(), execution.options(), key, body, hasOwnKeys(call));
       written =

@@ -15,6 +15,7 @@ import dev.converge.node.store.StoreType;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.entity.ChangeReceiver;
 import java.util.List;
+import dev.converge.pekko.entity.command.Restoration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -57,6 +58,9 @@ public final class TypeRoutes {
               node.set("state", type.stateSchema());
               rules.schema(name).ifPresent(schema -> node.set("schema", schema));
               putSideEffects(node, type.type());
+              if (Restoration.isSupportedBy(type.type().factory().apply("example"))) {
+                node.put("restores", true);
+              }
             });
     StoreType.find(name)
         .ifPresent(

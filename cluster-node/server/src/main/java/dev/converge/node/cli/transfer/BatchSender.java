@@ -120,11 +120,11 @@ final class BatchSender {
       ObjectNode request = Json.object();
       ArrayNode commands = request.putArray("commands");
       for (Step step : steps) {
-        commands
-            .addObject()
-            .put("id", step.id())
-            .put("key", keys.apply(step))
-            .putRawValue("body", new RawValue(step.body()));
+        ObjectNode command = commands.addObject().put("id", step.id());
+        if (!step.isState()) {
+          command.put("key", keys.apply(step));
+        }
+        command.putRawValue(step.isState() ? "state" : "body", new RawValue(step.body()));
       }
       return request;
     }

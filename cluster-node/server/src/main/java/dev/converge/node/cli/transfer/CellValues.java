@@ -18,6 +18,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Converts the cells of one table to JSON, by the types of their columns or else their own. */
@@ -66,6 +67,12 @@ final class CellValues {
       if (kind == Kind.ERROR) {
         throw new InvalidRowException("the cell has " + cell);
       }
+      if (column.isUntyped()
+          && kind == Kind.TEXT
+          && origin.isOfSheet()
+          && !kinds.containsKey(column.heading().position())) {
+        announceText(column, cell);
+      }
       CellType type = typeOf(column, kind);
       return type == CellType.DATE
           ? Json.text(date(cell))
@@ -99,6 +106,26 @@ final class CellValues {
     return column.isUntyped() ? ownType(kind) : column.type();
   }
 
+  /** A sheet's other columns keep their types, so users expect that of this one too. */
+  private void announceText(Column column, String first) {
+    boolean isDate = Stream.of(DateOrder.values()).anyMatch(one -> one.parse(first) != null);
+    boolean isNumber =
+        !first.matches("0\\d+")
+            && Stream.of(DecimalMark.values()).anyMatch(one -> one.parse(first) != null);
+    if (isDate || isNumber) {
+      String name = quoted(column.heading().name());
+      notices.accept(
+          ("The column "
+                  + name
+                  + " is stored as text, such as "
+                  + quoted(first)
+                  + ". To convert it, pass ")
+              + ((isNumber && !isDate) ? "--number " : "--date ")
+              + name
+              + ".");
+    }
+  }
+
   private void announceKinds(Column column, Set<Kind> found) {
     String name = quoted(column.heading().name());
     if (found.contains(Kind.TEXT)) {
@@ -121,7 +148,12 @@ final class CellValues {
   private String date(String cell) throws InvalidRowException {
     Temporal date = order.parse(cell);
     if (date == null) {
-      throw new InvalidRowException(quoted(cell) + " is not a date such as 2027-01-31");
+      throw new InvalidRowException(
+          quoted(cell)
+              + " is not a date such as 2027-01-31"
+              + (cell.matches("\\d{5}([.,]\\d+)?")
+                  ? "; if it is a spreadsheet's day number, format the column as a date"
+                  : ""));
     }
     if (DateOrder.hasShortYear(cell)) {
       notices.accept("Years with two digits are read as 1950 to 2049.");

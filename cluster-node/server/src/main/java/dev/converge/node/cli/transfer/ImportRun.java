@@ -6,6 +6,8 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
 
 /** Sends the steps that remain after some progress, and records each completed batch. */
 final class ImportRun {
@@ -79,8 +81,12 @@ final class ImportRun {
   }
 
   private List<Result> send(List<Step> batch, Restorer restorer) throws IOException {
-    List<Step> states = new ArrayList<>(batch.stream().filter(Step::isState).toList());
-    List<Step> commands = batch.stream().filter(step -> !step.isState()).toList();
+    // The node restores the states of a custom type itself.
+    Map<Boolean, List<Step>> isRestoredHere =
+        batch.stream()
+            .collect(Collectors.partitioningBy(step -> step.isState() && !type.restoresStates()));
+    List<Step> states = new ArrayList<>(isRestoredHere.getOrDefault(true, List.of()));
+    List<Step> commands = isRestoredHere.getOrDefault(false, List.of());
     List<Result> results = new ArrayList<>();
     for (Result result : sender.send(commands, survey::key)) {
       // An export in CSV looks like any other table, and must bring deleted documents back too.

@@ -52,6 +52,10 @@ final class Origin {
     return Character.toUpperCase(unit.charAt(0)) + place().substring(1);
   }
 
+  boolean isOfSheet() {
+    return !kinds.isEmpty();
+  }
+
   Kind kind(int position) {
     return position < kinds.size() ? kinds.get(position) : Kind.TEXT;
   }

@@ -1,10 +1,11 @@
 package dev.converge.node.cli.transfer;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.node.json.Json;
 
 /** A command that a row results in. */
-record RowCommand(ObjectNode body, Order order) {
+record RowCommand(JsonNode body, Order order) {
   /** Which other commands to the same entity may run before or after this one. */
   enum Order {
     /** None: its position matters. */

@@ -62,6 +62,11 @@ final class TargetType {
     return builtIn == BuiltInType.DOCUMENT;
   }
 
+  /** Returns whether this is a custom type whose node turns a state into events. */
+  boolean restoresStates() {
+    return builtIn == null && description.path("restores").asBoolean();
+  }
+
   /** Returns whether importing a row a second time leaves the same state. */
   boolean isRepeatable() {
     return isDocument() && !"edit".equals(command);
@@ -96,16 +101,19 @@ final class TargetType {
           false,
           "The command '" + command + "' requires it; add it, or pass --rename COLUMN=FIELD.");
     }
+    if (restoresStates() && (!hasCommandColumn || stateFields().has(COMMAND))) {
+      return new Shape(stateFields(), List.of(), true, "");
+    }
     if (hasCommandColumn) {
       ObjectNode schemas = Json.object();
       names(description.path("commands")).forEach(each -> copy(properties(each), schemas));
       return new Shape(schemas, List.of(), false, "");
     }
     if (builtIn == null) {
-      return new Shape(Json.object(), List.of(COMMAND), false, "Add one, or " + commandRemedy());
+      return new Shape(Json.object(), List.of(COMMAND), false, "Add one, or " + customRemedy());
     }
     return new Shape(
-        description.path("state").path("properties"),
+        stateFields(),
         List.of(builtIn.mainField()),
         false,
         "Add it to import states, or " + commandRemedy());
@@ -131,6 +139,15 @@ final class TargetType {
       }
       return single(command, fields.put(COMMAND, command));
     }
+    if (restoresStates() && (row.isState() || !fields.has(COMMAND) || stateFields().has(COMMAND))) {
+      // An export has a state that is not an object in a field of this name.
+      boolean isWrapped =
+          !row.isState()
+              && fields.size() == 1
+              && fields.has("state")
+              && !stateFields().has("state");
+      return new RowCommand(isWrapped ? fields.path("state") : fields, Order.STATE);
+    }
     if (fields.has(COMMAND) && !row.isState()) {
       String own = fields.path(COMMAND).asText();
       if (!description.path("commands").has(own)) {
@@ -141,7 +158,7 @@ final class TargetType {
     }
     if (builtIn == null) {
       throw new InvalidRowException(
-          "the custom type '" + name + "' can be written only with commands; " + commandRemedy());
+          "the custom type '" + name + "' does not restore states; " + customRemedy());
     }
     if (!fields.has(builtIn.mainField())) {
       throw new InvalidRowException(
@@ -177,6 +194,15 @@ final class TargetType {
 
   private JsonNode properties(String commandName) {
     return description.path("commands").path(commandName).path("properties");
+  }
+
+  private JsonNode stateFields() {
+    return description.path("state").path("properties");
+  }
+
+  private String customRemedy() {
+    return commandRemedy()
+        + ". To import its export, override onRestore in the entity, which needs nodes of release 4";
   }
 
   private String commandRemedy() {

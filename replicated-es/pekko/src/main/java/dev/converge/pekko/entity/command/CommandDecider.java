@@ -106,9 +106,12 @@ public final class CommandDecider<C, E, S> {
     AuthorView.Context context =
         author == null ? AuthorView.Context.ALL : staleContexts.contextOf(command, author, request);
     RequestAuthor<S> by = null;
+    Restoration<S> restoration = Restoration.in(command);
     Effect<E> effect;
     try {
-      if (author != null && context.isStale()) {
+      if (restoration != null) {
+        effect = restoration.decide(live.entity(), live.state());
+      } else if (author != null && context.isStale()) {
         by = staleContexts.authorOf(request);
         effect = staleContexts.decide(command, author, by);
       } else if (onConflict != null) {
@@ -131,6 +134,10 @@ public final class CommandDecider<C, E, S> {
             ? PreparedEvents.of(
                 live, persist.events(), name, fields(request), stored, request.notAfter())
             : null;
+    if (restoration != null) {
+      restoration.requireReached(
+          events == null ? live.state() : events.preview(live), live.kind().type().name());
+    }
     if (check != null) {
       AccessChecks.checkEffect(live, check, events);
     }

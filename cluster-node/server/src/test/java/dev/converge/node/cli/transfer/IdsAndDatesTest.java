@@ -1,0 +1,124 @@
+package dev.converge.node.cli.transfer;
+
+import static dev.converge.node.cli.transfer.Fixtures.NOTE;
+import static dev.converge.node.cli.transfer.Fixtures.json;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tables such as a bank's, which have dates and no ids. */
+class IdsAndDatesTest {
+  private static final String BANK =
+      "date,payee,amount\n2027-01-31,Café Zoë,-3.5\n2027-01-31,Café Zoë,-3.5\n2027-02-01,Employer,1234.56\n";
+
+  @TempDir Path folder;
+
+  private List<String> steps(String content, String options) throws IOException {
+    return Fixtures.read(
+            NOTE, Files.writeString(folder.resolve("rows"), content), options.split(" ", -1))
+        .steps();
+  }
+
+  private List<String> ids(String content, String options) throws IOException {
+    return steps(content, "--generate-ids" + options).stream()
+        .map(step -> step.split(" ", 2)[0])
+        .toList();
+  }
+
+  /** Users store these ids, so no release may derive others. */
+  @Test
+  void generated_ids_depend_only_on_the_content_of_a_row() throws IOException {
+    List<String> ids =
+        List.of(
+            "12252b7812a429655f5672ae", "12252b7812a429655f5672ae-2", "987e5940ad54e71a11143b09");
+    assertThat(ids(BANK, "")).isEqualTo(ids);
+    assertThat(ids(BANK, " --number amount --date date --ignore payee")).isEqualTo(ids);
+    assertThat(ids("Account;DE12\nBalance;1,5\nPeriod;January\n\n" + BANK.replace(',', ';'), ""))
+        .isEqualTo(ids);
+    assertThat(ids(BANK.replace("amount\n", "amount\n2027-01-01,Rent,1\n"), ""))
+        .hasSize(4)
+        .containsAll(ids);
+    assertThat(ids(json("[{'a':1,'b':2},{'b':2,'a':1}]"), " --id-prefix p/"))
+        .containsExactly("p/43258cff783fe7036d8a4303", "p/43258cff783fe7036d8a4303-2");
+  }
+
+  @Test
+  void a_table_without_a_header_does_not_lose_its_first_row() throws IOException {
+    assertThatThrownBy(() -> ids(BANK.substring(BANK.indexOf('\n') + 1), ""))
+        .hasMessageContainingAll("Line 1", "'2027-01-31'", "--header-line");
+    assertThat(ids("name;2026;2027\nAda;1,5;2,5\nBob;1,5;\n", "")).hasSize(2);
+    assertThat(ids("name\nAda\nBob\n", "")).hasSize(2);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "31.01.2027|2027-01-31",
+        "1/31/2027|2027-01-31",
+        "31.01.27|2027-01-31",
+        "2027/2/1|2027-02-01",
+        "20270201|2027-02-01",
+        "1-Feb-27|2027-02-01",
+        "Monday, February 1st, 2027|2027-02-01",
+        "1. März 2027|2027-03-01",
+        "1/31/2027 12:05 AM|2027-01-31T00:05:00+01:00",
+        "2027-07-01 10:00:00.25|2027-07-01T10:00:00.25+02:00",
+        "2027-07-01T10:00+0530|2027-07-01T10:00:00+05:30",
+        "2027-07-01 10:00 UTC|2027-07-01T10:00:00Z"
+      })
+  void dates_become_iso_8601(String cell, String expected) throws IOException {
+    assertThat(steps("id;d\na;" + cell, "--date d --time-zone Europe/Berlin").get(0))
+        .endsWith(json("{'d':'" + expected + "'}}"));
+  }
+
+  @Test
+  void other_dates_or_an_option_decide_between_day_and_month() throws IOException {
+    String ambiguous = "id,d\na,01/02/2027\n";
+    assertThatThrownBy(() -> steps(ambiguous, "--date d"))
+        .hasMessageContainingAll(
+            "'01/02/2027' on line 2", "2027-02-01 or 2027-01-02", "--date-order mdy");
+    assertThatThrownBy(() -> steps("id,d\na,27/02/01", "--date d")).hasMessageContaining("ymd");
+    assertThat(steps(ambiguous, "--date d --date-order mdy").get(0)).contains("2027-01-02");
+    assertThat(steps(ambiguous + "b,13/02/2027", "--date d").get(0)).contains("2027-02-01");
+    assertThatThrownBy(() -> steps(ambiguous + "b,13/02/2027\nc,02/13/2027", "--date d"))
+        .hasMessageContainingAll("line 3", "line 4", "--date-order");
+    assertThat(steps(ambiguous, "--text d").get(0)).contains("01/02/2027");
+  }
+
+  @Test
+  void a_date_that_does_not_exist_or_occurs_twice_is_rejected() throws IOException {
+    assertThat(
+            steps(
+                "id,d\na,30.02.2027\nb,46418\nc,2027-10-31 02:30",
+                "--date d --time-zone Europe/Berlin"))
+        .satisfiesExactly(
+            step -> assertThat(step).contains("is not a date"),
+            step -> assertThat(step).contains("format the column as a date"),
+            step -> assertThat(step).contains("clock change"));
+  }
+
+  @Test
+  void a_guessed_encoding_is_announced_with_a_word_to_check() throws IOException {
+    byte[] polish = "id,city\na,Gdańsk\n".getBytes(Charset.forName("windows-1250"));
+    assertThat(Fixtures.read(NOTE, Files.write(folder.resolve("pl.csv"), polish)).notices())
+        .singleElement()
+        .asString()
+        .contains("line 2", "'Gdañsk'", "--encoding");
+  }
+
+  @Test
+  void flat_keeps_the_dots_of_all_names() throws IOException {
+    assertThat(steps("id,a.b\nx,1", "--flat --command patch").get(0))
+        .endsWith(json("{'a.b':'1'}}"));
+  }
+}
