@@ -48,6 +48,21 @@ final class HeaderSearch {
         .anyMatch(i -> Heading.parse(i, row.cells().get(i)).mayBeId(options.id));
   }
 
+  /**
+   * Returns whether a row that is merged with the header belongs to it. A note beside the table may
+   * be merged across rows of data too.
+   */
+  static boolean continues(Origin header, Origin next, ImportOptions options) {
+    return options.generatesIds
+        ? firstValue(header).equals(firstValue(next))
+            && next.cells().stream().noneMatch(VALUE.asMatchPredicate())
+        : hasId(next, options);
+  }
+
+  private static String firstValue(Origin row) {
+    return row.cells().stream().filter(cell -> !cell.isEmpty()).findFirst().orElse("");
+  }
+
   /** Stops if a skipped row may be the real header, above a row that happens to contain "ID". */
   static void requireTitles(List<Origin> skipped, Origin header, String file, String id) {
     for (Origin row : skipped) {

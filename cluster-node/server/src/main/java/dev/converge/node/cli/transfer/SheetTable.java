@@ -35,7 +35,8 @@ record SheetTable(Workbook book, Sheet sheet, CsvHeader header) implements Table
       // Below a cell that spans several columns, the lower row has their names.
       while (options.headerLine == null
           && index + 1 < head.size()
-          && head.get(index + 1).isContinued()) {
+          && head.get(index + 1).isContinued()
+          && HeaderSearch.continues(rows.get(index), rows.get(index + 1), options)) {
         index++;
       }
       Sheet.Row names = head.get(index);

@@ -130,6 +130,14 @@ class WorkbookImportTest {
   }
 
   @Test
+  void a_note_that_is_merged_beside_the_header_hides_no_rows() throws IOException {
+    Stream<String> rows = Stream.of(row("id", "n", "Read me"), row("a", "x"), row("b", "y"));
+    Path file = book(rows, Stream.of(), "", "<mergeCells><mergeCell ref='C1:C3'/></mergeCells>");
+    assertThat(Fixtures.read(NOTE, file).steps()).hasSize(2);
+    assertThat(Fixtures.read(NOTE, file, "--generate-ids").steps()).hasSize(2);
+  }
+
+  @Test
   void doubtful_tables_stop_the_import() throws IOException {
     assertStops(book(row("id"), row("<c><v>4.11111111111111E+18</v></c>")), "row 2", "15 digits");
     assertStops(book(row("code", "name"), row("ID", "Indonesia")), "Row 1", "--id");

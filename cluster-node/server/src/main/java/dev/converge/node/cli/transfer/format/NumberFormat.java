@@ -27,7 +27,8 @@ record NumberFormat(Meaning meaning, String digits) {
   private static final Pattern INTEGER = Pattern.compile("-?\\d+");
   private static final Pattern ELAPSED = Pattern.compile("\\[(h+|m+|s+)]");
   private static final Pattern LITERAL = Pattern.compile("\"[^\"]*\"|[\\\\_*].");
-  private static final Pattern NO_DATE_PART = Pattern.compile("\\[[^]]*]|general|am/pm|a/p");
+  private static final Pattern NO_DATE_PART =
+      Pattern.compile("\\[[^]]*]|general|standard|am/pm|a/p");
 
   enum Meaning {
     NUMBER,
@@ -68,7 +69,7 @@ record NumberFormat(Meaning meaning, String digits) {
       }
     }
     String digits = code.replaceAll("\\[[^]]*]|[\\\\\"]|;@$", "");
-    if (digits.equals("@") || digits.matches("[(]?00[0 ()/-]*0")) {
+    if (digits.equals("@") || digits.matches("[(]?00(?:[0 ()/-]*0)?")) {
       return new NumberFormat(Meaning.CODE, digits.replace("@", ""));
     }
     return GENERAL;

@@ -7,13 +7,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipException;
 import java.util.zip.ZipFile;
+import org.jspecify.annotations.Nullable;
 
 /** A workbook in the format {@code .xlsx} (ECMA-376). Its heap does not grow with its rows. */
 public final class Workbook implements Closeable {
@@ -85,6 +88,7 @@ public final class Workbook implements Closeable {
   private void load() throws IOException {
     String main = mainPart();
     Map<String, Relation> relations = relations(main);
+    Set<String> parts = new HashSet<>();
     try (XmlPart xml = part(main)) {
       while (xml.next()) {
         if (xml.depth() == 2 && xml.name().equals("workbookPr")) {
@@ -93,7 +97,9 @@ public final class Workbook implements Closeable {
           isUncalculated = xml.flag("fullCalcOnLoad");
         } else if (xml.name().equals("sheet")) {
           Relation relation = relations.get(xml.attribute("id"));
-          if (relation != null && relation.type().equals("worksheet")) {
+          if (relation != null
+              && relation.type().equals("worksheet")
+              && parts.add(relation.part())) {
             String name = XmlPart.unescaped(name(xml, "name", sheets.size()));
             boolean isHidden = List.of("hidden", "veryHidden").contains(xml.attribute("state"));
             sheets.add(new Sheet(this, name, relation.part(), isHidden));
@@ -110,8 +116,11 @@ public final class Workbook implements Closeable {
       }
     }
     for (String name : partsOf("sharedStrings", relations)) {
-      try (XmlPart xml = part(name)) {
-        strings.load(xml);
+      // Some libraries list the part although they write all strings into the cells.
+      if (entry(name) != null) {
+        try (XmlPart xml = part(name)) {
+          strings.load(xml);
+        }
       }
     }
   }
@@ -189,12 +198,15 @@ public final class Workbook implements Closeable {
     return xml.attribute(attribute);
   }
 
+  private @Nullable ZipEntry entry(String name) {
+    ZipEntry exact = zip.getEntry(name);
+    return exact != null
+        ? exact
+        : zip.stream().filter(one -> one.getName().equalsIgnoreCase(name)).findFirst().orElse(null);
+  }
+
   XmlPart part(String name) throws IOException {
-    ZipEntry entry = zip.getEntry(name);
-    if (entry == null) {
-      entry =
-          zip.stream().filter(one -> one.getName().equalsIgnoreCase(name)).findFirst().orElse(null);
-    }
+    ZipEntry entry = entry(name);
     if (entry == null) {
       throw new FormatException(
           zip.getName() + " is not a complete workbook: it lacks " + name + "." + REMEDY);
