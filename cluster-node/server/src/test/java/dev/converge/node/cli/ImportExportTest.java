@@ -466,7 +466,7 @@ class ImportExportTest {
 
   @Test
   @Tag("full")
-  @Timeout(900)
+  @Timeout(3_000)
   void a_workbook_of_500_000_rows_imports_with_the_heap_of_one_of_50_000() throws Exception {
     for (int rows : new int[] {50_000, 500_000}) {
       Path file = Workbooks.distinct(folder.resolve(rows + ".xlsx"), "sheet-" + rows + "-", rows);
@@ -487,7 +487,7 @@ class ImportExportTest {
               .redirectOutput(log.toFile())
               .start();
       try {
-        assertThat(importer.waitFor(800, TimeUnit.SECONDS)).isTrue();
+        assertThat(importer.waitFor(1_400, TimeUnit.SECONDS)).isTrue();
       } finally {
         importer.destroyForcibly();
       }

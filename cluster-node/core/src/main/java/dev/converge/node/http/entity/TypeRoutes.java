@@ -14,8 +14,8 @@ import dev.converge.node.security.access.AccessRules;
 import dev.converge.node.store.StoreType;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.entity.ChangeReceiver;
-import java.util.List;
 import dev.converge.pekko.entity.command.Restoration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 

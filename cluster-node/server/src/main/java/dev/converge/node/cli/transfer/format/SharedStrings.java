@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.BufferedOutputStream;
 import java.io.Closeable;
-import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
@@ -26,15 +25,15 @@ final class SharedStrings implements Closeable {
 
   void load(XmlPart part) throws IOException {
     OutputStream textsOut = new BufferedOutputStream(texts.output());
-    DataOutputStream offsetsOut = new DataOutputStream(new BufferedOutputStream(offsets.output()));
+    OutputStream offsetsOut = new BufferedOutputStream(offsets.output());
     long end = 0;
-    offsetsOut.writeLong(end);
+    offsetsOut.write(ByteBuffer.allocate(Long.BYTES).putLong(end).array());
     while (part.next()) {
       if (part.name().equals("si")) {
         byte[] text = part.richText().getBytes(UTF_8);
         textsOut.write(text);
         end += text.length;
-        offsetsOut.writeLong(end);
+        offsetsOut.write(ByteBuffer.allocate(Long.BYTES).putLong(end).array());
         size++;
       }
     }
