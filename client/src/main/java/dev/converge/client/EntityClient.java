@@ -238,7 +238,7 @@ public final class EntityClient {
    *     out
    */
   public CompletionStage<EntityPage> find(Find query) {
-    return Later.map(send(query), answer -> new EntityPage(answer.body()));
+    return Later.map(send(path(), query), answer -> new EntityPage(answer.body()));
   }
 
   /**
@@ -258,15 +258,29 @@ public final class EntityClient {
    * {@link #find}.
    */
   public CompletionStage<Long> count(Find query) {
-    return Later.map(send(query.counting()), answer -> answer.body().path("count").asLong());
+    return Later.map(
+        send(path(), query.counting()), answer -> answer.body().path("count").asLong());
   }
 
-  private CompletionStage<Request.Answer> send(Find query) {
+  /**
+   * Returns the count, exact sum, minimum and maximum of an index's last column, for each group of
+   * the entries that match a query. The query's limit and cursor apply to groups. Fails like {@link
+   * #find}.
+   *
+   * @param groupBy the number of leading columns that form a group; 0 for one total
+   */
+  public CompletionStage<GroupPage> aggregate(Find query, int groupBy) {
+    return Later.map(
+        send("/v1/aggregates/" + Transport.id(type), query.grouping(groupBy)),
+        answer -> new GroupPage(answer.body()));
+  }
+
+  private CompletionStage<Request.Answer> send(String path, Find query) {
     boolean isNewSession = query.level() == Read.SESSION && session.tokens().isEmpty();
     String level = (isNewSession ? Read.LOCAL : query.level()).word();
     String parameters = query.query();
     return transport
-        .request("GET", path(), (parameters.isEmpty() ? "" : parameters + "&") + "read=" + level)
+        .request("GET", path, (parameters.isEmpty() ? "" : parameters + "&") + "read=" + level)
         .level(level)
         .after(session)
         .exactDecimals()

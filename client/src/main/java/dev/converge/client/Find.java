@@ -46,6 +46,25 @@ public final class Find {
     return with("equal", earlier == null ? json(value) : earlier + "," + json(value));
   }
 
+  /**
+   * Searches a text index for entities that have all words of a string, ignoring case and accents.
+   * The best matches come first. No character has a special meaning, so the string can come
+   * straight from a user.
+   */
+  public Find search(String words) {
+    return without("match").with("search", words);
+  }
+
+  /** Works like {@link #search}, but each word need only be the beginning of one. */
+  public Find searchPrefixes(String words) {
+    return search(words).with("match", "prefix");
+  }
+
+  /** Works like {@link #search}, but the words must follow each other. */
+  public Find searchPhrase(String words) {
+    return search(words).with("match", "phrase");
+  }
+
   /** Sets an inclusive lower bound on the column after the equal ones. */
   public Find from(@Nullable Object value) {
     return without("above").with("from", json(value));
@@ -108,7 +127,13 @@ public final class Find {
 
   /** Returns the query for the number of results, which has neither pages nor an order. */
   Find counting() {
-    return withoutStates().without("limit").without("after").without("order").with("count", "true");
+    // Without an index, states=true leaves deleted documents out of the count, as out of the pages.
+    Find counted = parameters.containsKey("index") ? withoutStates() : this;
+    return counted.without("limit").without("after").without("order").with("count", "true");
+  }
+
+  Find grouping(int columns) {
+    return withoutStates().with("group", Integer.toString(columns));
   }
 
   /** Returns the query string, without the consistency level. */

@@ -47,7 +47,8 @@ class ConsoleTest {
   private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final String[] BROWSER = {"Accept", "text/html,application/xhtml+xml,*/*;q=0.8"};
   private static final Config INDEXES =
-      ConfigFactory.parseString("converge.indexes.note.by-author = [fields.author, fields.year]");
+      ConfigFactory.parseString(
+          "converge.indexes.note { by-author = [fields.author, fields.year], words = [text(fields.author), text(fields.year)] }");
 
   @TempDir static Path folder;
   private static URI url;
@@ -311,6 +312,24 @@ class ConsoleTest {
     page.see("#list", "2 matches");
     assertThat(page.texts("#list tbody a")).containsExactly("<i>1901", "<i>1900");
     assertThat(page.each("#find input", "it.value")).containsExactly("<b>ada", "", "", "1901");
+    page.each(
+        "#find [name=group]", "(it.selectedIndex = 3, it.dispatchEvent(new Event('change')))");
+    page.press("Find");
+    page.see("#list tbody tr", "<b>ada 1900 1 1900 1900 1900");
+    page.go("#/data?type=note&index=by-author&v0=%3Cb%3Eada&group=1");
+    page.see("#list tbody tr", "<b>ada 105 204960 1900 2004");
+    assertThat(page.texts("main b, [role=alert]")).isEmpty();
+    page.checkAccessibility();
+    page.saveScreenshots("aggregates");
+
+    page.go("#/data?type=note&index=words");
+    page.type("#find [name=search]", "ADA \"195");
+    page.each("#find [name=match]", "(it.value = 'prefix', it.dispatchEvent(new Event('change')))");
+    page.key("Enter");
+    page.see("#list", "10 matches");
+    assertThat(page.texts("#list tbody a")).allMatch(id -> id.startsWith("<i>195"));
+    page.checkAccessibility();
+    page.saveScreenshots("search");
     page.press("Show all");
     page.see("#list", "Entities of type note");
   }

@@ -2,6 +2,7 @@ package dev.converge.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import dev.converge.client.Command;
@@ -10,6 +11,7 @@ import dev.converge.client.DocumentClient.Document;
 import dev.converge.client.EntityClient;
 import dev.converge.client.EntityPage;
 import dev.converge.client.Find;
+import dev.converge.client.GroupPage;
 import dev.converge.client.IndexInfo;
 import dev.converge.client.ProblemException;
 import dev.converge.node.cli.local.FreePorts;
@@ -19,7 +21,11 @@ import dev.converge.node.security.access.Principal;
 import dev.converge.node.security.access.Role;
 import dev.converge.node.security.access.Scopes;
 import dev.converge.node.security.access.Token;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.math.BigDecimal;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -30,6 +36,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -59,7 +66,7 @@ class FindOverHttpTest {
         folder.resolve("tokens"),
         List.of(
             token("ops", Role.OPERATE, Scopes.ALL),
-            token("eu", Role.READ, new Scopes(List.of(), List.of("order:eu/")))));
+            token("eu", Role.READ, new Scopes(List.of(), List.of("order:eu/", "sale:eu/")))));
     String settings =
         """
         converge {
@@ -71,6 +78,10 @@ class FindOverHttpTest {
           documents { order { resolver = last-writer-wins }, scan { resolver = last-writer-wins } }
           indexes.order { by-customer = [fields.customer, fields.placedAt], by-zip = [fields.zip] }
           indexes.scan { by-n = [fields.n] }
+          documents.letter.resolver = last-writer-wins
+          indexes.letter.words = [text(fields.text)]
+          documents.sale.resolver = last-writer-wins
+          indexes.sale { words = [text(fields.item)], by-shop = [lower(fields.shop), fields.price] }
         }
         """
             .formatted(port, port + 1)
@@ -189,6 +200,100 @@ class FindOverHttpTest {
       assertThat(pages).hasSizeGreaterThan(1);
       assertThat(pages.stream().flatMap(List::stream).toList()).isEqualTo(written);
     }
+  }
+
+  @Test
+  void aCountOfAllDocumentsOmitsTheDeletedOnesLikeTheirList() {
+    Find list = Find.all().prefix("eu/");
+    assertThat(join(orders.count(list))).isEqualTo(4);
+    assertThat(join(orders.count(list.withoutStates())))
+        .isEqualTo(ids(orders, list.withoutStates()).size());
+  }
+
+  private static void sell(String id, String shop, String item, Object price) {
+    join(operator.document("sale", id).patch(Map.of("shop", shop, "item", item, "price", price)));
+  }
+
+  @Test
+  void searchesAndSumsAreExactAndStayWithinAScope() {
+    sell("eu/1", "Oslo", "Green tea", new BigDecimal("0.10"));
+    sell("eu/2", "OSLO", "Tea, green & \"fresh\"", new BigDecimal("1234567890123456789.2"));
+    sell("us/3", "Reno", "Tea", 5);
+    sell("us/4", "Reno", "Teapot", "12.50");
+    EntityClient sales = operator.entities("sale");
+    EntityClient own = narrow.entities("sale");
+    Find words = Find.by("words").limit(1);
+
+    assertThat(ids(sales, words.search("TEA"))).containsExactly("us/3", "eu/1", "eu/2");
+    assertThat(ids(sales, words.searchPhrase("green & tea"))).containsExactly("eu/1");
+    assertThat(join(sales.count(words.searchPrefixes("te")))).isEqualTo(4);
+    assertThat(join(own.count(words.searchPrefixes("te")))).isEqualTo(2);
+    assertThat(ids(own, words.searchPrefixes("te"))).containsExactly("eu/1", "eu/2");
+
+    Find shops = Find.by("by-shop").limit(1);
+    GroupPage first = join(sales.aggregate(shops, 1));
+    assertThat(first.groups().get(0).key().get(0).asText()).isEqualTo("oslo");
+    assertThat(first.groups().get(0).sum()).contains(new BigDecimal("1234567890123456789.3"));
+    GroupPage second = join(sales.aggregate(shops.after(first.next().orElseThrow()), 1));
+    assertThat(second.groups().get(0).sum()).isEmpty();
+    assertThat(second.groups().get(0).sumOfNumbers()).isEqualTo(BigDecimal.valueOf(5));
+    assertThat(second.next()).isEmpty();
+    assertThat(join(own.aggregate(shops, 1)).groups()).isEqualTo(first.groups());
+    assertThat(join(own.aggregate(shops, 1)).next()).isEmpty();
+    assertThat(join(own.aggregate(shops.equal("RENO"), 0)).groups().get(0).count()).isZero();
+  }
+
+  @Test
+  void theWordsOfAnErasedDocumentLeaveTheIndexFiles() {
+    EntityClient letters = operator.entities("letter");
+    Find name = Find.by("words").search("zwyssig");
+    join(operator.document("letter", "l1").patch(Map.of("text", "Zwyssig")));
+    assertThat(join(letters.count(name))).isEqualTo(1);
+    assertThat(indexFilesContain("zwyssig")).isTrue();
+
+    join(letters.erase("l1", "a test"));
+    assertThat(ids(letters, name)).isEmpty();
+    await().atMost(Duration.ofSeconds(90)).until(() -> !indexFilesContain("zwyssig"));
+  }
+
+  private static boolean indexFilesContain(String word) {
+    try (Stream<Path> files = Files.walk(folder)) {
+      for (Path file : files.filter(it -> it.toString().contains("indexes.db")).toList()) {
+        if (Files.readString(file, StandardCharsets.ISO_8859_1).contains(word)) {
+          return true;
+        }
+      }
+      return false;
+    } catch (IOException | UncheckedIOException e) {
+      return true; // a file has disappeared during the walk
+    }
+  }
+
+  @Test
+  void aQueryThatDoesNotFitTheKindOfItsIndexNamesTheParameter() {
+    EntityClient sales = operator.entities("sale");
+    Find tea = Find.by("words").search("tea");
+    String foreign = join(orders.find(OF_ADA.limit(1))).next().orElseThrow();
+    assertThat(
+            List.<CompletionStage<?>>of(
+                sales.find(Find.by("words")),
+                sales.find(Find.by("by-shop").search("tea")),
+                sales.find(Find.all().search("tea")),
+                sales.find(tea.search("x".repeat(1_001))),
+                sales.find(tea.equal("a")),
+                sales.find(tea.descending()),
+                sales.find(tea.after(foreign)),
+                sales.aggregate(Find.by("words"), 0),
+                sales.aggregate(Find.all(), 0),
+                sales.aggregate(Find.by("by-shop"), 3)))
+        .map(
+            stage ->
+                ((ProblemException) catchThrowable(() -> join(stage)).getCause())
+                    .field()
+                    .orElse(""))
+        .containsExactly(
+            "search", "search", "search", "search", "equal", "order", "after", "index", "index",
+            "group");
   }
 
   @Test

@@ -86,6 +86,48 @@ class MemberOverHttpTest {
   }
 
   @Test
+  void searchesAndSumsAreTheSameWhateverAUserMayNotRead() throws Exception {
+    String max = node.member("max", "sums", "read");
+    for (int i = 0; i < 4; i++) {
+      String title = "rare " + "word ".repeat(i);
+      node.put(
+          OPERATOR,
+          "job/sum-" + i,
+          "'team':'sums','title':'%s','rank':[%d.5,1,1]".formatted(title, i));
+    }
+    node.post(OPERATOR, JOBS + "/sum-3", "{'command':'delete'}");
+    List<String> queries =
+        List.of(
+            JOBS + "?index=words&search=rare&count=true",
+            JOBS + "?index=words&search=rare&limit=1&states=true",
+            JOBS + "?index=words&search=hid&match=prefix&limit=1",
+            JOBS + "?count=true&states=true",
+            "/v1/aggregates/job?index=by-rank&numbers=text",
+            "/v1/aggregates/job?index=by-rank&group=1&limit=2&from=1");
+    List<JsonNode> before = new ArrayList<>();
+    for (String query : queries) {
+      before.add(node.get(max, query));
+      assertThat(node.get(OPERATOR, query + "&prefix=sum-"))
+          .as(query)
+          .isEqualTo(before.get(before.size() - 1));
+    }
+    assertThat(before.get(3).path("count").asInt()).isEqualTo(3);
+    assertThat(before.get(4).at("/groups/0/sum").textValue()).isEqualTo("10.5");
+
+    for (int i = 0; i < 4; i++) {
+      node.put(OPERATOR, "job/sum-hidden-" + i, "'team':'others','title':'rare hidden','rank':1.2");
+    }
+    for (int i = 0; i < queries.size(); i++) {
+      assertThat(node.get(max, queries.get(i))).as(queries.get(i)).isEqualTo(before.get(i));
+    }
+    assertThat(pages(max, "index=words&search=rare")).containsExactly("sum-0", "sum-1", "sum-2");
+
+    node.put(OPERATOR, "job/sum-0", "'team':'others'");
+    assertThat(count(max, "index=words&search=rare")).isEqualTo(2);
+    assertThat(node.get(max, queries.get(4)).at("/groups/0/sum").textValue()).isEqualTo("8");
+  }
+
+  @Test
   void aWriteThatGivesAnEntityAwayAndItsRetrySucceedWithoutTheState() throws Exception {
     String bea = node.member("bea", "giving", "write");
     JsonNode created = json(node.put(bea, "job/gift", "'team':'giving'"));

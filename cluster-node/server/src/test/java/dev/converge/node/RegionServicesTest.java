@@ -181,6 +181,49 @@ class RegionServicesTest {
     }
   }
 
+  @Test
+  void everyWorkerSearchesAndAddsUpAllPartitionsForOperatorsAndUsers() throws Exception {
+    String user = member("adder", "adding");
+    List<String> ids = new ArrayList<>();
+    for (int i = 0; i < 8; i++) {
+      ids.add(eu.idIn(i % PARTITIONS, "add-" + i + "-"));
+      String fields = "'team':'%s','title':'Tëa%s','rank':[0.%d,2,2]";
+      patch(
+          eu.http(1),
+          "job/" + ids.get(i),
+          fields.formatted(i < 5 ? "adding" : "other", " pot".repeat(i), i));
+    }
+    for (int worker = 1; worker <= 2; worker++) {
+      for (String token : List.of(OPERATOR, user)) {
+        int visible = token.equals(user) ? 5 : 8;
+        URI uri = eu.http(worker);
+        String search = "/v1/entities/job?index=words&search=tea&prefix=add-";
+        await()
+            .atMost(LIMIT)
+            .untilAsserted(
+                () ->
+                    assertThat(
+                            Json.read(get(uri, token, search + "&count=true"))
+                                .path("count")
+                                .asInt())
+                        .isEqualTo(visible));
+        JsonNode first = Json.read(get(uri, token, search + "&limit=3&states=true"));
+        JsonNode rest =
+            Json.read(get(uri, token, search + "&after=" + first.path("next").asText()));
+        assertThat(first.path("ids")).map(JsonNode::asText).isEqualTo(ids.subList(0, 3));
+        assertThat(rest.path("ids")).map(JsonNode::asText).isEqualTo(ids.subList(3, visible));
+
+        String sums = "/v1/aggregates/job?index=by-rank&prefix=add-";
+        assertThat(Json.read(get(uri, token, sums)).at("/groups/0/sum").asText())
+            .isEqualTo(visible == 5 ? "21" : "34.8");
+        JsonNode groups = Json.read(get(uri, token, sums + "&group=1&limit=" + visible));
+        JsonNode last =
+            Json.read(get(uri, token, sums + "&group=1&after=" + groups.path("next").asText()));
+        assertThat(last.path("groups").findValuesAsText("count")).containsExactly("" + 2 * visible);
+      }
+    }
+  }
+
   private static EntityType<?, ?, ?> type(String name) {
     DocumentPolicy policy =
         new DocumentPolicy(

@@ -45,6 +45,7 @@ final class RuledNode implements AutoCloseable {
           report.resolver = manual
         }
         indexes.job.by-rank = [fields.rank]
+        indexes.job.words = [text(fields.title), text(fields.team)]
         access {
           member {
             readers = "['team:' + doc.team]"

@@ -142,6 +142,11 @@ class StrangerOverHttpTest {
         List.of(
             "job?index=by-rank&count=true", // first, because it waits for the index
             "job?index=by-rank&limit=1",
+            "job?index=words&search=secret&count=true",
+            "job?index=words&search=secret+title&match=phrase&states=true",
+            "job?index=words&search=se&match=prefix&limit=1",
+            "job?index=words&search=a&limit=1",
+            "job?count=true&states=true",
             "job?index=by-rank&equal=1&states=true",
             "job?index=by-rank&order=desc&states=true&limit=1",
             "job",
@@ -153,6 +158,10 @@ class StrangerOverHttpTest {
             "member?states=true",
             "cart")) {
       all.add(probe("GET /v1/entities/{type}", 200, "/v1/entities/" + list, ""));
+    }
+    for (String group : List.of("group=0", "group=1&limit=1", "group=1&from=0")) {
+      all.add(
+          probe("GET /v1/aggregates/{type}", 200, "/v1/aggregates/job?index=by-rank&" + group, ""));
     }
     all.add(probe("GET /v1/types/{type}/indexes", 200, "/v1/types/job/indexes", ""));
     all.add(probe("GET /v1/conflicts", 200, "/v1/conflicts", ""));

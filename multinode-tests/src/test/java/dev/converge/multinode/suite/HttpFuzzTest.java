@@ -33,7 +33,11 @@ import org.junit.jupiter.api.Test;
 @MultiNodeTest(
     nodes = {"node-1"},
     node = ConvergeTestNode.class,
-    config = "converge.files.enabled = on")
+    config =
+"""
+converge.files.enabled = on
+converge.indexes.note { words = [text(fields.value), text(fields.text)], values = [lower(fields.text), fields.value] }
+""")
 class HttpFuzzTest {
   private static final int CONNECTIONS = 8;
   private static final long SEED = Long.getLong("converge.seed", 1);

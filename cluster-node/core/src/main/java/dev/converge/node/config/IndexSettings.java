@@ -60,7 +60,8 @@ public final class IndexSettings {
         }
         List<String> paths = paths(ofType, name);
         if (document != null) {
-          paths.forEach(path -> checkField(ofType, name, path, document.sealed()));
+          paths.forEach(
+              path -> checkField(ofType, name, IndexColumn.parse(path).path(), document.sealed()));
         }
         indexes.put(name, paths);
       }
@@ -70,7 +71,9 @@ public final class IndexSettings {
   }
 
   private static List<String> paths(Section section, String name) {
-    List<String> paths = section.texts(name, path -> path.matches("[^.]+(\\.[^.]+)*"), PATHS);
+    List<String> paths =
+        section.texts(
+            name, path -> IndexColumn.parse(path).path().matches("[^.]+(\\.[^.]+)*"), PATHS);
     if (paths.isEmpty() || paths.size() > MAX_PATHS) {
       section.problem(name, PATHS + ", but has " + paths.size());
     }
@@ -78,6 +81,11 @@ public final class IndexSettings {
       section.problem(
           name,
           "must have a name of 1 to 64 characters of [A-Za-z0-9_-] that starts with a letter");
+    }
+    if (IndexColumn.areText(paths)
+        && !paths.stream().allMatch(path -> IndexColumn.areText(List.of(path)))) {
+      section.problem(
+          name, "mixes text(...) with other columns; declare a separate index for these");
     }
     for (String path : paths) {
       if (path.contains("[") || path.contains(",")) {

@@ -1,6 +1,7 @@
 package dev.converge.node.http;
 
 import dev.converge.node.config.EntitiesConfig.Levels;
+import dev.converge.node.entity.DocumentType;
 import dev.converge.node.entity.GuardedType;
 import dev.converge.node.entity.HostedType;
 import java.util.Collection;
@@ -10,10 +11,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /** The entity types that are served over HTTP, by name. */
 public final class HostedTypes {
   private final SortedMap<String, HostedType<?, ?, ?>> types;
+  private final Set<String> documents;
   private final Map<String, Levels> levels;
   private final boolean hasKeysPerCaller;
 
@@ -35,6 +38,11 @@ public final class HostedTypes {
       Collection<HostedType<?, ?, ?>> types, Map<String, Levels> levels, boolean hasKeysPerCaller) {
     this.hasKeysPerCaller = hasKeysPerCaller;
     this.levels = Map.copyOf(levels);
+    this.documents =
+        types.stream()
+            .filter(type -> type instanceof DocumentType)
+            .map(type -> type.type().name())
+            .collect(Collectors.toUnmodifiableSet());
     SortedMap<String, HostedType<?, ?, ?>> byName = new TreeMap<>();
     types.forEach(type -> byName.put(type.type().name(), GuardedType.of(type)));
     this.types = Collections.unmodifiableSortedMap(byName);
@@ -52,6 +60,10 @@ public final class HostedTypes {
   /** Returns the default consistency levels of a type. */
   public Levels levels(HostedType<?, ?, ?> type) {
     return levels.getOrDefault(type.type().name(), Levels.LOCAL);
+  }
+
+  public boolean isDocument(HostedType<?, ?, ?> type) {
+    return documents.contains(type.type().name());
   }
 
   /** Returns whether each caller has its own idempotency keys for an entity. */

@@ -46,7 +46,8 @@ public enum Workload {
     if (pattern.endsWith("/changes")) {
       return CHANGES;
     }
-    if (pattern.equals("/v1/entities/{type}") && method.equals("GET")) {
+    if ((pattern.equals("/v1/entities/{type}") && method.equals("GET"))
+        || pattern.equals("/v1/aggregates/{type}")) {
       return ENTITY_LIST;
     }
     if (pattern.equals(RoutePaths.BATCH)) {

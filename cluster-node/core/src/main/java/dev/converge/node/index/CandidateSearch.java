@@ -49,6 +49,50 @@ final class CandidateSearch {
     return new IndexCount(count, unreadable);
   }
 
+  /**
+   * Aggregates the present states of the candidates that have an entry in the range. Taking the
+   * values from the entries would drop an entity from its sum while its value changes.
+   */
+  IndexGroups aggregate(IndexDefinition definition, Totals totals) {
+    KeyRange remaining = Totals.remaining(query, range);
+    long deadline = System.nanoTime() + query.timeout().toNanos();
+    visit(
+        remaining,
+        entries -> {
+          if (System.nanoTime() - deadline > 0) {
+            throw IndexView.unavailable(
+                definition, "has too many entries for this query to read them in time");
+          }
+          List<Position> entities =
+              entries.stream().map(Position::id).distinct().map(Position::any).toList();
+          Iterator<Optional<Present>> states = index.states(entities);
+          for (Position entity : entities) {
+            states
+                .next()
+                .filter(it -> candidates.includes(entity.id(), it.state()))
+                .ifPresent(it -> add(definition, entity.id(), it, remaining, totals));
+          }
+        });
+    totals.addUnreadable(unreadable);
+    return totals.page();
+  }
+
+  private void add(
+      IndexDefinition definition, String id, Present state, KeyRange within, Totals totals) {
+    List<byte[]> keys;
+    try {
+      keys = definition.keys(state.state(), state.json());
+    } catch (IllegalArgumentException beyondLimits) {
+      unreadable++;
+      return;
+    }
+    for (byte[] key : keys) {
+      if ((IndexKeys.isRepeat(key) ? within.repeats() : within).contains(new Position(key, id))) {
+        totals.add(key);
+      }
+    }
+  }
+
   IndexPage page() {
     List<Hit> hits = new ArrayList<>();
     Optional<String> cursor = Optional.empty();

@@ -21,7 +21,7 @@ record EntityEntries(
   static final byte[] INCOMPLETE = {0, 1};
 
   static final KeyRange UNREADABLE_MARKERS = KeyRange.of(UNREADABLE, INCOMPLETE);
-  static final KeyRange ALL_MARKERS = KeyRange.of(UNREADABLE, IndexKeys.tag(IndexKeys.NULL));
+  static final KeyRange ALL_MARKERS = KeyRange.of(UNREADABLE, IndexKeys.REPEATS);
 
   private static final int OBJECT_BYTES = 64;
 

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.node.index.KeyRange.Position;
 import dev.converge.pekko.Partition;
 import dev.converge.pekko.entity.StateReader;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.Optional;
 
@@ -19,10 +18,12 @@ record Found(IndexView view, Position entry) {
 
   /** Returns the entity's state if that still has the entry's key. Blocks. */
   Optional<Present> present() {
-    return present(view.owner().partition(), view.index(), entry);
+    return present(view.owner().partition(), view.index(), view.query(), entry);
   }
 
-  static Optional<Present> present(Partition partition, IndexDefinition index, Position entry) {
+  /** Returns the state of an entry's entity; an entry {@link Position#any} accepts every state. */
+  static Optional<Present> present(
+      Partition partition, IndexDefinition index, IndexQuery query, Position entry) {
     StateReader states = partition.entities().stateReader();
     try {
       Object state = states.read(index.type(), entry.id(), () -> true).state();
@@ -30,7 +31,7 @@ record Found(IndexView view, Position entry) {
         return Optional.empty();
       }
       JsonNode json = index.json(state);
-      return index.keys(state, json).stream().anyMatch(key -> Arrays.equals(key, entry.key()))
+      return entry.isAny() || index.has(state, json, query, entry)
           ? Optional.of(new Present(state, json))
           : Optional.empty();
     } catch (Throwable e) {

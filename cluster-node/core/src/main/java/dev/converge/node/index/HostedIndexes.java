@@ -141,7 +141,7 @@ final class HostedIndexes {
     SessionToken token = query.token();
     Duration timeout = query.timeout();
     if (token == null) {
-      return caughtUp(indexes, index, timeout, mustBeCurrent);
+      return caughtUp(indexes, index, query, timeout, mustBeCurrent);
     }
     long start = System.nanoTime();
     return indexes
@@ -150,11 +150,17 @@ final class HostedIndexes {
         .awaitSession(token, "", timeout)
         .toCompletableFuture()
         .thenCompose(
-            done -> caughtUp(indexes, index, timeout.minusNanos(System.nanoTime() - start), true));
+            done ->
+                caughtUp(
+                    indexes, index, query, timeout.minusNanos(System.nanoTime() - start), true));
   }
 
   CompletableFuture<IndexView> caughtUp(
-      PartitionIndexes indexes, IndexDefinition index, Duration timeout, boolean mustBeCurrent) {
+      PartitionIndexes indexes,
+      IndexDefinition index,
+      IndexQuery query,
+      Duration timeout,
+      boolean mustBeCurrent) {
     // A small index is built in the step that opens its file, so that step is worth waiting for.
     IndexFile before = indexes.file();
     boolean isStarting =
@@ -162,15 +168,19 @@ final class HostedIndexes {
     boolean waitsLong = mustBeCurrent || (isStarting && indexes.failure().isEmpty());
     return indexes
         .catchUp(waitsLong ? timeout : SHORT_WAIT)
-        .thenApply(isCurrent -> built(indexes, index, isCurrent, mustBeCurrent));
+        .thenApply(isCurrent -> built(indexes, index, query, isCurrent, mustBeCurrent));
   }
 
   private IndexView built(
-      PartitionIndexes indexes, IndexDefinition index, boolean isCurrent, boolean mustBeCurrent) {
+      PartitionIndexes indexes,
+      IndexDefinition index,
+      IndexQuery query,
+      boolean isCurrent,
+      boolean mustBeCurrent) {
     IndexFile file = indexes.file();
     boolean isBehind = mustBeCurrent && !isCurrent;
     if (file != null && file.stored(index).isBuilt() && !isBehind) {
-      return new IndexView(indexes, file, index, isCurrent);
+      return new IndexView(indexes, file, index, query, isCurrent);
     }
     int number = indexes.partition().id().number();
     if (attached.get(number) != indexes) {

@@ -8,6 +8,7 @@ import java.sql.Statement;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -55,6 +56,11 @@ final class IndexCatalog {
       if (!present.containsKey(index.id())) {
         String type = index.type().name();
         run(connection, "INSERT INTO definition VALUES (NULL, ?, ?, '', 0)", index.id(), type);
+        if (index.isText()) {
+          new TextTables(
+                  connection, Objects.requireNonNull(read(connection).get(index.id())).number())
+              .create();
+        }
         // The unfinished indexes of a type share one pass over its entities.
         run(
             connection,
@@ -81,6 +87,7 @@ final class IndexCatalog {
 
   private static void drop(Connection connection, int number) throws SQLException {
     run(connection, "DELETE FROM definition WHERE number = ?", number);
+    new TextTables(connection, number).drop();
     run(
         connection,
         "DELETE FROM entry WHERE sort_key >= ? AND sort_key < ?",

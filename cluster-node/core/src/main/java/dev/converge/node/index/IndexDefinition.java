@@ -2,19 +2,23 @@ package dev.converge.node.index;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import dev.converge.node.config.IndexColumn;
 import dev.converge.node.entity.DocumentType;
 import dev.converge.node.entity.HostedType;
+import dev.converge.node.index.KeyRange.Position;
 import dev.converge.node.json.Json;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.StoredStates;
 import dev.converge.pekko.remote.TypeWire;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -104,16 +108,18 @@ public final class IndexDefinition {
       List<String> paths,
       Function<Object, JsonNode> json,
       boolean isDocument) {
-    List<List<String>> steps = paths.stream().map(path -> List.of(path.split("\\."))).toList();
+    List<IndexColumn> columns = paths.stream().map(IndexColumn::parse).toList();
+    Function<JsonNode, List<byte[]>> keys =
+        IndexColumn.areText(paths)
+            ? tree -> Words.keys(tree, columns)
+            : tree -> IndexKeys.of(tree, columns);
     return new IndexDefinition(
         type,
         name,
         paths,
         json,
         (state, tree) ->
-            isDocument && tree.path("deleted").booleanValue()
-                ? List.of()
-                : IndexKeys.of(tree, steps));
+            isDocument && tree.path("deleted").booleanValue() ? List.of() : keys.apply(tree));
   }
 
   /**
@@ -150,6 +156,10 @@ public final class IndexDefinition {
     return paths;
   }
 
+  boolean isText() {
+    return IndexColumn.areText(paths);
+  }
+
   /** Returns whether this index comes from the configuration, and so can be queried. */
   boolean isDeclared() {
     return !paths.isEmpty();
@@ -182,5 +192,18 @@ public final class IndexDefinition {
   /** Returns the keys of a state, given its {@link #json} if this index is declared. */
   List<byte[]> keys(Object state, JsonNode tree) {
     return keys.apply(state, tree);
+  }
+
+  /** Returns whether a state has an entry that a query has found. */
+  boolean has(Object state, JsonNode tree, IndexQuery query, Position entry) {
+    TextQuery text = query.text();
+    Stream<byte[]> present = keys(state, tree).stream();
+    if (text != null) {
+      present =
+          present
+              .flatMap(key -> text.position(entry.id(), Words.in(key), paths.size()).stream())
+              .map(Position::key);
+    }
+    return present.anyMatch(key -> Arrays.equals(key, entry.key()));
   }
 }

@@ -6,6 +6,7 @@ import dev.converge.node.derived.DerivedFile;
 import dev.converge.node.derived.DerivedTables;
 import dev.converge.node.index.IndexCatalog.Stored;
 import dev.converge.node.index.KeyRange.Position;
+import dev.converge.node.index.TextTables.Rewrite;
 import dev.converge.pekko.SessionToken;
 import dev.converge.pekko.journal.JournalGroup;
 import dev.converge.pekko.journal.Tables;
@@ -29,6 +30,9 @@ import org.jspecify.annotations.Nullable;
 final class IndexFile implements AutoCloseable {
   private static final int FORMAT = 1;
 
+  /** Release 3 replaces such a file. Otherwise it would leave erased words in the text tables. */
+  private static final int FORMAT_WITH_TEXT = 2;
+
   private static final List<String> TABLES =
       List.of(
           "CREATE TABLE IF NOT EXISTS progress (format INTEGER PRIMARY KEY, replica TEXT NOT NULL,"
@@ -46,7 +50,13 @@ final class IndexFile implements AutoCloseable {
   private final Supplier<VersionVector> held;
 
   private final AtomicLong scrubbed = new AtomicLong();
+  private final List<IndexDefinition> textIndexes;
   private long erasures;
+
+  /** The erasures for which a rewrite has started, and what is left of it. */
+  private long rewritten;
+
+  private Rewrite rewrite = Rewrite.NONE;
   private long stamp;
   private VersionVector upTo;
   private volatile Map<String, Stored> catalog = Map.of();
@@ -66,6 +76,7 @@ final class IndexFile implements AutoCloseable {
       throws SQLException {
     this.replica = self.name() + '~' + self.incarnation();
     this.held = held;
+    this.textIndexes = indexes.stream().filter(IndexDefinition::isText).toList();
     this.upTo = held.get(); // a new file gets the earlier rows from its builds
     this.tables = new DerivedTables(in(directory), TABLES, group);
     try {
@@ -74,8 +85,8 @@ final class IndexFile implements AutoCloseable {
       tables.close();
       throw e;
     }
-    if (erasures > 0) {
-      scrub();
+    if (erasures > 0 && textIndexes.isEmpty()) {
+      scrub(erasures);
     }
   }
 
@@ -88,7 +99,7 @@ final class IndexFile implements AutoCloseable {
     try (PreparedStatement query = connection.prepareStatement("SELECT * FROM progress");
         ResultSet row = query.executeQuery()) {
       if (row.next()) {
-        if (row.getInt("format") != FORMAT) {
+        if (row.getInt("format") != FORMAT && row.getInt("format") != FORMAT_WITH_TEXT) {
           throw new SQLException("it has format version " + row.getInt("format"));
         }
         if (!replica.equals(row.getString("replica"))) {
@@ -102,6 +113,9 @@ final class IndexFile implements AutoCloseable {
         erasures = row.getLong("needs_scrub");
       }
     }
+    try (PreparedStatement delete = connection.prepareStatement("DELETE FROM progress")) {
+      delete.executeUpdate(); // its key is the format, which may change
+    }
     if (IndexCatalog.define(connection, indexes)) {
       erasures++; // nothing would tell this file of later erasures of a dropped type
     }
@@ -113,7 +127,7 @@ final class IndexFile implements AutoCloseable {
   private int save(Connection connection) throws SQLException {
     try (PreparedStatement put =
         connection.prepareStatement("REPLACE INTO progress VALUES (?, ?, ?, ?, ?, ?)")) {
-      put.setInt(1, FORMAT);
+      put.setInt(1, textIndexes.isEmpty() ? FORMAT : FORMAT_WITH_TEXT);
       put.setString(2, replica);
       put.setString(3, SessionToken.of(upTo).text());
       put.setString(4, SessionToken.of(held.get()).text());
@@ -123,8 +137,27 @@ final class IndexFile implements AutoCloseable {
     }
   }
 
-  private void scrub() {
-    long requested = erasures;
+  /**
+   * Does a step of removing erased words from the text indexes, after which the file is scrubbed.
+   * Returns whether more steps are needed.
+   */
+  boolean removeErasedWords() throws SQLException {
+    if (rewrite.isDone()) {
+      if (textIndexes.isEmpty() || rewritten == erasures) {
+        return false;
+      }
+      rewritten = erasures;
+      rewrite =
+          new Rewrite(textIndexes.stream().map(index -> stored(index).number()).toList(), false);
+    }
+    rewrite = tables.write(rewrite::step);
+    if (rewrite.isDone()) {
+      scrub(rewritten);
+    }
+    return !rewrite.isDone() || rewritten != erasures;
+  }
+
+  private void scrub(long requested) {
     tables.scrub().thenRun(() -> scrubbed.accumulateAndGet(requested, Math::max));
   }
 
@@ -157,11 +190,16 @@ final class IndexFile implements AutoCloseable {
             connection -> {
               IndexWrites writes = new IndexWrites(connection, type.name());
               writes.replace(entities, numbers, stamp);
+              for (int i = 0; i < numbers.size(); i++) {
+                if (textIndexes.contains(type.indexes().get(i))) {
+                  writes.replaceWords(entities, i, numbers.get(i));
+                }
+              }
               save(connection);
               return writes.changesMarkers() ? IndexCatalog.read(connection) : catalog;
             });
-    if (hasErased) {
-      scrub();
+    if (hasErased && textIndexes.isEmpty()) {
+      scrub(erasures);
     }
   }
 

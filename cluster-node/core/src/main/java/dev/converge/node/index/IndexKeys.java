@@ -2,6 +2,7 @@ package dev.converge.node.index;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.crdt.binary.BinaryWriter;
+import dev.converge.node.config.IndexColumn;
 import java.math.BigDecimal;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -19,8 +20,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
-import java.util.TreeSet;
+import java.util.TreeMap;
+import java.util.function.BinaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -34,7 +35,7 @@ final class IndexKeys {
   static final Comparator<byte[]> ORDER = Arrays::compareUnsigned;
 
   /** Changes when a state gets other keys, so that stored indexes are rebuilt. */
-  static final int VERSION = 2;
+  static final int VERSION = 3;
 
   private static final Comparator<byte[][]> ROW_ORDER = (a, b) -> Arrays.compare(a, b, ORDER);
 
@@ -46,13 +47,17 @@ final class IndexKeys {
 
   // The first byte of a column. Keys that start with 0 are markers, which no query returns.
   static final int NULL = 1;
-  private static final int FALSE = 2;
-  private static final int TRUE = 3;
-  private static final int NEGATIVE = 4;
-  private static final int ZERO = 5;
-  private static final int POSITIVE = 6;
-  private static final int STRING = 7;
+  static final int FALSE = 2;
+  static final int TRUE = 3;
+  static final int NEGATIVE = 4;
+  static final int ZERO = 5;
+  static final int POSITIVE = 6;
+  static final int STRING = 7;
   private static final int TIME = 8;
+  static final int TEXT = 9;
+
+  /** Starts the marker that tells sums how many more times a key's last value occurs. */
+  static final byte[] REPEATS = {0, 2};
 
   private static final int SMALL_EXPONENT = 100;
 
@@ -68,62 +73,87 @@ final class IndexKeys {
   private IndexKeys() {}
 
   /**
-   * Returns the distinct keys of a state: one for each combination of the values at the paths.
-   * Paths through the same array take their values from the same element.
+   * Returns the distinct keys of a state: one for each combination of the values of the columns.
+   * Paths through the same array take their values from the same element. A key whose last value
+   * the state has more than once is followed by a marker of its {@link #REPEATS}.
    *
    * @throws IllegalArgumentException if there are too many, or one is too long
    */
-  static List<byte[]> of(JsonNode state, List<List<String>> paths) {
-    List<Integer> columns = IntStream.range(0, paths.size()).boxed().toList();
+  static List<byte[]> of(JsonNode state, List<IndexColumn> columns) {
+    List<Integer> numbers = IntStream.range(0, columns.size()).boxed().toList();
     List<byte[]> keys = new ArrayList<>();
-    for (byte[][] row : rows(state, paths, columns, 0)) {
-      byte[] key = Arrays.stream(row).reduce(new byte[0], IndexKeys::concat);
+    List<List<String>> paths = columns.stream().map(IndexColumn::steps).toList();
+    for (Map.Entry<byte[][], Long> row :
+        new Rows(columns, paths).of(state, numbers, 0).entrySet()) {
+      byte[] key = Arrays.stream(row.getKey()).reduce(new byte[0], IndexKeys::concat);
       if (key.length > MAX_BYTES) {
         throw new IllegalArgumentException("its key is longer than " + MAX_BYTES + " bytes");
       }
       keys.add(key);
+      if (row.getValue() > 1) {
+        ByteBuffer marker = ByteBuffer.allocate(REPEATS.length + key.length + Long.BYTES);
+        keys.add(marker.put(REPEATS).put(key).putLong(row.getValue() - 1).array());
+      }
     }
     return keys;
   }
 
-  /** Returns the values of the columns whose paths lead through a node; the others are null. */
-  private static Set<byte[][]> rows(
-      JsonNode node, List<List<String>> paths, List<Integer> columns, int depth) {
-    Set<byte[][]> rows = new TreeSet<>(ROW_ORDER);
-    if (node.isArray() && !node.isEmpty()) {
-      for (JsonNode element : node) {
-        rows.addAll(rows(element, paths, columns, depth));
-        requireFew(rows.size());
-      }
-      return rows;
-    }
-    byte[][] own = new byte[paths.size()][];
-    Map<String, List<Integer>> byField = new HashMap<>();
-    for (int column : columns) {
-      List<String> path = paths.get(column);
-      if (depth == path.size()) {
-        own[column] = column(node);
-      } else {
-        byField.computeIfAbsent(path.get(depth), name -> new ArrayList<>()).add(column);
-      }
-    }
-    rows.add(own);
-    for (Map.Entry<String, List<Integer>> field : byField.entrySet()) {
-      List<Integer> inner = field.getValue();
-      rows = combined(rows, inner, rows(node.path(field.getKey()), paths, inner, depth + 1));
-    }
-    return rows;
+  static boolean isRepeat(byte[] entry) {
+    return entry[0] == REPEATS[0] && entry[1] == REPEATS[1];
   }
 
-  private static Set<byte[][]> combined(
-      Set<byte[][]> rows, List<Integer> columns, Set<byte[][]> values) {
+  static byte[] repeatedKey(byte[] marker) {
+    return Arrays.copyOfRange(marker, REPEATS.length, marker.length - Long.BYTES);
+  }
+
+  static long repeats(byte[] marker) {
+    return ByteBuffer.wrap(marker).getLong(marker.length - Long.BYTES);
+  }
+
+  /** The rows of a state's values, each with the number of times that its last value occurs. */
+  private record Rows(List<IndexColumn> all, List<List<String>> paths) {
+    /** Returns the values of the columns whose paths lead through a node; the others are null. */
+    Map<byte[][], Long> of(JsonNode node, List<Integer> columns, int depth) {
+      Map<byte[][], Long> rows = new TreeMap<>(ROW_ORDER);
+      if (node.isArray() && !node.isEmpty()) {
+        // A tag that an order lists twice does not double its total, but two equal lines do.
+        BinaryOperator<Long> both = columns.contains(all.size() - 1) ? Long::sum : Long::max;
+        for (JsonNode element : node) {
+          of(element, columns, depth).forEach((row, times) -> rows.merge(row, times, both));
+          requireFew(rows.size());
+        }
+        return rows;
+      }
+      byte[][] own = new byte[all.size()][];
+      Map<String, List<Integer>> byField = new HashMap<>();
+      for (int column : columns) {
+        List<String> path = paths.get(column);
+        if (depth == path.size()) {
+          boolean isLower = all.get(column).kind() == IndexColumn.Kind.LOWER;
+          own[column] = isLower ? lowerColumn(node) : column(node);
+        } else {
+          byField.computeIfAbsent(path.get(depth), name -> new ArrayList<>()).add(column);
+        }
+      }
+      rows.put(own, 1L);
+      Map<byte[][], Long> product = rows;
+      for (Map.Entry<String, List<Integer>> field : byField.entrySet()) {
+        List<Integer> inner = field.getValue();
+        product = combined(product, inner, of(node.path(field.getKey()), inner, depth + 1));
+      }
+      return product;
+    }
+  }
+
+  private static Map<byte[][], Long> combined(
+      Map<byte[][], Long> rows, List<Integer> columns, Map<byte[][], Long> values) {
     requireFew((long) rows.size() * values.size());
-    Set<byte[][]> all = new TreeSet<>(ROW_ORDER);
-    for (byte[][] row : rows) {
-      for (byte[][] value : values) {
-        byte[][] both = row.clone();
-        columns.forEach(column -> both[column] = value[column]);
-        all.add(both);
+    Map<byte[][], Long> all = new TreeMap<>(ROW_ORDER);
+    for (Map.Entry<byte[][], Long> row : rows.entrySet()) {
+      for (Map.Entry<byte[][], Long> value : values.entrySet()) {
+        byte[][] both = row.getKey().clone();
+        columns.forEach(column -> both[column] = value.getKey()[column]);
+        all.put(both, row.getValue() * value.getValue());
       }
     }
     return all;
@@ -150,6 +180,13 @@ final class IndexKeys {
           : tag(NULL);
     }
     return value.isNumber() ? number(value.decimalValue()) : tag(NULL);
+  }
+
+  /** Encodes one value of a column that ignores case. */
+  static byte[] lowerColumn(JsonNode value) {
+    return value.isTextual()
+        ? string(normalized(Words.lowerCase(value.textValue())))
+        : column(value);
   }
 
   /** Gives timestamps one zone and one length, so that they sort by time. */

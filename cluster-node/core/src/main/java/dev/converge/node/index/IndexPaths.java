@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
+import dev.converge.node.config.IndexColumn;
 import dev.converge.node.entity.DerivedType;
 import dev.converge.node.entity.HostedType;
 import dev.converge.pekko.EntityType;
@@ -45,7 +46,7 @@ final class IndexPaths {
       String name,
       List<String> paths) {
     for (String path : paths) {
-      List<String> steps = List.of(path.split("\\."));
+      List<String> steps = IndexColumn.parse(path).steps();
       String setting = "converge.indexes.%s.%s has the path %s".formatted(type.name(), name, path);
       if (served == null || isDerived(served)) {
         Optional<String> mistake = stateClass(type).flatMap(state -> mistake(state, steps));

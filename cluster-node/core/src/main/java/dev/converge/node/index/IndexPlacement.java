@@ -19,6 +19,8 @@ interface IndexPlacement {
 
   CompletionStage<IndexCount> count(Search search);
 
+  CompletionStage<IndexGroups> aggregate(Search search, int groupBy);
+
   /** Runs a function that looks up the entries of single entities, on a thread that may block. */
   <T> CompletionStage<T> withEntries(
       Search search, boolean mustBeCurrent, Function<CandidateEntries, T> use);

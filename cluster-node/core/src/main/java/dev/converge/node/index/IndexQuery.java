@@ -3,6 +3,7 @@ package dev.converge.node.index;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.crdt.binary.BinaryReader;
 import dev.converge.crdt.binary.BinaryWriter;
+import dev.converge.node.config.IndexColumn;
 import dev.converge.node.index.KeyRange.Position;
 import dev.converge.node.json.Json;
 import dev.converge.pekko.SessionToken;
@@ -35,12 +36,23 @@ public final class IndexQuery {
 
   private final String index;
 
+  /** How a {@linkplain #search search} compares its words with those of an entity. */
+  public enum Match {
+    /** Each word occurs somewhere. */
+    WORDS,
+    /** Each word is the beginning of some word. A single letter must be a whole word. */
+    PREFIX,
+    /** The words follow each other within one value. */
+    PHRASE
+  }
+
   /** Not modified after construction. */
   private final Parts parts;
 
   private static final class Parts {
     byte[] equal = new byte[0];
     int equalColumns;
+    @Nullable TextQuery text;
     @Nullable Bound lower;
     @Nullable Bound upper;
     boolean isDescending;
@@ -54,6 +66,7 @@ public final class IndexQuery {
     Parts copy() {
       Parts copy = new Parts();
       copy.equal = equal;
+      copy.text = text;
       copy.equalColumns = equalColumns;
       copy.lower = lower;
       copy.upper = upper;
@@ -94,6 +107,17 @@ public final class IndexQuery {
           copy.equal = IndexKeys.concat(copy.equal, column(value));
           copy.equalColumns++;
         });
+  }
+
+  /**
+   * Searches a text index, ignoring case and accents. The best matches come first. No character has
+   * a special meaning, and a string without a word matches nothing. A search cannot be combined
+   * with equal values, bounds or {@link #descending}.
+   *
+   * @param text at most 32 words and 1,000 characters
+   */
+  public IndexQuery search(String text, Match match) {
+    return with(copy -> copy.text = TextQuery.of(text, match));
   }
 
   /** Sets an inclusive lower bound for the column after the equal ones. */
@@ -175,21 +199,34 @@ public final class IndexQuery {
   }
 
   /**
+   * Returns this query if an index with these {@linkplain IndexStatus#paths columns} can run it.
+   */
+  public IndexQuery checkedFor(List<String> paths) {
+    range(paths);
+    return this;
+  }
+
+  /**
    * Returns the entries that match, regardless of the cursor.
    *
    * @param paths the columns of the index
    * @throws IllegalArgumentException if the query needs more columns
    */
   KeyRange range(List<String> paths) {
-    Bound lower = parts.lower;
-    Bound upper = parts.upper;
-    int needed = parts.equalColumns + (lower == null && upper == null ? 0 : 1);
+    int needed = parts.equalColumns + (parts.lower == null && parts.upper == null ? 0 : 1);
+    if (parts.text != null || IndexColumn.areText(paths)) {
+      checkSearch(paths, needed);
+      return KeyRange.of(IndexKeys.tag(IndexKeys.TEXT), IndexKeys.tag(0xFF));
+    }
     if (needed > paths.size()) {
       throw new IllegalArgumentException(
           ("the query needs %d columns, one for each equal value and one for a range, but index"
                   + " '%s' has only %s")
               .formatted(needed, index, paths));
     }
+    byte[] equal = KeyColumns.asIndexed(parts.equal, paths, 0);
+    Bound lower = asIndexed(parts.lower, paths);
+    Bound upper = asIndexed(parts.upper, paths);
     byte[] low =
         upper == null ? IndexKeys.tag(IndexKeys.NULL) : IndexKeys.startOfType(upper.value());
     byte[] high = lower == null ? IndexKeys.tag(0xFF) : IndexKeys.endOfType(lower.value());
@@ -202,7 +239,31 @@ public final class IndexQuery {
     if (needed == parts.equalColumns && needed > 0) {
       low = new byte[0]; // the key may end with the equal columns
     }
-    return KeyRange.of(IndexKeys.concat(parts.equal, low), IndexKeys.concat(parts.equal, high));
+    return KeyRange.of(IndexKeys.concat(equal, low), IndexKeys.concat(equal, high));
+  }
+
+  private @Nullable Bound asIndexed(@Nullable Bound bound, List<String> paths) {
+    return bound == null
+        ? null
+        : new Bound(
+            KeyColumns.asIndexed(bound.value(), paths, parts.equalColumns), bound.isInclusive());
+  }
+
+  private void checkSearch(List<String> paths, int conditions) {
+    if (!IndexColumn.areText(paths)) {
+      throw new IllegalArgumentException(
+          "index '%s' cannot be searched, because it is not a text index; declare one with text(PATH)"
+              .formatted(index));
+    }
+    if (parts.text == null || conditions > 0 || parts.isDescending) {
+      throw new IllegalArgumentException(
+          "index '%s' is a text index; query it with a search, and without values, bounds or an order"
+              .formatted(index));
+    }
+    if (parts.cursor != null && !TextRank.isValid(parts.cursor)) {
+      throw new IllegalArgumentException(
+          "the cursor is not that of a search; pass 'next' of the previous page unchanged");
+    }
   }
 
   /** Returns the part of a range that follows the cursor. */
@@ -213,6 +274,14 @@ public final class IndexQuery {
 
   String index() {
     return index;
+  }
+
+  @Nullable TextQuery text() {
+    return parts.text;
+  }
+
+  @Nullable Position after() {
+    return parts.cursor;
   }
 
   boolean isDescending() {
@@ -245,7 +314,11 @@ public final class IndexQuery {
 
   /** Writes the query for another worker, and returns {@code out}. */
   BinaryWriter writeTo(BinaryWriter out) {
-    out.writeString(index).writeBytes(parts.equal).writeVarint(parts.equalColumns);
+    // A search has no equal values and takes their place, so the format remains that of release 3.
+    TextQuery text = parts.text;
+    out.writeString(index)
+        .writeBytes(text == null ? parts.equal : text.encode())
+        .writeVarint(parts.equalColumns);
     writeBound(out, parts.lower);
     writeBound(out, parts.upper);
     out.writeBoolean(parts.isDescending).writeVarint(parts.limit).writeBoolean(parts.hasStates);
@@ -271,7 +344,12 @@ public final class IndexQuery {
   static IndexQuery read(BinaryReader in) {
     String index = in.readString();
     Parts parts = new Parts();
-    parts.equal = in.readBytes();
+    byte[] equal = in.readBytes();
+    if (equal.length > 0 && equal[0] == IndexKeys.TEXT) {
+      parts.text = TextQuery.decode(equal);
+    } else {
+      parts.equal = equal;
+    }
     parts.equalColumns = in.readInt(Integer.MAX_VALUE);
     parts.lower = in.readBoolean() ? new Bound(in.readBytes(), in.readBoolean()) : null;
     parts.upper = in.readBoolean() ? new Bound(in.readBytes(), in.readBoolean()) : null;

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The queries of an {@link IndexFile}. An index is given by its number in that file. */
@@ -68,6 +69,26 @@ final class IndexReads {
         }
       }
       return found;
+    }
+  }
+
+  /** Passes the keys of a range to a visitor in their order, until that returns false. */
+  static void visit(
+      Connection connection,
+      int index,
+      KeyRange range,
+      List<String> prefixes,
+      Predicate<byte[]> visitor)
+      throws SQLException {
+    String sql = "SELECT sort_key" + IN_RANGE + filter(prefixes) + " ORDER BY sort_key";
+    try (PreparedStatement query = connection.prepareStatement(sql)) {
+      bind(query, index, range, prefixes);
+      try (ResultSet rows = query.executeQuery()) {
+        boolean isWanted = true;
+        while (isWanted && rows.next()) {
+          isWanted = visitor.test(StoredKeys.withoutIndex(rows.getBytes(1)));
+        }
+      }
     }
   }
 

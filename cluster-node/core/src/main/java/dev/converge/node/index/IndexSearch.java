@@ -39,6 +39,12 @@ final class IndexSearch {
     return new IndexCount(count, unreadable());
   }
 
+  Totals aggregate(Totals totals) {
+    long deadline = System.nanoTime() + query.timeout().toNanos();
+    views.forEach(view -> view.aggregate(deadline, Totals.remaining(query, range), totals));
+    return totals;
+  }
+
   private long unreadable() {
     return views.stream().mapToLong(view -> view.unreadable(query.idPrefixes())).sum();
   }
@@ -103,7 +109,7 @@ final class IndexSearch {
       return Optional.of(new Slice.Entry(found.entry(), null, 0));
     }
     EntityRow row = rows.get(id);
-    if (row == null || !row.has(view.number(), found.entry().key())) {
+    if (row == null || (query.text() == null && !row.has(view.number(), found.entry().key()))) {
       return Optional.empty(); // it has changed since the scan
     }
     byte[] copy = row.state();
@@ -111,6 +117,10 @@ final class IndexSearch {
       return checked(found, isRaw);
     }
     try {
+      // The row does not list the words of a text index, which depend on the JSON alone.
+      if (query.text() != null && !view.index().has(copy, Json.read(copy), query, found.entry())) {
+        return Optional.empty();
+      }
       JsonNode state = isRaw ? raw(copy) : Json.read(copy);
       return Optional.of(new Slice.Entry(found.entry(), state, copy.length));
     } catch (BadInputException e) {

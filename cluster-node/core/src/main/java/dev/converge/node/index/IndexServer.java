@@ -42,6 +42,11 @@ final class IndexServer {
     IndexWire.COUNT.serve(region, (call, target) -> respond(call, target, this::count));
     IndexWire.ENTRIES.serve(
         region, (call, wanted) -> respond(call, wanted.target(), it -> entries(it, wanted)));
+    IndexWire.TOTALS.serve(
+        region,
+        (call, wanted) -> respond(call, wanted.target(), it -> totals(it, wanted.groupBy())));
+    IndexWire.ANY_STATES.serve(
+        region, (call, wanted) -> respond(call, wanted.target(), it -> states(it, wanted)));
     IndexWire.STATES.serve(
         region, (call, wanted) -> respond(call, wanted.target(), it -> states(it, wanted)));
   }
@@ -92,6 +97,11 @@ final class IndexServer {
     return withView(request, true, view -> request.search(view).count(request.query().timeout()));
   }
 
+  private CompletionStage<Totals.Part> totals(Request request, int groupBy) {
+    Totals totals = new Totals(request.index(), request.query(), groupBy);
+    return withView(request, true, view -> request.search(view).aggregate(totals).part());
+  }
+
   private CompletionStage<List<Position>> entries(Request request, EntriesRequest wanted) {
     return withView(request, wanted.mustBeCurrent(), view -> view.entriesOf(wanted.ids()));
   }
@@ -104,7 +114,11 @@ final class IndexServer {
           long bytes = 1; // the outcome
           for (int i = 0; i < entries.size() && bytes < wanted.maxBytes(); i++) {
             Optional<byte[]> state =
-                Found.present(request.indexes().partition(), request.index(), entries.get(i))
+                Found.present(
+                        request.indexes().partition(),
+                        request.index(),
+                        request.query(),
+                        entries.get(i))
                     .map(present -> request.index().encode(present.state()));
             states.add(state);
             bytes += IndexWire.STATE.encode(state).length;

@@ -150,6 +150,23 @@ public final class IndexService implements Indexes, AutoCloseable {
     return staged(() -> among(search(type, query), among, true, CandidateSearch::count));
   }
 
+  @Override
+  public CompletionStage<IndexGroups> aggregate(
+      EntityType<?, ?, ?> type, IndexQuery query, int groupBy) {
+    return staged(() -> placement.aggregate(search(type, query), groupBy));
+  }
+
+  /** Works like {@link Indexes#aggregate} among candidates, and reads the state of each match. */
+  public CompletionStage<IndexGroups> aggregate(
+      EntityType<?, ?, ?> type, IndexQuery query, int groupBy, Candidates among) {
+    return staged(
+        () -> {
+          Search search = search(type, query);
+          Totals totals = new Totals(search.index(), query, groupBy);
+          return among(search, among, true, it -> it.aggregate(search.index(), totals));
+        });
+  }
+
   private Search search(EntityType<?, ?, ?> type, IndexQuery query) {
     IndexDefinition index = hosted.named(type.name(), query.index());
     KeyRange range = query.range(index.paths());
@@ -185,7 +202,12 @@ public final class IndexService implements Indexes, AutoCloseable {
     return staged(
         () ->
             hosted
-                .caughtUp(hosted.of(partition), index, IndexQuery.DEFAULT_TIMEOUT, false)
+                .caughtUp(
+                    hosted.of(partition),
+                    index,
+                    IndexQuery.by(index.name()),
+                    IndexQuery.DEFAULT_TIMEOUT,
+                    false)
                 .thenApplyAsync(view -> dueIn(view, range, limit), orCaller(threads.queries())));
   }
 

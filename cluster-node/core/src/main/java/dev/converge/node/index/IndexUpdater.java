@@ -110,10 +110,11 @@ final class IndexUpdater implements Updater {
   @Override
   public Remaining build() throws SQLException {
     boolean isBuilding = buildPages();
+    boolean isRewriting = file.removeErasedWords();
     if (retry()) {
       return Remaining.REQUIRED;
     }
-    return isBuilding ? Remaining.BACKGROUND : Remaining.NOTHING;
+    return isBuilding || isRewriting ? Remaining.BACKGROUND : Remaining.NOTHING;
   }
 
   /** Reads a page for each type with an unfinished index; returns whether any is left. */

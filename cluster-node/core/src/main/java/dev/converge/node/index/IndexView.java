@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 
 /**
  * A built index in one partition, for the duration of one query. Its reads block, and throw {@link
@@ -18,9 +19,15 @@ import java.util.function.BooleanSupplier;
  * @param owner the partition's indexes
  * @param file their file when the query started
  * @param index the index
+ * @param query the query
  * @param isCurrent whether the file included every change that preceded the query
  */
-record IndexView(PartitionIndexes owner, IndexFile file, IndexDefinition index, boolean isCurrent) {
+record IndexView(
+    PartitionIndexes owner,
+    IndexFile file,
+    IndexDefinition index,
+    IndexQuery query,
+    boolean isCurrent) {
   /** The entries that a count reads between two looks at the clock. */
   private static final int COUNT_SLICE = 100_000;
 
@@ -29,6 +36,10 @@ record IndexView(PartitionIndexes owner, IndexFile file, IndexDefinition index, 
   }
 
   List<Position> scan(KeyRange range, List<String> prefixes, boolean isDescending, int limit) {
+    TextQuery text = query.text();
+    if (text != null) {
+      return read(connection -> search(text, deadline()).scan(connection, query.after(), limit));
+    }
     return read(
         connection -> IndexReads.scan(connection, number(), range, prefixes, isDescending, limit));
   }
@@ -39,6 +50,10 @@ record IndexView(PartitionIndexes owner, IndexFile file, IndexDefinition index, 
 
   /** Counts, but gives up at a {@link System#nanoTime}, as timers and closing wait for queries. */
   long countBy(long deadline, KeyRange range, List<String> prefixes) {
+    TextQuery text = query.text();
+    if (text != null) {
+      return read(search(text, deadline)::count);
+    }
     BooleanSupplier isWanted = () -> System.nanoTime() - deadline < 0;
     OptionalLong count =
         read(
@@ -49,6 +64,41 @@ record IndexView(PartitionIndexes owner, IndexFile file, IndexDefinition index, 
       throw unavailable(index, "has too many entries in this range to count them in time");
     }
     return count.getAsLong();
+  }
+
+  /** Adds the entries of a range to a page of groups, unless that outlasts a deadline. */
+  void aggregate(long deadline, KeyRange range, Totals totals) {
+    Runnable onRow = until(deadline);
+    Predicate<byte[]> add =
+        key -> {
+          onRow.run();
+          return totals.add(key);
+        };
+    read(
+        connection -> {
+          for (KeyRange part : List.of(range, range.repeats())) {
+            IndexReads.visit(connection, number(), part, query.idPrefixes(), add);
+          }
+          return totals;
+        });
+    totals.addUnreadable(unreadable(query.idPrefixes()));
+  }
+
+  /** Returns the {@link System#nanoTime} at which the query gives up if it starts now. */
+  long deadline() {
+    return System.nanoTime() + query.timeout().toNanos();
+  }
+
+  private Runnable until(long deadline) {
+    return () -> {
+      if (System.nanoTime() - deadline > 0) {
+        throw unavailable(index, "has too many entries for this query to read them in time");
+      }
+    };
+  }
+
+  private TextReads search(TextQuery text, long deadline) {
+    return new TextReads(number(), index.paths().size(), text, query.idPrefixes(), until(deadline));
   }
 
   long unreadable(List<String> prefixes) {
@@ -72,6 +122,11 @@ record IndexView(PartitionIndexes owner, IndexFile file, IndexDefinition index, 
     rows(ids, false)
         .forEach(
             (id, row) -> row.keysIn(number).forEach(key -> entries.add(new Position(key, id))));
+    TextQuery text = query.text();
+    if (text != null) {
+      entries.removeIf(entry -> entry.key()[0] == IndexKeys.TEXT);
+      entries.addAll(read(connection -> search(text, deadline()).among(connection, ids)));
+    }
     return entries;
   }
 

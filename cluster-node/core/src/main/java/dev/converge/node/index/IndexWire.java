@@ -16,6 +16,7 @@ import dev.converge.pekko.remote.Wire;
 import dev.converge.pekko.remote.WireFailures;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.math.BigDecimal;
 import java.util.List;
 import java.util.Optional;
 
@@ -30,6 +31,8 @@ final class IndexWire {
   record EntriesRequest(Target target, boolean mustBeCurrent, List<String> ids) {}
 
   record StatesRequest(Target target, long maxBytes, List<Position> entries) {}
+
+  record TotalsRequest(Target target, int groupBy) {}
 
   /** A slice whose states are not parsed; {@code next} has one position at most. */
   record Page(List<Hit> hits, List<Position> next, long unreadable) {
@@ -109,6 +112,22 @@ final class IndexWire {
               Wire.NATURAL.at("maxBytes"),
               POSITION.list().at("entries")),
           BATCH);
+
+  /** Like {@link #STATES}, for {@link Position#any}, to which release 3 would return no state. */
+  static final Service<StatesRequest, List<Optional<byte[]>>> ANY_STATES =
+      service("index-states/2", STATES.request(), BATCH);
+
+  static final Service<TotalsRequest, Totals.Part> TOTALS =
+      service(
+          "index-totals/1",
+          Wire.of(TotalsRequest.class, TARGET.at("target")),
+          Wire.of(
+              Totals.Part.class,
+              Wire.of(
+                      Totals.Total.class,
+                      Wire.STRING.as(BigDecimal::new, BigDecimal::toString).at("sum"))
+                  .list()
+                  .at("groups")));
 
   private IndexWire() {}
 

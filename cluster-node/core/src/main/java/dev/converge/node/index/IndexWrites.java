@@ -6,9 +6,11 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The changes of one transaction to the entries of one type, executed in batches. */
@@ -44,7 +46,9 @@ final class IndexWrites {
         Set<byte[]> keys = StoredKeys.newSet();
         for (int i = 0; i < indexes.size(); i++) {
           for (byte[] key : entity.keys().get(i)) {
-            keys.add(StoredKeys.of(indexes.get(i), key));
+            // The words of a text index are in its own tables.
+            boolean isText = key[0] == IndexKeys.TEXT;
+            keys.add(StoredKeys.of(indexes.get(i), isText ? IndexKeys.tag(IndexKeys.TEXT) : key));
           }
         }
         EntityRow old = before.get(entity.id());
@@ -66,6 +70,22 @@ final class IndexWrites {
       delete.executeBatch();
     }
     writeEntries();
+  }
+
+  /**
+   * Replaces the words of distinct entities in a text index.
+   *
+   * @param position that of the index in {@link EntityEntries#keys}
+   */
+  void replaceWords(List<EntityEntries> entities, int position, int index) throws SQLException {
+    Map<String, String> words = new LinkedHashMap<>();
+    for (EntityEntries entity : entities) {
+      Stream<byte[]> keys = entity.keys().get(position).stream();
+      words.put(
+          entity.id(),
+          keys.filter(key -> key[0] == IndexKeys.TEXT).map(Words::in).findAny().orElse(""));
+    }
+    new TextTables(connection, index).replace(words);
   }
 
   /** Gives an entry another key, or none, unless its entity was indexed since {@code stamp}. */
@@ -124,7 +144,10 @@ final class IndexWrites {
     entries.sort(Position.ORDER); // so that each page is visited once
     try (PreparedStatement statement = connection.prepareStatement(sql)) {
       for (Position entry : entries) {
-        changesMarkers |= entry.key()[Integer.BYTES] < IndexKeys.NULL;
+        byte[] key = entry.key();
+        changesMarkers |=
+            key[Integer.BYTES] < IndexKeys.NULL
+                && !IndexKeys.isRepeat(StoredKeys.withoutIndex(key));
         statement.setBytes(1, entry.key());
         statement.setString(2, entry.id());
         statement.addBatch();

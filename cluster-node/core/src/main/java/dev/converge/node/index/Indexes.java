@@ -2,6 +2,7 @@ package dev.converge.node.index;
 
 import dev.converge.pekko.EntityType;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -29,6 +30,19 @@ public interface Indexes {
    * Ignores the query's limit and cursor, and fails if counting outlasts the query's timeout.
    */
   CompletionStage<IndexCount> count(EntityType<?, ?, ?> type, IndexQuery query);
+
+  /**
+   * Returns the count, exact sum, minimum and maximum of the index's last column, for each group of
+   * the matching entries. Waits and fails like {@link #count}, and takes O(entries of the page's
+   * groups). The query's limit and cursor apply to groups.
+   *
+   * @param groupBy the number of leading columns that form a group; 0 for one total
+   */
+  default CompletionStage<IndexGroups> aggregate(
+      EntityType<?, ?, ?> type, IndexQuery query, int groupBy) {
+    return CompletableFuture.failedFuture(
+        new UnsupportedOperationException(getClass().getName() + " has no aggregates"));
+  }
 
   /** Returns the status of each index, sorted by type and name. Does not access the database. */
   List<IndexStatus> status();

@@ -13,6 +13,13 @@ record KeyRange(Position after, Position before) {
     return new KeyRange(new Position(low, ""), new Position(high, ""));
   }
 
+  /** Returns the {@linkplain IndexKeys#REPEATS markers of repeats} of a range of whole keys. */
+  KeyRange repeats() {
+    return of(
+        IndexKeys.concat(IndexKeys.REPEATS, after.key()),
+        IndexKeys.concat(IndexKeys.REPEATS, before.key()));
+  }
+
   boolean contains(Position entry) {
     return Position.ORDER.compare(entry, after) > 0 && Position.ORDER.compare(entry, before) < 0;
   }
@@ -41,6 +48,15 @@ record KeyRange(Position after, Position before) {
 
     private static final byte VERSION = 1;
     private static final int HEADER_BYTES = 3;
+
+    /** Returns a stand-in for whichever entries an entity has at present. */
+    static Position any(String id) {
+      return new Position(new byte[0], id);
+    }
+
+    boolean isAny() {
+      return key.length == 0;
+    }
 
     /** Returns the version, the key's length, the key and the id, in base64url. */
     String cursor() {

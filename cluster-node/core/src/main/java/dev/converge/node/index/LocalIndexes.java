@@ -21,6 +21,12 @@ record LocalIndexes(HostedIndexes hosted, PartitionLayout layout, Executor queri
   }
 
   @Override
+  public CompletionStage<IndexGroups> aggregate(Search search, int groupBy) {
+    Totals totals = new Totals(search.index(), search.query(), groupBy);
+    return run(search, true, views -> in(views, search).aggregate(totals).page());
+  }
+
+  @Override
   public <T> CompletionStage<T> withEntries(
       Search search, boolean mustBeCurrent, Function<CandidateEntries, T> use) {
     return run(search, mustBeCurrent, views -> use.apply(CandidateEntries.in(views, layout)));

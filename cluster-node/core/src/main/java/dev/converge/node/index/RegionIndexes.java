@@ -31,6 +31,11 @@ record RegionIndexes(
   }
 
   @Override
+  public CompletionStage<IndexGroups> aggregate(Search search, int groupBy) {
+    return atHosts(search).aggregate(groupBy, queries);
+  }
+
+  @Override
   public <T> CompletionStage<T> withEntries(
       Search search, boolean mustBeCurrent, Function<CandidateEntries, T> use) {
     CandidateEntries entries =

@@ -52,6 +52,17 @@ final class RegionSearch {
                     counts.stream().mapToLong(IndexCount::unreadable).sum()));
   }
 
+  CompletionStage<IndexGroups> aggregate(int groupBy, Executor merging) {
+    Totals totals = new Totals(index, query, groupBy);
+    return fromAll(IndexWire.TOTALS, new IndexWire.TotalsRequest(target(), groupBy))
+        .thenApplyAsync(
+            parts -> {
+              parts.forEach(totals::add);
+              return totals.page();
+            },
+            merging);
+  }
+
   /** Returns the size of the states that one partition may send at a time. */
   long bytesOfEach() {
     return Slice.bytesOfOneIn(Math.max(1, partitions.size()));

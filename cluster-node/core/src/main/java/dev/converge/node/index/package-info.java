@@ -14,6 +14,10 @@
  * IndexFile, IndexReads the SQL
  * IndexedType           from a state to its entries, by each IndexDefinition
  * IndexKeys, KeyRange   keys that sort as their values do, bounds and cursors
+ * Words, TextQuery      the words of a state, and of a search
+ * TextRank              the order of a search's matches
+ * TextTables, TextReads the SQL of a text index
+ * Totals, KeyColumns    aggregates, from decoded keys
  * </pre>
  */
 @NullMarked

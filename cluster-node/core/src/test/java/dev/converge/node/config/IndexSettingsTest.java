@@ -35,6 +35,10 @@ class IndexSettingsTest {
       value = {
         "note.a = [fields.secret.part] | sealed field",
         "note.a = [city] | use fields.city",
+        "note.a = [text(fields.secret)] | sealed field",
+        "note.a = [lower(fields.secret)] | sealed field",
+        "note.a = [text(fields.a), fields.b] | separate index",
+        "order.a = [text()] | dot-separated",
         "order.a = [] | 1 to 8",
         "order.a = [\"x..y\"] | dot-separated",
         "order.a = [\"items[0]\"] | without brackets",

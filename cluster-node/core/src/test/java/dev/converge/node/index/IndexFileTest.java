@@ -41,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The file and its queries against a plain scan. The states are JSON trees. */
 class IndexFileTest {
-  private static final ReplicaId SELF = new ReplicaId("a", 1);
+  static final ReplicaId SELF = new ReplicaId("a", 1);
   private static final EntityType<?, ?, ?> TYPE = new ListType().type();
   private static final IndexDefinition PAIR = index("pair", "a", "b");
   private static final IndexDefinition SINGLE = index("single", "a");
@@ -87,7 +87,7 @@ class IndexFileTest {
     group.close();
   }
 
-  private static IndexDefinition index(String name, String... paths) {
+  static IndexDefinition index(String name, String... paths) {
     List<EntityType<?, ?, ?>> types = List.of(TYPE);
     return IndexDefinition.declared(
             Map.of(TYPE.name(), Map.of(name, List.of(paths))), types, List.of())
@@ -325,7 +325,7 @@ class IndexFileTest {
       assertThat(value(file, "SELECT format || ' ' || replica FROM progress")).isEqualTo("1 a~1");
       assertThat(value(file, "SELECT id FROM definition"))
           .isEqualTo(
-              "%s|single revision %d state %s [\"a\"] keys 2"
+              "%s|single revision %d state %s [\"a\"] keys 3"
                   .formatted(TYPE.name(), TYPE.revision(), StoredStates.stateFingerprint(TYPE)));
       assertThat(value(file, "SELECT hex(sort_key) || id FROM entry")).isEqualTo("0000000103x");
       assertThat(value(file, "SELECT hex(key_list) || CAST(state AS TEXT) FROM entity"))

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.DoubleNode;
 import com.fasterxml.jackson.databind.node.FloatNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.converge.node.config.IndexColumn;
 import dev.converge.node.index.KeyRange.Position;
 import dev.converge.node.json.Json;
 import java.time.Instant;
@@ -25,8 +26,11 @@ class IndexKeysTest {
   }
 
   private static List<String> keys(JsonNode state, String... paths) {
-    List<List<String>> steps = Arrays.stream(paths).map(it -> List.of(it.split("\\."))).toList();
-    return IndexKeys.of(state, steps).stream().map(HexFormat.of()::formatHex).toList();
+    List<IndexColumn> columns = Arrays.stream(paths).map(IndexColumn::parse).toList();
+    return IndexKeys.of(state, columns).stream()
+        .filter(key -> !IndexKeys.isRepeat(key))
+        .map(HexFormat.of()::formatHex)
+        .toList();
   }
 
   @Test

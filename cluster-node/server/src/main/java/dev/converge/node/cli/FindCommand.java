@@ -7,12 +7,9 @@ import dev.converge.node.cli.common.TerminalText;
 import dev.converge.node.json.Json;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -28,9 +25,6 @@ import picocli.CommandLine.Parameters;
     },
     mixinStandardHelpOptions = true)
 final class FindCommand extends ListingCommand {
-  private static final Pattern LITERAL =
-      Pattern.compile("true|false|null|-?(?:0|[1-9]\\d*)(?:\\.\\d+)?(?:[eE][+-]?\\d+)?");
-
   @Parameters(
       index = "1",
       arity = "0..1",
@@ -44,17 +38,19 @@ final class FindCommand extends ListingCommand {
       description = "Value of a leading field. Put -- before a value that starts with a dash.")
   private List<String> values = new ArrayList<>();
 
-  @Option(names = "--from", paramLabel = "VALUE", description = "Inclusive lower bound.")
-  private @Nullable String from;
+  @Mixin private IndexConditions conditions = new IndexConditions();
 
-  @Option(names = "--above", paramLabel = "VALUE", description = "Exclusive lower bound.")
-  private @Nullable String above;
+  @Option(
+      names = "--search",
+      paramLabel = "TEXT",
+      description = "Words to find in a text index. The best matches are printed first.")
+  private @Nullable String search;
 
-  @Option(names = "--to", paramLabel = "VALUE", description = "Inclusive upper bound.")
-  private @Nullable String to;
-
-  @Option(names = "--below", paramLabel = "VALUE", description = "Exclusive upper bound.")
-  private @Nullable String below;
+  @Option(
+      names = "--match",
+      paramLabel = "MODE",
+      description = "How --search compares: words (default), prefix or phrase.")
+  private @Nullable String match;
 
   @Option(names = "--descending", description = "Print the highest values first.")
   private boolean descending;
@@ -67,55 +63,21 @@ final class FindCommand extends ListingCommand {
     if (index == null) {
       return printIndexes();
     }
-    if ((from != null && above != null) || (to != null && below != null)) {
-      throw invalid("Specify at most one of --from and --above, and one of --to and --below");
-    }
     if (count && (descending || hasPageOptions())) {
       throw invalid("--count cannot be combined with --states, --limit or --descending");
     }
-    String equal = values.stream().map(FindCommand::scalar).collect(Collectors.joining(","));
     RequestPath query =
-        selection()
+        conditions
+            .addTo(selection(), values, this::invalid)
             .with("index", index)
-            .with("equal", values.isEmpty() ? null : equal)
-            .with("from", bound(from))
-            .with("above", bound(above))
-            .with("to", bound(to))
-            .with("below", bound(below))
+            .with("search", search)
+            .with("match", match)
             .with("order", descending ? "desc" : null);
     Listed listed = count ? printCount(query) : printPages(query);
     if (listed.entities() == 0) {
-      Stream.concat(values.stream(), bounds())
-          .filter(value -> LITERAL.matcher(value).matches())
-          .findFirst()
-          .ifPresent(
-              value ->
-                  notice(
-                      "Nothing matches. If " + value + " is a string, pass '\"" + value + "\"'."));
+      conditions.hint(values).ifPresent(this::notice);
     }
     return listed.exitCode();
-  }
-
-  /** Returns an argument as JSON. The node validates a string that the user has quoted. */
-  static String scalar(String argument) {
-    boolean isQuoted =
-        argument.length() >= 2 && argument.startsWith("\"") && argument.endsWith("\"");
-    return isQuoted || LITERAL.matcher(argument).matches()
-        ? argument
-        : Json.text(argument).toString();
-  }
-
-  private static @Nullable String bound(@Nullable String argument) {
-    return argument == null ? null : scalar(argument);
-  }
-
-  private Stream<String> bounds() {
-    return Stream.of(
-            Optional.ofNullable(from),
-            Optional.ofNullable(above),
-            Optional.ofNullable(to),
-            Optional.ofNullable(below))
-        .flatMap(Optional::stream);
   }
 
   private Listed printCount(RequestPath query) throws CommandFailedException {
@@ -130,7 +92,13 @@ final class FindCommand extends ListingCommand {
   }
 
   private int printIndexes() throws CommandFailedException {
-    if (count || descending || hasPrefix() || hasPageOptions() || bounds().findAny().isPresent()) {
+    if (count
+        || descending
+        || hasPrefix()
+        || hasPageOptions()
+        || conditions.hasBounds()
+        || search != null
+        || match != null) {
       throw invalid("Specify the INDEX to search; without options, the command lists the indexes");
     }
     RequestPath path = new RequestPath("/v1/types/" + EntityArgument.encoded(type()) + "/indexes");

@@ -103,11 +103,14 @@ abstract class ListingCommand extends DataCommand {
 
   final void reportUnreadable(long entities) {
     if (entities > 0) {
-      notice(
-          "The result may be incomplete. Entities that are missing from the index, because they"
-              + " cannot be read or exceed its limits: "
-              + entities
-              + ". The node's log names them with the cause; search it for 'is omitted from'.");
+      notice(omitted(entities));
     }
+  }
+
+  static String omitted(long entities) {
+    return "The result may be incomplete. Entities that are missing from the index, because they"
+        + " cannot be read or exceed its limits: "
+        + entities
+        + ". The node's log names them with the cause; search it for 'is omitted from'.";
   }
 }

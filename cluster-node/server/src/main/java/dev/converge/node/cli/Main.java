@@ -24,7 +24,7 @@ public final class Main {
 
   /** The commands whose arguments and output are users' data. */
   static final List<String> DATA_COMMANDS =
-      List.of("get", "list", "find", "history", "run", "feed", "import", "export");
+      List.of("get", "list", "find", "aggregate", "history", "run", "feed", "import", "export");
 
   private Main() {}
 
@@ -81,6 +81,7 @@ public final class Main {
           case "get" -> new GetCommand();
           case "list" -> new ListCommand();
           case "find" -> new FindCommand();
+          case "aggregate" -> new AggregateCommand();
           case "history" -> new HistoryCommand();
           case "run" -> new RunCommand();
           case "feed" -> new FeedCommand();

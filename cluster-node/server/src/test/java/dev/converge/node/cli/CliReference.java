@@ -37,7 +37,7 @@ final class CliReference {
       """;
 
   private static final Set<String> DATA_COMMANDS =
-      Set.of("get", "list", "find", "history", "run", "feed", "import", "export");
+      Set.of("get", "list", "find", "aggregate", "history", "run", "feed", "import", "export");
 
   private static final String CONNECTION =
       """

@@ -44,7 +44,8 @@ import org.junit.jupiter.api.io.TempDir;
 class DataCommandsTest {
   private static final String ESCAPE = Character.toString(0x1b);
   private static final String INDEXES =
-      "converge.indexes.order.by-customer = [\"fields.customer\", \"fields.total\"]";
+      "converge.indexes.order.by-customer = [\"fields.customer\", \"fields.total\"]\n"
+          + "converge.indexes.order.words = [text(fields.customer)]";
 
   @TempDir static Path folder;
   private static ConvergeNode node;
@@ -247,6 +248,20 @@ class DataCommandsTest {
     assertThat(line(find + "10115").error(0)).contains("If 10115 is a string");
     assertThat(line("find order").out()).contains("by-customer", "fields.total", "ready");
     assertThat(line("find order by-colour red").error(1)).contains("by-colour");
+
+    eventually(
+        () -> assertThat(line("find order words --search C7 --count").lines()).contains("3"));
+    assertThat(line("find order words --search 101 --match prefix").lines()).containsExactly("o4");
+    assertThat(line("find order words c7").error(1)).contains("search");
+
+    String aggregate = "aggregate order by-customer ";
+    assertThat(line(aggregate + "--group 1").lines())
+        .map(row -> row.replaceAll(" +", " "))
+        .containsExactly("GROUP COUNT SUM MIN MAX", "\"10115\" 1 1 1 1", "\"c7\" 3 135 5 100");
+    assertThat(line(aggregate + "c7 --above 5 --json").values("/sum")).containsExactly("130");
+    line("run order o4 patch fields.customer=c7 fields.total=12.50").lines();
+    assertThat(line(aggregate + "c7").err()).contains("no sum");
+    assertThat(line(aggregate + "c7").code()).isEqualTo(1);
   }
 
   @Test

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 
 /** Secondary indexes, compared with a scan of the {@link Oracle}. */
 final class IndexQueries {
@@ -31,7 +32,8 @@ final class IndexQueries {
             node.settings(
                 ConfigFactory.parseString(
                     "converge.indexes.%s.by-value = [\"%s\"]".formatted(type, path))));
-    return node;
+    return node.settings(
+        ConfigFactory.parseString("converge.indexes.note.words = [text(fields.title)]"));
   }
 
   /** Checks the order, the states, the cursors, a range and a count of each index at a node. */
@@ -53,7 +55,41 @@ final class IndexQueries {
       long positive = expected.stream().filter(hit -> hit.state().at(pointer).asLong() > 0).count();
       JsonNode count = page(cluster, node, query + "&above=0&count=true").path("count");
       assertThat(count.asLong(-1)).as("the count of %s", what).isEqualTo(positive);
+
+      // The count has waited for the index to include the session.
+      String sums = "/v1/aggregates/" + index.getKey() + "?index=by-value";
+      JsonNode total =
+          await(sums)
+              .until(() -> cluster.get(node, sums), it -> it.status() != 503)
+              .expect(200)
+              .body()
+              .at("/groups/0");
+      long sum = expected.stream().mapToLong(hit -> hit.state().at(pointer).asLong()).sum();
+      assertThat(total.path("sum").asLong(-1)).as("the sum of %s", what).isEqualTo(sum);
+      assertThat(total.path("count").asInt(-1))
+          .as("the values of %s", what)
+          .isEqualTo(expected.size());
     }
+    verifySearch(cluster, node, oracle.states("note", version));
+  }
+
+  /** Searches for each note's title, which is a number and so one word. */
+  private static void verifySearch(ClockedCluster cluster, int node, Map<String, JsonNode> notes) {
+    Map<String, List<Hit>> byTitle = new TreeMap<>();
+    notes.forEach(
+        (id, state) -> {
+          JsonNode title = state.at("/fields/title");
+          if (title.isIntegralNumber()) {
+            byTitle
+                .computeIfAbsent(title.asText(), it -> new ArrayList<>())
+                .add(new Hit(id, state));
+          }
+        });
+    byTitle.forEach(
+        (title, expected) ->
+            assertThat(hits(cluster, node, "note?index=words&read=session&search=" + title))
+                .as("the search for %s at %s", title, cluster.name(node))
+                .containsExactlyInAnyOrderElementsOf(expected));
   }
 
   private static List<Hit> hits(ClockedCluster cluster, int node, String query) {

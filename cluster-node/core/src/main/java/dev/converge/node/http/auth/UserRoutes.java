@@ -22,6 +22,7 @@ final class UserRoutes {
           "GET /v1/types",
           "GET /v1/types/{type}",
           "GET /v1/types/{type}/indexes",
+          "GET /v1/aggregates/{type}",
           "GET /v1/entities/{type}",
           "POST /v1/entities/{type}",
           "POST " + RoutePaths.BATCH,

@@ -3,9 +3,11 @@ package dev.converge.node.http.entity;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.converge.node.config.IndexColumn;
 import dev.converge.node.http.Call;
 import dev.converge.node.http.Problem;
 import dev.converge.node.index.IndexQuery;
+import dev.converge.node.index.IndexQuery.Match;
 import dev.converge.node.index.IndexStatus;
 import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Json;
@@ -19,7 +21,9 @@ final class FindParameters {
   private static final int MAX_PAGE = 1_000;
 
   private static final List<String> OF_INDEX =
-      List.of("equal", "from", "above", "to", "below", "order");
+      List.of("equal", "from", "above", "to", "below", "order", "search", "match");
+
+  private static final List<String> OF_TEXT = List.of("search", "match");
 
   private FindParameters() {}
 
@@ -59,7 +63,7 @@ final class FindParameters {
     checkBounds(call, "from", "above", index, equal.size());
     checkBounds(call, "to", "below", index, equal.size());
 
-    IndexQuery query = IndexQuery.by(index.name());
+    IndexQuery query = searching(IndexQuery.by(index.name()), call, index);
     for (JsonNode value : equal) {
       query = with(query, "equal", value, IndexQuery::equal);
     }
@@ -71,7 +75,40 @@ final class FindParameters {
     query = isDescending(call) ? query.descending() : query;
     query = flag(call, "states") ? query.withStates() : query;
     String cursor = call.query("after", "");
-    return cursor.isEmpty() ? query : with(query, "after", cursor, IndexQuery::cursor);
+    if (cursor.isEmpty()) {
+      return query;
+    }
+    return with(query, "after", cursor, (it, after) -> it.cursor(after).checkedFor(index.paths()));
+  }
+
+  /** Adds the search that a text index requires, and that any other rejects. */
+  private static IndexQuery searching(IndexQuery query, Call call, IndexStatus index) {
+    boolean isText = IndexColumn.areText(index.paths());
+    for (String name : OF_INDEX) {
+      if (call.query().containsKey(name) && OF_TEXT.contains(name) != isText) {
+        throw invalid(
+            name,
+            isText
+                ? "does not apply to the text index '%s'; use 'search'".formatted(index.name())
+                : "requires a text index, but '%s' has the columns %s; declare one with text(PATH)"
+                    .formatted(index.name(), index.paths()));
+      }
+    }
+    if (!isText) {
+      return query;
+    }
+    if (!call.query().containsKey("search")) {
+      throw invalid("search", "is required for the text index '" + index.name() + "'");
+    }
+    String name = call.query("match", "words");
+    Match match =
+        switch (name) {
+          case "words" -> Match.WORDS;
+          case "prefix" -> Match.PREFIX;
+          case "phrase" -> Match.PHRASE;
+          default -> throw invalid("match", "must be words, prefix or phrase, not '" + name + "'");
+        };
+    return with(query, "search", call.query("search", ""), (it, text) -> it.search(text, match));
   }
 
   private static void checkBounds(
@@ -151,7 +188,7 @@ final class FindParameters {
     return order.equals("desc");
   }
 
-  private static Problem invalid(String name, String reason) {
+  static Problem invalid(String name, String reason) {
     return Problem.badParameter(name, "query parameter '" + name + "' " + reason);
   }
 }

@@ -1,9 +1,13 @@
 package dev.converge.node.http.entity;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.DecimalNode;
 import com.fasterxml.jackson.databind.node.LongNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.converge.node.config.IndexColumn;
 import dev.converge.node.http.Call;
+import dev.converge.node.http.NumbersAsText;
 import dev.converge.node.http.Problem;
 import dev.converge.node.http.Responses;
 import dev.converge.node.http.message.HttpResponse;
@@ -11,10 +15,12 @@ import dev.converge.node.http.rules.RuleCheck;
 import dev.converge.node.index.Candidates;
 import dev.converge.node.index.IndexBuildingException;
 import dev.converge.node.index.IndexCount;
+import dev.converge.node.index.IndexGroups;
 import dev.converge.node.index.IndexPage;
 import dev.converge.node.index.IndexQuery;
 import dev.converge.node.index.IndexStatus;
 import dev.converge.node.json.Json;
+import dev.converge.node.json.Numbers;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.threads.Failures;
 import java.util.List;
@@ -23,6 +29,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 
 /** Queries of secondary indexes, and the description of a type's indexes. */
 final class IndexReads {
@@ -66,23 +73,66 @@ final class IndexReads {
    */
   CompletionStage<HttpResponse> find(Call call, EntityType<?, ?, ?> type, List<String> prefixes) {
     IndexStatus index = requested(call, type);
-    IndexQuery scoped = FindParameters.query(call, index).prefixes(prefixes);
-    IndexQuery query =
-        EntityLevels.listSession(call)
-            .map(token -> scoped.session(token, EntityLevels.limit(call)))
-            .orElse(scoped);
+    IndexQuery query = query(call, index, prefixes);
     boolean isCount = FindParameters.flag(call, "count");
     boolean hasStates = FindParameters.flag(call, "states");
+    return run(
+        call,
+        type,
+        index,
+        prefixes,
+        among ->
+            isCount
+                ? host.count(type, query, among).thenApply(IndexReads::counted)
+                : host.find(type, query, among).thenApply(page -> matches(page, hasStates)));
+  }
+
+  /** Returns a page of groups with their aggregates; see {@link #find} for the prefixes. */
+  CompletionStage<HttpResponse> aggregate(
+      Call call, EntityType<?, ?, ?> type, List<String> prefixes) {
+    if (!call.query().containsKey("index")) {
+      throw FindParameters.invalid(
+          "index",
+          "is required; GET /v1/types/%s/indexes lists the indexes".formatted(type.name()));
+    }
+    IndexStatus index = requested(call, type);
+    if (IndexColumn.areText(index.paths())) {
+      throw FindParameters.invalid(
+          "index", "names a text index, which has no values to aggregate; use another index");
+    }
+    IndexQuery query = query(call, index, prefixes);
+    UnaryOperator<JsonNode> shown =
+        NumbersAsText.isWanted(call) ? Numbers::asTexts : UnaryOperator.identity();
+    int groupBy = call.number("group", 0, 0, index.paths().size());
+    return run(
+        call,
+        type,
+        index,
+        prefixes,
+        among ->
+            host.aggregate(type, query, groupBy, among).thenApply(page -> groups(page, shown)));
+  }
+
+  private static IndexQuery query(Call call, IndexStatus index, List<String> prefixes) {
+    IndexQuery scoped = FindParameters.query(call, index).prefixes(prefixes);
+    return EntityLevels.listSession(call)
+        .map(token -> scoped.session(token, EntityLevels.limit(call)))
+        .orElse(scoped);
+  }
+
+  private CompletionStage<HttpResponse> run(
+      Call call,
+      EntityType<?, ?, ?> type,
+      IndexStatus index,
+      List<String> prefixes,
+      Function<Optional<Candidates>, CompletionStage<ObjectNode>> query) {
     Function<Optional<Candidates>, CompletionStage<HttpResponse>> read =
-        among -> {
-          CompletionStage<ObjectNode> body =
-              isCount
-                  ? host.count(type, query, among).thenApply(IndexReads::counted)
-                  : host.find(type, query, among).thenApply(page -> matches(page, hasStates));
-          return body.exceptionallyCompose(
-                  error -> CompletableFuture.failedFuture(explained(call, index, error)))
-              .thenApply(Responses::json);
-        };
+        among ->
+            query
+                .apply(among)
+                .exceptionallyCompose(
+                    error -> CompletableFuture.failedFuture(explained(call, index, error)))
+                .thenApply(Responses::json);
     // Events of an unreachable node are awaited first, so that the wait does not occupy a turn.
     return EntityLevels.awaitList(call, entities, prefixes)
         .thenCompose(
@@ -152,6 +202,22 @@ final class IndexReads {
       body.put("next", page.next().orElse(null));
     }
     return withUnreadable(body, page.unreadable());
+  }
+
+  private static ObjectNode groups(IndexGroups page, UnaryOperator<JsonNode> shown) {
+    ObjectNode body = Json.object();
+    ArrayNode groups = body.putArray("groups");
+    for (IndexGroups.Group group : page.groups()) {
+      JsonNode sum = shown.apply(DecimalNode.valueOf(group.sumOfNumbers()));
+      ObjectNode one = groups.addObject();
+      one.set("key", shown.apply(Json.array().addAll(group.key())));
+      one.put("count", group.count()).set("sum", group.sum().isPresent() ? sum : null);
+      one.set("min", shown.apply(group.min()));
+      one.set("max", shown.apply(group.max()));
+      one.put("missing", group.missing()).put("nonNumeric", group.nonNumeric());
+      one.set("sumOfNumbers", sum);
+    }
+    return withUnreadable(body.put("next", page.next().orElse(null)), page.unreadable());
   }
 
   private static ObjectNode withUnreadable(ObjectNode body, long unreadable) {

@@ -2,6 +2,7 @@ package dev.converge.node.http.entity;
 
 import dev.converge.node.index.Candidates;
 import dev.converge.node.index.IndexCount;
+import dev.converge.node.index.IndexGroups;
 import dev.converge.node.index.IndexPage;
 import dev.converge.node.index.IndexQuery;
 import dev.converge.node.index.IndexService;
@@ -32,6 +33,10 @@ public interface ListHost {
   CompletionStage<IndexCount> count(
       EntityType<?, ?, ?> type, IndexQuery query, Optional<Candidates> among);
 
+  /** See {@link Indexes#aggregate}. */
+  CompletionStage<IndexGroups> aggregate(
+      EntityType<?, ?, ?> type, IndexQuery query, int groupBy, Optional<Candidates> among);
+
   /** Returns the declared indexes of all types, without accessing the database. */
   List<IndexStatus> indexes();
 
@@ -61,6 +66,14 @@ public interface ListHost {
         return among.isPresent()
             ? indexes.count(type, query, among.get())
             : indexes.count(type, query);
+      }
+
+      @Override
+      public CompletionStage<IndexGroups> aggregate(
+          EntityType<?, ?, ?> type, IndexQuery query, int groupBy, Optional<Candidates> among) {
+        return among.isPresent()
+            ? indexes.aggregate(type, query, groupBy, among.get())
+            : indexes.aggregate(type, query, groupBy);
       }
 
       @Override

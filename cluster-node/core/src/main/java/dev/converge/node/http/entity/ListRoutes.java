@@ -8,6 +8,7 @@ import dev.converge.node.http.HostedTypes;
 import dev.converge.node.http.Responses;
 import dev.converge.node.http.Router;
 import dev.converge.node.http.message.HttpResponse;
+import dev.converge.node.http.rules.ReadableEntities;
 import dev.converge.node.http.rules.RuleCheck;
 import dev.converge.node.index.IndexCount;
 import dev.converge.node.json.Json;
@@ -48,11 +49,34 @@ public final class ListRoutes {
   public void addTo(Router router) {
     router
         .add("GET", "/v1/entities/{type}", Access.READ, call -> list(call, types.of(call)))
+        .add("GET", "/v1/aggregates/{type}", Access.READ, call -> aggregate(call, types.of(call)))
         .add(
             "GET",
             "/v1/types/{type}/indexes",
             Access.READ,
             call -> indexes.describe(call, types.of(call).type()));
+  }
+
+  private CompletionStage<HttpResponse> aggregate(Call call, HostedType<?, ?, ?> type) {
+    call.onlyQuery(
+        "prefix",
+        "after",
+        "limit",
+        "read",
+        "consistency",
+        "timeout",
+        "index",
+        "equal",
+        "from",
+        "above",
+        "to",
+        "below",
+        "group");
+    return indexes.aggregate(call, type.type(), prefixes(call, type));
+  }
+
+  private static List<String> prefixes(Call call, HostedType<?, ?, ?> type) {
+    return call.who().scopes().idsWithin(type.type().name(), call.query("prefix", ""));
   }
 
   private CompletionStage<HttpResponse> list(Call call, HostedType<?, ?, ?> type) {
@@ -71,9 +95,10 @@ public final class ListRoutes {
         "to",
         "below",
         "order",
+        "search",
+        "match",
         "count");
-    List<String> prefixes =
-        call.who().scopes().idsWithin(type.type().name(), call.query("prefix", ""));
+    List<String> prefixes = prefixes(call, type);
     if (call.query().containsKey("index")) {
       return indexes.find(call, type.type(), prefixes);
     }
@@ -82,12 +107,13 @@ public final class ListRoutes {
     int limit = call.number("limit", DEFAULT_PAGE, 1, MAX_PAGE);
     String after = call.query("after", "");
     boolean isCount = FindParameters.flag(call, "count");
+    boolean omitsDeleted = hasStates && types.isDocument(type);
     CompletionStage<Void> session = EntityLevels.awaitList(call, entities, prefixes);
     if (RuleCheck.applies(call)) {
       Function<UserList, ObjectNode> read =
           list -> {
             if (isCount) {
-              return counted(list.count());
+              return counted(list.count(id -> !omitsDeleted || !isDeleted(type, id)));
             }
             return hasStates ? list.states(host, type, after, limit) : list.ids(after, limit);
           };
@@ -95,7 +121,8 @@ public final class ListRoutes {
           reached -> call.share().list(() -> ofUser(call, type, prefixes, read)));
     }
     if (isCount) {
-      return session.thenCompose(reached -> call.share().list(() -> count(type, prefixes, "", 0)));
+      return session.thenCompose(
+          reached -> call.share().list(() -> count(type, prefixes, omitsDeleted, "", 0)));
     }
     if (!hasStates) {
       return session.thenApplyAsync(
@@ -119,16 +146,35 @@ public final class ListRoutes {
 
   /** Counts the ids page by page, so that other requests get the shared threads in between. */
   private CompletionStage<HttpResponse> count(
-      HostedType<?, ?, ?> type, List<String> prefixes, String after, long before) {
-    return CompletableFuture.supplyAsync(() -> ids(type, prefixes, after, MAX_PAGE), blocking)
-        .thenCompose(
+      HostedType<?, ?, ?> type,
+      List<String> prefixes,
+      boolean omitsDeleted,
+      String after,
+      long before) {
+    int page = omitsDeleted ? DEFAULT_PAGE : MAX_PAGE;
+    return CompletableFuture.supplyAsync(() -> ids(type, prefixes, after, page), blocking)
+        .thenComposeAsync(
             ids -> {
-              long count = before + ids.size();
-              if (ids.size() < MAX_PAGE) {
+              long count =
+                  before + ids.stream().filter(id -> !omitsDeleted || !isDeleted(type, id)).count();
+              if (ids.size() < page) {
                 return CompletableFuture.completedFuture(Responses.json(counted(count)));
               }
-              return count(type, prefixes, ids.get(MAX_PAGE - 1), count);
-            });
+              return count(type, prefixes, omitsDeleted, ids.get(page - 1), count);
+            },
+            blocking);
+  }
+
+  /** A document that cannot be read counts as present, as a list with states reports it. */
+  private boolean isDeleted(HostedType<?, ?, ?> type, String id) {
+    try {
+      return host.peek(type.type(), id).map(StatePage::isDeleted).orElse(true);
+    } catch (RuntimeException e) {
+      if (!ReadableEntities.isCausedByEntity(e)) {
+        throw e;
+      }
+      return false;
+    }
   }
 
   private static ObjectNode counted(long count) {

@@ -24,11 +24,11 @@ final class UserList {
     this.readable = readable;
   }
 
-  long count() {
+  long count(Predicate<String> isCounted) {
     readable.visit(
         "",
         id -> {
-          count += readable.confirms(id) ? 1 : 0;
+          count += readable.confirms(id) && isCounted.test(id) ? 1 : 0;
           return true;
         });
     return count;

@@ -1,11 +1,15 @@
 package dev.converge.node.http.entity;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.node.index.Candidates;
 import dev.converge.node.index.IndexCount;
+import dev.converge.node.index.IndexGroups;
 import dev.converge.node.index.IndexPage;
 import dev.converge.node.index.IndexQuery;
 import dev.converge.node.index.IndexStatus;
+import dev.converge.node.json.Json;
 import dev.converge.pekko.EntityType;
+import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.List;
 import java.util.Optional;
@@ -37,6 +41,15 @@ public final class FakeLists implements ListHost {
   public CompletionStage<IndexCount> count(
       EntityType<?, ?, ?> type, IndexQuery query, Optional<Candidates> among) {
     return respond(new IndexCount(3, 1));
+  }
+
+  @Override
+  public CompletionStage<IndexGroups> aggregate(
+      EntityType<?, ?, ?> type, IndexQuery query, int groupBy, Optional<Candidates> among) {
+    JsonNode text = Json.text("x");
+    IndexGroups.Group mixed =
+        new IndexGroups.Group(List.of(text), 3, 1, 1, BigDecimal.TEN, Json.tree(10), text);
+    return respond(new IndexGroups(List.of(mixed), Optional.empty(), 1));
   }
 
   private <T> CompletionStage<T> respond(T value) {

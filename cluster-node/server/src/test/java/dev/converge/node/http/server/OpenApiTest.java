@@ -283,6 +283,7 @@ class OpenApiTest {
       {"GET", "/v1/entities/counter?index=i&equal=1", "", "/v1/entities/{type}"},
       {"GET", "/v1/entities/counter?index=i&count=true", "", "/v1/entities/{type}"},
       {"GET", "/v1/entities/counter?count=true", "", "/v1/entities/{type}"},
+      {"GET", "/v1/aggregates/counter?index=i&group=1", "", "/v1/aggregates/{type}"},
       {"GET", "/v1/types/counter/indexes", "", "/v1/types/{type}/indexes"},
       {"GET", "/v1/conflicts", "", "/v1/conflicts"},
       {"GET", "/v1/entities/counter/c/conflicts", "", "/v1/entities/{type}/{id}/conflicts"},

@@ -5,6 +5,9 @@
 /** @param {number} column */
 export const valueField = (column) => `v${column}`;
 
+/** @type {(paths: string[]) => boolean} */
+export const isText = (paths) => paths.some((path) => /^text\(.*\)$/.test(path));
+
 /**
  * Returns the JSON of an input. A JSON number, boolean, null or quoted string keeps its text, so no digit is lost.
  * @param {string} text
@@ -30,6 +33,7 @@ export const rangeColumn = (paths, fields) => paths.find((_, column) => !fields[
  * @type {(paths: string[], fields: Params) => {conditions: Params, error?: string}}
  */
 export function conditionsOf(paths, fields) {
+  if (isText(paths)) return { conditions: { index: fields.index, search: fields.search, match: fields.match } };
   const values = paths.map((_, column) => fields[valueField(column)] ?? '');
   const given = values.filter(Boolean);
   const open = rangeColumn(paths, fields);

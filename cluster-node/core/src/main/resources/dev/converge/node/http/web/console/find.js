@@ -4,11 +4,12 @@
 /** @import { EntityIndex } from './types.js' */
 import { h } from 'preact';
 import { useLayoutEffect, useState } from 'preact/hooks';
-import { rangeColumn, valueField } from './find-query.js';
+import { isText, rangeColumn, valueField } from './find-query.js';
 import { count } from './format.js';
 import { href } from './route.js';
 import { badge, field, inputValue, manualLink, panel, select, submits } from './ui.js';
 
+const MATCHES = ['words', 'prefix', 'phrase'];
 const ORDERS = ['ascending', 'descending'];
 /** Clears the parameters that belong to the list below the form. */
 const NO_LIST = { after: undefined, prefix: undefined, filter: undefined };
@@ -47,6 +48,40 @@ export function FindForm({ indexes, params }) {
         onInput: (event) => setDraft({ ...draft, [name]: inputValue(event) }),
       }),
     );
+  const results = [
+    'entities',
+    'one total',
+    ...index.paths.map((_, last) => `totals by ${index.paths.slice(0, last + 1).join(', ')}`),
+  ];
+  const textFields = () => [
+    input('Search for', 'search'),
+    field(
+      'Match',
+      select(MATCHES, draft.match ?? 'words', (match) => setDraft({ ...draft, match }), 'match'),
+    ),
+  ];
+  const valueFields = () => [
+    index.paths.map((path, column) => input(`Value of ${path}`, valueField(column))),
+    input(`From (${ranged})`, 'from'),
+    input(`To (${ranged})`, 'to'),
+    field(
+      'Show',
+      select(
+        results,
+        results[draft.group ? Number(draft.group) + 1 : 0] ?? '',
+        (result) =>
+          setDraft({ ...draft, group: result === results[0] ? undefined : String(results.indexOf(result) - 1) }),
+        'group',
+      ),
+    ),
+    !draft.group &&
+      field(
+        'Order',
+        select(ORDERS, draft.order === 'desc' ? 'descending' : 'ascending', (order) =>
+          setDraft({ ...draft, order: order === 'descending' ? 'desc' : undefined }),
+        ),
+      ),
+  ];
   const search = () => {
     location.hash = href('data', { ...draft, type, index: index.name, ...NO_LIST });
   };
@@ -78,27 +113,23 @@ export function FindForm({ indexes, params }) {
             (name) => setDraft({ index: name, order: draft.order }),
           ),
         ),
-        index.paths.map((path, column) => input(`Value of ${path}`, valueField(column))),
-        input(`From (${ranged})`, 'from'),
-        input(`To (${ranged})`, 'to'),
-        field(
-          'Order',
-          select(ORDERS, draft.order === 'desc' ? 'descending' : 'ascending', (order) =>
-            setDraft({ ...draft, order: order === 'descending' ? 'desc' : undefined }),
-          ),
-        ),
+        isText(index.paths) ? textFields() : valueFields(),
       ),
       h(
         'p',
         { id: 'find-help', class: 'muted small' },
-        'The range is inclusive, and applies to the first column without a value. 5 is a number and "5" is a string.',
+        isText(index.paths)
+          ? 'Case and accents are ignored, and the best matches come first.'
+          : 'The range is inclusive, and applies to the first column without a value. 5 is a number and "5" is a string.',
       ),
       h(
         'div',
         { class: 'row' },
         h('button', { type: 'submit', class: 'primary' }, 'Find'),
         params.index && h('a', { class: 'button', href: href('data', { type }) }, 'Show all'),
-        manualLink('queries.html', 'About indexes'),
+        isText(index.paths)
+          ? manualLink('search.html', 'About text search')
+          : manualLink('queries.html', 'About indexes'),
       ),
     ),
   );

@@ -2,7 +2,7 @@
 
 /** @import { ComponentChild, ComponentChildren } from 'preact' */
 /** @import { Params } from './route.js' */
-/** @import { Answer, Conflicts, Devices, EntityIndex, Ids, Keys, Matches } from './types.js' */
+/** @import { Answer, Conflicts, Devices, EntityIndex, Groups, Ids, Keys, Matches } from './types.js' */
 import { Fragment, h } from 'preact';
 import { useLayoutEffect, useMemo, useRef } from 'preact/hooks';
 import { withQuery } from './api.js';
@@ -10,9 +10,9 @@ import { useCluster } from './cluster.js';
 import { deviceList } from './devices.js';
 import { filtered } from './entity-rows.js';
 import { FindForm } from './find.js';
-import { conditionsOf } from './find-query.js';
+import { conditionsOf, isText } from './find-query.js';
 import { count, number } from './format.js';
-import { conflictList, entityTable, idList, keyList } from './lists.js';
+import { conflictList, entityTable, groupTable, idList, keyList } from './lists.js';
 import { useAnswer, useAnswers } from './live.js';
 import { useCounts } from './overview.js';
 import { amend, href } from './route.js';
@@ -113,9 +113,29 @@ function EntityList({ type, params }) {
   );
 }
 
+const omitted = (unreadable = 0) =>
+  unreadable > 0 &&
+  h('p', { class: 'notice warn' }, `The index omits ${count(unreadable, 'entity', 'entities')} with errors.`);
+
+/** @param {{type: string, paths: string[], conditions: Params, params: Params}} props */
+function GroupList({ type, paths, conditions, params: { after, group } }) {
+  /** @type {Answer<Groups>} */
+  const answer = useAnswer(
+    withQuery(`/v1/aggregates/${encodeURIComponent(type)}`, { ...conditions, group, after, limit: PAGE }),
+    SCAN_INTERVAL_MILLIS,
+  );
+  return panel(
+    'list',
+    `Totals of ${paths.at(-1)}`,
+    omitted(answer.data?.unreadable),
+    paged(answer, { after }, (page) => groupTable(paths.slice(0, Number(group)), page), 'No entity matches.'),
+  );
+}
+
 /** @param {{type: string, conditions: Params, params: Params}} props */
 function MatchList({ type, conditions, params }) {
-  const { after, order } = params;
+  const { after } = params;
+  const order = conditions.search ? undefined : params.order;
   /** @type {Answer<Matches>} */
   const answer = useAnswer(
     dataPath(type, { ...conditions, order, after, states: 'true', limit: PAGE }),
@@ -127,13 +147,12 @@ function MatchList({ type, conditions, params }) {
   /** @type {Answer<{count: number}>} */
   const counted = useAnswer(hasPages ? dataPath(type, { ...conditions, count: 'true' }) : '', SLOW_INTERVAL_MILLIS);
   const total = hasPages ? counted.data?.count : data?.entities.length;
-  const unreadable = data?.unreadable ?? 0;
+
   return panel(
     'list',
     `Matches in ${params.index}`,
     h('p', { class: 'muted', role: 'status' }, total !== undefined && count(total, 'match', 'matches')),
-    unreadable > 0 &&
-      h('p', { class: 'notice warn' }, `The index omits ${count(unreadable, 'entity', 'entities')} with errors.`),
+    omitted(data?.unreadable),
     paged(answer, { after }, (page) => entityTable(type, page), 'No entity matches.'),
   );
 }
@@ -143,9 +162,14 @@ function matches(type, index, params) {
   if (!index) return problem(`The type ${type} has no index “${params.index}”.`);
   const { conditions, error } = conditionsOf(index.paths, params);
   if (error) return problem(error);
-  return index.ready
-    ? h(MatchList, { key: JSON.stringify(conditions), type, conditions, params })
-    : h('p', { class: 'notice info', role: 'status' }, 'The index is being built, or a partition is closed.');
+  if (!index.ready)
+    return h('p', { class: 'notice info', role: 'status' }, 'The index is being built, or a partition is closed.');
+  const { paths } = index;
+  if (isText(paths) && !params.search) return empty('Enter the words to search for.');
+  const key = JSON.stringify([conditions, params.group]);
+  return params.group && !isText(paths)
+    ? h(GroupList, { key, type, paths, conditions, params })
+    : h(MatchList, { key, type, conditions, params });
 }
 
 /** @param {{type: string, params: Params}} props */

@@ -1,12 +1,12 @@
 // Keys, entities and conflicts as lists, for their own pages and for the search.
 
-/** @import { Cluster, Conflicts, Ids, Keys, Matches } from './types.js' */
+/** @import { Cluster, Conflicts, Groups, Ids, Keys, Matches } from './types.js' */
 import { h } from 'preact';
 import { fileLinks } from './attachments.js';
 import { summaryOf, unquoted } from './documents.js';
 import { cellsOf, columnsOf } from './entity-rows.js';
 import { readable } from './event.js';
-import { list, shortened, withShortIds } from './format.js';
+import { count, list, number, shortened, withShortIds } from './format.js';
 import { NodeName, subjectLink, table } from './ui.js';
 
 const MOST_COLUMNS = 6;
@@ -78,6 +78,29 @@ export function entityTable(type, { entities, problems = [] }) {
     problems.map(({ id, problem }) => h('p', { key: id, class: 'notice bad' }, link(id), `: ${problem.detail}`)),
   );
 }
+
+/** @type {(columns: string[], page: Groups) => import('preact').ComponentChild} */
+export const groupTable = (columns, { groups }) =>
+  groups.length > 0 &&
+  table(
+    [...(columns.length > 0 ? columns : ['Group']), 'Count', 'Sum', 'Minimum', 'Maximum'],
+    groups.map((group) => ({
+      key: JSON.stringify(group.key),
+      cells: [
+        ...(columns.length > 0 ? group.key.map(cell) : ['All']),
+        number(group.count),
+        group.nonNumeric > 0
+          ? h(
+              'span',
+              { class: 'muted' },
+              `None: ${count(group.nonNumeric, 'value is not a number', 'values are not numbers')}`,
+            )
+          : cell(group.sum),
+        cell(group.min ?? undefined),
+        cell(group.max ?? undefined),
+      ],
+    })),
+  );
 
 /** @type {(cluster: Cluster, page: Conflicts) => import('preact').ComponentChild} */
 export const conflictList = (cluster, { conflicts }) =>

@@ -16,6 +16,8 @@ const COUNT_INTERVAL_MILLIS = 10_000;
 const FEED_INTERVAL_MILLIS = 2000;
 const FEED_PAGE = 500;
 const GONE = 410;
+/** Leaving out deleted documents takes a read of each, which is too slow to repeat for a large type. */
+const MOST_STATES_COUNTED = 2000;
 
 /**
  * Follows the number of entities of each type; undefined for a type that could not be counted. A count reads all ids,
@@ -28,9 +30,13 @@ export function useCounts() {
     /** @type {Map<string, number | undefined>} */
     const counts = new Map();
     for (const type of types.entities) {
-      const path = withQuery(`/v1/entities/${encodeURIComponent(type)}`, { count: 'true' });
-      const answer = await ask('GET', path, { signal }).catch(() => undefined);
-      counts.set(type, answer?.count);
+      /** @type {(states?: string) => Promise<number | undefined>} */
+      const counted = async (states) => {
+        const path = withQuery(`/v1/entities/${encodeURIComponent(type)}`, { count: 'true', states });
+        return (await ask('GET', path, { signal }).catch(() => undefined))?.count;
+      };
+      const ids = await counted();
+      counts.set(type, ids && ids <= MOST_STATES_COUNTED ? await counted('true') : ids);
     }
     return counts;
   };

@@ -40,6 +40,8 @@ export type Matches = {
   problems?: { id: string; problem: { detail: string } }[];
 };
 /** `scanned` and `failure` are absent if the token's scope covers only a part of the type. */
+export type Group = { key: unknown[]; count: number; nonNumeric: number; sum: unknown; min: unknown; max: unknown };
+export type Groups = { groups: Group[]; next: string | null; unreadable?: number };
 export type EntityIndex = { name: string; paths: string[]; ready: boolean; scanned?: number; failure?: string };
 
 export type Dot = { replica: string; seq: number };

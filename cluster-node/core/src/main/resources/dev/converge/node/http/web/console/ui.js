@@ -33,11 +33,11 @@ export const field = (label, control) => h('label', { class: 'field' }, h('span'
 /** @param {Event} event */
 export const inputValue = (event) => /** @type {HTMLInputElement} */ (event.currentTarget).value;
 
-/** @type {(options: string[], value: string, choose: (option: string) => void) => ComponentChild} */
-export const select = (options, value, choose) =>
+/** @type {(options: string[], value: string, choose: (option: string) => void, name?: string) => ComponentChild} */
+export const select = (options, value, choose, name) =>
   h(
     'select',
-    { value, onChange: (/** @type {Event} */ event) => choose(inputValue(event)) },
+    { name, value, onChange: (/** @type {Event} */ event) => choose(inputValue(event)) },
     options.map((option) => h('option', { key: option, value: option }, option)),
   );
 

@@ -1,0 +1,115 @@
+package dev.converge.node.index;
+
+import dev.converge.node.index.KeyRange.Position;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One search in the {@link TextTables} of a file.
+ *
+ * @param index the number of the index in that file
+ * @param columns the number of its columns
+ * @param prefixes those of the ids that may match
+ * @param onRow runs for each row that is read, and ends the search by throwing
+ */
+record TextReads(int index, int columns, TextQuery query, List<String> prefixes, Runnable onRow) {
+
+  /** Returns the first matches after a position, without reading the others. */
+  List<Position> scan(Connection connection, @Nullable Position after, int limit)
+      throws SQLException {
+    List<Position> found = new ArrayList<>();
+    int first = after == null ? 0 : TextRank.tierOf(after);
+    for (int tier = first; tier < columns && found.size() < limit; tier++) {
+      long from = after != null && tier == first ? TextRank.rankOf(after) : 0;
+      visit(
+          connection,
+          tier,
+          from,
+          match -> {
+            // Ties arrive in no order that other nodes share, so the last one is read completely.
+            if (found.size() >= limit
+                && TextRank.rankOf(match) != TextRank.rankOf(found.get(found.size() - 1))) {
+              return false;
+            }
+            if (after == null || Position.ORDER.compare(match, after) > 0) {
+              found.add(match);
+            }
+            return true;
+          });
+    }
+    return found.stream().sorted(Position.ORDER).limit(limit).toList();
+  }
+
+  long count(Connection connection) throws SQLException {
+    if (query.words().isEmpty()) {
+      return 0;
+    }
+    boolean needsIds = !prefixes.contains("");
+    String sql = needsIds ? matches() : "SELECT 1 FROM text_%d(?)".formatted(index);
+    try (PreparedStatement select = connection.prepareStatement(sql)) {
+      select.setString(1, query.upTo(columns - 1));
+      long count = 0;
+      try (ResultSet rows = select.executeQuery()) {
+        while (rows.next()) {
+          onRow.run();
+          count += !needsIds || isInScope(rows.getString(2)) ? 1 : 0;
+        }
+      }
+      return count;
+    }
+  }
+
+  /** Passes the matches of a tier from a rank on to a visitor, until that returns false. */
+  private void visit(Connection connection, int tier, long from, Predicate<Position> visitor)
+      throws SQLException {
+    if (query.words().isEmpty()) {
+      return;
+    }
+    String sql = matches() + " WHERE hit.rowid >= ? ORDER BY hit.rowid";
+    try (PreparedStatement select = connection.prepareStatement(sql)) {
+      select.setString(1, query.ofTier(tier));
+      select.setLong(2, from << TextTables.TIE_BITS);
+      try (ResultSet rows = select.executeQuery()) {
+        boolean isWanted = true;
+        while (isWanted && rows.next()) {
+          onRow.run();
+          String id = rows.getString(2);
+          long rank = rows.getLong(1) >>> TextTables.TIE_BITS;
+          isWanted = !isInScope(id) || visitor.test(TextRank.position(tier, rank, id));
+        }
+      }
+    }
+  }
+
+  private String matches() {
+    return "SELECT place, id FROM text_%d(?) AS hit CROSS JOIN words_%d ON place = hit.rowid"
+        .formatted(index, index);
+  }
+
+  private boolean isInScope(String id) {
+    return prefixes.stream().anyMatch(id::startsWith);
+  }
+
+  /** Returns the matches among these entities, at a cost that does not depend on any other. */
+  List<Position> among(Connection connection, List<String> ids) throws SQLException {
+    List<Position> found = new ArrayList<>();
+    String sql = "SELECT words FROM words_" + index + " WHERE id = ?";
+    try (PreparedStatement select = connection.prepareStatement(sql)) {
+      for (String id : ids) {
+        select.setString(1, id);
+        try (ResultSet row = select.executeQuery()) {
+          if (row.next()) {
+            query.position(id, row.getString(1), columns).ifPresent(found::add);
+          }
+        }
+      }
+    }
+    return found;
+  }
+}
