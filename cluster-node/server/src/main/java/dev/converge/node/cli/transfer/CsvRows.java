@@ -24,6 +24,9 @@ final class CsvRows implements RowSource {
   /** What spreadsheets and data frames make of an id that they took for a number. */
   private static final Pattern REFORMATTED_ID = Pattern.compile("\\d+[.,]0|\\d([.,]\\d+)?E\\+\\d+");
 
+  /** Marks an error cell in a rejects file, where it would otherwise pass for text. */
+  private static final String ERROR_MARK = "#ERROR: ";
+
   private final Table table;
   private final CsvHeader header;
   private final List<Heading> headings;
@@ -161,6 +164,12 @@ final class CsvRows implements RowSource {
     ObjectNode fields = Json.object();
     for (Column column : columns.fields()) {
       if (!cells.get(column.heading().position()).isEmpty()) {
+        if (!replaced.isEmpty() && column.value(cells).startsWith(ERROR_MARK)) {
+          throw new InvalidRowException(
+              "column "
+                  + quoted(column.heading().name())
+                  + ": the cell still has an error; replace or clear it");
+        }
         List<String> path = column.path();
         ObjectNode parent = fields;
         for (String name : path.subList(0, path.size() - 1)) {
@@ -244,7 +253,11 @@ final class CsvRows implements RowSource {
 
   @Override
   public String rejection(Origin origin, String reason) {
-    return format(Long.toString(origin.line()), reason, origin.cells());
+    List<String> cells =
+        IntStream.range(0, origin.cells().size())
+            .mapToObj(i -> (origin.kind(i) == Kind.ERROR ? ERROR_MARK : "") + origin.cells().get(i))
+            .toList();
+    return format(Long.toString(origin.line()), reason, cells);
   }
 
   private String format(String line, String reason, List<String> cells) {

@@ -145,10 +145,7 @@ class WorkbookImportTest {
     assertStops(book(row("id"), row("a"), row("Total")), "row 3", "--footer-rows");
   }
 
-  @Test
-  void rejected_rows_keep_their_types_and_generated_ids() throws IOException {
-    Path file =
-        book(row("n", "ok", "zip"), row("<c><v>1.5</v></c>", "<c t='b'><v>1</v></c>", "007"));
+  private Path rejectAll(Path file) throws IOException {
     ImportOptions options = Fixtures.options("--generate-ids");
     TargetType type = new TargetType("note", Fixtures.description(NOTE), null);
     Path rejected = folder.resolve("rejected.csv");
@@ -157,6 +154,23 @@ class WorkbookImportTest {
       RejectsFile rejects = new RejectsFile(rejected, source);
       Step.readAll(source, type, step -> rejects.append(source.rejection(step.origin(), "why")));
     }
+    return rejected;
+  }
+
+  @Test
+  void an_error_cell_is_rejected_again_until_it_is_corrected() throws IOException {
+    Path rejected = rejectAll(book(row("id", "n"), row("a", "<c t='e'><v>#N/A</v></c>")));
+    assertThat(Fixtures.read(NOTE, rejected).steps())
+        .singleElement()
+        .asString()
+        .contains("still has an error");
+  }
+
+  @Test
+  void rejected_rows_keep_their_types_and_generated_ids() throws IOException {
+    Path file =
+        book(row("n", "ok", "zip"), row("<c><v>1.5</v></c>", "<c t='b'><v>1</v></c>", "007"));
+    Path rejected = rejectAll(file);
     assertThat(Fixtures.read(NOTE, rejected, "--generate-ids").steps())
         .hasSize(1)
         .isEqualTo(Fixtures.read(NOTE, file, "--generate-ids").steps());
