@@ -13,7 +13,6 @@
   <description>A Kafka Connect source connector that publishes the change feed as CloudEvents.</description>
   <properties>
     <kafka.version>4.4.0</kafka.version>
-    <cloudevents.version>5.1.0</cloudevents.version>
   </properties>
   <dependencies>
     <dependency>
