@@ -1,4 +1,4 @@
-/** @import { FileRef } from './files-types.js' */
+/** @import { FileBytes, FileRef } from './files-types.js' */
 /** @import { Tab } from './tab.js' */
 /** @import { Code, Command, DocumentState, Edit, Json, JsonObject, ListState, Named, Peer, Splice, TextState, ValueState, View, Write } from './types.js' */
 /** @import { Writer } from './writer.js' */
@@ -96,12 +96,20 @@ export class Entity {
   }
 
   /**
+   * Returns the bytes of an attached file. Unlike `file`, this also works in React Native.
+   * @param {FileRef} ref @param {{ signal?: AbortSignal }} [options] @returns {Promise<Uint8Array<ArrayBuffer>>}
+   */
+  async fileBytes(ref, options) {
+    return (await this.tab.files()).bytes(this.name, ref, options);
+  }
+
+  /**
    * Joins the entity's presence room and shares a transient state, such as a cursor position.
    * @param {Json} state @param {(peers: Peer[], code?: Code) => void} listener
    */
   join(state, listener) {
     const { tab, name } = this;
-    const member = randomName();
+    const member = randomName(this.tab.platform);
     /** @param {Json} next */
     const update = (next) => {
       const copy = plain(presence(next, 'state'));
@@ -170,7 +178,7 @@ export class SharedDocument extends Entity {
 
   /**
    * Stores a file on the device, and appends its reference to the array `field`.
-   * @param {string} field @param {Blob} file @returns {Promise<FileRef>}
+   * @param {string} field @param {Blob | FileBytes} file @returns {Promise<FileRef>}
    */
   attach(field, file) {
     return this.writer.track(this.tab.files().then((it) => it.attach(this.name, field, file, this.writer)));

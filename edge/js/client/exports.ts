@@ -1,8 +1,9 @@
 // The types of the package's main entry point.
-export type { FileEvent, FileRef, FileUpload } from './files-types.js';
+export type { FileBytes, FileEvent, FileRef, FileUpload } from './files-types.js';
 export * from './index.js';
 export type * from './typed.js';
 export type {
+  Cipher,
   Code,
   CodedError,
   Command,
@@ -16,6 +17,7 @@ export type {
   Options,
   Peer,
   Phase,
+  Platform,
   Query,
   Row,
   SetAside,

@@ -4,6 +4,7 @@
 /** @typedef {CodedError & { problem?: string, offset?: number, after?: number }} FileError */
 /** @typedef {{ offset: number, size: number, complete: boolean, safe: boolean }} FileProgress */
 import { demand, failure } from './errors.js';
+import { joined } from './files-refs.js';
 
 /** The time for which a piece should occupy the network, and so delay a write that follows it. */
 const PIECE_TIME = 1000;
@@ -30,10 +31,12 @@ const CODES = {
   503: 'overloaded',
 };
 
-/** @param {Response} response @param {Blob} body @returns {Promise<FileError>} */
+/** @param {Uint8Array} body @returns {Promise<Json>} */
+const jsonOf = async (body) => JSON.parse(new TextDecoder().decode(body));
+
+/** @param {Response} response @param {Uint8Array} body @returns {Promise<FileError>} */
 async function errorOf({ status, statusText, headers }, body) {
-  /** @type {Json} */
-  const json = await new Response(body).json().catch(() => undefined);
+  const json = await jsonOf(body).catch(() => undefined);
   const { type = '', detail = statusText, offset } = json ?? {};
   const problem = String(type).replace('/problems/', '');
   const error = failure(CODES[problem] ?? CODES[status] ?? 'offline', `${status}: ${detail}`);
@@ -66,10 +69,10 @@ export class FileLink {
     let progress = await this.#atAnyGateway(() => this.#append(row, token));
     for (let repeats = 0; !progress.complete && proceed(progress.offset); ) {
       const { offset } = progress;
-      const piece = row.blob.slice(offset, offset + this.#piece);
-      demand(piece.size, `file ${row.hash} is shorter than its reference says`, 'wrong-hash', Error);
+      const piece = new Uint8Array(await row.blob.slice(offset, offset + this.#piece).arrayBuffer());
+      demand(piece.length, `file ${row.hash} is shorter than its reference says`, 'wrong-hash', Error);
       try {
-        progress = await this.#paced(piece.size, () => this.#append(row, token, piece, offset));
+        progress = await this.#paced(piece.length, () => this.#append(row, token, piece, offset));
         repeats = 0;
       } catch (thrown) {
         const error = /** @type {FileError} */ (thrown);
@@ -88,32 +91,32 @@ export class FileLink {
     return this.#atAnyGateway(() => this.#append(file, token));
   }
 
-  /** @param {FileUpload} file @param {Record<string, string>} token @param {Blob} [piece] @returns {Promise<FileProgress>} */
+  /** @param {FileUpload} file @param {Record<string, string>} token @param {Uint8Array<ArrayBuffer>} [piece] @returns {Promise<FileProgress>} */
   async #append(file, token, piece, offset = 0) {
     const headers = { ...token, 'Content-Type': 'application/octet-stream', 'Upload-Offset': `${offset}` };
     const { body } = await this.#request(file, file.hash, { method: 'PATCH', headers, body: piece });
-    return JSON.parse(await body.text());
+    return jsonOf(body);
   }
 
   /**
    * Returns the bytes of a file, unverified.
    * @param {Named} entity @param {string} hash @param {number} size
-   * @param {Blob[]} pieces what has arrived so far; after a failure, pass it again to resume
+   * @param {Uint8Array[]} pieces what has arrived so far; after a failure, pass it again to resume
    */
   async download(entity, hash, size, pieces) {
     const token = await this.#token();
-    for (let offset = new Blob(pieces).size; offset < size; ) {
+    for (let offset = pieces.reduce((sum, { length }) => sum + length, 0); offset < size; ) {
       const length = Math.min(this.#piece, size - offset);
       const request = { headers: { ...token, Range: `bytes=${offset}-${offset + length - 1}` } };
       const { status, body } = await this.#atAnyGateway(() =>
         this.#paced(length, () => this.#request(entity, hash, request)),
       );
       if (status !== 206) return body; // a proxy has ignored the range
-      if (!body.size) break;
+      if (!body.length) break;
       pieces.push(body);
-      offset += body.size;
+      offset += body.length;
     }
-    return new Blob(pieces);
+    return joined(pieces);
   }
 
   /** @returns {Promise<Record<string, string>>} */
@@ -176,7 +179,7 @@ export class FileLink {
     let body;
     try {
       response = await (this.#options.fetch ?? fetch)(url, { ...request, signal: controller.signal });
-      body = await response.blob();
+      body = new Uint8Array(await response.arrayBuffer());
     } catch (error) {
       this.#signal.throwIfAborted();
       throw failure('offline', `cannot reach ${gateway} for file ${hash}: ${error}`);

@@ -1,7 +1,10 @@
 // References to files, and the rows that hold their content.
-/** @import { FileRef, FileRow } from './files-types.js' */
-/** @import { Json, Named } from './types.js' */
-import { demand } from './errors.js';
+/** @import { Content, FileBytes, FileRef, FileRow } from './files-types.js' */
+/** @import { Json, Named, Platform, Storage } from './types.js' */
+/** @typedef {Uint8Array<ArrayBuffer>} Bytes */
+import { demand, failure } from './errors.js';
+import { hex, sha256 } from './json.js';
+import { WEB } from './platform.js';
 import { keyOf } from './queue.js';
 
 const HASH = /^[0-9a-f]{64}$/;
@@ -58,60 +61,97 @@ export function referencesOf(root) {
   return sizes;
 }
 
-/** @param {Blob} blob */
-export async function hashOfBlob(blob) {
-  const digest = new Uint8Array(await crypto.subtle.digest('SHA-256', await blob.arrayBuffer()));
-  return Array.from(digest, (byte) => byte.toString(16).padStart(2, '0')).join('');
+/** Wraps the bytes of a file as a store keeps them. @param {Pick<Storage, 'contentOf'>} store @param {Bytes} bytes @returns {Content} */
+export const contentFor = (store, bytes) => store.contentOf?.(bytes) ?? new Blob([bytes]);
+
+/** @param {Uint8Array[]} pieces */
+export function joined(pieces) {
+  const whole = new Uint8Array(pieces.reduce((sum, { length }) => sum + length, 0));
+  let at = 0;
+  for (const piece of pieces) {
+    whole.set(piece, at);
+    at += piece.length;
+  }
+  return whole;
+}
+
+/** Returns a random UUID of version 4. @param {Platform} platform */
+function randomUuid(platform) {
+  const bytes = platform.getRandomValues(new Uint8Array(16));
+  const marked = bytes.map((byte, at) => (at === 6 ? (byte & 0x0f) | 0x40 : at === 8 ? (byte & 0x3f) | 0x80 : byte));
+  return hex(marked).replace(/(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-');
+}
+
+/** Copies a file, because the caller may change its bytes, and a `File` becomes unreadable with its original. @param {Json} file */
+async function copyOf(file) {
+  if (file?.bytes instanceof Uint8Array) return new Uint8Array(file.bytes);
+  demand(typeof file?.arrayBuffer === 'function', 'a file must be a Blob or a File, or { bytes: Uint8Array, type }');
+  return new Uint8Array(await /** @type {Blob} */ (file).arrayBuffer());
 }
 
 /**
  * Prepares a file for attaching, and returns its reference and the rows to store with the write.
- * @param {Named} entity @param {Blob & { name?: string }} file @param {boolean} isSealed
+ * @param {Named} entity @param {(Blob & { name?: string }) | FileBytes} file @param {boolean} isSealed
  * @param {number} [limit] the most bytes that nodes take
+ * @param {{ platform: Platform, store: Pick<Storage, 'contentOf'> }} device
  */
-export async function prepareFile({ type, id }, file, isSealed, limit = Infinity) {
-  demand(typeof file?.arrayBuffer === 'function', 'a file must be a Blob or a File');
-  // A copy, because a File becomes unreadable when the original is changed or deleted.
-  const bytes = await file.arrayBuffer();
-  const { blob, key } = isSealed ? await encrypt(bytes) : { blob: new Blob([bytes]), key: undefined };
-  const why = `a file must have at most ${limit} bytes, not ${blob.size}; attach a smaller one, or raise converge.files.max-size`;
-  demand(blob.size <= limit, why, 'too-large', RangeError);
-  const hash = await hashOfBlob(blob);
+export async function prepareFile(
+  { type, id },
+  file,
+  isSealed,
+  limit = Infinity,
+  device = { platform: WEB, store: {} },
+) {
+  const { platform, store } = device;
+  const original = await copyOf(file);
+  const { bytes, key } = isSealed ? await encrypt(original, platform) : { bytes: original, key: undefined };
+  const why = `a file must have at most ${limit} bytes, not ${bytes.length}; attach a smaller one, or raise converge.files.max-size`;
+  demand(bytes.length <= limit, why, 'too-large', RangeError);
+  const hash = await sha256(bytes, platform);
   /** @type {FileRef} */
   const ref = {
-    id: crypto.randomUUID(),
+    id: randomUuid(platform),
     $file: hash,
-    size: blob.size,
+    size: bytes.length,
     type: file.type || 'application/octet-stream',
     ...(file.name ? { name: file.name } : {}),
     ...(key ? { key } : {}),
   };
   /** @type {FileRow} */
-  const row = { type, id, hash, blob, isUnsent: true, used: Date.now() };
+  const row = { type, id, hash, blob: contentFor(store, bytes), isUnsent: true, used: Date.now() };
   return { ref, rows: new Map([[rowKeyOf(row, hash), row]]) };
 }
 
-/** Each file has its own key, so that rotating the field's key does not change the file. @param {ArrayBuffer} bytes */
-async function encrypt(bytes) {
-  const raw = crypto.getRandomValues(new Uint8Array(32));
-  const iv = crypto.getRandomValues(new Uint8Array(NONCE));
-  const key = await crypto.subtle.importKey('raw', raw, 'AES-GCM', false, ['encrypt']);
-  const blob = new Blob([iv, await crypto.subtle.encrypt({ name: 'AES-GCM', iv }, key, bytes)]);
-  return { blob, key: btoa(String.fromCharCode(...raw)).replaceAll('=', '') };
+/** Each file has its own key, so that rotating the field's key does not change the file. @param {Bytes} plain @param {Platform} platform */
+async function encrypt(plain, platform) {
+  const raw = platform.getRandomValues(new Uint8Array(32));
+  const iv = platform.getRandomValues(new Uint8Array(NONCE));
+  const bytes = joined([iv, await (await platform.aesGcm(raw)).encrypt(iv, plain, new Uint8Array())]);
+  return { bytes, key: btoa(String.fromCharCode(...raw)).replaceAll('=', '') };
 }
 
-/** @param {Blob} blob @param {string} base64 */
-async function decrypt(blob, base64) {
-  const raw = Uint8Array.from(atob(base64), (character) => character.charCodeAt(0));
-  const key = await crypto.subtle.importKey('raw', raw, 'AES-GCM', false, ['decrypt']);
-  const bytes = await blob.arrayBuffer();
-  return crypto.subtle.decrypt({ name: 'AES-GCM', iv: bytes.slice(0, NONCE) }, key, bytes.slice(NONCE));
+/** @param {Bytes} bytes @param {string} base64 @param {Platform} platform */
+async function decrypt(bytes, base64, platform) {
+  const cipher = await platform.aesGcm(Uint8Array.from(atob(base64), (character) => character.charCodeAt(0)));
+  return cipher.decrypt(bytes.slice(0, NONCE), bytes.slice(NONCE), new Uint8Array());
 }
 
-/** Turns the stored bytes of a file into what was attached. @param {FileRef} ref @param {Blob} stored */
-export async function contentOfFile(ref, stored) {
-  const content = ref.key ? await decrypt(stored, ref.key).catch(() => undefined) : stored;
-  demand(content, `file ${ref.$file} cannot be decrypted with the key in its reference`, 'unreadable', Error);
+/** Turns the stored bytes of a file into those that were attached. @param {FileRef} ref @param {Content} stored */
+export async function bytesOfFile(ref, stored, platform = WEB) {
+  const bytes = new Uint8Array(await stored.arrayBuffer());
+  const plain = ref.key ? await decrypt(bytes, ref.key, platform).catch(() => undefined) : bytes;
+  demand(plain, `file ${ref.$file} cannot be decrypted with the key in its reference`, 'unreadable', Error);
+  return plain;
+}
+
+/** Like `bytesOfFile`, but leaves a file that is stored as a plain `Blob` on the disk. @param {FileRef} ref @param {Content} stored */
+export async function contentOfFile(ref, stored, platform = WEB) {
+  const isReady = !ref.key && globalThis.Blob && stored instanceof Blob;
+  const content = isReady ? stored : await bytesOfFile(ref, stored, platform);
   const type = String(ref.type).replace(/;.*/s, '').toLowerCase();
-  return new Blob([content], { type: PASSIVE.test(type) ? type : 'application/octet-stream' });
+  try {
+    return new Blob([content], { type: PASSIVE.test(type) ? type : 'application/octet-stream' });
+  } catch (error) {
+    throw failure('unsupported', `cannot make a Blob of file ${ref.$file} (${error}); use fileBytes`);
+  }
 }

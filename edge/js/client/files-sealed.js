@@ -1,5 +1,5 @@
 /** @import { SharedDocument } from './entities.js' */
-/** @import { FileRef } from './files-types.js' */
+/** @import { FileBytes, FileRef } from './files-types.js' */
 /** @import { Tab } from './tab.js' */
 /** @import { Change, Command, Edit, Named, View, Write } from './types.js' */
 import { checkRef, markerOf, prepareFile } from './files-refs.js';
@@ -13,7 +13,7 @@ export async function writeWithFiles(stored, command, files) {
 }
 
 /** @param {object} stored a document */
-const largestFileOf = (stored) => /** @type {{ tab: Tab }} */ (stored).tab.mirror.progress.largestFile;
+const tabOf = (stored) => /** @type {{ tab: Tab }} */ (stored).tab;
 
 /**
  * Returns the methods for files of a document with sealed fields. Files of such fields are encrypted on the device.
@@ -29,10 +29,11 @@ export function sealedFiles(stored, isSealed, writeFrom) {
       return { command: 'edit', edits };
     }, rows);
   return {
-    /** @param {string} field @param {Blob} file @returns {Promise<FileRef>} */
+    /** @param {string} field @param {Blob | FileBytes} file @returns {Promise<FileRef>} */
     async attach(field, file) {
       if (!isSealed(field)) return stored.attach(field, file);
-      const { ref, rows } = await prepareFile(stored.name, file, true, largestFileOf(stored));
+      const tab = tabOf(stored);
+      const { ref, rows } = await prepareFile(stored.name, file, true, tab.mirror.progress.largestFile, tab);
       await edit(
         [
           { op: 'push', path: [field], value: ref },
@@ -53,5 +54,7 @@ export function sealedFiles(stored, isSealed, writeFrom) {
     },
     /** @param {FileRef} ref @param {{ signal?: AbortSignal }} [options] */
     file: (ref, options) => stored.file(ref, options),
+    /** @param {FileRef} ref @param {{ signal?: AbortSignal }} [options] */
+    fileBytes: (ref, options) => stored.fileBytes(ref, options),
   };
 }

@@ -14,6 +14,21 @@ export type FileRef = {
   key?: string;
 };
 
+/** A file to attach where there is no `Blob`, as in React Native. */
+export interface FileBytes {
+  bytes: Uint8Array;
+  /** The media type; `application/octet-stream` by default. */
+  type?: string;
+  name?: string;
+}
+
+/** The part of a `Blob` that the client needs of a stored file. */
+export interface Content {
+  readonly size: number;
+  slice(start: number, end: number): Content;
+  arrayBuffer(): Promise<ArrayBuffer>;
+}
+
 /** A file that this device has to deliver, and that a majority of the nodes does not have yet. */
 export interface FileUpload extends Named {
   /** The `$file` of the reference. */
@@ -44,7 +59,7 @@ export interface CopyRow extends FileUpload {
 /** A file in the local database. */
 export interface FileRow extends Named {
   hash: string;
-  blob: Blob;
+  blob: Content;
   /** True until a majority of the nodes has the file. */
   isUnsent: boolean;
   /** The time of the last use, to the hour. */

@@ -1,6 +1,6 @@
 /** @import { Files } from './files.js' */
 /** @import { FileError } from './files-link.js' */
-/** @import { CopyRow, FileEvent, FileRow, FileUpload } from './files-types.js' */
+/** @import { Content, CopyRow, FileEvent, FileRow, FileUpload } from './files-types.js' */
 /** @import { FileWorker } from './files-worker.js' */
 /** @import { Tab } from './tab.js' */
 /** @typedef {{ release(): void, tries: number, notBefore: number, sent: number, size?: number, isOrphan: boolean, wasRefused?: boolean }} Attempts */
@@ -145,7 +145,7 @@ export class FileUploads {
     if (this.#attempts.has(key)) await this.#fill(key, copy, blob);
   }
 
-  /** Turns a copied reference into an ordinary upload. @param {string} key @param {CopyRow} copy @param {Blob} blob */
+  /** Turns a copied reference into an ordinary upload. @param {string} key @param {CopyRow} copy @param {Content} blob */
   #fill(key, copy, blob) {
     /** @type {Map<string, FileRow | null>} */
     const files = new Map([[key, null]]);

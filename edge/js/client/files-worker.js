@@ -4,6 +4,7 @@
 /** @import { Filter, Json } from './types.js' */
 import { FileCache } from './files-cache.js';
 import { FileUploads } from './files-uploads.js';
+import { newAborter } from './platform.js';
 
 /** Changes come with every keystroke, so the work that they cause is batched. */
 const UPLOAD_DELAY = 100;
@@ -40,7 +41,7 @@ function repeated(task, longest, signal) {
 
 /** The background work on files during one term of a leader. */
 export class FileWorker {
-  #ended = new AbortController();
+  #ended = newAborter();
   /** @type {Promise<Map<string, Json>> | undefined} the stored rows */
   #rows;
   #loadedAt = 0;

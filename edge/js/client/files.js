@@ -1,13 +1,23 @@
 // Attachments. The client loads this module when files are first used.
-/** @import { FileRef, FileRow, FileUpload } from './files-types.js' */
+/** @import { Content, FileBytes, FileRef, FileRow, FileUpload } from './files-types.js' */
 /** @import { Tab } from './tab.js' */
-/** @import { Filter, Named } from './types.js' */
+/** @import { Filter, Named, Platform } from './types.js' */
 /** @import { Writer } from './writer.js' */
 import { demand, storageFailure } from './errors.js';
 import { FileLink } from './files-link.js';
-import { checkRef, contentOfFile, copyKeyOf, hashOfBlob, prepareFile, referencesOf, rowKeyOf } from './files-refs.js';
+import {
+  bytesOfFile,
+  checkRef,
+  contentFor,
+  contentOfFile,
+  copyKeyOf,
+  prepareFile,
+  referencesOf,
+  rowKeyOf,
+} from './files-refs.js';
 import { FileWorker } from './files-worker.js';
-import { stringify } from './json.js';
+import { sha256, stringify } from './json.js';
+import { abortError } from './platform.js';
 import { keyOf } from './queue.js';
 
 const DEFAULT_CACHE = 256 << 20;
@@ -25,19 +35,22 @@ export function filesOf(tab) {
   return files;
 }
 
+/** React Native's signals have no reason. @param {AbortSignal} signal */
+const reasonOf = (signal) => signal.reason ?? abortError();
+
 /** @template T @param {Promise<T>} promise @param {AbortSignal} signal @returns {Promise<T>} */
 const unlessAborted = (promise, signal) =>
   new Promise((resolve, reject) => {
-    const abort = () => reject(signal.reason);
+    const abort = () => reject(reasonOf(signal));
     signal.addEventListener('abort', abort);
     promise.then(resolve, reject).finally(() => signal.removeEventListener('abort', abort));
   });
 
 /** The files of one tab. Every tab attaches and downloads; only the leader uploads and evicts. */
 export class Files {
-  /** @type {Map<string, Promise<Blob>>} */
+  /** @type {Map<string, Promise<Content>>} */
   #downloads = new Map();
-  /** @type {Map<string, Blob[]>} */
+  /** @type {Map<string, Uint8Array[]>} */
   #interrupted = new Map();
   /** @type {FileWorker | undefined} */
   #worker;
@@ -57,10 +70,10 @@ export class Files {
     demand(this.#tab.store.files, 'the store given to open cannot hold files', 'unsupported', Error);
   }
 
-  /** @param {Named} entity @param {string} field @param {Blob} file @param {Pick<Writer, 'write'>} writer */
+  /** @param {Named} entity @param {string} field @param {Blob | FileBytes} file @param {Pick<Writer, 'write'>} writer */
   async attach(entity, field, file, writer) {
     this.#demandStorage();
-    const { ref, rows } = await prepareFile(entity, file, false, this.#tab.mirror.progress.largestFile);
+    const { ref, rows } = await prepareFile(entity, file, false, this.#tab.mirror.progress.largestFile, this.#tab);
     await writer.write(entity, { command: 'edit', edits: [{ op: 'push', path: [field], value: ref }] }, rows);
     this.#tab.announce('files', undefined);
     return ref;
@@ -86,11 +99,25 @@ export class Files {
   }
 
   /** @param {Named} entity @param {FileRef} ref @param {{ signal?: AbortSignal }} [options] */
-  async file(entity, ref, { signal } = {}) {
+  file(entity, ref, options) {
+    return this.#read(entity, ref, contentOfFile, options);
+  }
+
+  /** @param {Named} entity @param {FileRef} ref @param {{ signal?: AbortSignal }} [options] */
+  bytes(entity, ref, options) {
+    return this.#read(entity, ref, bytesOfFile, options);
+  }
+
+  /**
+   * @template T @param {Named} entity @param {FileRef} ref
+   * @param {(ref: FileRef, stored: Content, platform: Platform) => Promise<T>} convert
+   * @param {{ signal?: AbortSignal }} [options]
+   */
+  async #read(entity, ref, convert, { signal } = {}) {
     checkRef(ref);
-    signal?.throwIfAborted();
+    if (signal?.aborted) throw reasonOf(signal);
     // An abort only ends the wait: other callers may share the download, and the cache keeps it.
-    const content = this.#stored(entity, ref).then((stored) => contentOfFile(ref, stored));
+    const content = this.#stored(entity, ref).then((stored) => convert(ref, stored, this.#tab.platform));
     return signal ? unlessAborted(content, signal) : content;
   }
 
@@ -111,7 +138,7 @@ export class Files {
     return blob;
   }
 
-  /** Returns the device's content for a copied reference that the leader has not taken up yet. @param {Named} entity @param {string} hash @returns {Promise<Blob | undefined>} */
+  /** Returns the device's content for a copied reference that the leader has not taken up yet. @param {Named} entity @param {string} hash @returns {Promise<Content | undefined>} */
   async #original(entity, hash) {
     const { store } = this.#tab;
     const rows = (await store.files?.(copyKeyOf(entity, hash)))?.length ? await store.files?.('') : [];
@@ -134,23 +161,19 @@ export class Files {
     demand(!isPaused, `file ${hash} is not on this device, and syncing is paused`, 'offline', Error);
     const pieces = this.#interrupted.get(key) ?? [];
     this.#interrupted.delete(key);
-    const blob = await this.#link.download(entity, hash, size, pieces).catch((error) => {
+    const bytes = await this.#link.download(entity, hash, size, pieces).catch((error) => {
       if (pieces.length) this.#interrupted.set(key, pieces);
       for (const old of [...this.#interrupted.keys()].slice(0, -MAX_INTERRUPTED)) this.#interrupted.delete(old);
       throw error;
     });
-    demand(
-      (await hashOfBlob(blob)) === hash,
-      `file ${hash} was damaged on the node or in transit`,
-      'wrong-hash',
-      Error,
-    );
-    return blob;
+    const isIntact = (await sha256(bytes, this.#tab.platform)) === hash;
+    demand(isIntact, `file ${hash} was damaged on the node or in transit`, 'wrong-hash', Error);
+    return contentFor(this.#tab.store, bytes);
   }
 
   /**
    * Keeps a file while the device has an entity that references it, and returns the row if it was stored.
-   * @param {Named} entity @param {string} hash @param {Blob} blob
+   * @param {Named} entity @param {string} hash @param {Content} blob
    */
   async cache({ type, id }, hash, blob) {
     const tab = this.#tab;

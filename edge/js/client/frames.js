@@ -1,4 +1,4 @@
-/** @import { Frame, Json, JsonObject } from './types.js' */
+/** @import { Frame, Json, JsonObject, Platform } from './types.js' */
 /** @typedef {(value: Json, field?: string) => Json} Check */
 import { binary } from './deltas.js';
 import { checksum, isObject, own, parse, sha256, stringify, utf8 } from './json.js';
@@ -202,19 +202,19 @@ export function decode(json) {
   }
 }
 
-/** Writes a message. Adds the checksums of its writes, and cuts the pieces of large commands. @param {Frame[]} frames */
-export async function encode(frames) {
+/** Writes a message. Adds the checksums of its writes, and cuts the pieces of large commands. @param {Frame[]} frames @param {Platform} [platform] */
+export async function encode(frames, platform) {
   const items = frames.flatMap((frame) => (frame.frame === 'write' ? frame.items : []));
   await Promise.all(
     items.map(async (it) => {
-      it.sum ??= await checksum(it.t, it.k, it.c);
-      if (it.isInParts) it.c = { command: '~parts', sum: await sha256(utf8(stringify(it.c))) };
+      it.sum ??= await checksum(it.t, it.k, it.c, platform);
+      if (it.isInParts) it.c = { command: '~parts', sum: await sha256(utf8(stringify(it.c)), platform) };
     }),
   );
   for (const part of frames.filter((frame) => frame.command)) {
     const whole = utf8(stringify(part.command));
     const bytes = btoa(binary(whole.subarray(part.at, part.at + part.length)));
-    Object.assign(part, { sum: await sha256(whole), size: whole.length, bytes });
+    Object.assign(part, { sum: await sha256(whole, platform), size: whole.length, bytes });
   }
   return stringify(message(frames));
 }

@@ -30,7 +30,8 @@ const decisiveOf = (parts) =>
   parts.find((it) => it.conflict || !/^(batch|no-effect|)$/.test(it.rule ?? '')) ?? parts.find((it) => it.place);
 
 /**
- * An offline-first client for browsers and Node.js. Methods that accept a listener return a function that removes it.
+ * An offline-first client for browsers, Node.js and React Native.
+ * Methods that accept a listener return a function that removes it.
  */
 export class EdgeClient {
   #tab;
@@ -57,7 +58,9 @@ export class EdgeClient {
     const schemas = isObject(given.documents) && given.documents;
     /** @type {Options} */
     const options = schemas ? { ...given, documents: Object.keys(schemas) } : given;
-    const { device = `web-${randomName()}`, gateways, transport } = options;
+    const hasCrypto = options.platform ?? globalThis.crypto;
+    demand(hasCrypto, 'Web Crypto is missing; in React Native, pass the options of expo()', 'unsupported', Error);
+    const { device = `web-${randomName(options.platform)}`, gateways, transport } = options;
     const areAddresses = gateways?.length && gateways.every((address) => /^https?:\/\/./.test(address));
     demand(
       gateways ? areAddresses : globalThis.location,
@@ -408,6 +411,7 @@ export class EdgeClient {
     demand(!(ifSent && files.length), 'files are unsent; sync, or call dropUpload first', 'unsent', Error);
     const unsent = await tab.store.wipe(!ifSent).catch((error) => Promise.reject(storageFailure(error)));
     tab.signedOut();
+    await tab.released;
     for (const { type, id, hash } of files) {
       if (unsent.some((write) => write.type === type && write.id === id && stringify(write.command).includes(hash)))
         continue;
@@ -421,5 +425,6 @@ export class EdgeClient {
   async close() {
     await Promise.allSettled([this.#tab.writer.saved]);
     this.#tab.close('the client is closed');
+    await this.#tab.released;
   }
 }

@@ -1,5 +1,6 @@
 /** @import { Json, JsonObject } from './types.js' */
 import { failure } from './errors.js';
+import { WEB } from './platform.js';
 
 /** @param {Json} value @returns {value is JsonObject} */
 export const isObject = (value) => typeof value === 'object' && value !== null && !Array.isArray(value);
@@ -118,12 +119,12 @@ export function compare(a, b) {
   return rank(a) - rank(b) || (isObject(a) || isObject(b) ? 0 : a < b ? -1 : a > b ? 1 : 0);
 }
 
+/** @param {Uint8Array} bytes */
+export const hex = (bytes) => Array.from(bytes, (byte) => byte.toString(16).padStart(2, '0')).join('');
+
 /** Returns SHA-256 in hexadecimal digits. @param {Uint8Array<ArrayBuffer>} bytes */
-export const sha256 = async (bytes) =>
-  Array.from(new Uint8Array(await crypto.subtle.digest('SHA-256', bytes)), (byte) =>
-    byte.toString(16).padStart(2, '0'),
-  ).join('');
+export const sha256 = async (bytes, platform = WEB) => hex(await platform.sha256(bytes));
 
 /** @param {string} type @param {string} id @param {Json} command */
-export const checksum = async (type, id, command) =>
-  (await sha256(utf8(canonical(stringify([type, id, command]))))).slice(0, 16);
+export const checksum = async (type, id, command, platform = WEB) =>
+  (await sha256(utf8(canonical(stringify([type, id, command]))), platform)).slice(0, 16);

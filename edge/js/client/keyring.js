@@ -1,6 +1,7 @@
-/** @import { Json, Named, Unreadable } from './types.js' */
+/** @import { Json, Named, Platform, Unreadable } from './types.js' */
 import { demand, failure } from './errors.js';
 import { parse, stringify, utf8 } from './json.js';
+import { cipherOf } from './platform.js';
 
 const NONCE = 12;
 const TAG = 16;
@@ -15,17 +16,18 @@ export function keyIdOf(value) {
   return message.length % 4 !== 1 && padded > 0 && padded % BLOCK === 0 ? id : undefined;
 }
 
-/** Binds a value to its key, entity and field. @param {Uint8Array<ArrayBuffer>} iv @param {string} keyId @param {Named} entity @param {string} field */
-function algorithm(iv, keyId, { type, id }, field) {
-  const parts = ['sealed:1', keyId, type, id, field].map((part) => `${utf8(part).length}:${part}`);
-  return { name: 'AES-GCM', iv, additionalData: utf8(parts.join('')) };
+/** Binds a value to its key, entity and field. @param {string} keyId @param {Named} entity @param {string} field */
+function contextOf(keyId, { type, id }, field) {
+  return utf8(['sealed:1', keyId, type, id, field].map((part) => `${utf8(part).length}:${part}`).join(''));
 }
 
-/** @param {CryptoKey | Uint8Array<ArrayBuffer>} key */
-function imported(key) {
-  if (key instanceof CryptoKey && key.algorithm.name === 'AES-GCM' && key.usages.includes('decrypt')) return key;
-  if (key instanceof Uint8Array && key.length === 32)
-    return crypto.subtle.importKey('raw', key, 'AES-GCM', false, ['encrypt', 'decrypt']);
+/** @param {CryptoKey | Uint8Array<ArrayBuffer>} key @param {Platform} platform */
+function imported(key, platform) {
+  if (key instanceof Uint8Array) {
+    if (key.length === 32) return platform.aesGcm(key);
+  } else if (globalThis.CryptoKey && key instanceof CryptoKey) {
+    if (key.algorithm.name === 'AES-GCM' && key.usages.includes('decrypt')) return cipherOf(key);
+  }
   throw failure(
     'invalid-argument',
     'a key must be 32 bytes in a Uint8Array, or a CryptoKey that decrypts AES-GCM',
@@ -36,10 +38,12 @@ function imported(key) {
 /** Keys by their ids, which encrypt and decrypt the value of a field. */
 export class Keyring {
   #keys;
+  #platform;
 
-  /** @param {{ id: string, key: CryptoKey | Uint8Array<ArrayBuffer> }[]} keys */
-  constructor(keys) {
-    this.#keys = new Map(keys.map(({ id, key }) => [id, imported(key)]));
+  /** @param {{ id: string, key: CryptoKey | Uint8Array<ArrayBuffer> }[]} keys @param {Platform} platform */
+  constructor(keys, platform) {
+    this.#platform = platform;
+    this.#keys = new Map(keys.map(({ id, key }) => [id, imported(key, platform)]));
     if (this.#keys.size < keys.length || !keys.every(({ id }) => typeof id === 'string' && /^[\w.-]{1,64}$/.test(id))) {
       throw failure(
         'invalid-argument',
@@ -57,8 +61,8 @@ export class Keyring {
     const json = utf8(stringify(value, false, 16)); // no deeper than all clients parse
     const padded = new Uint8Array(Math.ceil(json.length / BLOCK) * BLOCK).fill(SPACE);
     padded.set(json);
-    const iv = crypto.getRandomValues(new Uint8Array(NONCE));
-    const body = new Uint8Array(await crypto.subtle.encrypt(algorithm(iv, this.current, entity, field), key, padded));
+    const iv = this.#platform.getRandomValues(new Uint8Array(NONCE));
+    const body = await key.encrypt(iv, padded, contextOf(this.current, entity, field));
     const message = btoa([...iv, ...body].map((byte) => String.fromCharCode(byte)).join(''));
     return `sealed:1:${this.current}:${message.replaceAll('=', '')}`;
   }
@@ -71,11 +75,7 @@ export class Keyring {
     if (!key) return { problem: 'NO_KEY' };
     const message = Uint8Array.from(atob(stored.split(':')[3]), (character) => character.charCodeAt(0));
     try {
-      const plain = await crypto.subtle.decrypt(
-        algorithm(message.slice(0, NONCE), id, entity, field),
-        key,
-        message.slice(NONCE),
-      );
+      const plain = await key.decrypt(message.slice(0, NONCE), message.slice(NONCE), contextOf(id, entity, field));
       return { value: parse(new TextDecoder().decode(plain)) };
     } catch {
       return { problem: 'WRONG_KEY' };

@@ -27,6 +27,7 @@ export function addLazyTypes(tab) {
   demand(areDocuments, 'lazy must be a list of types from the option documents');
   const areLazy = Array.isArray(preload) && preload.every((type) => lazy.includes(type));
   demand(areLazy, 'preload must be a list of types from the option lazy');
+  demand(!tab.store.refusesLazy, 'lazy types need IndexedDB; remove the option lazy', 'unsupported', Error);
   if (tab.store instanceof LazyStore) tab.mirror.lazy = new Lazy(tab, tab.store, lazy);
 }
 

@@ -144,7 +144,9 @@ export class Leader {
     // After a sleep of the computer, the session's idea of the cluster's time is wrong.
     const hasSlept = Math.abs(now.wall - machine.now.wall - (now.steady - machine.now.steady)) > 5000;
     machine.now = now;
-    if (hasSlept && machine.session) machine.connect();
+    // A phone suspends the application, and may run its overdue timers before it reports the return.
+    const wasSuspended = this.#tab.platform.onWake && !machine.isAtRest && now.steady - machine.due > 5000;
+    if ((hasSlept && machine.session) || wasSuspended) machine.connect();
     for (let write = queue.get(this.#seq + 1); write; write = queue.get(++this.#seq + 1)) machine.add({ ...write });
     input?.(machine);
     const change = machine.ledger.takeChange();

@@ -4,6 +4,7 @@ import { Deltas, LARGEST_DELTA } from './deltas.js';
 import { failure } from './errors.js';
 import { decode, encode } from './frames.js';
 import { utf8 } from './json.js';
+import { platformOf } from './platform.js';
 
 const SOCKET_TIME = 4000;
 /** The value of `WebSocket.OPEN`, which Node.js 20 lacks. */
@@ -23,10 +24,6 @@ const CODES = {
   1009: 'too-large',
 };
 
-/** @param {BlobPart} data @param {GenericTransformStream} transform */
-const piped = async (data, transform) =>
-  new Uint8Array(await new Response(new Blob([data]).stream().pipeThrough(transform)).arrayBuffer());
-
 /** One connection to a gateway: a WebSocket, or HTTP requests where none can be opened. */
 export class Link {
   /** @type {WebSocket | undefined} */
@@ -39,6 +36,7 @@ export class Link {
   #gateway;
   #fetch;
   #listener;
+  #platform;
 
   /** @param {string} gateway @param {Options} options @param {Listener} listener */
   constructor(gateway, options, listener) {
@@ -46,6 +44,7 @@ export class Link {
     /** @type {(url: string, request: RequestInit) => Promise<Response>} */
     this.#fetch = (url, request) => (options.fetch ?? fetch)(url, request);
     this.#listener = listener;
+    this.#platform = platformOf(options);
     this.#open(options).then(listener.opened, this.#lose);
   }
 
@@ -96,7 +95,7 @@ export class Link {
         .then(async () => {
           if (typeof data === 'string') return this.#listener.received(this.#read(data));
           const bytes = new Uint8Array(data);
-          const json = bytes[0] === 0x1f ? await piped(bytes, new DecompressionStream('gzip')) : received.decode(bytes);
+          const json = bytes[0] === 0x1f ? await this.#platform.gunzip(bytes) : received.decode(bytes);
           this.#listener.received(this.#read(new TextDecoder().decode(json), bytes.length));
         })
         .catch(this.#lose);
@@ -105,12 +104,12 @@ export class Link {
 
   /** @param {Frame} frame */
   async send(frame) {
-    const text = await encode([frame]);
+    const text = await encode([frame], this.#platform);
     const bytes = utf8(text);
     let packed;
     if (this.socket && this.#can?.includes('delta') && bytes.length <= LARGEST_DELTA) packed = this.#sent.encode(bytes);
     else if (this.#can?.includes('gzip') && bytes.length >= 256) {
-      const gzip = await piped(bytes, new CompressionStream('gzip'));
+      const gzip = await this.#platform.gzip(bytes);
       if (gzip.length <= 0.9 * bytes.length) packed = gzip;
     }
     this.#report('up', (packed ?? bytes).length, [frame], text);

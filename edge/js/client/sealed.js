@@ -1,7 +1,7 @@
 // Encrypted fields of documents. The client does not load this module by itself.
 /** @import { SharedDocument } from './entities.js' */
 /** @import { InBatch } from './typed.js' */
-/** @import { Change, Command, Edit, Json, JsonObject, Named, OpenedView, Unreadable, View } from './types.js' */
+/** @import { Change, Command, Edit, Json, JsonObject, Named, OpenedView, Options, Unreadable, View } from './types.js' */
 /** @import { Writer } from './writer.js' */
 /** @typedef {Pick<SharedDocument, 'view' | 'watch' | 'read' | 'write' | 'update'>} Stored */
 import { edited, editsBy } from './edits.js';
@@ -9,6 +9,7 @@ import { demand, guarded } from './errors.js';
 import { sealedFiles, writeWithFiles } from './files-sealed.js';
 import { frozen, isObject, own, plain } from './json.js';
 import { Keyring, keyIdOf } from './keyring.js';
+import { platformOf } from './platform.js';
 
 /** @param {Edit} edit */
 const namesOf = ({ path }) => (Array.isArray(path) ? path : path.split('.'));
@@ -23,12 +24,15 @@ export class Sealing {
   /**
    * @param {string[]} fields the fields that the nodes list as `sealed`, or `*` for all fields
    * @param {{ id: string, key: CryptoKey | Uint8Array<ArrayBuffer> }[]} keys the first key encrypts; all keys decrypt
+   * @param {Pick<Options, 'platform'>} options in React Native, the same `platform` as the client's
    */
-  constructor(fields, keys) {
+  constructor(fields, keys, options = {}) {
     const areNames = fields.length && fields.every((name) => /^(\*|[^.*]+)$/.test(name));
     demand(areNames, `sealed fields must be "*" or top-level field names without '.' or '*'`);
+    const hasCrypto = options.platform ?? globalThis.crypto;
+    demand(hasCrypto, 'Web Crypto is missing; in React Native, pass { platform } to Sealing', 'unsupported', Error);
     this.#fields = new Set(fields);
-    this.#keys = new Keyring(keys);
+    this.#keys = new Keyring(keys, platformOf(options));
   }
 
   /** @param {string} field */

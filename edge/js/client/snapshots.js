@@ -1,18 +1,24 @@
+const FIRST_SWEEP = 64;
+
 /** Returns the same array for the same elements, as `useSyncExternalStore` of React requires. */
 export class Snapshots {
   /** @type {Map<string, WeakRef<unknown[]>>} */
   #lists = new Map();
-  #cleaner = new FinalizationRegistry(
-    (/** @type {string} */ key) => this.#lists.get(key)?.deref() ?? this.#lists.delete(key),
-  );
+  #sweepAt = FIRST_SWEEP;
 
   /** @template T @param {string} key @param {T[]} list @returns {T[]} */
   stable(key, list) {
     const last = /** @type {T[] | undefined} */ (this.#lists.get(key)?.deref());
     if (last && isSameList(last, list)) return last;
     this.#lists.set(key, new WeakRef(list));
-    this.#cleaner.register(list, key);
+    if (this.#lists.size >= this.#sweepAt) this.#sweep();
     return list;
+  }
+
+  /** Forgets the keys of collected arrays. React Native has no `FinalizationRegistry` to rely on. */
+  #sweep() {
+    for (const [key, list] of this.#lists) if (!list.deref()) this.#lists.delete(key);
+    this.#sweepAt = FIRST_SWEEP + 2 * this.#lists.size;
   }
 }
 

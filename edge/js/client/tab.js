@@ -6,6 +6,7 @@ import { stringify } from './json.js';
 import { Leader } from './leader.js';
 import { Mirror } from './mirror.js';
 import { modelsOf } from './models.js';
+import { newAborter, platformOf, WEB } from './platform.js';
 import { keyOf } from './queue.js';
 import { backoffOf, settingsOf } from './settings.js';
 import { Writer } from './writer.js';
@@ -14,8 +15,8 @@ const GAP_TIME = 250;
 const TAKEOVER_TIME = 2000;
 
 /** Returns 48 random bits in base 36. */
-export const randomName = () =>
-  crypto
+export const randomName = (platform = WEB) =>
+  platform
     .getRandomValues(new Uint16Array(3))
     .reduce((sum, part) => sum * 65536 + part, 0)
     .toString(36);
@@ -27,7 +28,9 @@ export const tabs = new WeakMap();
 export class Tab extends Emitter {
   /** @type {Leader | undefined} */
   leader;
-  closed = new AbortController();
+  closed = newAborter();
+  /** @type {Promise<void> | void | undefined} settles when the store has closed */
+  released;
   writer = new Writer(this);
   /** The terms in a row that a failure of the database has ended. */
   failures = 0;
@@ -52,7 +55,8 @@ export class Tab extends Emitter {
   /** @param {Storage} store @param {Options} options */
   constructor(store, options) {
     super();
-    const run = randomName();
+    this.platform = platformOf(options);
+    const run = randomName(this.platform);
     let number = 0;
     this.store = store;
     this.options = options;
@@ -100,6 +104,8 @@ export class Tab extends Emitter {
     };
     for (const [name, listener] of Object.entries(listeners))
       globalThis.addEventListener?.(name, listener, { signal: this.closed.signal });
+    const stopWaking = this.platform.onWake?.(() => this.leader?.step((it) => it.isAtRest || it.connect()));
+    if (stopWaking) this.closed.signal.addEventListener('abort', () => stopWaking());
     this.on('files', () => this.leader && this.files().then((it) => it.lead(), Boolean));
     // A browser remembers a failed import, so the module has to load before the device goes offline.
     if (this.options.files) await this.files().catch(() => {});
@@ -123,7 +129,7 @@ export class Tab extends Emitter {
   /** @param {AbortSignal} signal */
   async #lead(signal) {
     try {
-      const term = randomName();
+      const term = randomName(this.platform);
       const { mirror } = this;
       const head = await this.load(term);
       // Tabs may have added writes since, which the leader takes from the mirror later.
@@ -207,7 +213,7 @@ export class Tab extends Emitter {
   /** Keeps an entity up to date until the returned function is called. @param {Named} entity */
   hold(entity) {
     const key = keyOf(entity);
-    const held = this.held.get(key) ?? { entity, watcher: randomName(), count: 0 };
+    const held = this.held.get(key) ?? { entity, watcher: randomName(this.platform), count: 0 };
     this.held.set(key, held);
     if (!held.count++) this.#tellWatcher(held.watcher, entity);
     this.mirror.lazy?.prefetch(entity);
@@ -226,7 +232,7 @@ export class Tab extends Emitter {
     return new Promise((resolve, reject) => {
       this.closed.signal.throwIfAborted();
       /** @type {TabMessage} */
-      const call = { kind: 'call', id: randomName(), method, args };
+      const call = { kind: 'call', id: randomName(this.platform), method, args };
       this.#calls.set(call.id, { call, resolve, reject });
       this.#post(call);
     });
@@ -324,7 +330,7 @@ export class Tab extends Emitter {
     this.#depart();
     this.closed.abort(failure('closed', error));
     this.#channel?.close();
-    this.store.close();
+    this.released = this.store.close();
     this.#rejectCalls(this.closed.signal.reason);
     this.status = { phase: 'stopped', code: 'closed', error, ...details };
     this.emit('status', this.status);

@@ -1,4 +1,4 @@
-import type { FileEvent } from './files-types.js';
+import type { Content, FileEvent } from './files-types.js';
 
 /** A JSON value whose shape is defined by its entity type. Integers beyond 2^53 are represented as `bigint`. */
 // biome-ignore lint/suspicious/noExplicitAny: states and commands have the shapes of users' own types
@@ -113,8 +113,10 @@ export interface Options {
   name?: string;
   /** The signed-in user. `open` rejects with `wrong-user` if the database belongs to a different user. */
   user?: string;
-  /** A `MemoryStore` to use instead of IndexedDB. Outside a browser, the default is a new `MemoryStore`. */
+  /** A `SqliteStore` or `MemoryStore` to use instead of IndexedDB. Outside a browser, the default is a new `MemoryStore`. */
   store?: Storage;
+  /** Replaces Web Crypto and the compression streams, which React Native lacks. */
+  platform?: Platform;
   /** The locks by which tabs elect their leader; `navigator.locks` by default. */
   locks?: Locks;
   /** The class of the channel between tabs; the global one by default. */
@@ -167,6 +169,31 @@ export interface Options {
   /** Loads the attachments module at once, so that it works offline. `cache` is in bytes, 256 MiB by default. */
   files?: true | { cache: number };
   settings?: Partial<Settings>;
+}
+
+type Bytes = Uint8Array<ArrayBuffer>;
+
+/** AES-GCM with one key. A nonce has 12 bytes, and a ciphertext ends with its tag of 16 bytes. */
+export interface Cipher {
+  encrypt(nonce: Bytes, plaintext: Bytes, additionalData: Bytes): Promise<Bytes>;
+  /** Rejects if the tag does not match. */
+  decrypt(nonce: Bytes, ciphertext: Bytes, additionalData: Bytes): Promise<Bytes>;
+}
+
+/** What the client needs of its runtime, beyond the network and storage. */
+export interface Platform {
+  /** Fills an array with cryptographically strong random values, and returns it. */
+  getRandomValues<T extends Bytes | Uint16Array<ArrayBuffer>>(array: T): T;
+  sha256(bytes: Bytes): Promise<Bytes>;
+  /** Returns the cipher for a key of 32 bytes. */
+  aesGcm(key: Bytes): Promise<Cipher>;
+  gzip(bytes: Bytes): Promise<Bytes>;
+  gunzip(bytes: Bytes): Promise<Bytes>;
+  /**
+   * Calls the listener when the application returns to the foreground or the network changes, so that the client
+   * reconnects at once. Returns a function that removes the listener.
+   */
+  onWake?(listener: () => void): () => void;
 }
 
 /** The part of the Web Locks API that the client uses. */
@@ -387,6 +414,8 @@ export type OnClose = (event?: Json) => void;
 export interface Storage {
   /** The database name. Set only if tabs share the database. */
   name?: string;
+  /** True if the option `lazy` is an error, because all states are loaded into memory. */
+  refusesLazy?: boolean;
   /** Opens the database and creates it if necessary. Rejects if it belongs to a different owner. */
   open(device: string, owner: string | undefined, onClose: OnClose): Promise<void>;
   /**
@@ -396,11 +425,13 @@ export interface Storage {
   load(term?: string, revision?: number): Promise<Contents>;
   /** Returns the rows of attachments whose keys start with a prefix. */
   files?(prefix: string): Promise<[string, Json][]>;
+  /** Wraps the bytes of a file for a row. Without this method, rows have a `Blob`. */
+  contentOf?(bytes: Bytes): Content;
   /** Stores a change atomically, assigns sequence numbers to its added writes, and returns the new revision. */
   commit(change: Change, term?: string): Promise<number>;
   /** Deletes all contents and returns the writes that were not `safe`. Without `force`, rejects if there are any. */
   wipe(force: boolean): Promise<Write[]>;
-  close(): void;
+  close(): void | Promise<void>;
 }
 
 export interface Moment {

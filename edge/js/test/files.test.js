@@ -25,16 +25,16 @@ const problem = (status, name, members) =>
 
 /** Returns a node that takes one file in bodies of limited size. @param {number} size */
 function newNode(size, largestBody = Infinity) {
-  /** @type {Blob[]} */
+  /** @type {Uint8Array<ArrayBuffer>[]} */
   const pieces = [];
   /** @param {string} _ @param {RequestInit} request */
   async function answer(_, { body, headers }) {
     const present = new Blob(pieces).size;
-    if (body instanceof Blob) {
-      if (body.size > largestBody) return problem(413, 'body-too-large');
+    if (body instanceof Uint8Array) {
+      if (body.length > largestBody) return problem(413, 'body-too-large');
       if (Number(new Headers(headers).get('Upload-Offset')) !== present)
         return problem(409, 'wrong-offset', { offset: present });
-      pieces.push(body);
+      pieces.push(Uint8Array.from(body));
     }
     const offset = new Blob(pieces).size;
     return Response.json({ offset, size, complete: offset === size, safe: offset === size });
@@ -42,7 +42,7 @@ function newNode(size, largestBody = Infinity) {
   return { pieces, answer };
 }
 
-/** @param {Blob} blob */
+/** @param {FileRow['blob']} blob */
 const bytesOf = async (blob) => new Uint8Array(await blob.arrayBuffer());
 
 test('a reference has the hash, size, type and name of its file', async () => {
@@ -68,7 +68,7 @@ test('a sealed file is stored encrypted, and opens only with the key of its refe
   const [row] = rows.values();
   assert.ok(row);
   assert.equal(ref.size, file.size + 28);
-  assert.doesNotMatch(await row.blob.text(), /secret/);
+  assert.doesNotMatch(new TextDecoder().decode(await bytesOf(row.blob)), /secret/);
   assert.equal(await (await contentOfFile(ref, row.blob)).text(), 'secret plan');
   const { key } = (await prepareFile(JOB, file, true)).ref;
   await assert.rejects(contentOfFile({ ...ref, key }, row.blob), { code: 'unreadable' });
@@ -137,12 +137,12 @@ test('a download resumes after the pieces that have arrived', async () => {
   async function send(_, { headers }) {
     const [start = 0, last = 0] = String(new Headers(headers).get('Range')).slice(6).split('-').map(Number);
     if (starts.push(start) === 2) throw new TypeError('fetch failed');
-    return new Response(blob.slice(start, last + 1), { status: 206 });
+    return new Response(await bytesOf(blob.slice(start, last + 1)), { status: 206 });
   }
   const link = new FileLink({ gateways: ['http://a'], fetch: send }, 'down', signal);
-  /** @type {Blob[]} */
+  /** @type {Uint8Array[]} */
   const pieces = [];
   await assert.rejects(link.download(JOB, HASH, blob.size, pieces), { code: 'offline' });
-  assert.deepEqual(await bytesOf(await link.download(JOB, HASH, blob.size, pieces)), await bytesOf(blob));
+  assert.deepEqual(await link.download(JOB, HASH, blob.size, pieces), await bytesOf(blob));
   assert.deepEqual(starts.slice(0, 3), [0, 16_384, 16_384]);
 });

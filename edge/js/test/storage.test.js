@@ -8,6 +8,7 @@ import { setImmediate } from 'node:timers/promises';
 import { EdgeClient } from '../client/index.js';
 import { MemoryDevice, MemoryStore } from '../client/memory.js';
 import { Store } from '../client/store.js';
+import { openSqlite } from './sqlite.js';
 import { addTag, tagsOf, World } from './world.js';
 
 const JOB = { type: 'job', id: 'a', seen: 'AQEGbm9kZS0xAAE', time: 1, state: { fields: {}, deleted: false } };
@@ -22,7 +23,11 @@ async function until(condition) {
 }
 
 /** @type {Record<string, () => Storage & Required<Pick<Storage, 'files'>>>} */
-const STORES = { IndexedDB: () => new Store(randomUUID(), 'relaxed'), memory: () => new MemoryStore() };
+const STORES = {
+  IndexedDB: () => new Store(randomUUID(), 'relaxed'),
+  memory: () => new MemoryStore(),
+  SQLite: () => openSqlite(),
+};
 
 for (const [kind, newStore] of Object.entries(STORES)) {
   const opened = async () => {
@@ -42,8 +47,9 @@ for (const [kind, newStore] of Object.entries(STORES)) {
 
   test(`${kind}: a commit whose file cannot be stored changes nothing`, async () => {
     const store = await opened();
-    const files = new Map([['job|a\0x', { blob: () => {} }]]);
-    await assert.rejects(store.commit({ states: new Map([['job|a', JOB]]), files }), { name: 'DataCloneError' });
+    const files = new Map([['job|a\0x', { used: () => {} }]]);
+    const name = kind === 'SQLite' ? 'TypeError' : 'DataCloneError';
+    await assert.rejects(store.commit({ states: new Map([['job|a', JOB]]), files }), { name });
     const { head, states } = await store.load();
     assert.deepEqual([head.revision, states, await store.files('')], [0, [], []]);
   });

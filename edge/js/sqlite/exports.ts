@@ -1,0 +1,3 @@
+// The types of the entry point `./sqlite`.
+export * from './index.js';
+export type { Driver, SqliteOptions, SyncDatabase } from './types.js';
