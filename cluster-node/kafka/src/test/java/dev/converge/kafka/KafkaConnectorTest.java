@@ -97,7 +97,7 @@ class KafkaConnectorTest {
     Map<String, String> all = new HashMap<>(ConnectorSettingsTest.valid(urls, types, more));
     all.put("connector.class", "dev.converge.kafka.ConvergeSourceConnector");
     all.put("exactly.once.support", "required");
-    all.put("heartbeat.interval.ms", "1000");
+    all.putIfAbsent("heartbeat.interval.ms", "1000");
     return all;
   }
 
@@ -294,10 +294,18 @@ class KafkaConnectorTest {
             ? List.of(worker, nodes.process(1), worker, worker, nodes.process(2), worker, worker)
             : List.of(worker);
     List<String> types = List.of("order", "job");
+    // With rare heartbeats, a task resumes from the offset of an event.
     connect.configure(
         "events",
         properties(
-            nodes.urls(), "order,job", "tasks.max", "2", "page.size", IS_FULL ? "1000" : "50"));
+            nodes.urls(),
+            "order,job",
+            "heartbeat.interval.ms",
+            "15000",
+            "tasks.max",
+            "2",
+            "page.size",
+            IS_FULL ? "1000" : "50"));
     types.forEach(type -> awaitOffset("events", type));
     assertThat(connect.status("events").path("tasks")).hasSize(2);
 
