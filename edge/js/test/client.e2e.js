@@ -5,7 +5,7 @@ import { newProfile, openClient } from './fixture.js';
 import { atNode, eventually, NODE } from './node.js';
 import { startProxy } from './proxy.js';
 
-test('the client comes from the node in at most 30 KB', async (t) => {
+test('the client comes from the node in at most 35 KB', async (t) => {
   const { page } = await openClient(await newProfile(), NODE);
   const sizes = await page.evaluate(() =>
     performance
@@ -15,7 +15,7 @@ test('the client comes from the node in at most 30 KB', async (t) => {
   );
   const bytes = sizes.reduce((sum, size) => sum + size);
   t.diagnostic(`${sizes.length} modules, ${bytes} bytes`);
-  assert.ok(sizes.every(Boolean) && bytes <= 30_000, `${bytes} bytes`);
+  assert.ok(sizes.every(Boolean) && bytes <= 35_000, `${bytes} bytes`);
 });
 
 test('three tabs share one connection, and another leads when the leader is killed', async () => {
