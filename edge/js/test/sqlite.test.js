@@ -139,3 +139,18 @@ test('bad arguments, lazy types, a foreign file and a later format are refused w
   new Database(later).exec('UPDATE converge_head SET format = 2').close();
   await assert.rejects(open(t, later), { code: 'unsupported', message: /format 2/ });
 });
+
+test('a database of format 1 opens with its owner, states, writes, subscriptions and files', async (t) => {
+  const file = newFile();
+  new Database(file).exec(readFileSync(new URL('sqlite-format-1.sql', import.meta.url), 'utf8')).close();
+  await assert.rejects(open(t, file, { user: 'bob' }), { code: 'wrong-user' });
+  const store = openSqlite(file);
+  const client = await open(t, file, { store, user: 'ada' });
+  const job = client.document('job', 'a');
+  const { photos, ...fields } = job.view().value.fields;
+  assert.deepEqual(fields, { serial: 2n ** 70n, note: '\u0001', title: 'größer' });
+  assert.deepEqual([client.device, job.view().pending, (await client.uploads()).length], ['phone', 2, 1]);
+  assert.deepEqual((await store.load()).head.progress.areas[0]?.filter, { type: 'job', prefix: 'north/' });
+  assert.equal(await (await job.file(photos[0])).text(), 'photo');
+  assert.equal((await job.patch({ n: 1 })).seq, 3);
+});
