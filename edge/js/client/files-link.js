@@ -4,7 +4,7 @@
 /** @typedef {CodedError & { problem?: string, offset?: number, after?: number }} FileError */
 /** @typedef {{ offset: number, size: number, complete: boolean, safe: boolean }} FileProgress */
 import { demand, failure } from './errors.js';
-import { joined } from './files-refs.js';
+import { isBlob, joined } from './files-refs.js';
 
 /** The time for which a piece should occupy the network, and so delay a write that follows it. */
 const PIECE_TIME = 1000;
@@ -69,10 +69,11 @@ export class FileLink {
     let progress = await this.#atAnyGateway(() => this.#append(row, token));
     for (let repeats = 0; !progress.complete && proceed(progress.offset); ) {
       const { offset } = progress;
-      const piece = new Uint8Array(await row.blob.slice(offset, offset + this.#piece).arrayBuffer());
-      demand(piece.length, `file ${row.hash} is shorter than its reference says`, 'wrong-hash', Error);
+      const piece = row.blob.slice(offset, offset + this.#piece);
+      const body = isBlob(piece) ? piece : new Uint8Array(await piece.arrayBuffer());
+      demand(piece.size, `file ${row.hash} is shorter than its reference says`, 'wrong-hash', Error);
       try {
-        progress = await this.#paced(piece.length, () => this.#append(row, token, piece, offset));
+        progress = await this.#paced(piece.size, () => this.#append(row, token, body, offset));
         repeats = 0;
       } catch (thrown) {
         const error = /** @type {FileError} */ (thrown);
@@ -91,7 +92,7 @@ export class FileLink {
     return this.#atAnyGateway(() => this.#append(file, token));
   }
 
-  /** @param {FileUpload} file @param {Record<string, string>} token @param {Uint8Array<ArrayBuffer>} [piece] @returns {Promise<FileProgress>} */
+  /** @param {FileUpload} file @param {Record<string, string>} token @param {Blob | Uint8Array<ArrayBuffer>} [piece] @returns {Promise<FileProgress>} */
   async #append(file, token, piece, offset = 0) {
     const headers = { ...token, 'Content-Type': 'application/octet-stream', 'Upload-Offset': `${offset}` };
     const { body } = await this.#request(file, file.hash, { method: 'PATCH', headers, body: piece });
@@ -179,7 +180,9 @@ export class FileLink {
     let body;
     try {
       response = await (this.#options.fetch ?? fetch)(url, { ...request, signal: controller.signal });
-      body = new Uint8Array(await response.arrayBuffer());
+      // A custom fetch may offer only `blob`, which is incomplete in React Native, whose store keeps bytes.
+      const content = this.#options.store?.contentOf ? response : await response.blob();
+      body = new Uint8Array(await content.arrayBuffer());
     } catch (error) {
       this.#signal.throwIfAborted();
       throw failure('offline', `cannot reach ${gateway} for file ${hash}: ${error}`);

@@ -64,6 +64,9 @@ export function referencesOf(root) {
 /** Wraps the bytes of a file as a store keeps them. @param {Pick<Storage, 'contentOf'>} store @param {Bytes} bytes @returns {Content} */
 export const contentFor = (store, bytes) => store.contentOf?.(bytes) ?? new Blob([bytes]);
 
+/** @param {Content} content @returns {content is Blob} */
+export const isBlob = (content) => Boolean(globalThis.Blob) && content instanceof Blob;
+
 /** @param {Uint8Array[]} pieces */
 export function joined(pieces) {
   const whole = new Uint8Array(pieces.reduce((sum, { length }) => sum + length, 0));
@@ -146,8 +149,7 @@ export async function bytesOfFile(ref, stored, platform = WEB) {
 
 /** Like `bytesOfFile`, but leaves a file that is stored as a plain `Blob` on the disk. @param {FileRef} ref @param {Content} stored */
 export async function contentOfFile(ref, stored, platform = WEB) {
-  const isReady = !ref.key && globalThis.Blob && stored instanceof Blob;
-  const content = isReady ? stored : await bytesOfFile(ref, stored, platform);
+  const content = !ref.key && isBlob(stored) ? stored : await bytesOfFile(ref, stored, platform);
   const type = String(ref.type).replace(/;.*/s, '').toLowerCase();
   try {
     return new Blob([content], { type: PASSIVE.test(type) ? type : 'application/octet-stream' });

@@ -36,7 +36,7 @@ export function filesOf(tab) {
 }
 
 /** React Native's signals have no reason. @param {AbortSignal} signal */
-const reasonOf = (signal) => signal.reason ?? abortError();
+const reasonOf = (signal) => (signal.reason === undefined ? abortError() : signal.reason);
 
 /** @template T @param {Promise<T>} promise @param {AbortSignal} signal @returns {Promise<T>} */
 const unlessAborted = (promise, signal) =>

@@ -411,7 +411,7 @@ export class EdgeClient {
     demand(!(ifSent && files.length), 'files are unsent; sync, or call dropUpload first', 'unsent', Error);
     const unsent = await tab.store.wipe(!ifSent).catch((error) => Promise.reject(storageFailure(error)));
     tab.signedOut();
-    await tab.released;
+    await tab.store.whenClosed;
     for (const { type, id, hash } of files) {
       if (unsent.some((write) => write.type === type && write.id === id && stringify(write.command).includes(hash)))
         continue;
@@ -425,6 +425,6 @@ export class EdgeClient {
   async close() {
     await Promise.allSettled([this.#tab.writer.saved]);
     this.#tab.close('the client is closed');
-    await this.#tab.released;
+    await this.#tab.store.whenClosed;
   }
 }

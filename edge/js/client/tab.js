@@ -29,8 +29,6 @@ export class Tab extends Emitter {
   /** @type {Leader | undefined} */
   leader;
   closed = newAborter();
-  /** @type {Promise<void> | void | undefined} settles when the store has closed */
-  released;
   writer = new Writer(this);
   /** The terms in a row that a failure of the database has ended. */
   failures = 0;
@@ -330,7 +328,7 @@ export class Tab extends Emitter {
     this.#depart();
     this.closed.abort(failure('closed', error));
     this.#channel?.close();
-    this.released = this.store.close();
+    this.store.close();
     this.#rejectCalls(this.closed.signal.reason);
     this.status = { phase: 'stopped', code: 'closed', error, ...details };
     this.emit('status', this.status);

@@ -431,7 +431,9 @@ export interface Storage {
   commit(change: Change, term?: string): Promise<number>;
   /** Deletes all contents and returns the writes that were not `safe`. Without `force`, rejects if there are any. */
   wipe(force: boolean): Promise<Write[]>;
-  close(): void | Promise<void>;
+  close(): void;
+  /** Set by `close` if the client has to wait until the database is free. Never rejects. */
+  whenClosed?: Promise<void>;
 }
 
 export interface Moment {

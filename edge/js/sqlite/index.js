@@ -26,6 +26,8 @@ const encoded = (rows) => Array.from(rows, ([key, row]) => [key, row ? toText(ro
 export class SqliteStore {
   /** @readonly */
   refusesLazy = true;
+  /** @type {Promise<void> | undefined} */
+  whenClosed;
   #connection;
   #isStrict;
   #isTaken = false;
@@ -170,6 +172,7 @@ export class SqliteStore {
   /** Resolves when the file is free for another client. */
   close() {
     this.#isTaken = false;
-    return this.#connection.close();
+    this.whenClosed = this.#connection.close();
+    return this.whenClosed;
   }
 }

@@ -4,6 +4,7 @@ import { test } from 'node:test';
 import { filesToEvict } from '../client/files-cache.js';
 import { FileLink } from '../client/files-link.js';
 import { contentOfFile, markerOf, prepareFile, referencesOf } from '../client/files-refs.js';
+import { contentOf } from '../sqlite/files.js';
 
 const JOB = { type: 'job', id: 'a/b c' };
 const HASH = 'ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad';
@@ -25,16 +26,16 @@ const problem = (status, name, members) =>
 
 /** Returns a node that takes one file in bodies of limited size. @param {number} size */
 function newNode(size, largestBody = Infinity) {
-  /** @type {Uint8Array<ArrayBuffer>[]} */
+  /** @type {Blob[]} */
   const pieces = [];
   /** @param {string} _ @param {RequestInit} request */
   async function answer(_, { body, headers }) {
     const present = new Blob(pieces).size;
-    if (body instanceof Uint8Array) {
-      if (body.length > largestBody) return problem(413, 'body-too-large');
+    if (body instanceof Blob) {
+      if (body.size > largestBody) return problem(413, 'body-too-large');
       if (Number(new Headers(headers).get('Upload-Offset')) !== present)
         return problem(409, 'wrong-offset', { offset: present });
-      pieces.push(Uint8Array.from(body));
+      pieces.push(body);
     }
     const offset = new Blob(pieces).size;
     return Response.json({ offset, size, complete: offset === size, safe: offset === size });
@@ -145,4 +146,24 @@ test('a download resumes after the pieces that have arrived', async () => {
   await assert.rejects(link.download(JOB, HASH, blob.size, pieces), { code: 'offline' });
   assert.deepEqual(await link.download(JOB, HASH, blob.size, pieces), await bytesOf(blob));
   assert.deepEqual(starts.slice(0, 3), [0, 16_384, 16_384]);
+});
+
+test('a store without Blobs uploads bytes', async () => {
+  const bytes = Uint8Array.of(1, 2, 3);
+  /** @type {unknown[]} */
+  const bodies = [];
+  /** @param {string} _ @param {RequestInit} request */
+  async function send(_, { body }) {
+    if (body) bodies.push(body);
+    return Response.json({ offset: body ? 3 : 0, size: 3, complete: Boolean(body) });
+  }
+  const link = new FileLink({ gateways: ['http://a'], fetch: send }, 'up', signal);
+  await link.upload(rowOf(0, { blob: contentOf(bytes) }), () => true);
+  assert.deepEqual(bodies, [bytes]);
+});
+
+test("a custom fetch's response needs no arrayBuffer", async () => {
+  const response = /** @type {Response} */ ({ ok: true, status: 200, blob: async () => new Blob(['a']) });
+  const link = new FileLink({ gateways: ['http://a'], fetch: async () => response }, 'down', signal);
+  assert.deepEqual(await link.download(JOB, HASH, 1, []), Uint8Array.of(97));
 });

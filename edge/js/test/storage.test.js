@@ -175,3 +175,9 @@ for (const missed of [1, 3]) {
     await until(() => shown() === 'last');
   });
 }
+
+test("close does not wait for what a custom store's close returns", async () => {
+  const client = await open({ store: Object.assign(new MemoryStore(), { close: () => new Promise(() => {}) }) });
+  await client.close();
+  assert.equal(client.status.phase, 'stopped');
+});

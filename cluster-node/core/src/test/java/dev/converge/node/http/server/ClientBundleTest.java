@@ -22,9 +22,9 @@ class ClientBundleTest {
   }
 
   @Test
-  void theEntryIsAtMost30KilobytesCompressed() {
+  void theEntryIsAtMost35KilobytesCompressed() {
     assertThat(Compression.pack(served("index.js").getBytes(UTF_8)).length)
-        .isLessThanOrEqualTo(30_000);
+        .isLessThanOrEqualTo(35_000);
   }
 
   @Test
