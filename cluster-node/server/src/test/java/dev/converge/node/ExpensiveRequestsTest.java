@@ -127,10 +127,11 @@ class ExpensiveRequestsTest {
         IntStream.range(0, 100)
             .mapToObj("{'id':'batched','body':{'command':'patch','fields':{'n':%d}}}"::formatted)
             .toList();
+    // The commands queue at their entity, so the last one's timeout must cover all of them.
     JsonNode results =
-        write("/v1/entities/note", "{'commands':[" + String.join(",", commands) + "]}")
+        write("/v1/entities/note?timeout=60s", "{'commands':[" + String.join(",", commands) + "]}")
             .path("results");
-    assertThat(results).hasSize(100);
+    assertThat(results).hasSize(100).noneMatch(result -> result.has("detail"));
     assertThat(results.get(0).findValue("text").asText()).hasSize(CHARS);
     assertThat(results.get(99).has("state")).isFalse();
     assertThat(results.get(99).path("stateOmitted").asBoolean()).isTrue();

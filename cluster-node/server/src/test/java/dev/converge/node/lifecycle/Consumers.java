@@ -24,6 +24,7 @@ import java.util.stream.Collectors;
  */
 final class Consumers implements AutoCloseable {
   private final WebhookReceiver receiver;
+  private final boolean hasWebhook;
   private final ClockedCluster cluster;
   private final List<Integer> mails = new CopyOnWriteArrayList<>();
   private final List<Integer> read = new ArrayList<>();
@@ -32,13 +33,16 @@ final class Consumers implements AutoCloseable {
   private String cursor = "start";
   private volatile String unreachable = "";
 
-  Consumers(ClockedCluster cluster, Path folder) {
+  Consumers(ClockedCluster cluster, Path folder, boolean hasWebhook) {
     this.cluster = cluster;
+    this.hasWebhook = hasWebhook;
     this.receiver = new WebhookReceiver(folder.resolve("webhook.key"));
   }
 
   NodeBuilder addWebhook(NodeBuilder node) {
-    return node.settings(ConfigFactory.parseString(receiver.settings("books", "ledger", "final")));
+    return hasWebhook
+        ? node.settings(ConfigFactory.parseString(receiver.settings("books", "ledger", "final")))
+        : node;
   }
 
   private List<Integer> posted() {
@@ -100,8 +104,11 @@ final class Consumers implements AutoCloseable {
             });
     await("the hook has had every event")
         .untilAsserted(() -> assertThat(missing(references, mails)).as("missing mails").isEmpty());
-    await("the webhook has had every event")
-        .untilAsserted(() -> assertThat(missing(references, posted())).as("not posted").isEmpty());
+    if (hasWebhook) {
+      await("the webhook has had every event")
+          .untilAsserted(
+              () -> assertThat(missing(references, posted())).as("not posted").isEmpty());
+    }
     Set<Integer> twice = repeated(mails);
     twice.removeAll(repeatable);
     assertThat(twice).as("repeated mails").isEmpty();

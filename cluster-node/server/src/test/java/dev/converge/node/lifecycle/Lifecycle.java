@@ -82,7 +82,9 @@ final class Lifecycle implements AutoCloseable {
     this.accounts = new Accounts(folder);
     this.cluster = new ClockedCluster(folder, versions.length, clock, databases, accounts);
     this.workload = new Workload(random, oracle);
-    this.consumers = new Consumers(cluster, folder);
+    // The 11,000 events of a busy partition are posted one after the other, which takes minutes.
+    boolean hasWebhook = !hasBusyPartition || Boolean.getBoolean("tests.full");
+    this.consumers = new Consumers(cluster, folder, hasWebhook);
     this.reminders = new Reminders(cluster, clock);
     this.jobs = new TeamJobs(cluster);
     this.authors = new OfflineAuthors(cluster, clock, oracle, workload, random, this::acknowledged);

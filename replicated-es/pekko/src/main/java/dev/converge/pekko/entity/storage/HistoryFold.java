@@ -119,9 +119,15 @@ public record HistoryFold<S, E>(
     return fold.memory();
   }
 
+  /** Returns the number of events that it has released; -1 if a wanted one is among them. */
+  long progressTowards(Wanted wanted) {
+    Position released = Position.of(memory().replica().fold().releasedVector());
+    return wanted.isAfter(released) ? released.events() : -1;
+  }
+
   /** Returns whether all that is wanted lies ahead, or up to the end of what is released. */
   boolean reaches(Wanted wanted, Position gone) {
-    return wanted.isAfter(Position.of(memory().replica().fold().releasedVector()))
+    return progressTowards(wanted) >= 0
         && (wanted.isBefore(end, begin) || end.dots().equals(gone.dots()));
   }
 

@@ -76,6 +76,7 @@ public final class OldEventCache {
     return Objects.requireNonNull(
         folds.look(
             prefix + storage.key(),
+            history -> history.progressTowards(wanted),
             kept -> old.read((HistoryFold<S, E>) kept, wanted, gone),
             history -> query.apply(((HistoryFold<S, E>) history).memory())));
   }

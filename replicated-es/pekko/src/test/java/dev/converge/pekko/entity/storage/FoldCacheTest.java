@@ -13,6 +13,7 @@ class FoldCacheTest {
   private void look(String key, long bytes) {
     folds.look(
         key,
+        fold -> 0,
         kept -> {
           if (kept == null) {
             read.add(key);
@@ -32,5 +33,21 @@ class FoldCacheTest {
   void a_fold_larger_than_the_limit_stays_only_until_another_is_needed() {
     List.of("a", "a", "b", "a").forEach(key -> look(key, 1_000_000));
     assertThat(read).containsExactly("a", "b", "a");
+  }
+
+  @Test
+  void a_reader_that_pages_backwards_leaves_a_limited_number_of_folds() {
+    FoldCache<Long> positions = new FoldCache<>(() -> 0, 350_000, position -> 1);
+    List<Long> offered = new ArrayList<>();
+    for (long position = 100; position > 0; position--) {
+      long wanted = position;
+      offered.clear();
+      positions.look(
+          "a",
+          fold -> offered.add(fold) && fold <= wanted ? fold : -1,
+          kept -> wanted,
+          fold -> fold);
+    }
+    assertThat(offered).hasSize(FoldCache.MAX_FOLDS).endsWith(2L);
   }
 }

@@ -90,6 +90,24 @@ class OldEventCacheTest {
     assertThat(journal.rowsRead).as("nobody had asked for long").isEqualTo(2 * events);
   }
 
+  @Test
+  void readers_at_different_positions_each_have_the_journal_read_once() {
+    Random random = new Random(1);
+    while (here.log.rows.size() < 1_500) {
+      write(here, random);
+    }
+    here.log.rows.forEach(journal::add);
+    Position end = end();
+
+    for (int step = 0; step < 300; step++) {
+      for (int start : List.of(400, 0, 800)) {
+        assertThat(page(end, start + step, 1)).hasSize(1);
+      }
+    }
+
+    assertThat(journal.rowsRead).isLessThanOrEqualTo(3 * journal.rows.size());
+  }
+
   /** Two nodes write beside each other; their rows come here by and by. */
   @Test
   void a_cached_fold_says_what_the_whole_journal_says() {
