@@ -1,16 +1,21 @@
 /** @import { FileBytes, FileRef } from './files-types.js' */
 /** @import { Tab } from './tab.js' */
-/** @import { Code, Command, DocumentState, Edit, Json, JsonObject, ListState, Named, Peer, Splice, TextState, ValueState, View, Write } from './types.js' */
+/** @import { Code, Command, DocumentState, Edit, Json, JsonObject, ListState, Named, Peer, Splice, TextState, ValueState, View, Priority, Write } from './types.js' */
 /** @import { Writer } from './writer.js' */
 import { withSplices } from './differences.js';
 import { editsBy } from './edits.js';
 import { demand, failure, guarded } from './errors.js';
 import { presence } from './frames.js';
 import { plain, stringify, utf8 } from './json.js';
+import { checkPriority } from './priorities.js';
 import { keyOf, lacksVerdict } from './queue.js';
 import { checkRange, neighbours, piecesOf, positionAfter, splice } from './sequences.js';
 import { randomName } from './tab.js';
 import { covers } from './tokens.js';
+
+/** @template {{ name: object }} H @param {H} handle @param {Pick<Write, 'needs' | 'priority'>} handling @returns {H} */
+const copyOf = (handle, handling) =>
+  Object.assign(Object.create(Object.getPrototypeOf(handle)), handle, { name: { ...handle.name, ...handling } });
 
 /** A handle to an entity of any type. @template T */
 export class Entity {
@@ -67,8 +72,16 @@ export class Entity {
    */
   after(write) {
     demand(write?.seq, 'after needs a stored write; await the call that made it');
-    const needs = { type: write.type, id: write.id, seq: write.seq };
-    return Object.assign(Object.create(Object.getPrototypeOf(this)), this, { name: { ...this.name, needs } });
+    return copyOf(this, { needs: { type: write.type, id: write.id, seq: write.seq } });
+  }
+
+  /**
+   * Returns a handle to the same entity whose writes have a priority. Earlier writes that they must not overtake are
+   * sent with them.
+   * @param {Priority} priority @returns {this}
+   */
+  priority(priority) {
+    return copyOf(this, { priority: checkPriority(priority) });
   }
 
   /**

@@ -18,6 +18,7 @@ export type {
   Peer,
   Phase,
   Platform,
+  Priority,
   Query,
   Row,
   SetAside,

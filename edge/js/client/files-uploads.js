@@ -72,7 +72,7 @@ export class FileUploads {
       if (writes.length) attempts.wasRefused = writes.every(({ status }) => status === 'refused');
       if (this.#tab.mirror.models.has(row.type) && this.#tab.mirror.view(row).erased !== undefined) {
         await this.#finish(key, row, attempts, { status: 'dropped', code: 'erased' });
-      } else if (this.#worker.isOnline() && !this.#awaitsWrite(row)) {
+      } else if (this.#worker.isOnline() && !this.#tab.status.isCriticalOnly && !this.#awaitsWrite(row)) {
         if (this.#isOrphan(row) !== attempts.isOrphan)
           Object.assign(attempts, { isOrphan: !attempts.isOrphan, tries: 0, notBefore: 0 });
         if (attempts.notBefore <= performance.now()) await this.#send(key, row, attempts);

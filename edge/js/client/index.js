@@ -373,6 +373,15 @@ export class EdgeClient {
   }
 
   /**
+   * Restricts uploads in all tabs to critical writes, for a link that is slow or expensive, or lifts the restriction.
+   * Other writes and attachments stay queued, and states still arrive.
+   * @param {boolean} isOn
+   */
+  async criticalOnly(isOn) {
+    await this.#tab.call('criticalOnly', !!isOn);
+  }
+
+  /**
    * Resumes syncing after a `wrong-user` error, and sends the queued writes as the new user. Use this when the same
    * person has a JWT with another subject.
    */

@@ -44,6 +44,7 @@ export class Leader {
       contents,
       moment(),
     );
+    this.#machine.isCriticalOnly = !!tab.status.isCriticalOnly;
     if (tab.status.phase === 'paused') this.#machine.end('paused', 'paused', 'paused');
     this.step();
   }
@@ -64,6 +65,8 @@ export class Leader {
     /** @param {number} seq @param {boolean} isRetry */
     settle: (seq, isRetry) => this.step((machine) => machine.settle(seq, isRetry)),
     pause: () => this.step((machine) => machine.end('paused', 'paused', 'paused')),
+    /** @param {boolean} isOn */
+    criticalOnly: (isOn) => this.step((machine) => machine.restrict(isOn)),
     resume: (acceptsNewUser = false) =>
       this.step((machine) => {
         if (acceptsNewUser && machine.failure.code === 'wrong-user')
@@ -164,7 +167,7 @@ export class Leader {
 
   /** @returns {Status} */
   #status() {
-    const { phase, failure, session, notSynced, ledger } = this.#machine;
+    const { phase, failure, session, notSynced, ledger, isCriticalOnly } = this.#machine;
     return {
       phase,
       ...failure,
@@ -175,6 +178,7 @@ export class Leader {
       types: session && Object.keys(session.welcome.types),
       transport: session && (this.#link?.socket ? 'websocket' : 'http'),
       isHidden: globalThis.document?.hidden,
+      ...(isCriticalOnly && { isCriticalOnly }),
     };
   }
 

@@ -39,6 +39,7 @@ export class Machine {
   /** @type {SetAside[]} */
   notSynced = [];
   result = { ...NO_RESULT };
+  isCriticalOnly = false;
   due = 0;
   failures = 0;
   link = 0;
@@ -108,6 +109,12 @@ export class Machine {
         ledger.update(write, { command });
       }
     }
+    this.#soon(write.priority === 'critical' ? 0 : undefined);
+  }
+
+  /** @param {boolean} isCriticalOnly */
+  restrict(isCriticalOnly) {
+    this.isCriticalOnly = isCriticalOnly;
     this.#soon();
   }
 
@@ -170,9 +177,9 @@ export class Machine {
     if (change > 0 && this.ledger.states.get(keyOf(entity))?.isBehind) this.#soon();
   }
 
-  #soon() {
+  #soon(delay = this.settings.debounce) {
     this.#isDirty = true;
-    if (this.phase === 'idle') this.due = Math.min(this.due, this.now.steady + this.settings.debounce);
+    if (this.phase === 'idle') this.due = Math.min(this.due, this.now.steady + delay);
   }
 
   /** Does what is due; with `isWanted`, a new round begins as soon as it can. */
@@ -393,7 +400,9 @@ export class Machine {
 
   /** Tells whether batches may be blocked by a write that waits for days. @param {Session} session */
   #isStuck({ blocked }) {
-    return blocked > MAX_BLOCKED && this.ledger.queue.all().some((it) => it.status === 'asked' || it.rule === 'schema');
+    /** @param {Write} it */
+    const isHeld = (it) => it.status === 'asked' || it.rule === 'schema' || (this.isCriticalOnly && !it.lastTry);
+    return blocked > MAX_BLOCKED && this.ledger.queue.all().some(isHeld);
   }
 
   /** @param {Session} session */
@@ -486,7 +495,8 @@ export class Machine {
       if (notBefore > now.steady) this.due = Math.min(this.due, notBefore);
     }
     const stuck = open.find((write) => write.seq <= this.goal && lacksVerdict(write));
-    let error = stuck && `a write to ${stuck.type} '${stuck.id}' is waiting: ${stuck.why ?? 'the gateway is busy'}`;
+    const cause = this.isCriticalOnly ? 'only critical writes are sent' : 'the gateway is busy';
+    let error = stuck && `a write to ${stuck.type} '${stuck.id}' is waiting: ${stuck.why ?? cause}`;
     if (session.blocked) {
       error ??= 'a batch is waiting: the gateway is behind the device';
       this.due = Math.min(this.due, now.steady + this.backoff(session.blocked - 1));

@@ -7,6 +7,7 @@ import { Leader } from './leader.js';
 import { Mirror } from './mirror.js';
 import { modelsOf } from './models.js';
 import { newAborter, platformOf, WEB } from './platform.js';
+import { checkPriority } from './priorities.js';
 import { keyOf } from './queue.js';
 import { backoffOf, settingsOf } from './settings.js';
 import { Writer } from './writer.js';
@@ -56,6 +57,7 @@ export class Tab extends Emitter {
     this.platform = platformOf(options);
     const run = randomName(this.platform);
     let number = 0;
+    Object.values(options.priorities ?? {}).forEach(checkPriority);
     this.store = store;
     this.options = options;
     this.settings = settingsOf(options.settings);
@@ -156,7 +158,9 @@ export class Tab extends Emitter {
       const timer = setTimeout(resolve, backoffOf(this.settings, ++this.failures, Math.random()));
       this.#retry = signal.onabort = () => resolve(clearTimeout(timer));
       this.#post({ kind: 'failed', code, error });
-      this.announce('status', { phase: this.status.phase === 'paused' ? 'paused' : 'offline', code, error });
+      const { phase, isCriticalOnly } = this.status;
+      const status = { code, error, ...(isCriticalOnly && { isCriticalOnly }) };
+      this.announce('status', { phase: phase === 'paused' ? phase : 'offline', ...status });
     });
   }
 

@@ -164,6 +164,8 @@ export interface Options {
   types?: Record<string, Model>;
   /** With `strict`, writes survive a power failure. With the default, `relaxed`, they survive a browser crash. */
   durability?: 'relaxed' | 'strict';
+  /** The priority of writes, by type. The default is `normal`, and `priority` on a handle overrides it. */
+  priorities?: Record<string, Priority>;
   /** Starts with syncing paused, unless another tab is already syncing. */
   paused?: boolean;
   /** Loads the attachments module at once, so that it works offline. `cache` is in bytes, 256 MiB by default. */
@@ -311,6 +313,7 @@ export interface Write extends Named {
   errors?: { path: string; message: string }[];
   /** The id of the write's unresolved conflict. */
   conflict?: string;
+  priority?: Priority;
   /** The write that was given to `after`. */
   needs?: Named & { seq: number };
   /** Shared by a write that creates a document and by those that build on it, which are refused if it is. */
@@ -504,6 +507,8 @@ export interface Session {
   slow?: { until: number; items: number };
 }
 
+export type Priority = 'critical' | 'high' | 'normal' | 'low';
+
 export type Phase = 'idle' | 'connecting' | 'handshake' | 'syncing' | 'resolving' | 'offline' | 'paused' | 'stopped';
 
 export interface SyncResult {
@@ -551,6 +556,8 @@ export interface Status {
   /** The client's entity types that are registered on the node. */
   types?: string[];
   transport?: 'websocket' | 'http';
+  /** True while `criticalOnly` restricts uploads. */
+  isCriticalOnly?: boolean;
   /** True while the leader tab is in the background. */
   isHidden?: boolean;
   /** True, with the code `closed`, if this tab or another one has signed out. All views are empty then. */

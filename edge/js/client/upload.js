@@ -4,6 +4,7 @@ import { offers, versionProblem } from './handshake.js';
 import { stringify } from './json.js';
 import { awaitedBy, Waiting } from './order.js';
 import { LARGE_COMMAND, sendPiece } from './parts.js';
+import { CRITICAL, ranksOf } from './priorities.js';
 import { hasFailed, isBeyond, numberOf, runOf } from './queue.js';
 import { covers } from './tokens.js';
 
@@ -23,8 +24,9 @@ function lengthOf(machine, write) {
 /**
  * Picks the next writes, and a large one that needs its pieces first.
  * @param {Machine} machine @param {Session} session @param {(write: Write) => boolean} isDue
+ * @param {(write: Write) => boolean} isLater selects the writes that leave this message to more urgent ones
  */
-function pick(machine, session, isDue) {
+function pick(machine, session, isDue, isLater, horizon = machine.horizon) {
   const { ledger, settings, now, suspects } = machine;
   const { welcome, verified, slow, upload } = session;
   const most = Math.min(settings.batch, welcome.limits.items, slow?.items || 500);
@@ -35,7 +37,7 @@ function pick(machine, session, isDue) {
   const waiting = new Waiting(session);
   let end = 0;
   for (const write of ledger.queue.open()) {
-    if (write.seq < end || write.seq > machine.horizon || verified.has(write) || !isDue(write)) continue;
+    if (write.seq < end || write.seq > horizon || verified.has(write) || !isDue(write)) continue;
     // The parts of a batch go or wait together, even those that are done.
     const parts = ledger.queue.partsOf(write);
     for (const part of parts) end = part.seq + 1;
@@ -43,7 +45,8 @@ function pick(machine, session, isDue) {
     if (hasFailed(write)) continue;
     const why = parts.map((part) => versionProblem(session, part)).find(Boolean);
     for (const part of parts) if (why && why !== part.why) ledger.update(part, { rule: 'schema', why });
-    if (why || cause || parts.some((it) => waiting.has(it) || Math.max(it.notBefore, slow?.until ?? 0) > now.steady)) {
+    const isEarly = parts.some((it) => Math.max(it.notBefore, slow?.until ?? 0) > now.steady);
+    if (why || cause || isEarly || isLater(write) || parts.some((it) => waiting.has(it))) {
       waiting.add(parts, cause);
       continue;
     }
@@ -63,6 +66,26 @@ function pick(machine, session, isDue) {
   return { batch, large };
 }
 
+/**
+ * Picks from the most urgent rank that has something to send.
+ * @param {Machine} machine @param {Session} session @param {(write: Write) => boolean} isDue
+ * @returns {{ batch: Write[], large?: Write } | undefined}
+ */
+function pickByRank(machine, session, isDue) {
+  const { ranks, of } = ranksOf(machine, session);
+  // A write that was sent before is never held back: it needs its verdict, and may need to be stored again.
+  /** @param {number} rank */
+  const after = (rank) => (/** @type {Write} */ it) =>
+    of(it) > (machine.isCriticalOnly && !it.lastTry ? CRITICAL : rank);
+  for (const rank of ranks) {
+    const next = pick(machine, session, isDue, after(rank));
+    if (!next.batch.length && !next.large) continue;
+    // New critical writes interrupt an upload. They do not prolong one, or a stream of them would keep states from coming.
+    const urgent = ranks[0] === CRITICAL ? pick(machine, session, isDue, after(CRITICAL), Infinity) : next;
+    return urgent.batch.length ? urgent : next;
+  }
+}
+
 /** Sets aside writes whose names the cluster may have forgotten, as they could count twice. @param {Machine} machine @param {Session} session */
 export function expire(machine, session) {
   const { ledger, now } = machine;
@@ -76,9 +99,8 @@ export function expire(machine, session) {
 /** Sends the next batch or piece, and tells whether there was one. @param {Machine} machine @param {Session} session */
 export function sendNext(machine, session) {
   expire(machine, session);
-  let next = pick(machine, session, (write) => !write.place || session.lacking.has(write));
-  if (!next.batch.length && !next.large) next = pick(machine, session, (write) => write.status !== 'safe');
-  const { batch, large } = next;
+  const { batch, large } = pickByRank(machine, session, (write) => !write.place || session.lacking.has(write)) ??
+    pickByRank(machine, session, (write) => write.status !== 'safe') ?? { batch: [] };
   if (batch[0]) sendBatch(machine, session, batch, runOf(batch[0]));
   else if (large) sendPiece(machine, session, large);
   return !!(batch[0] ?? large);

@@ -1,6 +1,6 @@
 /** @import { Tab } from './tab.js' */
 /** @import { Change, Command, Json, Model, Named, View, Write } from './types.js' */
-/** @typedef {{ entity: Named & Pick<Write, 'needs'>, command: Command, files?: Change['files'], seen?: string }} Draft */
+/** @typedef {{ entity: Named & Pick<Write, 'needs' | 'priority'>, command: Command, files?: Change['files'], seen?: string }} Draft */
 import { demand, storageFailure } from './errors.js';
 import { plain, stringify, utf8 } from './json.js';
 import { moment } from './leader.js';
@@ -79,14 +79,16 @@ export class Writer {
   }
 
   /** Returns the writes for a command and the view after it, or throws. @param {Draft} draft @param {Write['batch'] | false} batch */
-  #check({ entity: { type, id, needs }, command: given, files, seen }, batch) {
+  #check({ entity: { type, id, needs, priority: chosen }, command: given, files, seen }, batch) {
     const { mirror, self, options } = this.#tab;
     const entity = { type, id };
     demand(!/^\.\.?$|\ufffd/.test(id), "cannot write to an id that is '.' or '..' or has U+FFFD");
     const command = plain(given, 16); // leaves levels for the frames around it
     const model = mirror.model(type);
     const before = mirror.view(entity);
-    const made = { ...entity, seen: seen ?? before.seen, version: model.version ?? 1, ...(needs && { needs }) };
+    const priority = chosen ?? Object.entries(options.priorities ?? {}).find(([name]) => name === type)?.[1];
+    const handling = { ...(needs && { needs }), ...(priority && { priority }) };
+    const made = { ...entity, seen: seen ?? before.seen, version: model.version ?? 1, ...handling };
     // A part is stored as it is sent, so that no gateway runs it alone if an older client sends it.
     const sent = batch ? { command: '~batch', i: batch.index, of: batch.size, c: command } : command;
     const writes = fitted(entity, sent, batch ? {} : model, mirror.progress.largest).map((part) =>

@@ -2,7 +2,7 @@
 /** @import { EdgeClient } from '../client/index.js' */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { addTag, addTags, Disk, World } from './world.js';
+import { addTags, Disk, World } from './world.js';
 
 const FIRST = Number(process.env.SEED ?? 1);
 const SEEDS = Number(process.env.SEEDS ?? (process.env.SEED ? 1 : 4));
@@ -10,6 +10,8 @@ const STEPS = 150;
 const IDS = ['north/', 'south/'].flatMap((prefix) => [0, 1, 2, 3, 4, 5].map((number) => prefix + number));
 /** What each device wants beside the entities that it writes. */
 const PREFIXES = ['', 'north/', undefined];
+/** @type {import('../client/types.js').Priority[]} */
+const PRIORITIES = ['normal', 'low', 'normal', 'critical', 'high'];
 
 class Device {
   disk = new Disk();
@@ -64,10 +66,15 @@ async function play(world, devices, batches) {
   /** @param {string} kind @param {object} [more] */
   const write = (kind, more) => {
     const [id, tag] = [any(IDS), `${kind}-${++number}`];
-    return addTag(any(devices).client, id, tag, more).then(
-      () => written.set(tag, id),
-      (error) => assert.equal(error.code, 'storage-full'),
-    );
+    const priority = PRIORITIES[number % PRIORITIES.length] ?? 'normal';
+    return any(devices)
+      .client.entity('tags', id)
+      .priority(priority)
+      .write({ command: 'add', tag, ...more })
+      .then(
+        () => written.set(tag, id),
+        (error) => assert.equal(error.code, 'storage-full'),
+      );
   };
   /** @param {string} kind of the last part */
   const batch = (kind) => {

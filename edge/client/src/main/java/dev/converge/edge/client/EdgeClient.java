@@ -610,6 +610,15 @@ public final class EdgeClient implements AutoCloseable {
     loop.take(new Input.Resume());
   }
 
+  /**
+   * Restricts uploads to critical writes and the earlier writes that they depend on, for a link
+   * that is slow or expensive, or lifts the restriction. Other writes and attachments stay queued,
+   * and states still arrive. The restriction is not stored.
+   */
+  public void criticalOnly(boolean isOn) {
+    loop.take(new Input.CriticalOnly(isOn));
+  }
+
   /** Notifies the client that network connectivity has been gained or lost. */
   public void networkChanged(boolean isThere) {
     loop.take(

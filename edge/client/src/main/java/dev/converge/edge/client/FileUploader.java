@@ -100,7 +100,7 @@ final class FileUploader {
     progresses.keySet().retainAll(new HashSet<>(unsent));
     long next = Long.MAX_VALUE;
     for (FileStore.Name name : unsent) {
-      if (!isConnected()) {
+      if (!isConnected() || loop.state().isCriticalOnly()) {
         return; // the next sync wakes it
       }
       Progress progress =

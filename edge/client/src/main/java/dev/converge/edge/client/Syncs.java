@@ -57,6 +57,7 @@ final class Syncs {
     for (Queued write : state.queue().open()) {
       if (write.seq() < call.nextSeq() && write.place() == null) {
         String why = "write " + write.seq() + " to " + write.entity() + " has no verdict yet";
+        why += state.isCriticalOnly() ? ", and only critical writes are sent" : "";
         SyncError error =
             new SyncError(SyncError.WAITING, write.why() == null ? why : why + ": " + write.why());
         return sum.plus(new News.Synced(0, 0, 0, 0, error.toString()));

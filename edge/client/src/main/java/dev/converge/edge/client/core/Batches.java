@@ -72,6 +72,7 @@ public final class Batches {
             Queued needed = Dependencies.awaited(step, write);
             isStuck[0] |=
                 !Planner.isRead(write, session)
+                    || step.pacing.restricts(write)
                     || isUnsupported(step, session, write)
                     || (needed != null && needed.status() == Status.ASKED);
           });

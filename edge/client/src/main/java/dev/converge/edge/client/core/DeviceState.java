@@ -273,4 +273,9 @@ public record DeviceState(
   public OptionalLong clusterTime(Moment now) {
     return session == null ? OptionalLong.empty() : OptionalLong.of(session.time(now));
   }
+
+  /** Returns whether uploads are restricted to critical writes. */
+  public boolean isCriticalOnly() {
+    return pacing.isCriticalOnly();
+  }
 }

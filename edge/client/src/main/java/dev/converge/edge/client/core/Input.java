@@ -28,6 +28,9 @@ public sealed interface Input {
   /** The platform reports another network. */
   record Network(NetworkQuality quality) implements Input {}
 
+  /** The application restricts uploads to critical writes, or lifts that restriction. */
+  record CriticalOnly(boolean isOn) implements Input {}
+
   /** The application joins a room, changes its state there, or leaves. */
   record Announce(Frame.Presence presence) implements Input {}
 

@@ -42,6 +42,9 @@ final class Planner {
   private int size;
   private boolean isFull;
 
+  /** False once the plan has reached the lower priorities. */
+  private boolean isUrgent;
+
   private Planner(
       SyncStep step, Session session, Predicate<Queued> which, Predicate<Queued> isHeld) {
     this.isHeld = isHeld;
@@ -81,6 +84,14 @@ final class Planner {
             first.handling().priority(),
             write -> Uploads.isLarge(step, session, write));
     return others.isEmpty() ? batch : others;
+  }
+
+  /**
+   * Returns whether a critical write, or one that it depends on, can be sent for the first time.
+   */
+  static boolean hasUrgent(SyncStep step, Session session) {
+    return next(step, session, Priority.CRITICAL, write -> false).stream()
+        .anyMatch(write -> write.lastTry() == 0);
   }
 
   /**
@@ -126,6 +137,7 @@ final class Planner {
 
   private List<Queued> plan(Priority lowest) {
     for (Priority priority : EnumSet.range(Priority.CRITICAL, lowest)) {
+      isUrgent = priority == Priority.CRITICAL;
       if (Groups.govern(step) || step.queue.hasBatches()) {
         takeInOrder(priority);
       } else {
@@ -231,6 +243,7 @@ final class Planner {
         || (write.notBefore() > step.now.steady() && !write.isDone())
         || !isRead(write, session)
         || Batches.isUnsupported(step, session, write)
+        || (!isUrgent && step.pacing.restricts(write))
         || isHeld.test(write);
   }
 

@@ -82,7 +82,12 @@ final class Requests {
       Rooms.announce(step, announce.presence());
     } else if (input instanceof Input.Network network) {
       step.pacing =
-          Pacing.on(network.quality()).slowed(step.pacing.notBefore(), step.pacing.items());
+          Pacing.on(network.quality())
+              .slowed(step.pacing.notBefore(), step.pacing.items())
+              .criticalOnly(step.pacing.isCriticalOnly());
+    } else if (input instanceof Input.CriticalOnly restriction) {
+      step.pacing = step.pacing.criticalOnly(restriction.isOn());
+      soon(step);
     } else if (input instanceof Input.Read ask) {
       GatewayReads.begin(step, ask);
     } else if (input instanceof Input.Outdated outdated) {

@@ -156,6 +156,9 @@ final class SyncRound {
     Session session = step.session;
     OrderedWrites waiting = new OrderedWrites(step);
     step.queue.openUnits().forEach(unit -> plan(step, unit, waiting));
+    if (step.pacing.isCriticalOnly() && session != null && Planner.hasUrgent(step, session)) {
+      step.due = now;
+    }
     GatewayReads.resend(step, true);
     if (step.isStale || step.schedule.isRequested() || !step.connection.suspects().isEmpty()) {
       step.due = now;
@@ -174,7 +177,7 @@ final class SyncRound {
     boolean isUnsent = false;
     for (Queued write : unit) {
       notBefore = write.isDone() ? notBefore : Math.max(notBefore, write.notBefore());
-      isUnsent |= write.place() == null && !write.isDone();
+      isUnsent |= write.place() == null && !write.isDone() && !step.pacing.restricts(write);
       isHeld |= waiting.includes(write);
       if (session != null) {
         isHeld |= !Planner.isRead(write, session) || Batches.isUnsupported(step, session, write);

@@ -34,6 +34,30 @@ class ThinLinkRulesTest extends DrivenDevice {
   }
 
   @Test
+  void a_restricted_device_sends_only_critical_writes_and_what_they_depend_on() {
+    take(new Input.CriticalOnly(true));
+    take(new Input.Network(NetworkQuality.POOR));
+    write("log", Priority.HIGH, 0);
+    write("customer", Priority.LOW, 0);
+    write("order", Priority.LOW, 0);
+    write("order", Priority.CRITICAL, 2);
+    write("order", Priority.NORMAL, 0);
+    connect();
+    for (List<Long> expected : List.of(List.of(3L, 2L), List.of(4L))) {
+      assertThat(batch()).isEqualTo(expected);
+      applyAfter(10);
+    }
+    states();
+    assertThat(state.phase()).isEqualTo(Phase.IDLE);
+    assertThat(state.wakeAt()).as("the waiting writes cause no sync").isGreaterThan(time + 5_000);
+
+    take(new Input.CriticalOnly(false));
+    time = state.wakeAt();
+    take(new Input.Wake(false));
+    assertThat(batch()).containsExactly(1L);
+  }
+
+  @Test
   void writes_are_refused_with_the_one_that_they_need() {
     write("customer", Priority.NORMAL, 0);
     write("order", Priority.NORMAL, 1);
