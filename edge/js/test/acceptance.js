@@ -1,7 +1,8 @@
 // What the client must do over each transport. `BrowserClientTest` runs this on Node.js against a real node, with the
-// modules that the node serves. CONTROL_URL stops that node, and copies or replaces its files.
+// modules that the node serves. CONTROL_URL stops that node, and copies or replaces its files. On the other
+// runtimes of `runtime.js`, the client is that of the npm package.
 /** @import { TestContext } from 'node:test' */
-/** @import { Json, Options, Traffic, Write } from '../client/types.js' */
+/** @import { Json, Options, Storage, Traffic, Write } from '../client/types.js' */
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -12,6 +13,7 @@ import { pathToFileURL } from 'node:url';
 import { inspect } from 'node:util';
 import { atNode, eventually, NODE, post } from './node.js';
 import { startProxy } from './proxy.js';
+import { newDurableStore, platform, RUNTIME } from './runtime.js';
 
 const TRANSPORTS = /** @type {const} */ (['websocket', 'http']);
 const { JWT_OF_EVE = '', JWT_OF_EVE_FOR_NORTH = '', JWT_OF_MAX = '' } = process.env;
@@ -25,14 +27,16 @@ for (const [file] of modules.matchAll(/[\w-]+\.js/g))
   writeFileSync(join(folder, file), await (await fetch(`${NODE}/client/${file}`)).text());
 /** @type {typeof import('../client/index.js') & typeof import('../client/memory.js')} */
 const { EdgeClient, MemoryStore } = {
-  ...(await import(`${pathToFileURL(folder)}/index.js`)),
+  ...(await import(RUNTIME === 'memory' ? `${pathToFileURL(folder)}/index.js` : '../client/index.js')),
   ...(await import(`${pathToFileURL(folder)}/memory.js`)),
 };
+const newStore = () => newDurableStore() ?? new MemoryStore();
 
 /** @param {TestContext} t @param {Options} options */
 async function openClient(t, options) {
   const settings = { debounce: 0, firstBackoff: 20, longestBackoff: 300 };
-  const client = await EdgeClient.open({ gateways: [NODE], documents: ['profile'], settings, ...options });
+  const runtime = { store: newDurableStore(), platform };
+  const client = await EdgeClient.open({ gateways: [NODE], documents: ['profile'], settings, ...runtime, ...options });
   t.after(() => client.close());
   return client;
 }
@@ -43,7 +47,7 @@ const patch = (id, fields) => atNode('profile', id, { command: 'patch', fields }
 const fieldsAtNode = async (id) => (await atNode('profile', id))?.fields;
 /** @param {Awaited<ReturnType<typeof openClient>>} client */
 const idsOf = (client) => client.query({ type: 'profile' }).map(({ id }) => id.slice(37));
-/** @param {InstanceType<typeof MemoryStore>} store */
+/** @param {Storage} store */
 const contentsOf = async (store) => inspect(await store.load(), { depth: null });
 
 /** Returns a `fetch` that welcomes a device as a gateway of release 3 does. @param {string} user @returns {typeof fetch} */
@@ -123,7 +127,7 @@ for (const transport of TRANSPORTS) {
         (await post('/v1/devices', { device, types: teams.map((team) => `profile:${at}${team}/`) })).token;
       let token = await enrol('g', 'h');
       await patch(`${at}g/2`, { secret: 'of the team' });
-      const store = new MemoryStore();
+      const store = newStore();
       const client = await open({ device, store, token: () => token });
       for (const team of 'gh') await client.want({ type: 'profile', prefix: `${at}${team}/` });
       await client.verdict(await client.document('profile', `${at}g/3`).patch({ secret: 'written earlier' }));
@@ -180,7 +184,7 @@ for (const transport of TRANSPORTS) {
     });
 
     check("queued writes are not sent in another user's name", async (at, open) => {
-      const store = new MemoryStore();
+      const store = newStore();
       const eve = await open({ store, token: JWT_OF_EVE });
       await eve.sync();
       await eve.pause();
@@ -223,7 +227,7 @@ for (const transport of TRANSPORTS) {
       ],
     ]))
       check(title, async (_, open) => {
-        const store = new MemoryStore();
+        const store = newStore();
         if (bound) {
           const client = await open({ store, transport: 'http', fetch: asRelease3(bound) });
           await client.sync();
@@ -393,7 +397,7 @@ for (const transport of TRANSPORTS) {
     });
 
     check('erased contents leave the database, and an unsent write is offered once', async (at, open) => {
-      const store = new MemoryStore();
+      const store = newStore();
       const client = await open({ store });
       await client.verdict(await client.document('profile', at).patch({ secret: 1 }));
       await client.sync();

@@ -1,4 +1,5 @@
 // Programs written for a released client keep working: the package loses no entry point, export, member or type.
+import './phone/resolve.js';
 import assert from 'node:assert/strict';
 import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';

@@ -3,8 +3,9 @@
 /** @import { Json, Write } from '../client/types.js' */
 import assert from 'node:assert/strict';
 import { createInterface } from 'node:readline';
+import { newDurableStore } from './runtime.js';
 
-/** CONVERGE_JS_CLIENT names the index.js of another version. */
+/** CONVERGE_JS_CLIENT names the index.js of another version. One without SqliteStore needs CONVERGE_RUNTIME=memory. */
 const module = await import(process.env.CONVERGE_JS_CLIENT ?? '../client/index.js');
 
 class Device {
@@ -116,7 +117,7 @@ async function perform({ device, method, args }) {
   const [gateway, token, documents] = args;
   const settings = { debounce: 0, firstBackoff: 50 };
   const options = { device, gateways: [gateway], token, documents, settings, paused: true, files: true };
-  devices.set(device, new Device(await module.EdgeClient.open(options)));
+  devices.set(device, new Device(await module.EdgeClient.open({ ...options, store: newDurableStore() })));
 }
 
 for await (const line of createInterface({ input: process.stdin })) {

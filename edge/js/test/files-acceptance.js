@@ -12,13 +12,15 @@ import { MemoryDevice, MemoryStore } from '../client/memory.js';
 import { Sealing } from '../client/sealed.js';
 import { tabs } from '../client/tab.js';
 import { atNode, eventually, NODE, post } from './node.js';
+import { newDurableStore } from './runtime.js';
 import { uploadOverSlowLink } from './slow-link.js';
 
 const settings = { debounce: 0, firstBackoff: 20, longestBackoff: 300 };
+const newStore = () => newDurableStore() ?? new MemoryStore();
 
 /** @param {TestContext} t @param {Options} [options] */
 async function openDevice(t, options) {
-  const store = new MemoryStore();
+  const store = newStore();
   const client = await EdgeClient.open({ gateways: [NODE], documents: ['profile'], settings, store, ...options });
   t.after(() => client.close());
   /** @type {FileEvent[]} */
@@ -42,7 +44,7 @@ const fileAtNode = (id, hash, token, request) =>
 
 test('a file that is attached offline survives a restart, and reaches another device', async (t) => {
   const id = randomUUID();
-  const store = new MemoryStore();
+  const store = newStore();
   const { client } = await openDevice(t, { store, paused: true });
   const ref = await client.document('profile', id).attach('photos', new Blob(['photo'], { type: 'image/png' }));
   assert.equal(await (await client.document('profile', id).file(ref)).text(), 'photo');
@@ -102,7 +104,7 @@ test('an upload that cannot finish is listed, can be dropped, and is reported by
 });
 
 test('attach rejects a file above the limit of the nodes, also offline after a restart', async (t) => {
-  const store = new MemoryStore();
+  const store = newStore();
   const { client } = await openDevice(t, { store });
   await client.want({ type: 'profile', ids: [randomUUID()] });
   await client.sync();

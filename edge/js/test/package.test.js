@@ -59,6 +59,10 @@ test('each entry point is packed with its imports, and only the bindings need th
     const imports = Object.values(metafile.outputs).flatMap((output) => output.imports.map(({ path }) => path));
     if (imports.length) needed[name] = [...new Set(imports)].sort();
   }
-  assert.deepEqual(needed, { './codemirror': ['@codemirror/state', '@codemirror/view'], './react': ['react'] });
+  assert.deepEqual(needed, {
+    './codemirror': ['@codemirror/state', '@codemirror/view'],
+    './expo': ['expo-crypto', 'expo-network', 'expo-sqlite', 'fflate', 'react-native'],
+    './react': ['react'],
+  });
   for (const peer of Object.values(needed).flat()) assert.deepEqual(peerDependenciesMeta[peer], { optional: true });
 });

@@ -101,7 +101,7 @@ export class World {
     });
     const answer = JSON.stringify(frames);
     await this.#travel(0);
-    signal.throwIfAborted();
+    if (signal.aborted) throw new DOMException('the request was aborted', 'AbortError');
     return { ok: true, headers: new Map(), text: async () => answer };
   }
 

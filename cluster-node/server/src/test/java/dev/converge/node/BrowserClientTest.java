@@ -33,6 +33,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Runs the tests of {@code edge/js}: on Node.js, and the client and its page in Chromium. */
 @Tag("integration")
@@ -58,8 +60,14 @@ class BrowserClientTest {
     }
   }
 
-  @Test
-  void the_client_passes_the_acceptance_suite_over_both_transports() throws Exception {
+  /** Lists the runtimes of {@code runtime.js}. A phone has SQLite too. */
+  static List<String> runtimes() {
+    return Boolean.getBoolean("tests.full") ? List.of("memory", "phone", "sqlite") : List.of("memory", "phone");
+  }
+
+  @ParameterizedTest
+  @MethodSource("runtimes")
+  void the_client_passes_the_acceptance_suite_over_both_transports(String runtime) throws Exception {
     assumeNpmPackages();
     try (Issuer issuer = new Issuer()) {
       NodeConfig config = withUsers(folder);
@@ -77,6 +85,7 @@ class BrowserClientTest {
         run(
             Map.of(
                 "CONVERGE_URL", "http://" + config.http(),
+                "CONVERGE_RUNTIME", runtime,
                 "CONTROL_URL", node.controlUrl(),
                 "JWT_OF_EVE", issuer.token("eve", "write"),
                 "JWT_OF_EVE_FOR_NORTH", issuer.sign(narrow),

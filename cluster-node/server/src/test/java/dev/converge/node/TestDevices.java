@@ -62,11 +62,10 @@ final class TestDevices implements AutoCloseable {
   private Process process() throws IOException {
     if (process == null) {
       assumeTrue(Files.isDirectory(Path.of("../../node_modules")), "needs Node.js and 'npm ci'");
-      process =
-          new ProcessBuilder(
-                  "node", "--experimental-websocket", "../../edge/js/test/driven-devices.js")
-              .redirectError(folder.resolve("node.js.log").toFile())
-              .start();
+      ProcessBuilder builder =
+          new ProcessBuilder("node", "--experimental-websocket", "../../edge/js/test/driven-devices.js");
+      builder.environment().putIfAbsent("CONVERGE_RUNTIME", "sqlite");
+      process = builder.redirectError(folder.resolve("node.js.log").toFile()).start();
     }
     return process;
   }
