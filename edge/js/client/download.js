@@ -5,7 +5,7 @@ import { isEqual } from './json.js';
 import { UNLOADED } from './ledger.js';
 import { patched } from './patches.js';
 import { matches } from './query.js';
-import { isOnTop, keyOf, lacksVerdict, resend } from './queue.js';
+import { isBeyond, isOnTop, keyOf, lacksVerdict, resend } from './queue.js';
 import { covers, NOTHING, positions } from './tokens.js';
 
 /** Returns the state to which a patch applies. @param {JsonObject} item @param {(Confirmed | JsonObject | undefined)[]} states */
@@ -100,6 +100,15 @@ function takeState(ledger, session, entity, item, finalTo) {
       session.held.set(key, { ...item, state, patch: undefined });
     return skip(ledger, session, entity, seen);
   }
+  if (
+    ledger.progress.isPaging &&
+    state !== undefined &&
+    !item.together &&
+    mayContainCopy(ledger, session, entity, seen)
+  ) {
+    session.isThrough = false;
+    return skip(ledger, session, entity, seen);
+  }
   // The gateway still sends by id what the device has released since its last `hello`.
   const isWanted = known?.isNamed || ledger.filtersOf(entity).some((filter) => matches(state, filter.where));
   const isGone = item.gone || (!isWanted && erased === undefined);
@@ -143,4 +152,12 @@ function mayContainWrite(ledger, session, entity, seen) {
   const elsewhere = writes.filter((it) => it.place && !covers(seen, it.place) && !session.verified.has(it));
   for (const write of elsewhere) resend(session, write);
   return elsewhere.length > 0 || writes.some((write) => write.status === 'sending');
+}
+
+/**
+ * A list may have a state from its start at another gateway, with only that one's copy of a write that was sent twice.
+ * @param {Ledger} ledger @param {Session} session @param {Named} entity @param {string} seen
+ */
+function mayContainCopy(ledger, session, entity, seen) {
+  return !!ledger.queue.find(entity, (it) => session.repeated.has(it) && isOnTop(it) && isBeyond(it, seen));
 }

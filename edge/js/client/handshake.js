@@ -36,6 +36,7 @@ export const newSession = (welcome) => ({
   welcome,
   lead: 0,
   verified: new Set(),
+  repeated: new WeakSet(),
   lacking: new Set(),
   flying: new Map(),
   early: new Set(),

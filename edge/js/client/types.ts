@@ -467,6 +467,8 @@ export interface Session {
   lead: number;
   /** Writes that this gateway has. */
   verified: Set<Write>;
+  /** Those of them that were sent before, so that another gateway may have a copy. */
+  repeated: WeakSet<Write>;
   /** Writes that it must be sent, whatever other gateways said. */
   lacking: Set<Write>;
   /** Writes without a verdict, and their `tried` before this batch. */

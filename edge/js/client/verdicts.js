@@ -34,6 +34,7 @@ export function takeVerdicts(machine, session, { batch, run, items, safe = [] })
 function judge(machine, session, write, { is, rule, why, errors, place = NOTHING, conflict }) {
   const { ledger, result } = machine;
   session.verified.add(write);
+  if (session.flying.get(write)) session.repeated.add(write);
   session.lacking.delete(write);
   session.isThrough = false;
   machine.postponed.delete(write);

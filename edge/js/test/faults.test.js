@@ -2,6 +2,7 @@
 /** @import { Write } from '../client/types.js' */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { tokenOf } from './model-cluster.js';
 import { addTag, Disk, tagsOf, World } from './world.js';
 
 /** Opens a client that is in step. @param {World} world @param {Parameters<World['open']>[0]} [options] */
@@ -326,4 +327,34 @@ test('close ends all promises while a gateway does not answer', async (t) => {
   await world.pass(1000);
   await client.close();
   await world.until(Promise.all(waiting), 1);
+});
+
+test("a write that two gateways took shows once, although a list has a state with only the other's copy", async (t) => {
+  const world = new World(t);
+  const { cluster } = world;
+  for (let at = 0; at < 12; at++) cluster.add(`a${at}`, 'x');
+  const client = await world.open({ paused: true });
+  await client.want({ type: 'tags' });
+  const write = await addTag(client, 'z', 'once');
+  const answer = cluster.answer.bind(cluster);
+  let attempts = 0;
+  cluster.answer = async (gateway, id, frame) => {
+    const frames = await answer(gateway, id, frame);
+    if (frame.frame === 'write' && !attempts++) {
+      cluster.add('z', 'once', 1, write.name);
+      cluster.replicate();
+      throw new TypeError('fetch failed');
+    }
+    // Later pages have the state from the start of the list, which the other gateway has begun.
+    for (const page of frames.filter((it) => it.more)) {
+      page.items = page.items.filter((/** @type {{ k: string }} */ it) => it.k !== 'z');
+      if (frame.from) page.items.push({ ...cluster.item('z'), seen: tokenOf([0, 1, 0]) });
+    }
+    return frames;
+  };
+  const shown = new Set();
+  client.entity('tags', 'z').watch(({ value }) => shown.add(value.tags.join()));
+  await client.resume();
+  assert.ok(await world.pass(60_000, () => client.queue()[0]?.isIn));
+  assert.deepEqual([...shown], ['once']);
 });

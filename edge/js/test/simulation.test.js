@@ -2,6 +2,7 @@
 /** @import { EdgeClient } from '../client/index.js' */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { lacksVerdict } from '../client/queue.js';
 import { addTags, Disk, World } from './world.js';
 
 const FIRST = Number(process.env.SEED ?? 1);
@@ -145,6 +146,8 @@ for (const { seed, kind } of runs) {
       await world.until(Promise.all(devices.map((device) => device.ask())));
       await world.pass(70_000);
     }
+    // After losses, large writes go in small pieces, which takes many minutes on a link with a long delay.
+    await world.pass(1_200_000, () => devices.every(({ client }) => !client.queue().some(lacksVerdict)));
     // Entities that are still watched when they are denied must lose their contents too.
     for (const { client } of devices) client.entity('tags', 'south/0').watch(Boolean);
     await world.pass(10_000);

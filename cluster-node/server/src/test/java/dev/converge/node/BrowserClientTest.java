@@ -62,7 +62,7 @@ class BrowserClientTest {
 
   /** Lists the runtimes of {@code runtime.js}. A phone has SQLite too. */
   static List<String> runtimes() {
-    return Boolean.getBoolean("tests.full") ? List.of("memory", "phone", "sqlite") : List.of("memory", "phone");
+    return Boolean.getBoolean("tests.full") ? List.of("memory", "phone", "sqlite") : List.of("memory");
   }
 
   @ParameterizedTest
