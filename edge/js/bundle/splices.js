@@ -1,1 +1,1 @@
-import{ug as o}from"./index.js";import{ae as h}from"./index.js";function c(t,r){return t.watch(o(t,(e,i)=>r(i,e)))}export{h as splicesBetween,c as watchSplices};
+import{ur as o}from"./index.js";import{le as h}from"./index.js";function c(t,r){return t.watch(o(t,(e,i)=>r(i,e)))}export{h as splicesBetween,c as watchSplices};

@@ -25,7 +25,8 @@ class AttachmentsOnDevicesTest {
 
   @ParameterizedTest
   @MethodSource("runtimes")
-  void theClientPassesTheAcceptanceSuiteForFiles(String runtime, @TempDir Path folder) throws Exception {
+  void theClientPassesTheAcceptanceSuiteForFiles(String runtime, @TempDir Path folder)
+      throws Exception {
     assumeTrue(
         Files.isDirectory(Path.of("../../node_modules")),
         "needs Node.js, and 'npm ci' in the root of the repository");

@@ -62,12 +62,15 @@ class BrowserClientTest {
 
   /** Lists the runtimes of {@code runtime.js}. A phone has SQLite too. */
   static List<String> runtimes() {
-    return Boolean.getBoolean("tests.full") ? List.of("memory", "phone", "sqlite") : List.of("memory");
+    return Boolean.getBoolean("tests.full")
+        ? List.of("memory", "phone", "sqlite")
+        : List.of("memory");
   }
 
   @ParameterizedTest
   @MethodSource("runtimes")
-  void the_client_passes_the_acceptance_suite_over_both_transports(String runtime) throws Exception {
+  void the_client_passes_the_acceptance_suite_over_both_transports(String runtime)
+      throws Exception {
     assumeNpmPackages();
     try (Issuer issuer = new Issuer()) {
       NodeConfig config = withUsers(folder);

@@ -63,8 +63,10 @@ final class TestDevices implements AutoCloseable {
     if (process == null) {
       assumeTrue(Files.isDirectory(Path.of("../../node_modules")), "needs Node.js and 'npm ci'");
       ProcessBuilder builder =
-          new ProcessBuilder("node", "--experimental-websocket", "../../edge/js/test/driven-devices.js");
-      builder.environment().putIfAbsent("CONVERGE_RUNTIME", "sqlite");
+          new ProcessBuilder(
+              "node", "--experimental-websocket", "../../edge/js/test/driven-devices.js");
+      String runtime = Boolean.getBoolean("tests.full") ? "sqlite" : "memory";
+      builder.environment().putIfAbsent("CONVERGE_RUNTIME", runtime);
       process = builder.redirectError(folder.resolve("node.js.log").toFile()).start();
     }
     return process;
