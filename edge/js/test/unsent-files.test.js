@@ -19,6 +19,7 @@ async function reportsAfter(status) {
       fetch: async () => Response.json({ type: '/problems/not-found' }, { status: 404 }),
     },
     settings: settingsOf(),
+    status: {},
     mirror: { models: new Set(['job']), view: () => ({ isLoaded: true }), queue: { of: () => writes } },
     hold: () => () => {},
     announce: (/** @type {string} */ _, /** @type {Json} */ event) => reports.push(event.status),

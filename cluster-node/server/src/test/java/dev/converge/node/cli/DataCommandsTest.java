@@ -259,6 +259,7 @@ class DataCommandsTest {
         .map(row -> row.replaceAll(" +", " "))
         .containsExactly("GROUP COUNT SUM MIN MAX", "\"10115\" 1 1 1 1", "\"c7\" 3 135 5 100");
     assertThat(line(aggregate + "c7 --above 5 --json").values("/sum")).containsExactly("130");
+    assertThat(line(aggregate + "--group 1 --above 5").err()).contains("apply to field 1");
     line("run order o4 patch fields.customer=c7 fields.total=12.50").lines();
     assertThat(line(aggregate + "c7").err()).contains("no sum");
     assertThat(line(aggregate + "c7").code()).isEqualTo(1);

@@ -24,6 +24,9 @@ final class CsvRows implements RowSource {
   /** What spreadsheets and data frames make of an id that they took for a number. */
   private static final Pattern REFORMATTED_ID = Pattern.compile("\\d+[.,]0|\\d([.,]\\d+)?E\\+\\d+");
 
+  private static final Pattern SUBTOTAL =
+      Pattern.compile("(?i)(?:(?:sub-?)?total|(?:zwischen)?summe)(?:[: ].*)?|.* (?:sub)?total");
+
   /** Marks an error cell in a rejects file, where it would otherwise pass for text. */
   private static final String ERROR_MARK = "#ERROR: ";
 
@@ -33,6 +36,8 @@ final class CsvRows implements RowSource {
   private final CsvColumns columns;
   private final @Nullable Integer footerRows;
   private final CellValues values;
+  private final Consumer<String> notices;
+  private boolean hasNotedSubtotal;
 
   /** The positions of the columns that a rejects file replaces. */
   private final List<Integer> replaced;
@@ -43,6 +48,7 @@ final class CsvRows implements RowSource {
     this.header = table.header();
     this.columns = columns;
     this.footerRows = options.footerRows;
+    this.notices = notices;
     this.values = new CellValues(options, notices);
     this.headings = header.headings();
     this.replaced =
@@ -57,8 +63,14 @@ final class CsvRows implements RowSource {
       throws IOException {
     try {
       CsvHeader header = table.header();
+      String unit = table instanceof SheetTable ? "row" : "line";
+      if (options.generatesIds && options.headerLine == null && header.line() == 1) {
+        // Without an id column, nothing tells a header from a title that is as wide.
+        notices.accept(
+            "Using %s 1 as the header: %s. If it is a title, pass --header-line."
+                .formatted(unit, quoted(String.join(", ", header.cells()))));
+      }
       if (header.line() > 1 && options.headerLine == null) {
-        String unit = table instanceof SheetTable ? "row" : "line";
         notices.accept(
             "Using %s %d as the header, and ignoring earlier %ss."
                 .formatted(unit, header.line(), unit));
@@ -116,6 +128,7 @@ final class CsvRows implements RowSource {
             count.incrementAndGet();
             last.addLast(row);
             if (last.size() > held) {
+              noteSubtotal(last.getFirst());
               consumer.accept(last.removeFirst());
             }
           }
@@ -135,8 +148,23 @@ final class CsvRows implements RowSource {
         && !(cells.size() == 1 && Cells.isCodeFence(cells.get(0)));
   }
 
+  private static String labelOf(Origin row) {
+    return row.cells().stream().filter(cell -> !cell.isEmpty()).findFirst().orElse("");
+  }
+
+  /** Only a notice, because such a label can also be a name. */
+  private void noteSubtotal(Origin row) {
+    if (!hasNotedSubtotal && SUBTOTAL.matcher(labelOf(row)).matches()) {
+      hasNotedSubtotal = true;
+      notices.accept(
+          (row.capitalizedPlace() + " starts with " + quoted(labelOf(row)))
+              + " and may contain subtotals. Such rows are imported; remove them from the file if"
+              + " they are not data.");
+    }
+  }
+
   private static void requireNoTotals(Origin row) {
-    String label = row.cells().stream().filter(cell -> !cell.isEmpty()).findFirst().orElse("");
+    String label = labelOf(row);
     if (Cells.TOTAL.matcher(label).matches()) {
       throw new TransferException(
           ("The last row, on " + row.place() + ", starts with " + quoted(label))

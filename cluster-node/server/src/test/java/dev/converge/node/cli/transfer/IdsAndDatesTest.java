@@ -51,6 +51,37 @@ class IdsAndDatesTest {
         .containsExactly("p/43258cff783fe7036d8a4303", "p/43258cff783fe7036d8a4303-2");
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      value = {
+        "50,-|19,90|50",
+        "50,--|19,90|50",
+        "50,–|19,90|50",
+        "1.234,-|7|1234",
+        "1'234.-|19.90|1234",
+        "-50,-|19,90|-50",
+        "(50,-)|19,90|-50",
+        "50,00-|19,90|-50",
+        "50-|19,90|-50"
+      })
+  void a_dash_in_place_of_the_cents_is_not_a_sign(String price, String other, String read)
+      throws IOException {
+    assertThat(steps("id;price\na;" + price + "\nb;" + other + "\n", "--number price").get(0))
+        .endsWith("{\"price\":" + read + "}}");
+  }
+
+  @Test
+  void rows_that_may_be_a_title_or_a_subtotal_get_one_notice_each() throws IOException {
+    String table = "Rentals,Printed\nitem,price\nSaw,5\nSubtotal Bonn,5\nKöln Total,0\nDrill,7\n";
+    Path file = Files.writeString(folder.resolve("rentals.csv"), table);
+    assertThat(Fixtures.read(NOTE, file, "--generate-ids").notices())
+        .satisfiesExactly(
+            notice -> assertThat(notice).contains("'Rentals, Printed'", "--header-line"),
+            notice -> assertThat(notice).contains("Line 4", "'Subtotal Bonn'"));
+  }
+
   @Test
   void a_table_without_a_header_does_not_lose_its_first_row() throws IOException {
     assertThatThrownBy(() -> ids(BANK.substring(BANK.indexOf('\n') + 1), ""))

@@ -12,6 +12,8 @@ public enum DecimalMark {
   /** The longest number that a node accepts. */
   private static final int MAX_LENGTH = 1_000;
 
+  private static final Pattern DASH_FOR_CENTS = Pattern.compile("(?<=\\d[.,]) ?[-–—]{1,2}(?=\\)?$)");
+
   private final char mark;
   private final Pattern pattern;
 
@@ -27,7 +29,7 @@ public enum DecimalMark {
     if (cell.length() > MAX_LENGTH) {
       return null;
     }
-    String text = withLeadingSign(ascii(cell));
+    String text = withLeadingSign(withoutDashForCents(ascii(cell)));
     if (!pattern.matcher(text).matches()) {
       return null;
     }
@@ -59,6 +61,11 @@ public enum DecimalMark {
       }
     }
     return ascii.toString();
+  }
+
+  /** In {@code 50,-}, the dash stands for zero cents and is not a sign. */
+  private static String withoutDashForCents(String text) {
+    return DASH_FOR_CENTS.matcher(text).replaceFirst("");
   }
 
   /** Rewrites the accountants' {@code (5)} and {@code 5-} as {@code -5}. */
