@@ -59,11 +59,13 @@
     <tests.skip-partitioned>true</tests.skip-partitioned>
     <!-- Seconds for all tests of one JVM, which in CI shares the machine with other stages. -->
     <longest.run>3600</longest.run>
+    <!-- Options for test JVMs that depend on the machine; .ci/stage sets them. -->
+    <machine.jvm/>
     <!-- For test JVMs that start nodes and wait for them: the second compiler costs them more than it gives. -->
-    <waiting.jvm>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=160m -XX:+UseSerialGC</waiting.jvm>
+    <waiting.jvm>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=160m -XX:+UseSerialGC ${machine.jvm}</waiting.jvm>
     <argLine>${waiting.jvm}</argLine>
     <!-- For those that compute for long: the default collector's barriers and threads slow them down. -->
-    <computing.jvm>-XX:+UseParallelGC</computing.jvm>
+    <computing.jvm>-XX:+UseParallelGC ${machine.jvm}</computing.jvm>
 
     <!-- What the product runs on -->
     <scala.binary>2.13</scala.binary>

@@ -11,6 +11,7 @@ import java.io.InputStreamReader;
 import java.io.PrintStream;
 import java.io.Serializable;
 import java.io.UncheckedIOException;
+import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -36,6 +37,9 @@ final class Child {
   /** Small and quick to start: several share a machine with the test. */
   private static final List<String> FLAGS =
       List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xshare:auto");
+
+  /** Passed on from the test's JVM, which has it only where the kernel supports it. */
+  private static final String HUGE_PAGES = "-XX:+UseTransparentHugePages";
 
   private final String name;
   private final OutputLog log;
@@ -70,6 +74,9 @@ final class Child {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(FLAGS);
+    if (ManagementFactory.getRuntimeMXBean().getInputArguments().contains(HUGE_PAGES)) {
+      command.add(HUGE_PAGES);
+    }
     command.addAll(classes.flags());
     String partitions = System.getProperty(PARTITIONS);
     if (partitions != null) {
