@@ -122,7 +122,7 @@ export class FileUploads {
         if (sent > attempts.sent) attempts.tries = 0;
         attempts.sent = sent;
         this.#report(row, attempts, { status: 'sending' });
-        return this.#worker.isOnline();
+        return this.#worker.isOnline() && !this.#tab.status.isCriticalOnly;
       });
     } catch (thrown) {
       if (this.#worker.isCurrent() && this.#attempts.has(key))

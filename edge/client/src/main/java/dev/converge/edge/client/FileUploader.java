@@ -203,6 +203,7 @@ final class FileUploader {
       if (reply.body().path("complete").asBoolean()
           || stalls > MAX_STALLS
           || !isConnected()
+          || loop.state().isCriticalOnly()
           || !files.unsent().contains(name)) {
         return reply;
       }
