@@ -1,10 +1,7 @@
 package dev.converge.node.config;
 
 import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
-import com.typesafe.config.ConfigResolveOptions;
 import dev.converge.node.config.NodeConfig.DocumentTypeConfig;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -16,7 +13,6 @@ import java.util.TreeMap;
  * <p>For Converge's own modules; not part of the API.
  */
 public final class IndexSettings {
-  private static final String PATH = "converge.indexes";
   private static final int MAX_PATHS = 8;
   private static final String PATHS =
       "must be a list of 1 to " + MAX_PATHS + " dot-separated paths into the state's JSON";
@@ -31,20 +27,8 @@ public final class IndexSettings {
    * @throws IllegalArgumentException if an index is invalid
    */
   public static Map<String, Map<String, List<String>>> from(Config raw, NodeConfig node) {
-    Config all =
-        raw.withFallback(ConfigFactory.load().withOnlyPath(PATH))
-            .resolve(ConfigResolveOptions.defaults().setAllowUnresolved(true));
-    if (!all.hasPath(PATH)) {
-      return Map.of();
-    }
-    List<Problem> problems = new ArrayList<>();
-    Section converge = new Section(all.getObject("converge"), "converge", problems, warning -> {});
-    Map<String, Map<String, List<String>>> indexes =
-        read(converge.section("indexes"), node.documents());
-    if (!problems.isEmpty()) {
-      throw new IllegalArgumentException(problems.get(0).toString());
-    }
-    return Map.copyOf(indexes);
+    return Section.readWithDefaults(
+        raw, "indexes", Map.of(), section -> Map.copyOf(read(section, node.documents())));
   }
 
   static Map<String, Map<String, List<String>>> read(

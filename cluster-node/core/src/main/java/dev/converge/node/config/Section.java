@@ -2,10 +2,12 @@ package dev.converge.node.config;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
+import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigList;
 import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigOrigin;
 import com.typesafe.config.ConfigRenderOptions;
+import com.typesafe.config.ConfigResolveOptions;
 import com.typesafe.config.ConfigUtil;
 import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueFactory;
@@ -45,6 +47,29 @@ final class Section {
     this.path = path;
     this.problems = problems;
     this.warnings = warnings;
+  }
+
+  /**
+   * Reads one section of {@code converge}. As in the node's actor system, keys that the settings
+   * lack come from system properties and {@code application.conf}.
+   *
+   * @throws IllegalArgumentException with the first problem
+   */
+  static <T> T readWithDefaults(Config raw, String name, T absent, Function<Section, T> reader) {
+    String path = "converge." + name;
+    Config all =
+        raw.withFallback(ConfigFactory.load().withOnlyPath(path))
+            .resolve(ConfigResolveOptions.defaults().setAllowUnresolved(true));
+    if (!all.hasPath(path)) {
+      return absent;
+    }
+    List<Problem> problems = new ArrayList<>();
+    Section converge = new Section(all.getObject("converge"), "converge", problems, warning -> {});
+    T read = reader.apply(converge.section(name));
+    if (!problems.isEmpty()) {
+      throw new IllegalArgumentException(problems.get(0).toString());
+    }
+    return read;
   }
 
   /** Returns the object under {@code key}; an empty one where it is absent or something else. */

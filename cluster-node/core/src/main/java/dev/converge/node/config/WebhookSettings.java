@@ -1,8 +1,6 @@
 package dev.converge.node.config;
 
 import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
-import com.typesafe.config.ConfigResolveOptions;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -30,7 +28,6 @@ public record WebhookSettings(
     List<SecretKeySpec> secrets,
     boolean awaitsFinality,
     Optional<Path> authorities) {
-  private static final String PATH = "converge.webhooks";
   private static final String SECRET_FILE = "secret-file";
 
   private enum When {
@@ -39,25 +36,12 @@ public record WebhookSettings(
   }
 
   /**
-   * Returns the webhooks. As in the node's actor system, keys that the settings lack come from
-   * system properties and {@code application.conf}.
+   * Returns the webhooks of the settings, the system properties and {@code application.conf}.
    *
    * @throws IllegalArgumentException if one is invalid
    */
   public static List<WebhookSettings> from(Config raw) {
-    Config all =
-        raw.withFallback(ConfigFactory.load().withOnlyPath(PATH))
-            .resolve(ConfigResolveOptions.defaults().setAllowUnresolved(true));
-    if (!all.hasPath(PATH)) {
-      return List.of();
-    }
-    List<Problem> problems = new ArrayList<>();
-    Section converge = new Section(all.getObject("converge"), "converge", problems, warning -> {});
-    List<WebhookSettings> webhooks = read(converge.section("webhooks"), true);
-    if (!problems.isEmpty()) {
-      throw new IllegalArgumentException(problems.get(0).toString());
-    }
-    return webhooks;
+    return Section.readWithDefaults(raw, "webhooks", List.of(), section -> read(section, true));
   }
 
   /**

@@ -69,7 +69,9 @@ final class AggregateCommand extends DataCommand {
             .with("limit", PAGE);
     if (conditions.hasBounds() && group > values.size()) {
       notice(
-          ("The bounds select groups: they apply to field " + (values.size() + 1) + " of the index.")
+          ("The bounds select groups: they apply to field "
+                  + (values.size() + 1)
+                  + " of the index.")
               + " To bound a later field, give a value for each field before it.");
     }
     DataClient client = connect();

@@ -139,9 +139,13 @@ final class ConfigCommand implements Callable<Integer> {
   }
 
   private void checkWebhooks(LoadedConfig loaded) throws StartupException {
-    for (WebhookSettings settings : WebhookSettings.from(loaded.raw())) {
-      List<HostedType<?, ?, ?>> served = new ArrayList<>(served(loaded.node()));
-      TelemetryService.addType(served, List.of());
+    List<WebhookSettings> webhooks = WebhookSettings.from(loaded.raw());
+    if (webhooks.isEmpty()) {
+      return;
+    }
+    List<HostedType<?, ?, ?>> served = new ArrayList<>(served(loaded.node()));
+    TelemetryService.addType(served, List.of());
+    for (WebhookSettings settings : webhooks) {
       try {
         var unused = new Webhook(settings, served);
       } catch (IllegalArgumentException e) {

@@ -12,7 +12,8 @@ public enum DecimalMark {
   /** The longest number that a node accepts. */
   private static final int MAX_LENGTH = 1_000;
 
-  private static final Pattern DASH_FOR_CENTS = Pattern.compile("(?<=\\d[.,]) ?[-–—]{1,2}(?=\\)?$)");
+  private static final Pattern DASH_FOR_CENTS =
+      Pattern.compile("(?<=\\d[.,]) ?[-–—]{1,2}(?=\\)?$)");
 
   private final char mark;
   private final Pattern pattern;
