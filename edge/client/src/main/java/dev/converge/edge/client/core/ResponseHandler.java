@@ -26,7 +26,9 @@ final class ResponseHandler {
     }
     step.failures = 0;
     boolean isVerified = verdict.is() != Verdict.Is.WAIT && verdict.is() != Verdict.Is.AGAIN;
-    step.session = session.responded(write.seq(), isVerified && verdict.is() != Verdict.Is.RENAMED);
+    step.session =
+        session.responded(
+            write.seq(), isVerified && verdict.is() != Verdict.Is.RENAMED, tried != 0);
     SyncRound.count(
         step,
         isVerified ? 1 : 0,
@@ -268,7 +270,8 @@ final class ResponseHandler {
     for (Queued write : step.queue.of(name)) {
       SessionToken place = write.place();
       if (write.isOnTop() && place != null) {
-        boolean isClear = seen.covers(place) || step.isVerified(write);
+        boolean isClear =
+            seen.covers(place) || (step.isVerified(write) && !mayHaveCopy(step, write));
         step.session =
             isClear || step.session == null ? step.session : step.session.lacking(write.seq());
         isUnsure |= !isClear;
@@ -277,6 +280,13 @@ final class ResponseHandler {
       }
     }
     return isUnsure;
+  }
+
+  /** A list may have states from its start at another gateway, with only that one's event. */
+  private static boolean mayHaveCopy(SyncStep step, Queued write) {
+    return !step.connection.isCaughtUp()
+        && step.session != null
+        && step.session.repeated().contains(write.seq());
   }
 
   private static SessionToken seen(SyncStep step, Queued write) {

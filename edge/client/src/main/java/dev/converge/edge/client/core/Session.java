@@ -14,6 +14,7 @@ import dev.converge.edge.protocol.Frame;
  * @param verified writes that have got a verdict in this session: the gateway has them
  * @param lacking writes that the gateway does not have, or may have at another log position than
  *     the known one; they are sent regardless of earlier verdicts
+ * @param repeated verified writes that were also sent before, possibly to another gateway
  * @param open writes whose conflicts are to be reported to the application
  * @param batch the number of the last batch that was sent
  * @param inFlight its writes without a verdict, with the previous value of {@link Queued#tried}
@@ -28,6 +29,7 @@ record Session(
     Lead lead,
     PersistentSet<Long> verified,
     PersistentSet<Long> lacking,
+    PersistentSet<Long> repeated,
     PersistentSet<Long> open,
     long batch,
     PersistentMap<Long, Long> inFlight,
@@ -50,6 +52,7 @@ record Session(
     return new Session(
         welcome,
         lead,
+        PersistentSet.empty(),
         PersistentSet.empty(),
         PersistentSet.empty(),
         PersistentSet.empty(),
@@ -84,6 +87,7 @@ record Session(
         next,
         verified,
         lacking,
+        repeated,
         open,
         batch,
         inFlight,
@@ -98,7 +102,7 @@ record Session(
   Session welcomed(Frame.Welcome again, Moment now) {
     Lead next = new Lead(again.now(), now);
     return new Session(
-        again, next, verified, lacking, open, batch, inFlight, early, 0, 0, 0, false);
+        again, next, verified, lacking, repeated, open, batch, inFlight, early, 0, 0, 0, false);
   }
 
   Session sent(long number, PersistentMap<Long, Long> writes) {
@@ -107,6 +111,7 @@ record Session(
         lead,
         verified,
         lacking,
+        repeated,
         open,
         number,
         writes,
@@ -121,12 +126,13 @@ record Session(
    * Records a write's verdict. A write that the gateway was thought to lack is in its states only
    * from now on, so the states are requested again.
    */
-  Session responded(long seq, boolean isVerified) {
+  Session responded(long seq, boolean isVerified, boolean isRepeat) {
     return new Session(
         welcome,
         lead,
         isVerified ? verified.add(seq) : verified,
         isVerified ? lacking.remove(seq) : lacking,
+        isVerified && isRepeat ? repeated.add(seq) : repeated,
         open,
         batch,
         inFlight.remove(seq),
@@ -144,6 +150,7 @@ record Session(
         lead,
         verified,
         lacking,
+        repeated,
         open,
         batch,
         inFlight,
@@ -170,6 +177,7 @@ record Session(
         lead,
         nowVerified,
         nowLacking,
+        repeated,
         open,
         batch,
         inFlight,
@@ -187,6 +195,7 @@ record Session(
         lead,
         verified,
         lacking,
+        repeated,
         nowOpen,
         batch,
         inFlight,
@@ -203,6 +212,7 @@ record Session(
         lead,
         verified,
         lacking,
+        repeated,
         open,
         batch,
         inFlight,
@@ -219,6 +229,7 @@ record Session(
         lead,
         verified,
         lacking,
+        repeated,
         open,
         batch,
         inFlight,

@@ -274,7 +274,7 @@ final class ModelDevice {
     if (faults.contains(Fault.DEVICE_TAKES_STATES_WHILE_UNSURE) && session != null) {
       for (Queued write : right.queue().open()) {
         if (write.notBefore() > 0) {
-          session = session.responded(write.seq(), true);
+          session = session.responded(write.seq(), true, false);
         }
       }
     }
