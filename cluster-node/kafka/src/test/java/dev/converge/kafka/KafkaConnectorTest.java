@@ -382,6 +382,7 @@ class KafkaConnectorTest {
 
   @Test
   @Order(4)
+  @Tag("full")
   void delivery_resumes_when_a_dead_node_is_retired_and_its_writes_follow_once_after_it_returns()
       throws Exception {
     // The task begins at the node that will die.
@@ -439,6 +440,7 @@ class KafkaConnectorTest {
 
   @Test
   @Order(5)
+  @Tag("full")
   void
       an_idle_type_outlives_the_retention_on_a_node_with_tls_and_a_stale_offset_fails_with_the_remedy()
           throws Exception {
