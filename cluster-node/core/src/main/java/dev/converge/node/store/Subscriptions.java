@@ -90,9 +90,7 @@ public final class Subscriptions {
 
   /** Marks {@code key} as changed for its subscribers. */
   void changed(String key) {
-    if (byKey.isEmpty() && byPrefix.isEmpty()) {
-      return;
-    }
+    // No shortcut by isEmpty(): a concurrent map counts an entry only after it has become visible.
     byKey.getOrDefault(key, Set.of()).forEach(subscriber -> subscriber.mark(key));
     byPrefix.forEach(
         (subscriber, prefix) -> {
