@@ -66,6 +66,9 @@ public final class ActorCluster implements AutoCloseable {
   /** Confined to the thread. */
   private int attempts;
 
+  /** The seed nodes that the present system was given last. Confined to the thread. */
+  private List<Address> seeds = List.of();
+
   private ActorCluster(
       String node,
       PeerQuestions peers,
@@ -200,6 +203,7 @@ public final class ActorCluster implements AutoCloseable {
     if (system.getWhenTerminated().toCompletableFuture().isDone()) {
       LOG.info("{}: the actor system has terminated; starting a new one", node);
       system = begin();
+      seeds = List.of();
     }
     attempts = isMember() ? 0 : attempts + 1;
     if (attempts == WARN_AFTER) {
@@ -213,7 +217,9 @@ public final class ActorCluster implements AutoCloseable {
     if (!isMember() && !cluster().isTerminated()) {
       List<ActorSystemInfo> others = others();
       List<Address> members = seat().toJoin(others, nodes.getAsInt());
-      if (!members.isEmpty()) {
+      // Pekko repeats an attempt itself. A new one would discard the response of a slow member.
+      if (!members.isEmpty() && !members.equals(seeds)) {
+        seeds = members;
         cluster().joinSeedNodes(members);
       }
     }

@@ -16,13 +16,19 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.locks.LockSupport;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.cluster.Cluster;
+import org.apache.pekko.cluster.ConfigValidation;
+import org.apache.pekko.cluster.JoinConfigCompatChecker;
 import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.MemberStatus;
+import org.apache.pekko.cluster.Valid$;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import scala.collection.immutable.Seq;
+import scala.jdk.javaapi.CollectionConverters;
 
 /** Three parts of an actor cluster in this JVM, which ask each other without a network. */
 @Tag("integration")
@@ -64,10 +70,28 @@ class ActorClusterTest {
     }
   }
 
+  /** Makes a member take longer for a request to join than a node takes to look for members. */
+  public static final class SlowCheck extends JoinConfigCompatChecker {
+    @Override
+    public Seq<String> requiredKeys() {
+      return CollectionConverters.asScala(List.<String>of()).toList();
+    }
+
+    @Override
+    public ConfigValidation check(Config toCheck, Config actual) {
+      LockSupport.parkNanos(Duration.ofMillis(700).toNanos());
+      return Valid$.MODULE$;
+    }
+  }
+
   private List<ActorSystem<Void>> start(String node) {
+    return start(node, SETTINGS);
+  }
+
+  private List<ActorSystem<Void>> start(String node, Config settings) {
     List<ActorSystem<Void>> systems = new CopyOnWriteArrayList<>();
     clusters.add(
-        ActorCluster.start(node, new Questions(node), () -> 3, SETTINGS, systems::add, ended));
+        ActorCluster.start(node, new Questions(node), () -> 3, settings, systems::add, ended));
     return systems;
   }
 
@@ -104,5 +128,15 @@ class ActorClusterTest {
     awaitOneCluster();
     assertThat(first).hasSize(1);
     assertThat(third.get(0).getWhenTerminated()).isCompleted();
+  }
+
+  @Test
+  void nodes_join_a_member_that_responds_slowly() {
+    String checker = "pekko.cluster.configuration-compatibility-check.checkers.slow";
+    Config slow = ConfigFactory.parseMap(Map.of(checker, SlowCheck.class.getName()));
+    start("node-1", slow.withFallback(SETTINGS));
+    start("node-2");
+    start("node-3");
+    awaitOneCluster();
   }
 }
