@@ -92,6 +92,8 @@ class WebhooksTest {
 
       billing.respondWith(503);
       cluster.pass(Duration.ofDays(8));
+      // The stop writes the snapshot, but only of released events.
+      cluster.awaitRelease(0);
       cluster.stop(0);
       cluster.start(deployment(""), 0);
       cluster.pass(Duration.ofHours(1));
