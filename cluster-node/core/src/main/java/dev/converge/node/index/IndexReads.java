@@ -72,7 +72,10 @@ final class IndexReads {
     }
   }
 
-  /** Passes the keys of a range to a visitor in their order, until that returns false. */
+  /**
+   * Passes the keys of a range to a visitor in their order, until that returns false. The range
+   * must consist of whole keys, which spares SQLite a comparison of ids for each entry.
+   */
   static void visit(
       Connection connection,
       int index,
@@ -80,9 +83,14 @@ final class IndexReads {
       List<String> prefixes,
       Predicate<byte[]> visitor)
       throws SQLException {
-    String sql = "SELECT sort_key" + IN_RANGE + filter(prefixes) + " ORDER BY sort_key";
+    String sql =
+        "SELECT sort_key FROM entry WHERE sort_key >= ? AND sort_key < ?"
+            + filter(prefixes)
+            + " ORDER BY sort_key";
     try (PreparedStatement query = connection.prepareStatement(sql)) {
-      bind(query, index, range, prefixes);
+      query.setBytes(1, StoredKeys.of(index, range.after().key()));
+      query.setBytes(2, StoredKeys.of(index, range.before().key()));
+      bindFilter(query, 3, prefixes);
       try (ResultSet rows = query.executeQuery()) {
         boolean isWanted = true;
         while (isWanted && rows.next()) {
@@ -158,7 +166,12 @@ final class IndexReads {
     query.setString(2, range.after().id());
     query.setBytes(3, StoredKeys.of(index, range.before().key()));
     query.setString(4, range.before().id());
-    int next = 5;
+    return bindFilter(query, 5, prefixes);
+  }
+
+  private static int bindFilter(PreparedStatement query, int first, List<String> prefixes)
+      throws SQLException {
+    int next = first;
     if (!prefixes.contains("")) {
       for (String prefix : prefixes) {
         query.setString(next++, prefix);

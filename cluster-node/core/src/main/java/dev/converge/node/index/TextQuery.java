@@ -16,6 +16,9 @@ record TextQuery(Match match, List<String> words) {
   private static final int MAX_CHARS = 1_000;
   private static final int MAX_WORDS = 32;
 
+  /** The letters of the longest prefix that has entries of its own in the {@link TextTables}. */
+  private static final int INDEXED_PREFIX = 3;
+
   /**
    * Splits what a user has typed.
    *
@@ -42,6 +45,18 @@ record TextQuery(Match match, List<String> words) {
   private boolean isPrefix(List<String> term) {
     String word = term.get(0);
     return match == Match.PREFIX && word.codePointCount(0, word.length()) > 1;
+  }
+
+  /** Returns a query with at least these matches, whose prefixes are all indexed. */
+  TextQuery withIndexedPrefixes() {
+    return match == Match.PREFIX
+        ? new TextQuery(match, words.stream().map(TextQuery::indexedPrefix).toList())
+        : this;
+  }
+
+  private static String indexedPrefix(String word) {
+    int letters = Math.min(INDEXED_PREFIX, word.codePointCount(0, word.length()));
+    return word.substring(0, word.offsetByCodePoints(0, letters));
   }
 
   private static String inColumn(int column, List<String> term) {

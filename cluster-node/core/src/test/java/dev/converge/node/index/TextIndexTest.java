@@ -192,6 +192,24 @@ class TextIndexTest {
     }
   }
 
+  @Test
+  void aLongPrefixFindsAllMatchesHoweverManyWordsShareItsFirstLetters() throws SQLException {
+    List<String> ids = IntStream.range(0, 400).mapToObj(n -> "n" + n).toList();
+    List<EntityEntries> entities = new ArrayList<>();
+    for (int n = 0; n < ids.size(); n++) {
+      String title = n % 40 == 0 ? "teaspoon" : n % 4 == 0 ? "teacup" : "teapot";
+      entities.add(entity(ids.get(n), title, n % 15 == 0 ? "teaspoon" : "teapot"));
+    }
+    file.write(TYPE, entities);
+    for (String text : List.of("teas", "teac", "teapo", "teas teap", "teaspoons")) {
+      List<Position> checked = file.read(it -> reads(text, Match.PREFIX).among(it, ids));
+      assertThat(find(text, Match.PREFIX, 3))
+          .as(text)
+          .isEqualTo(checked.stream().sorted(Position.ORDER).map(Position::id).toList());
+    }
+    assertThat(find("teas", Match.PREFIX)).hasSize(33);
+  }
+
   private static String text(Random random, int most) {
     List<String> words = List.of("a", "ab", "abc", "abcd", "abcde", "b", "жж", "жжж", "жжжж", "10");
     return random
