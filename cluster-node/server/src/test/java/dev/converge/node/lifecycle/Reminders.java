@@ -24,6 +24,8 @@ import java.util.TreeMap;
  * a firing or a reaction that takes effect twice shows in its state.
  */
 final class Reminders {
+  private static final List<String> CHANNELS = List.of("mail", "push");
+
   private static final EntityType<Notice, Notice, List<String>> INBOX =
       EntityType.of("inbox", Inbox::new).withStates();
 
@@ -31,7 +33,9 @@ final class Reminders {
       EntityType.of("reminder", Reminder::new)
           .withStates()
           .timer("ring", Bell::due, new Ring())
+          .timerPerItem("alerts", Bell::alerts, (channel, due) -> new Alert(channel))
           .internal(Ring.class)
+          .internal(Alert.class)
           .onStored("armed", Arm.class, (arm, at) -> at.run(INBOX, "all", armed(at.id())))
           .onFinal("rang", Ring.class, (ring, at) -> at.run(INBOX, "all", rang(at.id())));
 
@@ -72,21 +76,32 @@ final class Reminders {
     return id;
   }
 
-  /** Waits until each running node shows one ring for every due reminder, and none for others. */
+  /**
+   * Waits until each running node shows one ring and one alert per channel for every due reminder,
+   * and none for others.
+   */
   void verifyRings() {
     for (int node : cluster.running()) {
       await("the reminders at " + cluster.name(node))
           .untilAsserted(
               () -> {
-                Map<String, Integer> rings = new TreeMap<>();
+                Map<String, String> fired = new TreeMap<>();
                 cluster
                     .states(node, "reminder")
-                    .forEach((id, state) -> rings.put(id, state.path("rings").asInt()));
-                Map<String, Integer> expected = new TreeMap<>();
-                dueMillis.forEach((id, due) -> expected.put(id, due <= clock.wallMillis() ? 1 : 0));
-                assertThat(rings).isEqualTo(expected);
+                    .forEach((id, state) -> fired.put(id, fired(state)));
+                Map<String, String> expected = new TreeMap<>();
+                dueMillis.forEach(
+                    (id, due) ->
+                        expected.put(id, due <= clock.wallMillis() ? "1 " + CHANNELS : "0 []"));
+                assertThat(fired).isEqualTo(expected);
               });
     }
+  }
+
+  private static String fired(JsonNode bell) {
+    return bell.path("rings").asInt()
+        + " "
+        + bell.path("alerted").valueStream().map(JsonNode::asText).sorted().toList();
   }
 
   /** Waits for the one reaction that needs only a majority. */
@@ -127,14 +142,17 @@ final class Reminders {
 
   record Ring() implements Signal {}
 
-  record Bell(Optional<Instant> due, int rings) {}
+  record Alert(String channel) implements Signal {}
+
+  record Bell(
+      Optional<Instant> due, int rings, Map<String, Instant> alerts, List<String> alerted) {}
 
   record Notice(String text) {}
 
   static final class Reminder extends ReplicatedEntity<Signal, Signal, Bell> {
     @Override
     public Bell emptyState() {
-      return new Bell(Optional.empty(), 0);
+      return new Bell(Optional.empty(), 0, Map.of(), List.of());
     }
 
     @Override
@@ -144,9 +162,18 @@ final class Reminders {
 
     @Override
     public Bell onEvent(Bell state, Signal event, EventContext context) {
-      return event instanceof Arm arm
-          ? new Bell(Optional.of(arm.due()), state.rings())
-          : new Bell(Optional.empty(), state.rings() + 1);
+      Map<String, Instant> alerts = new TreeMap<>(state.alerts());
+      if (event instanceof Arm arm) {
+        CHANNELS.forEach(channel -> alerts.put(channel, arm.due()));
+        return new Bell(Optional.of(arm.due()), state.rings(), alerts, state.alerted());
+      }
+      if (event instanceof Alert alert) {
+        alerts.remove(alert.channel());
+        List<String> alerted = new ArrayList<>(state.alerted());
+        alerted.add(alert.channel());
+        return new Bell(state.due(), state.rings(), alerts, alerted);
+      }
+      return new Bell(Optional.empty(), state.rings() + 1, alerts, state.alerted());
     }
   }
 
