@@ -1,7 +1,6 @@
 package dev.converge.client;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import java.net.URI;
@@ -253,9 +252,7 @@ final class Transport {
       return MissingNode.getInstance();
     }
     try {
-      return hasExactDecimals
-          ? Json.MAPPER.reader(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS).readTree(body)
-          : Json.MAPPER.readTree(body);
+      return (hasExactDecimals ? Json.EXACT : Json.LOSSLESS).readTree(body);
     } catch (JsonProcessingException e) {
       throw new IllegalStateException(
           "the node's response is not valid JSON: " + e.getOriginalMessage(), e);

@@ -2,6 +2,7 @@ package dev.converge.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -86,6 +87,19 @@ class FeedNoticesTest {
       client.feed(3, "start", heard::add, () -> {});
       assertThat(heard.poll(30, TimeUnit.SECONDS)).isNotNull();
       assertThat(node.asked).contains("GET /v1/feed?from=start&partition=3");
+    }
+  }
+
+  @Test
+  void aDecimalIsADoubleUnlessThatWouldRoundIt() throws Exception {
+    String page = "{\"events\":[0.1, 12345678901234567.89, 1e400, 7]}";
+    try (FakeNode node = new FakeNode(FakeNode.says(200, page));
+        ConvergeClient client = ConvergeClient.builder().nodes(List.of(node.url())).build()) {
+      JsonNode numbers = client.feedPage("", "start", 5).toCompletableFuture().join().get("events");
+      assertThat(numbers.get(0).numberValue()).isEqualTo(0.1);
+      assertThat(numbers.get(1).decimalValue()).isEqualByComparingTo("12345678901234567.89");
+      assertThat(numbers.get(2).decimalValue()).isEqualByComparingTo("1e400");
+      assertThat(numbers.get(3).numberValue()).isEqualTo(7);
     }
   }
 }

@@ -18,8 +18,8 @@ import org.apache.kafka.connect.errors.ConnectException;
 /**
  * The feed of one node. Thread-safe.
  *
- * <p>It uses {@link ConvergeClient#send}, because {@code feedPage} rounds decimals to doubles, and
- * does not fail over from a node that responds but cannot deliver.
+ * <p>It uses {@link ConvergeClient#send}, because {@code feedPage} does not fail over from a node
+ * that responds but cannot deliver.
  */
 final class FeedNode implements AutoCloseable {
   private final URI url;

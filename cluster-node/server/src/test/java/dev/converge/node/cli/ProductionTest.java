@@ -87,19 +87,13 @@ class ProductionTest {
   void threeNodesOfTheExampleAcceptAWriteAndABackup() throws IOException {
     Path certs = folder.resolve("certs");
     succeed("certs", "--out", certs, "node-1=127.0.0.1", "node-2=127.0.0.1", "node-3=127.0.0.1");
-    String created =
-        succeed(
-            "token", "create", "ops", "--role", "operate", "--file", folder.resolve("tokens.conf"));
-    Path token =
-        Files.writeString(
-            folder.resolve("ops.token"),
-            created.lines().filter(line -> !line.contains(" ")).findFirst().orElseThrow());
+    String auth = token("ops", "--role=operate");
+    String narrow = token("europe", "--role=read", "--type=order:eu-");
     int port = FreePorts.row(6, new Random());
     List<ConvergeNode> nodes = new CopyOnWriteArrayList<>();
     try {
       sideBySide(List.of(1, 2, 3), number -> nodes.add(start(number, port)));
       String ca = "--ca=" + certs.resolve("ca.crt");
-      String auth = "--token-file=" + token;
       String first = "--url=https://127.0.0.1:" + port;
       String last = "--url=https://127.0.0.1:" + (port + 4);
       Awaitility.await()
@@ -110,9 +104,31 @@ class ProductionTest {
       succeed("backup", "--complete", "--out", backup, last, ca, auth);
       assertThat(succeed("backup", "--check", backup)).contains("Backup is intact", "1 entit");
       assertThat(run("get", "order", "o-1", first, ca)).as("without a token").isNotZero();
+
+      Path export = folder.resolve("orders.jsonl");
+      assertThat(run("export", "order", "--prefix=o-", "--out", export, first, ca, narrow))
+          .isEqualTo(1);
+      assertThat(out.toString()).contains("the token has only the scopes [order:eu-]");
+      assertThat(export).doesNotExist();
+      assertThat(succeed("export", "order", "--out", export, first, ca, narrow))
+          .contains("limits the export to the id prefixes [eu-]");
     } finally {
       sideBySide(new ArrayList<>(nodes), ConvergeNode::stop);
     }
+  }
+
+  /** Creates a token, and returns the option that passes it. */
+  private String token(String name, String... options) throws IOException {
+    List<Object> arguments = new ArrayList<>(List.of("token", "create", name));
+    arguments.addAll(List.of(options));
+    arguments.add("--file=" + folder.resolve("tokens.conf"));
+    String secret =
+        succeed(arguments.toArray())
+            .lines()
+            .filter(it -> !it.contains(" "))
+            .findFirst()
+            .orElseThrow();
+    return "--token-file=" + Files.writeString(folder.resolve(name + ".token"), secret);
   }
 
   /** Starts a node of the example, with only its name, addresses and directories replaced. */

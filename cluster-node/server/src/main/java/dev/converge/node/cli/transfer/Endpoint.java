@@ -40,7 +40,7 @@ public record Endpoint(
 
   static final String CONTEXT_HEADER = "Converge-Context";
 
-  private static final int MAX_PROBLEM_BYTES = 1 << 16;
+  private static final int MAX_DOCUMENT_BYTES = 1 << 16;
 
   /**
    * A response. Its body is in a file, because it can be larger than the heap allows.
@@ -99,12 +99,25 @@ public record Endpoint(
    */
   Response send(String query, Map<String, String> headers, @Nullable JsonNode body)
       throws IOException {
+    return sendTo("/v1/entities/" + encoded(type) + query, headers, body);
+  }
+
+  /** Returns the caller's role and scopes, as {@code GET /v1/session} describes them. */
+  JsonNode caller() throws IOException {
+    try (Response response = sendTo("/v1/session", Map.of(), null)) {
+      // Behind a proxy that passes only the routes of entities, this has no scopes.
+      return response.isSuccess() ? document(response.body()) : response.problem();
+    }
+  }
+
+  private Response sendTo(String path, Map<String, String> headers, @Nullable JsonNode body)
+      throws IOException {
     Retries retries = retries();
     for (boolean isRetry = false; ; isRetry = true) {
       Scratch scratch = new Scratch();
       String failure;
       try {
-        Response response = attempt(query, headers, body, scratch, isRetry);
+        Response response = attempt(path, headers, body, scratch, isRetry);
         if (!isTemporary(response.status(), response.problem())) {
           return response;
         }
@@ -118,7 +131,7 @@ public record Endpoint(
   }
 
   private Response attempt(
-      String query,
+      String path,
       Map<String, String> headers,
       @Nullable JsonNode body,
       Scratch scratch,
@@ -129,7 +142,7 @@ public record Endpoint(
         client
             .send(
                 body == null ? "GET" : "POST",
-                "/v1/entities/" + encoded(type) + query,
+                path,
                 headers,
                 body,
                 BodyHandlers.ofByteArrayConsumer(
@@ -143,7 +156,7 @@ public record Endpoint(
     return new Response(
         status,
         context,
-        status < 300 ? MissingNode.getInstance() : problem(scratch),
+        status < 300 ? MissingNode.getInstance() : document(scratch),
         scratch,
         isRetry);
   }
@@ -156,8 +169,8 @@ public record Endpoint(
     }
   }
 
-  private static JsonNode problem(Scratch scratch) throws IOException {
-    byte[] bytes = scratch.input().readNBytes(MAX_PROBLEM_BYTES);
+  private static JsonNode document(Scratch scratch) throws IOException {
+    byte[] bytes = scratch.input().readNBytes(MAX_DOCUMENT_BYTES);
     try {
       return ExactJson.parse(new String(bytes, StandardCharsets.UTF_8));
     } catch (InvalidRowException e) {

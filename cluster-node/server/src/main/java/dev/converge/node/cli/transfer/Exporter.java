@@ -6,8 +6,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.node.cli.transfer.Endpoint.Response;
 import dev.converge.node.json.Json;
+import dev.converge.node.security.access.Scopes;
 import java.io.IOException;
 import java.io.Writer;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +39,7 @@ public final class Exporter {
    * @throws TransferException if the node does not return all pages
    */
   public void writeTo(Writer out, FileFormat format, boolean hasBom) throws IOException {
+    checkAccess();
     if (format == FileFormat.JSONL) {
       readAll(
           (id, state) -> {
@@ -59,6 +62,25 @@ public final class Exporter {
     String omitted = unreadable == 0 ? "" : ", unreadable and omitted: " + number(unreadable);
     endpoint.terminal().notice("Exported entities: " + number(exported) + omitted + ".");
     return unreadable == 0;
+  }
+
+  /** A list omits what its caller may not read, so the export would look complete without it. */
+  private void checkAccess() throws IOException {
+    JsonNode caller = endpoint.caller();
+    if (caller.has("groups")) {
+      endpoint.terminal().notice("Access rules limit the export to what this user may read.");
+    } else if (caller.has("types")) {
+      List<String> types = caller.path("types").valueStream().map(JsonNode::asText).toList();
+      List<String> ids = new Scopes(List.of(), types).idsWithin(endpoint.type(), prefix);
+      if (ids.isEmpty()) {
+        throw new TransferException(
+            "Cannot export '%s:%s', because the token has only the scopes %s; use another token."
+                .formatted(endpoint.type(), prefix, types));
+      }
+      if (!ids.contains(prefix)) {
+        endpoint.terminal().notice("The token limits the export to the id prefixes " + ids + ".");
+      }
+    }
   }
 
   private void readAll(StateWriter writer) throws IOException {
