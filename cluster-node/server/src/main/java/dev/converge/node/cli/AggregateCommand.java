@@ -79,6 +79,7 @@ final class AggregateCommand extends DataCommand {
     long mixed = 0;
     long unreadable = 0;
     boolean isEmpty = true;
+    boolean hasAnyNumber = false;
     String after = null;
     do {
       JsonNode page = client.read(query.with("after", after)).body();
@@ -87,6 +88,7 @@ final class AggregateCommand extends DataCommand {
       for (JsonNode one : page.path("groups")) {
         rows.add(row(one));
         mixed += isMixed(one) ? 1 : 0;
+        hasAnyNumber |= hasNumbers(one);
         isEmpty &= one.path("count").asLong() == 0;
       }
       if (isJson()) {
@@ -99,6 +101,10 @@ final class AggregateCommand extends DataCommand {
     } while (after != null);
     if (isEmpty) {
       conditions.hint(values).ifPresent(this::notice);
+    } else if (!hasAnyNumber) {
+      notice(
+          "The entries are only counted, because the index's last field is no number in any of"
+              + " them. For a sum, check the field's path, and store amounts as JSON numbers.");
     }
     if (mixed > 0) {
       notice(
@@ -114,8 +120,12 @@ final class AggregateCommand extends DataCommand {
 
   /** A column without any number, such as a status, is only counted. */
   private static boolean isMixed(JsonNode group) {
-    long others = group.path("nonNumeric").asLong();
-    return others > 0 && group.path("count").asLong() > others + group.path("missing").asLong();
+    return group.path("nonNumeric").asLong() > 0 && hasNumbers(group);
+  }
+
+  private static boolean hasNumbers(JsonNode group) {
+    return group.path("count").asLong()
+        > group.path("nonNumeric").asLong() + group.path("missing").asLong();
   }
 
   private static List<String> row(JsonNode group) {

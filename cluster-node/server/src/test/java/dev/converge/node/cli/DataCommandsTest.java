@@ -263,6 +263,8 @@ class DataCommandsTest {
     line("run order o4 patch fields.customer=c7 fields.total=12.50").lines();
     assertThat(line(aggregate + "c7").err()).contains("no sum");
     assertThat(line(aggregate + "c7").code()).isEqualTo(1);
+    line("run order o4 patch fields.customer=c8").lines();
+    assertThat(line(aggregate + "c8").err()).contains("only counted", "JSON numbers");
   }
 
   @Test

@@ -100,7 +100,7 @@ final class FileUploader {
     progresses.keySet().retainAll(new HashSet<>(unsent));
     long next = Long.MAX_VALUE;
     for (FileStore.Name name : unsent) {
-      if (!isConnected() || loop.state().isCriticalOnly()) {
+      if (!mayUpload()) {
         return; // the next sync wakes it
       }
       Progress progress =
@@ -122,8 +122,10 @@ final class FileUploader {
   }
 
   /** Returns whether the device has a session, and so is not paused, revoked or another user's. */
-  private boolean isConnected() {
-    return !loop.isClosed() && loop.state().clusterTime(loop.now()).isPresent();
+  private boolean mayUpload() {
+    return !loop.isClosed()
+        && !loop.state().isCriticalOnly()
+        && loop.state().clusterTime(loop.now()).isPresent();
   }
 
   private long now() {
@@ -202,8 +204,7 @@ final class FileUploader {
       furthest = Math.max(furthest, progress.sent);
       if (reply.body().path("complete").asBoolean()
           || stalls > MAX_STALLS
-          || !isConnected()
-          || loop.state().isCriticalOnly()
+          || !mayUpload()
           || !files.unsent().contains(name)) {
         return reply;
       }

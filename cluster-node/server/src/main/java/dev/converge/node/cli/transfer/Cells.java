@@ -7,9 +7,14 @@ import java.util.regex.Pattern;
 
 /** The normalization of cells and names, which export mirrors so that its files import exactly. */
 final class Cells {
+  private static final String SUM = "(?:(?:grand |sub)?totals?|sum|summe|gesamt|totaal|totale)";
+
   /** The label of a row of totals. */
-  static final Pattern TOTAL =
-      Pattern.compile("(?i)(?:(?:grand |sub)?totals?|sum|summe|gesamt|totaal|totale):?");
+  static final Pattern TOTAL = Pattern.compile("(?i)" + SUM + ":?");
+
+  /** A label that may be that of a row of subtotals, such as "Total Bonn" or "Bonn Total". */
+  static final Pattern SUBTOTAL =
+      Pattern.compile("(?i)(?:sub-|zwischen)?" + SUM + "(?:[: ].*)?|.* " + SUM);
 
   private static final Pattern CODE_FENCE = Pattern.compile("```\\w*");
   private static final Pattern WORD_GAP = Pattern.compile("[\\s_-]");

@@ -24,9 +24,6 @@ final class CsvRows implements RowSource {
   /** What spreadsheets and data frames make of an id that they took for a number. */
   private static final Pattern REFORMATTED_ID = Pattern.compile("\\d+[.,]0|\\d([.,]\\d+)?E\\+\\d+");
 
-  private static final Pattern SUBTOTAL =
-      Pattern.compile("(?i)(?:(?:sub-?)?total|(?:zwischen)?summe)(?:[: ].*)?|.* (?:sub)?total");
-
   /** Marks an error cell in a rejects file, where it would otherwise pass for text. */
   private static final String ERROR_MARK = "#ERROR: ";
 
@@ -154,7 +151,7 @@ final class CsvRows implements RowSource {
 
   /** Only a notice, because such a label can also be a name. */
   private void noteSubtotal(Origin row) {
-    if (!hasNotedSubtotal && SUBTOTAL.matcher(labelOf(row)).matches()) {
+    if (!hasNotedSubtotal && Cells.SUBTOTAL.matcher(labelOf(row)).matches()) {
       hasNotedSubtotal = true;
       notices.accept(
           (row.capitalizedPlace() + " starts with " + quoted(labelOf(row)))
