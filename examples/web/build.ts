@@ -36,6 +36,7 @@ export const configOf = (root: string, port: number, libraries: Record<string, R
       '@converge/edge/codemirror': here('../../edge/js/codemirror/index.js'),
       '@converge/edge/rank': here('../../edge/js/client/rank.js'),
       '@converge/edge/react': here('../../edge/js/react/index.js'),
+      '@converge/edge/yjs': here('../../edge/js/yjs/index.js'),
       '@converge/edge': here('../../edge/js/client/index.js'),
     },
   },

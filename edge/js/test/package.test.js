@@ -63,6 +63,8 @@ test('each entry point is packed with its imports, and only the bindings need th
     './codemirror': ['@codemirror/state', '@codemirror/view'],
     './expo': ['expo-crypto', 'expo-network', 'expo-sqlite', 'fflate', 'react-native'],
     './react': ['react'],
+    './yjs': ['y-protocols/awareness', 'yjs'],
   });
-  for (const peer of Object.values(needed).flat()) assert.deepEqual(peerDependenciesMeta[peer], { optional: true });
+  for (const peer of Object.values(needed).flat())
+    assert.deepEqual(peerDependenciesMeta[peer.replace('/awareness', '')], { optional: true });
 });

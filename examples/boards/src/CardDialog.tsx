@@ -1,13 +1,15 @@
 import { useClient, useQuery } from '@converge/edge/react';
-import { use, useState } from 'react';
+import { lazy, Suspense, use, useState } from 'react';
 import { nameOf, UserContext } from '../../web/demo';
 import { useAttempt, useToast } from '../../web/Toasts';
 import { Avatar, Dialog, Icon } from '../../web/ui';
 import { type OpenBoard, useBoards } from './boards';
 import { lastRank } from './cards';
 import { formatTime } from './dates';
-import { type Card, COLUMN_IDS, COLUMNS, type ColumnId, type Comment, flatten } from './documents';
+import { type Card, COLUMN_IDS, COLUMNS, type ColumnId, type Comment, flatten, summaryOf } from './documents';
 import { Form } from './Form';
+
+const Description = lazy(() => import('./Description'));
 
 export function CardDialog({ card, board, onClose }: { card: Card; board: OpenBoard; onClose: () => void }) {
   const client = useClient();
@@ -15,12 +17,7 @@ export function CardDialog({ card, board, onClose }: { card: Card; board: OpenBo
   const toast = useToast();
   const targets = useBoards().boards.filter((it) => it.mayEdit || it.id === board.id);
   const handle = client.document('card', card.id);
-  const [initial] = useState({
-    title: card.title,
-    description: card.description ?? '',
-    board: card.board,
-    column: card.column,
-  });
+  const [initial] = useState({ title: card.title, board: card.board, column: card.column });
 
   async function save(field: (name: string) => string) {
     // Writing only the edited fields preserves concurrent edits of the others.
@@ -41,10 +38,12 @@ export function CardDialog({ card, board, onClose }: { card: Card; board: OpenBo
             Title
             <input name="title" defaultValue={initial.title} autoComplete="off" />
           </label>
-          <label className="field wide">
+          <div className="field wide">
             Description
-            <textarea name="description" rows={3} defaultValue={initial.description} />
-          </label>
+            <Suspense fallback={<div className="editor loading">{summaryOf(card)}</div>}>
+              <Description card={card} mayEdit={board.mayEdit} />
+            </Suspense>
+          </div>
           <label className="field">
             Board
             <select name="board" defaultValue={initial.board}>

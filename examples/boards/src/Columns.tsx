@@ -9,7 +9,7 @@ import { Icon } from '../../web/ui';
 import type { OpenBoard } from './boards';
 import { Column } from './Column';
 import { type Layout, lastRank, layoutOf, place } from './cards';
-import { type Card, COLUMN_IDS, COLUMNS, type ColumnId } from './documents';
+import { type Card, COLUMN_IDS, COLUMNS, type ColumnId, summaryOf } from './documents';
 import { Form } from './Form';
 
 /** A mouse or a long touch drags a card by any part of it. The keyboard uses its handle. */
@@ -120,7 +120,8 @@ function Target(props: { board: OpenBoard; column: ColumnId; count: number; chil
 
 function Tile(props: { card: Card; column: ColumnId; index: number; mayEdit: boolean; onOpen(id: string): void }) {
   const { card, column, index, mayEdit, onOpen } = props;
-  const { id, title, description } = card;
+  const { id, title } = card;
+  const summary = summaryOf(card);
   const { ref, handleRef } = useSortable({ id, index, group: column, disabled: !mayEdit, data: { name: title } });
   const comments = useQuery({ type: 'comment', where: { 'fields.card': id } }).rows.length;
   const isUnsent = useQueue().some((write) => write.id === id && ['pending', 'sending'].includes(write.status));
@@ -132,7 +133,7 @@ function Tile(props: { card: Card; column: ColumnId; index: number; mayEdit: boo
       <button type="button" className="grip" ref={handleRef} aria-label={`Move ${title}`} disabled={!mayEdit}>
         <Icon name="grip" />
       </button>
-      {description && <p className="summary">{description}</p>}
+      {summary && <p className="summary">{summary}</p>}
       {(comments > 0 || isUnsent) && (
         <p className="facts">
           {comments > 0 && (

@@ -4,7 +4,7 @@ import { NODE_URL } from '../../web/demo';
 import { Brand, Empty, Icon } from '../../web/ui';
 import { Column } from './Column';
 import { type Layout, layoutOf } from './cards';
-import { type Board, type Card, COLUMN_IDS } from './documents';
+import { type Board, type Card, COLUMN_IDS, summaryOf } from './documents';
 
 const POLL_INTERVAL = 5000;
 
@@ -85,10 +85,10 @@ export function PublicBoard({ id }: { id: string }) {
               {COLUMN_IDS.map((column) => (
                 <Column key={column} column={column} count={content.layout[column].length}>
                   <ul>
-                    {content.layout[column].map(({ id, title, description }) => (
-                      <li className="tile" key={id}>
-                        <strong>{title}</strong>
-                        {description && <p className="summary">{description}</p>}
+                    {content.layout[column].map((card) => (
+                      <li className="tile" key={card.id}>
+                        <strong>{card.title}</strong>
+                        {summaryOf(card) && <p className="summary">{summaryOf(card)}</p>}
                       </li>
                     ))}
                   </ul>

@@ -1,4 +1,5 @@
 import { EdgeClient } from '@converge/edge';
+import { ydoc } from '@converge/edge/yjs';
 import { fetchToken, NODE_URL } from '../../web/demo';
 import { Board, Card, Comment, Invitation } from './documents';
 
@@ -10,11 +11,13 @@ export async function openClient(user: string) {
     token: () => fetchToken(user),
     documents: { board: Board, card: Card, comment: Comment, invitation: Invitation },
     // Only nodes decide who holds a claim, so the device predicts nothing.
-    types: { claim: { empty: {}, predict: (state) => state } },
+    types: { claim: { empty: {}, predict: (state) => state }, ydoc },
     indexes: { card: [['fields.board', 'fields.rank']], comment: [['fields.card', 'fields.at']] },
   });
   for (const type of ['board', 'invitation', 'card', 'comment'] as const) await client.want({ type });
   await client.want({ type: 'claim', prefix: 'address/' });
+  // Descriptions can then be edited offline, even if their cards were never opened.
+  await client.want({ type: 'ydoc' });
   return client;
 }
 

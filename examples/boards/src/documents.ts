@@ -16,7 +16,10 @@ export const Card = v.object({
   column: v.picklist(COLUMN_IDS),
   rank: v.string(),
   title,
+  /** Plain text with which a card was created. The first edit moves it into the card's `ydoc`. */
   description: v.optional(text),
+  /** A copy of the text of the card's `ydoc`. */
+  summary: v.optional(text),
 });
 
 export const Comment = v.object({
@@ -42,6 +45,8 @@ export type Card = Stored<typeof Card>;
 export type Comment = Stored<typeof Comment>;
 export type Invitation = Stored<typeof Invitation>;
 export type ColumnId = Card['column'];
+
+export const summaryOf = ({ summary, description }: Card) => summary ?? description;
 
 /** Turns views into plain objects. Views have optional fields, but the nodes' schemas require these. */
 export const flatten = <T extends { id: string }>(rows: readonly { id: string; value: { fields: Partial<T> } }[]) =>

@@ -100,6 +100,66 @@ async function drag(page, title, to, column, titles) {
   await page.locator('[data-dnd-dragging]').waitFor({ state: 'detached' });
 }
 
+/** @param {Page} page */
+const editorOf = (page) => page.getByRole('textbox', { name: 'Description' });
+
+/** Returns the HTML of the open description, without the cursors of others. @param {Page} page */
+const descriptionOf = (page) => editorOf(page).evaluate((element) => Reflect.get(element, 'editor').getHTML());
+
+/** Puts the caret at one end of the description. @param {Page} page @param {'start' | 'end'} position */
+async function moveTo(page, position) {
+  // Unlike a key, a command has moved the editor's selection when it returns.
+  await editorOf(page).evaluate((element, position) => {
+    const editor = Reflect.get(element, 'editor');
+    editor.view.focus();
+    editor.commands.focus(position);
+  }, position);
+}
+
+/** Both users format a description that is stored as plain text, while Bob is offline. @param {Page} ann @param {Page} bob */
+async function editTogether(ann, bob) {
+  const title = 'Design the pricing page';
+  const plain = await tileOf(ann, title).locator('.summary').textContent();
+  const hasEditor = () => performance.getEntriesByType('resource').some(({ name }) => name.endsWith('/tiptap.js'));
+  assert.equal(await ann.evaluate(hasEditor), false);
+  await toggleSync(bob, 'Offline');
+  await bob.context().setOffline(true);
+  for (const page of [ann, bob]) {
+    await press(page, title);
+    await eventually(() => descriptionOf(page), `<p>${plain}</p>`);
+  }
+  assert.equal(await ann.evaluate(hasEditor), true);
+
+  await moveTo(ann, 'start');
+  await press(ann, 'Bold');
+  await ann.keyboard.type('Monthly first: ');
+  await moveTo(bob, 'end');
+  await bob.keyboard.press('Enter');
+  await press(bob, 'Bulleted list');
+  await bob.keyboard.type('Ask *legal* today');
+  await press(bob, 'Close');
+  await eventually(() => isStored(bob, 'Ask legal today'), true);
+  await bob.reload();
+  await press(bob, title);
+  const list = '<ul><li><p>Ask <em>legal</em> today</p></li></ul>';
+  await eventually(() => descriptionOf(bob), `<p>${plain}</p>${list}`);
+  await bob.context().setOffline(false);
+  const merged = `<p><strong>Monthly first: </strong>${plain}</p>${list}`;
+  for (const page of [ann, bob]) await eventually(() => descriptionOf(page), merged);
+
+  await moveTo(bob, 'end');
+  await bob.keyboard.type('!');
+  await moveTo(ann, 'start');
+  for (const page of [ann, bob]) await eventually(() => descriptionOf(page), merged.replace('today', 'today!'));
+  await editorOf(ann).getByText('Bob').waitFor();
+  await editorOf(bob).getByText('Ann').waitFor();
+  await shoot(ann, 'description-desktop');
+  await shoot(bob, 'description-phone');
+  await press(ann, 'Close');
+  await editorOf(bob).getByText('Ann').waitFor({ state: 'detached' });
+  await press(bob, 'Close');
+}
+
 test('two users and an anonymous reader see a board, and a card takes its comments to another board', async () => {
   const [ann, bob] = [await device('Ann', '#at=launch'), await device('Bob', '#at=launch', PHONE)];
   await tileOf(bob, 'Design the pricing page').getByText('2 comments').waitFor();
@@ -125,6 +185,10 @@ test('two users and an anonymous reader see a board, and a card takes its commen
   const [card] = (await (await fetch(`${board}/children?child=card`)).json()).entities;
   for (const url of [`${board}/children?child=invitation`, `${node}/v1/public/card/${card.id}/children?child=comment`])
     assert.equal((await fetch(url)).status, 400, url);
+
+  await editTogether(ann, bob);
+  await tileOf(reader, 'Monthly first').getByText('Ask legal').waitFor();
+  assert.equal((await fetch(`${node}/v1/public/ydoc/${card.id}`)).ok, false);
 
   await openBoard(ann, 'Ideas');
   await press(ann, 'Reward referrals');
@@ -223,7 +287,7 @@ test('an invited user gets a role, and a change beyond it is shown as refused', 
   await tileOf(cleo, 'Book the venue').waitFor();
   await toggleSync(cleo, 'Offline');
   await press(cleo, 'Book the venue');
-  await cleo.getByLabel('Description').fill('The lake house is free in May.');
+  await editorOf(cleo).fill('The lake house is free in May.');
   await press(cleo, 'Save');
   await ann.getByLabel('Role of cleo@example.com').selectOption('viewer');
   await eventually(() => ann.getByLabel('Role of cleo@example.com').inputValue(), 'viewer');
@@ -239,9 +303,16 @@ test('an invited user gets a role, and a change beyond it is shown as refused', 
   await cleo.getByText('View only').waitFor({ state: 'detached' });
   await press(cleo, 'Try again');
   await tileOf(ann, 'The lake house is free in May.').waitFor();
+  await press(ann, 'Close');
+  await press(ann, 'Book the venue');
+  await eventually(() => descriptionOf(ann), '<p>The lake house is free in May.</p>');
+  await eventually(() => isStored(cleo, '"chunks"'), true);
+  await press(ann, 'Close');
+  await press(ann, 'Share');
   await press(ann, 'Remove cleo@example.com');
   await cleo.getByText('This board is not available').waitFor();
   await eventually(() => isStored(cleo, 'Book the venue'), false);
+  await eventually(() => isStored(cleo, '"chunks"'), false);
 });
 
 test('an address belongs to one board, until that is deleted', async () => {

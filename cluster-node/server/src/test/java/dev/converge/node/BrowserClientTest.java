@@ -94,6 +94,12 @@ class BrowserClientTest {
                 "JWT_OF_EVE_FOR_NORTH", issuer.sign(narrow),
                 "JWT_OF_MAX", issuer.token("max", "write")),
             "acceptance.js");
+        run(
+            Map.of(
+                "CONVERGE_URL", "http://" + config.http(),
+                "CONTROL_URL", node.controlUrl(),
+                "FULL", String.valueOf(Boolean.getBoolean("tests.full"))),
+            "yjs-acceptance.js");
       }
     }
   }

@@ -122,6 +122,10 @@ class OfflineHorizonTest {
     cluster.write(0, "contract/changed", price(11), changed).expect(200);
     assertThat(openConflicts("contract/changed")).isEqualTo(1);
 
+    String editor = write("ydoc/changed", chunk("s0", "")).context();
+    for (int i = 1; i <= BURST; i++) {
+      write("ydoc/changed", chunk("s" + i, "'s" + (i - 1) + "'"));
+    }
     age("note/old");
     cluster.pass(Duration.ofDays(32));
     cluster.awaitCompaction("note/old");
@@ -135,6 +139,16 @@ class OfflineHorizonTest {
     assertThat(openConflicts("contract/unchanged")).isZero();
     cluster.write(0, "counter/changed", INCREMENT, counter).expect(200);
     assertThat(state("counter/changed", "/value")).isEqualTo("3");
+    cluster.awaitCompaction("ydoc/changed");
+    cluster.write(0, "ydoc/changed", chunk("late", ""), editor).expect(200);
+    assertThat(cluster.read(0, "ydoc/changed").body().at("/state/chunks").fieldNames())
+        .toIterable()
+        .containsExactly("late", "s" + BURST);
+  }
+
+  private static JsonNode chunk(String id, String replaced) {
+    return json(
+        "{'command':'add','id':'%s','bytes':'AAAA','replaces':[%s]}".formatted(id, replaced));
   }
 
   @Test

@@ -150,6 +150,13 @@ class BoardRulesTest {
   }
 
   @Test
+  void aDescriptionHasThePermissionsOfItsCard() {
+    assertThat(writers("ydoc", "c1", "{'chunks': {}}")).containsExactly("ann", "bob");
+    kit.given("ydoc", "c1", json("{'chunks': {}}"));
+    assertThat(readers("ydoc", "c1")).containsExactly("ann", "bob", "vic");
+  }
+
+  @Test
   void aCommentCannotBeForgedOrChanged() {
     assertThat(writers("comment", "new", comment("bob"))).containsExactly("bob");
     assertThat(writers("comment", "new", comment("vic"))).isEmpty();

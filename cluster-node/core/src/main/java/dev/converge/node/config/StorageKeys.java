@@ -69,7 +69,7 @@ final class StorageKeys {
         section.texts(
             "crdt-types",
             EntitiesConfig.CRDT_TYPES::contains,
-            "must be a list of value, text, list, claim");
+            "must be a list of value, text, list, claim, ydoc");
     section.finish();
     return new EntitiesConfig(
         idleTime,

@@ -9,8 +9,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The types {@code value}, {@code text}, {@code list} and {@code claim}, which yield their names to
- * users' types.
+ * The types {@code value}, {@code text}, {@code list}, {@code claim} and {@code ydoc}, which yield
+ * their names to users' types.
  */
 public final class CrdtTypes {
   private CrdtTypes() {}
@@ -29,7 +29,7 @@ public final class CrdtTypes {
     unserved.forEach(type -> free.remove(type.name()));
     List<HostedType<?, ?, ?>> all = new ArrayList<>(hosted);
     for (HostedType<?, ?, ?> type :
-        List.of(new ValueType(), new TextType(), new ListType(), new ClaimType())) {
+        List.of(new ValueType(), new TextType(), new ListType(), new ClaimType(), new YDocType())) {
       if (free.contains(type.type().name())) {
         all.add(type);
       }

@@ -16,9 +16,13 @@ class CrdtTypesTest {
             DocumentPolicy.OnCreateCreate.MERGE);
     assertThat(
             CrdtTypes.addedTo(
-                List.of(new DocumentType("list", policy), new DocumentType("claim", policy)),
+                List.of(
+                    new DocumentType("list", policy),
+                    new DocumentType("claim", policy),
+                    new DocumentType("ydoc", policy)),
                 List.of(new DocumentType("text", policy).type()),
                 EntitiesConfig.DEFAULT))
-        .hasExactlyElementsOfTypes(DocumentType.class, DocumentType.class, ValueType.class);
+        .hasExactlyElementsOfTypes(
+            DocumentType.class, DocumentType.class, DocumentType.class, ValueType.class);
   }
 }

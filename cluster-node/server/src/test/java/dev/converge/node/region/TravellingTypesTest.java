@@ -16,6 +16,7 @@ import dev.converge.node.entity.DocumentType;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.entity.TextType;
 import dev.converge.node.entity.ValueType;
+import dev.converge.node.entity.YDocType;
 import dev.converge.node.json.Fields;
 import dev.converge.node.json.Json;
 import dev.converge.pekko.Effect;
@@ -68,6 +69,8 @@ class TravellingTypesTest {
         "{'command':'edit','edits':[{'op':'increment','path':'a.b','value':0.1}]}",
         "{'command':'delete'}");
     assertTravels(new TextType(), "{'command':'splice','index':0,'text':'hi','author':'bob'}");
+    assertTravels(
+        new YDocType(), "{'command':'add','id':'u','pieces':2,'bytes':'AAAA','replaces':['v']}");
     assertTravels(new ClaimType(), "{'command':'take','owner':'ada'}");
     assertTravels(new ValueType(), "{'command':'do','type':'orset','op':'add','element':3}");
     Wire<TelemetryCommand> telemetry = TypeWire.of(TelemetryType.TYPE).commands();

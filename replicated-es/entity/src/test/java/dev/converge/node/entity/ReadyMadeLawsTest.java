@@ -196,6 +196,18 @@ class ReadyMadeLawsTest {
   }
 
   @Test
+  void ydocs_keep_the_laws() {
+    checkAll(
+        new YDocType(),
+        (author, random) -> {
+          int id = random.nextInt(6);
+          int pieces = 1 + id % 2;
+          List<String> replaces = random.nextBoolean() ? List.of() : List.of("c" + (id + 1));
+          return new YDocType.Add("c" + id, random.nextInt(pieces), pieces, "AAAA", replaces);
+        });
+  }
+
+  @Test
   void stored_claims_stay_readable() {
     assertThat(
             TypeFixture.verify(Path.of("src/test/resources/fixtures/claim-1.json"), ClaimType.TYPE)
