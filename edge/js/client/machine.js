@@ -7,7 +7,7 @@ import { joinedPatch } from './joins.js';
 import { byType, isDenied, Ledger, MAX_IDS } from './ledger.js';
 import { awaitedBy, mayMerge } from './order.js';
 import { FIRST_PIECE, takeHave } from './parts.js';
-import { hasFailed, isDone, keyOf, lacksVerdict, runOf, UNSENT } from './queue.js';
+import { hasFailed, keyOf, lacksVerdict, runOf, UNSENT } from './queue.js';
 import { backoffOf } from './settings.js';
 import { BATCH_TIME, expire, sendNext } from './upload.js';
 import { blame, takeVerdicts } from './verdicts.js';
@@ -410,9 +410,11 @@ export class Machine {
     const { ledger, now, settings } = this;
     /** @param {Write} write */
     const ageOf = (write) => Math.abs(now.wall - write.lastTry);
+    // Found once, because an entity that is being edited has thousands of writes.
+    const busy = new Set(ledger.queue.open().map(keyOf));
     /** @param {Write} it */
     const isOld = (it) =>
-      it.status === 'safe' && !it.conflict && ageOf(it) > settings.keepSynced && ledger.queue.of(it).every(isDone);
+      it.status === 'safe' && !it.conflict && ageOf(it) > settings.keepSynced && !busy.has(keyOf(it));
     for (const write of ledger.queue.all()) {
       if (write.status === 'applied' && ageOf(write) > RESEND_UNSAFE_AFTER) session.verified.delete(write);
       if (write.status !== 'safe') continue;
