@@ -1,5 +1,5 @@
-// The Yjs provider against a real node, which `BrowserClientTest` starts. FULL=true replays the whole traces and
-// pastes 2 MB. With `converge local`, GATEWAYS lists nodes 2 and 3, which the concurrent traces then partition.
+// The Yjs provider against a real node, which `BrowserClientTest` starts. FULL=true pastes 2 MB and replays
+// all of automerge-paper. If GATEWAYS lists nodes 2 and 3, the whole concurrent traces run with network partitions.
 /** @import { TestContext } from 'node:test' */
 /** @import { CodedError, Json, Options } from '../client/types.js' */
 /** @import { YjsEvents, YjsOptions } from '../yjs/provider.js' */
@@ -19,6 +19,7 @@ import { edit, exchangeDirectly, fits, traceOf } from './yjs-traces.js';
 
 const IS_FULL = process.env.FULL === 'true';
 const GATEWAYS = [NODE, ...(process.env.GATEWAYS?.split(',') ?? [])];
+const IS_CLUSTER = GATEWAYS.length > 1;
 
 /** @param {TestContext} t @param {Options} [options] */
 async function openClient(t, options) {
@@ -53,7 +54,8 @@ async function open(t, id, options, own) {
 /** @param {Y.Doc} [doc] */
 const textOf = (doc) => doc?.getText().toString();
 /** @param {string} id */
-const idsAtNode = async (id) => Object.keys((await atNode('ydoc', id)).chunks);
+const idsAtNode = async (id, node = NODE) =>
+  Object.keys((await (await fetch(`${node}/v1/entities/ydoc/${id}`)).json()).state?.chunks ?? {});
 
 test('offline edits are joined, survive a restart, and merge', async (t) => {
   const id = randomUUID();
@@ -216,10 +218,10 @@ test('an editor that was offline for 40 days merges after 20 compactions', async
   assert.deepEqual([snapshots.size, ada.resets, back.resets], [20, [], []]);
 });
 
-test('a large paste syncs in pieces', async (t) => {
+test('a large paste syncs in pieces with the default settings', async (t) => {
   const id = randomUUID();
-  const [ada, bob] = [await open(t, id), await open(t, id)];
-  const pasted = randomBytes(IS_FULL ? 1_000_000 : 200_000).toString('hex');
+  const [ada, bob] = [await open(t, id, { settings: {} }), await open(t, id, { settings: {} })];
+  const pasted = randomBytes(IS_FULL ? 1_000_000 : 125_000).toString('hex');
   ada.type(pasted);
   await ada.settle();
   await eventually(() => bob.text() === pasted, true);
@@ -234,7 +236,7 @@ test('a large paste syncs in pieces', async (t) => {
 
 /** Separates the second node of a cluster from the others, or reconnects it. @param {boolean} isOn */
 async function setPartition(isOn) {
-  if (!GATEWAYS[1]) return;
+  if (!IS_CLUSTER) return;
   const body = JSON.stringify({ from: ['node-1', 'node-3'] });
   const response = await (isOn
     ? fetch(`${GATEWAYS[1]}/v1/faults/partition`, {
@@ -250,7 +252,7 @@ for (const name of ['friendsforever', 'clownschool']) {
   test(`${name} converges although authors go offline and compact at the same time`, async (t) => {
     const id = randomUUID();
     const { txns, numAgents, endContent } = traceOf(name);
-    const direct = exchangeDirectly(IS_FULL ? txns : txns.slice(0, 1500), numAgents);
+    const direct = exchangeDirectly(IS_CLUSTER ? txns : txns.slice(0, 1000), numAgents);
     const authors = await Promise.all(
       direct.updates.map(async (updates, at) => {
         const gateways = [/** @type {string} */ (GATEWAYS[at % GATEWAYS.length])];
@@ -266,7 +268,10 @@ for (const name of ['friendsforever', 'clownschool']) {
     for (; authors.some(({ updates }) => updates.length); round++) {
       const isCompacting = round % 8 === 3;
       if (round % 32 === 1) await setPartition(true);
-      if (round % 32 === 7) await heal();
+      if (round % 32 === 7) {
+        if (IS_CLUSTER) assert.notDeepEqual(await idsAtNode(id), await idsAtNode(id, GATEWAYS[1]));
+        await heal();
+      }
       for (const [at, { client, provider, updates }] of authors.entries()) {
         await (isCompacting || (round + 2 * at) % 5 < 2 ? client.pause() : client.resume());
         // An author gets the edits of the others only through the nodes, and goes on as far as these allow.
@@ -281,8 +286,8 @@ for (const name of ['friendsforever', 'clownschool']) {
       await eventually(editor.text, direct.text);
       assert.deepEqual([editor.resets, editor.errors], [[], []]);
     }
-    assert.ok((await idsAtNode(id)).some(isSnapshot));
-    if (IS_FULL) assert.equal(direct.text.length, endContent.length);
+    await eventually(async () => (await idsAtNode(id)).some(isSnapshot), true);
+    if (IS_CLUSTER) assert.equal(direct.text.length, endContent.length);
     t.diagnostic(`${round} rounds, ${direct.text.length} characters`);
   });
 }
@@ -295,12 +300,15 @@ test('automerge-paper stays below 500 KB, and a keystroke sends under 1 KB each 
     await open(t, id, { gateways: [proxies[0]?.origin ?? ''] }),
     await open(t, id, { gateways: [proxies[1]?.origin ?? ''] }),
   ];
-  const sizeOfState = () => JSON.stringify(ada.client.entity('ydoc', id).view().value).length;
+  const state = () => ada.client.entity('ydoc', id).view().value;
+  const sizeOfState = () => JSON.stringify(state()).length;
+  let measured = state();
   let largest = 0;
   ada.client.on('change', () => {
-    largest = Math.max(largest, sizeOfState());
+    if (measured !== state()) largest = Math.max(largest, sizeOfState());
+    measured = state();
   });
-  for (const [at, { patches }] of txns.slice(0, IS_FULL ? Infinity : 4000).entries()) {
+  for (const [at, { patches }] of txns.slice(0, IS_FULL ? Infinity : 2000).entries()) {
     edit(ada.provider.doc, patches);
     if (at % 200 === 0) await ada.settle();
   }

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { stringify } from '../client/json.js';
-import { chunksOf, commandsFor, isDue, ydoc } from '../yjs/chunks.js';
+import { chunksOf, commandsFor, completedBy, isDue, ydoc } from '../yjs/chunks.js';
 import { build } from '../yjs/documents.js';
 
 test('stored chunks stay readable', () => {
@@ -32,6 +32,12 @@ test('pieces fit into a write, and together have all bytes and all replaced ids'
       assert.equal(chunksOf(ydoc.empty, commands.slice(1)).size, 0);
     }
   }
+});
+
+test('a chunk is complete while some pieces are confirmed and the others are pending', () => {
+  const state = { chunks: { a: ['AAAA'], b: ['BBBB', null], c: [null, null] } };
+  const commands = ['b', 'c'].map((id) => ({ command: 'add', id, piece: 1, pieces: 2, bytes: 'CCCC' }));
+  assert.deepEqual([...completedBy(state, commands)], [['b', 'BBBBCCCC']]);
 });
 
 test('one author compacts at the threshold, and all with an update at twice the threshold', () => {

@@ -112,9 +112,18 @@ export function chunksOf(state, commands = []) {
 }
 
 /**
+ * Returns the chunks that some commands add or complete.
+ * @param {{ chunks: Record<string, (string | null)[]> }} state @param {Command[]} commands
+ */
+export function completedBy({ chunks }, commands) {
+  const begun = commands.flatMap(({ id }) => (Object.hasOwn(chunks, id) ? [[id, chunks[id]]] : []));
+  return chunksOf({ chunks: Object.fromEntries(begun) }, commands);
+}
+
+/**
  * Tells whether it is an author's turn to compact: the chunks besides the largest snapshot exceed a threshold, and its
  * chunk crossed it. That author may have left, so at twice the threshold it is the turn of all who have an update.
- * @param {Chunks} chunks @param {string} author
+ * @param {Iterable<[string, string]>} chunks @param {string} author
  */
 export function isDue(chunks, author) {
   const sizes = [...chunks].map(([id, bytes]) => ({ id, size: id.length + bytes.length }));

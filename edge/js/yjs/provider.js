@@ -8,7 +8,7 @@ import { demand, demandNoMore, failure, guarded } from '../client/errors.js';
 import { isWithheld } from '../client/ledger.js';
 import { hasFailed, isOnTop, keyOf } from '../client/queue.js';
 import { randomName, tabs } from '../client/tab.js';
-import { chunksOf, commandsFor, encode, isDue, isSnapshot, newId, ydoc } from './chunks.js';
+import { chunksOf, commandsFor, completedBy, encode, isDue, isSnapshot, newId, ydoc } from './chunks.js';
 import { apply, build, exceeds, partsOf } from './documents.js';
 import { share } from './presence.js';
 
@@ -44,8 +44,12 @@ export class YjsProvider {
   #isInitialStored = false;
   /** @type {Set<string>} the chunks that the document has, or that were skipped */
   #applied = new Set();
-  /** @type {string[]} the chunks whose disappearance may mean that content was removed */
-  #relied = [];
+  /** @type {unknown} the confirmed state at the last refresh */
+  #state;
+  /** @type {Chunks} the complete chunks of that state */
+  #confirmed = new Map();
+  /** @type {{ confirmed: Chunks, sent: string[] }} the chunks whose disappearance may mean that content was removed */
+  #relied = { confirmed: this.#confirmed, sent: [] };
   /** @type {Set<string>} */
   #skipped = new Set();
   /** @type {Set<{ name: string, listener(detail: Json): void }>} */
@@ -201,26 +205,36 @@ export class YjsProvider {
     const writes = mirror.queue.of(name);
     const onTop = writes.filter(isOnTop);
     const state = this.#entity.view().value;
-    const chunks = chunksOf(state, updatesOf(onTop));
-    const isDamaged = !this.#applyNew(chunks);
+    // A keystroke causes several refreshes. Only the one that brings a state goes through all chunks.
+    const isNew = state !== this.#state;
+    if (isNew) this.#confirmed = chunksOf(state);
+    this.#state = state;
+    const confirmed = this.#confirmed;
+    const pending = completedBy(state, updatesOf(onTop));
+    const isDamaged = !this.#applyNew(isNew ? [...confirmed, ...pending] : pending, onTop);
 
     const failed = writes.filter(hasFailed);
     // A state that is being loaded again says nothing about what the nodes have.
     if (this.isLoaded || isWithheld(mirror.states.get(keyOf(name))) || status.isSignedOut) {
-      this.#isInDoubt ||= this.#relied.some((id) => !chunks.has(id));
+      const { confirmed: earlier, sent } = this.#relied;
+      const relied = earlier === confirmed ? sent : [...earlier.keys(), ...sent];
+      this.#isInDoubt ||= relied.some((id) => !confirmed.has(id) && !pending.has(id));
       // An unsent write disappears when it is joined with the next.
       const unsent = new Set(onTop.filter((it) => it.status === 'pending' && !it.rule).map((it) => it.command.id));
-      this.#relied = [...chunks.keys()].filter((id) => !unsent.has(id));
+      this.#relied = { confirmed, sent: [...pending.keys()].filter((id) => !unsent.has(id)) };
     }
     if (isDamaged || this.#isInDoubt || updatesOf(failed).some(({ id }) => this.#applied.has(id))) this.#verify();
 
     // A failed snapshot has no edits that the user could want back.
     for (const write of failed) if (isSnapshot(write.command.id ?? '')) this.#client.drop(write).catch(() => {});
-    if (this.#mayCompact) this.#compactIfDue(chunks, onTop);
+    if (isNew && this.#mayCompact) this.#compactIfDue();
   }
 
-  /** Applies the chunks that the document lacks, and tells whether that succeeded. @param {Chunks} chunks */
-  #applyNew(chunks) {
+  /**
+   * Applies the chunks that the document lacks, and tells whether that succeeded.
+   * @param {Iterable<[string, string]>} chunks @param {Write[]} onTop
+   */
+  #applyNew(chunks, onTop) {
     const parts = [];
     for (const [id, chunk] of chunks) {
       if (this.#applied.has(id)) continue;
@@ -236,7 +250,7 @@ export class YjsProvider {
       return true;
     } catch (error) {
       // Only a scratch document tells a bad chunk from an exception of the application's observers.
-      const isChunkBad = [...build(chunks).failed.keys()].some((id) => !this.#skipped.has(id));
+      const isChunkBad = [...build(this.#chunks(onTop)).failed.keys()].some((id) => !this.#skipped.has(id));
       if (!isChunkBad) this.#report(error);
       return !isChunkBad;
     }
@@ -265,12 +279,9 @@ export class YjsProvider {
     this.#emit('reset', { doc: this.#doc, rejected, writes: writes.filter(isUpdate).filter(hasFailed) });
   }
 
-  /** @param {Chunks} chunks @param {Write[]} onTop */
-  #compactIfDue(chunks, onTop) {
-    if (!onTop.every(isUpdate)) return;
-    const confirmed = new Map(chunks);
-    for (const id of [...this.#skipped, ...onTop.map(({ command }) => command.id)]) confirmed.delete(id);
-    if (!isDue(confirmed, this.#author) || !this.#writes().filter(isOnTop).every(isUpdate)) return;
+  #compactIfDue() {
+    const readable = [...this.#confirmed].filter(([id]) => !this.#skipped.has(id));
+    if (!isDue(readable, this.#author) || !this.#writes().filter(isOnTop).every(isUpdate)) return;
     this.#mayCompact = false;
     this.compact().catch((error) => this.#report(error));
   }

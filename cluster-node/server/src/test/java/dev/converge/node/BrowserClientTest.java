@@ -9,12 +9,15 @@ import dev.converge.node.cli.local.FreePorts;
 import dev.converge.node.config.AccessConfig;
 import dev.converge.node.config.AccessConfig.Exposed;
 import dev.converge.node.config.AccessConfig.WithoutToken;
+import dev.converge.node.config.DatabaseConfig;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.DocumentTypeConfig;
 import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.config.NodeConfig.OnCreateCreate;
 import dev.converge.node.config.NodeConfig.OnDeleteUpdate;
 import dev.converge.node.config.NodeConfig.Resolver;
+import dev.converge.node.lifecycle.ClockedCluster;
+import dev.converge.node.lifecycle.TestClock;
 import dev.converge.node.security.access.Principal;
 import dev.converge.node.security.access.Role;
 import dev.converge.node.security.access.Scopes;
@@ -23,6 +26,7 @@ import dev.converge.node.security.jwt.Issuer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -40,13 +44,16 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("integration")
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 class BrowserClientTest {
+  private static final String SCRIPTS = "../../edge/js/test/";
+  private static final Duration LIMIT = Duration.ofMinutes(8);
+
   @TempDir private Path folder;
 
   @Test
   void the_client_passes_all_vectors_and_its_unit_tests() throws Exception {
     assumeNpmPackages();
     List<String> scripts;
-    try (Stream<Path> files = Files.list(Path.of("../../edge/js/test"))) {
+    try (Stream<Path> files = Files.list(Path.of(SCRIPTS))) {
       scripts =
           files
               .map(file -> file.getFileName().toString())
@@ -94,13 +101,43 @@ class BrowserClientTest {
                 "JWT_OF_EVE_FOR_NORTH", issuer.sign(narrow),
                 "JWT_OF_MAX", issuer.token("max", "write")),
             "acceptance.js");
-        run(
-            Map.of(
-                "CONVERGE_URL", "http://" + config.http(),
-                "CONTROL_URL", node.controlUrl(),
-                "FULL", String.valueOf(Boolean.getBoolean("tests.full"))),
-            "yjs-acceptance.js");
       }
+    }
+  }
+
+  @Test
+  @Timeout(value = 25, unit = TimeUnit.MINUTES)
+  void the_yjs_provider_passes_its_acceptance_suite() throws Exception {
+    assumeNpmPackages();
+    NodeConfig config = withUsers(folder);
+    boolean isFull = Boolean.getBoolean("tests.full");
+    try (RestorableNode node = new RestorableNode(config)) {
+      run(
+          isFull ? Duration.ofMinutes(20) : LIMIT,
+          Map.of(
+              "CONVERGE_URL", "http://" + config.http(),
+              "CONTROL_URL", node.controlUrl(),
+              "FULL", String.valueOf(isFull)),
+          SCRIPTS + "yjs-acceptance.js");
+    }
+  }
+
+  @Test
+  @Tag("full")
+  void yjs_documents_converge_under_network_partitions() throws Exception {
+    assumeNpmPackages();
+    try (ClockedCluster cluster =
+        new ClockedCluster(folder, 3, TestClock.inThePast(), () -> DatabaseConfig.DEFAULT)) {
+      cluster.start(ClockedCluster.Deployment.BUILT_IN, 0, 1, 2);
+      run(
+          LIMIT,
+          Map.of(
+              "CONVERGE_URL",
+              cluster.uri(0, "").toString(),
+              "GATEWAYS",
+              cluster.uri(1, "") + "," + cluster.uri(2, "")),
+          "--test-name-pattern=converges",
+          SCRIPTS + "yjs-acceptance.js");
     }
   }
 
@@ -167,17 +204,20 @@ class BrowserClientTest {
   }
 
   private void run(Map<String, String> environment, String script) throws Exception {
+    run(LIMIT, environment, SCRIPTS + script);
+  }
+
+  private void run(Duration limit, Map<String, String> environment, String... arguments)
+      throws Exception {
     Path log = folder.resolve("node.js.log");
     ProcessBuilder builder =
-        new ProcessBuilder(
-            "node",
-            "--experimental-websocket",
-            "--test-reporter=spec",
-            "../../edge/js/test/" + script);
+        new ProcessBuilder("node", "--experimental-websocket", "--test-reporter=spec");
+    builder.command().addAll(List.of(arguments));
     builder.environment().putAll(environment);
     Process process = builder.redirectErrorStream(true).redirectOutput(log.toFile()).start();
     try {
-      boolean passed = process.waitFor(8, TimeUnit.MINUTES) && process.exitValue() == 0;
+      boolean passed =
+          process.waitFor(limit.toSeconds(), TimeUnit.SECONDS) && process.exitValue() == 0;
       assertThat(passed).as("%s", Files.readString(log)).isTrue();
     } finally {
       process.descendants().forEach(ProcessHandle::destroyForcibly);
