@@ -296,7 +296,7 @@ export class EdgeClient {
     return new Promise((resolve, reject) => {
       const check = () => {
         const { phase, code = 'closed', error = '' } = this.#tab.status;
-        const now = mirror.queue.of(write).find(({ seq }) => seq >= write.seq);
+        const now = mirror.queue.of(write, write.seq)[0];
         if (now && !lacksVerdict(now)) resolve(decisiveOf(mirror.queue.partsOf(now)) ?? now);
         else if (phase === 'stopped') reject(failure(code, error));
         else if (!now && mirror.seq >= write.seq) reject(failure('not-queued', 'the write is not in the queue'));
@@ -432,6 +432,7 @@ export class EdgeClient {
   }
 
   async close() {
+    this.#tab.store.beforeClose?.();
     await Promise.allSettled([this.#tab.writer.saved]);
     this.#tab.close('the client is closed');
     await this.#tab.store.whenClosed;

@@ -139,7 +139,7 @@ export class Ledger {
 
   /** @param {Named} entity */
   isInUse(entity) {
-    return this.#watchers.has(keyOf(entity)) || !this.queue.of(entity).every(isDone);
+    return this.#watchers.has(keyOf(entity)) || !!this.queue.findLast(entity, (write) => !isDone(write));
   }
 
   /** Makes sure that the states of an entity come. @param {Named} entity @param {boolean} pins until `leave` */

@@ -92,7 +92,7 @@ export class Machine {
   /** Takes over a write that a tab has stored. @param {Write} write */
   add(write) {
     const { ledger } = this;
-    const last = ledger.queue.of(write).at(-1);
+    const last = ledger.queue.findLast(write);
     ledger.need(write);
     ledger.queue.put(write);
     if (write.command.command === '~decide') {

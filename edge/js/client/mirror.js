@@ -8,6 +8,9 @@ import { commandOf, isEmptied, isOnTop, keyOf, Queue } from './queue.js';
 import { Table } from './table.js';
 import { NOTHING } from './tokens.js';
 
+/** From this number of writes on, replaying an entity's queue costs more than keeping the result. */
+const LONG_QUEUE = 16;
+
 /** Tells whether queries see an entity: it has been written, and is not deleted. @param {View} view @param {Confirmed} [known] */
 export const isRow = ({ pending, erased, value }, known) =>
   (pending > 0 || (!!known?.time && erased === undefined)) && value?.deleted !== true;
@@ -34,6 +37,8 @@ export class Mirror {
   #tables = new Map();
   /** @type {Map<string, View>} */
   #views = new Map();
+  /** @type {Map<string, { view: View, seq: number }>} the views of long queues, with the stored writes up to `seq` */
+  #folds = new Map();
   /** @type {Map<string, Write>} this tab's writes on their way to the database, by name */
   #unsaved = new Map();
   /** @type {Map<number, Change>} changes that overtook those of another tab */
@@ -60,6 +65,7 @@ export class Mirror {
     for (const [name, { seq }] of this.#unsaved) if (seq && seq <= head.seq) this.#unsaved.delete(name);
     this.states = new Map(states.map((state) => [keyOf(state), state]));
     this.#views.clear();
+    this.#folds.clear();
     for (const [type, table] of this.#tables) table.stale = new Set([...table.rows.keys(), ...this.ids(type)]);
     this.lazy?.reset();
     for (const type of this.models.keys()) this.onChange(type);
@@ -96,7 +102,9 @@ export class Mirror {
       const old = this.queue.get(seq);
       if (!old) continue;
       write ? this.queue.put(write) : this.queue.remove(old);
-      this.#touch(old, isOnTop(old) !== (!!write && isOnTop(write)));
+      const isViewStale = isOnTop(old) !== (!!write && isOnTop(write));
+      if (isViewStale) this.#folds.delete(keyOf(old));
+      this.#touch(old, isViewStale);
     }
     for (const [key, state] of states ?? []) if (!this.lazy?.skips(key, state)) this.put(key, state);
   }
@@ -112,6 +120,7 @@ export class Mirror {
   put(key, state) {
     const entity = state ?? this.states.get(key);
     state ? this.states.set(key, state) : this.states.delete(key);
+    this.#folds.delete(key);
     if (entity) this.#touch(entity);
   }
 
@@ -172,17 +181,26 @@ export class Mirror {
     const key = keyOf({ type, id });
     let view = this.#views.get(key);
     if (view) return view;
-    view = this.confirmedView({ type, id }, this.states.get(key));
-    for (const write of [...this.queue.of(view), ...this.#unsaved.values()]) {
+    const fold = this.#folds.get(key);
+    view = fold?.view ?? this.confirmedView({ type, id }, this.states.get(key));
+    view = this.#replay(view, this.queue.of(view, fold && fold.seq + 1));
+    if (view.pending >= LONG_QUEUE) this.#folds.set(key, { view, seq: this.seq });
+    view = this.#replay(view, this.#unsaved.values());
+    this.#views.set(key, frozen(view));
+    return view;
+  }
+
+  /** @param {View} view @param {Iterable<Write>} writes */
+  #replay(view, writes) {
+    for (const write of writes) {
       try {
-        if (write.id === id && write.type === type && isOnTop(write) && !isEmptied(write))
+        if (write.id === view.id && write.type === view.type && isOnTop(write) && !isEmptied(write))
           view = this.#predict(view, commandOf(write));
       } catch {
-        view.isFinal &&= false;
-        view.pending++; // it does not fit the new state; the gateway's verdict will tell
+        // It does not fit the new state; the gateway's verdict will tell.
+        view = { ...view, pending: view.pending + 1, ...(view.isFinal && { isFinal: false }) };
       }
     }
-    this.#views.set(key, frozen(view));
     return view;
   }
 

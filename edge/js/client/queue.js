@@ -1,4 +1,5 @@
 /** @import { Command, Moment, Named, Session, Write } from './types.js' */
+import { bisect } from './query.js';
 import { covers } from './tokens.js';
 
 /** @satisfies {Partial<Write>} */
@@ -54,25 +55,30 @@ export function resend(session, write) {
   session.lacking.add(write);
 }
 
+/** Returns the number of writes before a sequence number. @param {Write[]} writes @param {number} seq */
+const indexOf = (writes, seq) => bisect(writes, (it) => it.seq < seq);
+
 /** Writes in their order, all and by entity. */
 export class Queue {
   /** @type {Map<number, Write>} */
   #all = new Map();
-  /** @type {Map<string, Map<number, Write>>} */
+  /** @type {Map<string, Write[]>} */
   #byEntity = new Map();
 
   /** @param {Write} write */
   put(write) {
     const key = keyOf(write);
+    const same = this.#byEntity.get(key);
+    if (same) same.splice(indexOf(same, write.seq), +this.#all.has(write.seq), write);
+    else this.#byEntity.set(key, [write]);
     this.#all.set(write.seq, write);
-    this.#byEntity.set(key, (this.#byEntity.get(key) ?? new Map()).set(write.seq, write));
   }
 
   /** @param {Write} write */
   remove(write) {
-    const same = this.#byEntity.get(keyOf(write));
-    this.#all.delete(write.seq);
-    if (same?.delete(write.seq) && !same.size) this.#byEntity.delete(keyOf(write));
+    const same = this.#same(write);
+    if (this.#all.delete(write.seq)) same.splice(indexOf(same, write.seq), 1);
+    if (!same.length) this.#byEntity.delete(keyOf(write));
   }
 
   /** @param {number} seq */
@@ -81,13 +87,30 @@ export class Queue {
   }
 
   /** @param {Named} entity */
-  of(entity) {
-    return [...(this.#byEntity.get(keyOf(entity))?.values() ?? [])];
+  #same(entity) {
+    return this.#byEntity.get(keyOf(entity)) ?? [];
+  }
+
+  /** Returns the writes to an entity, from a sequence number on. @param {Named} entity */
+  of(entity, from = 0) {
+    const same = this.#same(entity);
+    return same.slice(indexOf(same, from));
+  }
+
+  /** Yields the earlier writes to a write's entity, latest first. @param {Write} write */
+  *before(write) {
+    const same = this.#same(write);
+    for (let at = indexOf(same, write.seq); at--; ) yield/** @type {Write} */ (same[at]);
   }
 
   /** Returns the first write to an entity that passes a test. @param {Named} entity @param {(write: Write) => boolean} test */
   find(entity, test) {
-    for (const write of this.#byEntity.get(keyOf(entity))?.values() ?? []) if (test(write)) return write;
+    return this.#same(entity).find(test);
+  }
+
+  /** Returns the last such write. @param {Named} entity @param {(write: Write) => boolean} test */
+  findLast(entity, test = () => true) {
+    return this.#same(entity).findLast(test);
   }
 
   /** Returns the parts of a write's batch, or else the write. An older client may have removed parts. @param {Write} write */

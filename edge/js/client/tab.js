@@ -81,7 +81,9 @@ export class Tab extends Emitter {
   /** @param {string} device the name for a new database */
   async start(device) {
     await this.store.open(device, this.options.user, (event) =>
-      event?.newVersion === null ? this.signedOut() : this.close('the database was deleted or upgraded'),
+      event?.newVersion === null
+        ? this.signedOut()
+        : this.close(event?.reason ?? 'the database was deleted or upgraded'),
     );
     if (this.#election.name) {
       this.#channel = new (this.options.BroadcastChannel ?? BroadcastChannel)(this.#election.name);
@@ -260,8 +262,11 @@ export class Tab extends Emitter {
     if (message.kind === 'commit') {
       mirror.take(message.revision, message.change);
       leader?.step();
+      this.emit('commit', message);
       // A tab may die between its commit and its broadcast.
       if (mirror.hasGap) setTimeout(() => mirror.revision < message.revision && this.load().catch(() => {}), GAP_TIME);
+    } else if (message.kind === 'contents') {
+      mirror.reset(message.contents);
     } else if (message.kind === 'elected') {
       for (const { watcher, entity } of this.held.values()) this.#tellWatcher(watcher, entity);
       for (const { call } of this.#calls.values()) this.#post(call);
@@ -276,7 +281,8 @@ export class Tab extends Emitter {
       const value = await /** @type {Json} */ (leader.calls)[message.method](...message.args);
       if (message.id && !leader.isStopped) this.#post({ kind: 'result', id: message.id, value });
     } else if (message.kind === 'result') {
-      this.#calls.get(message.id)?.resolve(message.value);
+      const call = this.#calls.get(message.id);
+      message.code ? call?.reject(failure(message.code, message.error ?? '')) : call?.resolve(message.value);
       this.#calls.delete(message.id);
     } else if (message.kind === 'event') {
       if (message.name === 'status') {

@@ -27,6 +27,7 @@ export type Code =
   | 'revoked'
   | 'upgrade-required'
   | 'wrong-user'
+  | 'hub-unreachable'
   // The client and its database.
   | 'paused'
   | 'closed'
@@ -51,6 +52,7 @@ export type Code =
   | 'too-large'
   | 'waiting'
   | 'not-queued'
+  | 'outcome-unknown'
   // A file.
   | 'file-missing'
   | 'wrong-hash'
@@ -323,6 +325,8 @@ export interface Write extends Named {
    * application gave.
    */
   batch?: { index: number; size: number };
+  /** On a hub, identifies the terminal's write from which this one was made. */
+  via?: string;
 }
 
 export interface Confirmed extends Named {
@@ -390,6 +394,8 @@ export interface Change {
   files?: Map<string, Json>;
   /** The keys of entities whose states have left the device. Their files are deleted too, except unsent ones. */
   purged?: string[];
+  /** Set by the store of a terminal: the added writes that the hub has rejected, while it stored the others. */
+  rejected?: Map<Write, Error>;
 }
 
 export interface Head {
@@ -410,7 +416,10 @@ export interface Contents {
   states: Confirmed[];
 }
 
-/** Closes a client whose database is gone. As in `IDBVersionChangeEvent`, a `newVersion` of null means a deletion. */
+/**
+ * Closes a client whose database is gone. As in `IDBVersionChangeEvent`, a `newVersion` of null means a deletion.
+ * `reason` replaces the default message.
+ */
 export type OnClose = (event?: Json) => void;
 
 /** A device's database. */
@@ -434,6 +443,8 @@ export interface Storage {
   commit(change: Change, term?: string): Promise<number>;
   /** Deletes all contents and returns the writes that were not `safe`. Without `force`, rejects if there are any. */
   wipe(force: boolean): Promise<Write[]>;
+  /** Called before the client waits for its last writes, so that the store can give up on an unreachable hub. */
+  beforeClose?(): void;
   close(): void;
   /** Set by `close` if the client has to wait until the database is free. Never rejects. */
   whenClosed?: Promise<void>;
@@ -606,15 +617,18 @@ export interface TabEvents extends Events {
   staged: Named;
   /** There are files for the leader to transfer. */
   files: undefined;
+  /** The mirror has taken a transaction. */
+  commit: { revision: number; change: Change };
 }
 
 export type TabMessage =
   | { kind: 'commit'; revision: number; change: Change }
+  | { kind: 'contents'; contents: Contents }
   | { kind: 'elected' | 'opened' }
   | { kind: 'failed'; code?: Code; error: string }
   | { kind: 'unwatch'; watcher: string }
   | { kind: 'call'; id: string; method: string; args: Json[] }
-  | { kind: 'result'; id: string; value?: Json }
+  | { kind: 'result'; id: string; value?: Json; code?: Code; error?: string }
   | { kind: 'event'; name: keyof TabEvents; detail: Json };
 
 /** Consecutive elements of one author of a text or a list, between which nothing was inserted. */

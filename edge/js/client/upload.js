@@ -140,10 +140,9 @@ function madeOn({ ledger }, session, write) {
   const groupOf = offers(session, 'runs') ? runOf : (/** @type {Write} */ it) => it.name;
   /** @type {Map<string, Write>} */
   const earlier = new Map();
-  for (const other of ledger.queue.of(write).reverse()) {
+  for (const other of ledger.queue.before(write)) {
     const named = earlier.get(groupOf(other));
-    if (other.seq >= write.seq || (named && numberOf(named) > numberOf(other)) || !isBeyond(other, write.seen))
-      continue;
+    if ((named && numberOf(named) > numberOf(other)) || !isBeyond(other, write.seen)) continue;
     earlier.set(groupOf(other), other);
     // That one names those before it, unless its token covers more, as after a reset.
     if (session.flying.has(other) && covers(write.seen, other.seen)) break;

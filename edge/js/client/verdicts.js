@@ -7,7 +7,8 @@ import { covers, NOTHING } from './tokens.js';
 
 /** @param {Machine} machine @param {Session} session @param {Frame} frame */
 export function takeVerdicts(machine, session, { batch, run, items, safe = [] }) {
-  const open = new Map([...machine.ledger.queue.open(), ...session.flying.keys()].map((write) => [write.name, write]));
+  const applied = machine.ledger.queue.all().filter((write) => write.status === 'applied');
+  const open = new Map([...applied, ...session.flying.keys()].map((write) => [write.name, write]));
   /** @param {string | number} name */
   const find = (name) => open.get(typeof name === 'number' ? `${run}.${name}` : name);
   if (items[0]) {

@@ -1,6 +1,6 @@
 /** @import { Tab } from './tab.js' */
 /** @import { Change, Command, Json, Model, Named, View, Write } from './types.js' */
-/** @typedef {{ entity: Named & Pick<Write, 'needs' | 'priority'>, command: Command, files?: Change['files'], seen?: string }} Draft */
+/** @typedef {{ entity: Named & Pick<Write, 'needs' | 'priority'>, command: Command, files?: Change['files'], seen?: string, via?: string }} Draft */
 import { demand, storageFailure } from './errors.js';
 import { plain, stringify, utf8 } from './json.js';
 import { moment } from './leader.js';
@@ -35,6 +35,8 @@ export class Writer {
   #files = [];
   /** @type {Map<string, Write>} the last write to each entity, until it is stored */
   #unsaved = new Map();
+  /** @type {WeakMap<Write, Error>} the writes that a hub has left out of their transaction */
+  #rejected = new WeakMap();
   #tab;
 
   /** @param {Tab} tab */
@@ -70,7 +72,10 @@ export class Writer {
       this.#files.push(...files);
       this.#added.push(...writes);
     }
-    const stored = this.saved.then(() => /** @type {Write} */ (checked[0]?.last));
+    const stored = this.saved.then(() => {
+      for (const write of checked[0]?.writes ?? []) if (this.#rejected.has(write)) throw this.#rejected.get(write);
+      return /** @type {Write} */ (checked[0]?.last);
+    });
     // A controlled input of React loses its caret unless it learns of its own write within the event. Queries must not
     // learn of a batch later than the watchers of its entities.
     if (size > 1 || this.#added.length <= EAGER_WRITES) tab.emitChanges();
@@ -79,7 +84,7 @@ export class Writer {
   }
 
   /** Returns the writes for a command and the view after it, or throws. @param {Draft} draft @param {Write['batch'] | false} batch */
-  #check({ entity: { type, id, needs, priority: chosen }, command: given, files, seen }, batch) {
+  #check({ entity: { type, id, needs, priority: chosen }, command: given, files, seen, via }, batch) {
     const { mirror, self, options } = this.#tab;
     const entity = { type, id };
     demand(!/^\.\.?$|\ufffd/.test(id), "cannot write to an id that is '.' or '..' or has U+FFFD");
@@ -87,7 +92,7 @@ export class Writer {
     const model = mirror.model(type);
     const before = mirror.view(entity);
     const priority = chosen ?? Object.entries(options.priorities ?? {}).find(([name]) => name === type)?.[1];
-    const handling = { ...(needs && { needs }), ...(priority && { priority }) };
+    const handling = { ...(needs && { needs }), ...(priority && { priority }), ...(via && { via }) };
     const made = { ...entity, seen: seen ?? before.seen, version: model.version ?? 1, ...handling };
     // A part is stored as it is sent, so that no gateway runs it alone if an older client sends it.
     const sent = batch ? { command: '~batch', i: batch.index, of: batch.size, c: command } : command;
@@ -111,7 +116,7 @@ export class Writer {
   #creationOf(write, { pending, seen, value }) {
     const { command } = commandOf(write);
     const last = pending
-      ? (this.#unsaved.get(keyOf(write)) ?? this.#tab.mirror.queue.of(write).findLast(isOnTop))
+      ? (this.#unsaved.get(keyOf(write)) ?? this.#tab.mirror.queue.findLast(write, isOnTop))
       : undefined;
     const isMissing = value.deleted || (seen === NOTHING && !last?.creation);
     if (isMissing) return command !== 'delete' && write.name;
@@ -121,7 +126,13 @@ export class Writer {
   async #save() {
     const [added, files] = [this.#added.splice(0), new Map(this.#files.splice(0))];
     try {
-      await this.#tab.commit(files.size ? { added, files } : { added });
+      /** @type {Change} */
+      const change = files.size ? { added, files } : { added };
+      await this.#tab.commit(change);
+      for (const [write, error] of change.rejected ?? []) {
+        this.#rejected.set(write, error);
+        this.#tab.mirror.unstage(write);
+      }
     } catch (error) {
       for (const write of added) this.#tab.mirror.unstage(write);
       throw storageFailure(error);

@@ -62,6 +62,7 @@ test('each entry point is packed with its imports, and only the bindings need th
   assert.deepEqual(needed, {
     './codemirror': ['@codemirror/state', '@codemirror/view'],
     './expo': ['expo-crypto', 'expo-network', 'expo-sqlite', 'fflate', 'react-native'],
+    './hub': ['ws'],
     './react': ['react'],
     './yjs': ['y-protocols/awareness', 'yjs'],
   });

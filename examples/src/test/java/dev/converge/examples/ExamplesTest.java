@@ -23,6 +23,7 @@ class ExamplesTest {
           "replicated-counter",
           "take-over",
           "edge-telemetry",
+          "tills",
           "work-orders");
 
   @Test
@@ -45,6 +46,7 @@ class ExamplesTest {
             "replicated-counter",
             "shopping-cart-orset",
             "take-over",
+            "tills",
             "work-orders");
     for (ExampleMain example : examples) {
       CommandLine line = new CommandLine(example);

@@ -42,7 +42,8 @@ public final class InChromium {
     }
   }
 
-  private static Optional<Path> chromium() {
+  /** Returns the browser on the PATH. */
+  public static Optional<Path> chromium() {
     String path = System.getenv().getOrDefault("PATH", "");
     return Stream.of("chromium", "chromium-browser", "google-chrome", "chrome")
         .flatMap(

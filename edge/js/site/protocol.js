@@ -1,0 +1,32 @@
+// The messages between a hub and its terminals: JSON objects in WebSocket text frames. `edge/FORMATS.md` specifies them.
+/** @import { Change, Json } from '../client/types.js' */
+
+export { fromText as decode, toText as encode } from '../sqlite/codec.js';
+
+export const PROTOCOL = 1;
+/** The most bytes in a terminal's message. */
+export const MAX_MESSAGE = 8 << 20;
+/** The most writes in one, which the hub checks without serving other terminals. */
+export const MAX_WRITES = 200;
+/** How long a hub remembers a terminal's last transaction, in milliseconds. */
+export const RECEIPT_TIME = 30 * 86_400_000;
+/** A link is dead after so many heartbeat intervals of silence. */
+export const MISSED_BEATS = 3;
+
+/** @param {{ revision: number, change: Change }} commit */
+export const commitMessage = ({ revision, change: { added, writes, states, progress } }) => ({
+  kind: 'commit',
+  revision,
+  added,
+  writes: writes && [...writes],
+  states: states && [...states],
+  progress,
+});
+
+/** @param {Json} message @returns {Change} */
+export const changeOf = ({ added, writes, states, progress }) => ({
+  added,
+  writes: new Map(writes),
+  states: new Map(states),
+  progress,
+});

@@ -1,0 +1,71 @@
+package dev.converge.examples.tills;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.converge.examples.web.InChromium;
+import dev.converge.node.cli.local.FreePorts;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
+
+@Tag("integration")
+@Tag("full")
+@Timeout(value = 10, unit = TimeUnit.MINUTES)
+class TillsTest {
+  @Test
+  void twoTillsShareOrdersWithoutTheUplinkInChromium(@TempDir Path directory) throws Exception {
+    assumeTrue(
+        Files.isDirectory(Path.of("../node_modules/playwright-core")),
+        "needs Node.js, and 'npm ci' in the root of the repository");
+    assumeTrue(InChromium.chromium().isPresent(), "needs Chromium on the PATH");
+    // Compiles the addon of SQLite if npm was told not to.
+    assertPasses(new ProcessBuilder("node", "../edge/js/test/build-sqlite.js"), directory);
+    int port = FreePorts.row(3, new Random());
+    StringWriter out = new StringWriter();
+    CommandLine line =
+        new CommandLine(new Tills()).setOut(new PrintWriter(out)).setErr(new PrintWriter(out));
+    Thread example =
+        new Thread(() -> line.execute("--port=" + port, "--data=" + directory), "tills");
+    example.start();
+    try {
+      await()
+          .atMost(Duration.ofMinutes(3))
+          .untilAsserted(() -> assertThat(out.toString()).contains("Open http://"));
+      ProcessBuilder test = new ProcessBuilder("node", "--test-reporter=spec", "tills/test/e2e.js");
+      test.environment().put("APP_URL", "http://127.0.0.1:" + port);
+      test.environment().put("CONVERGE_URL", "http://127.0.0.1:" + (port + 1));
+      test.environment().put("CHROMIUM", InChromium.chromium().orElseThrow().toString());
+      assertPasses(test, directory);
+    } finally {
+      // The example ends with its hub.
+      ProcessHandle.current()
+          .children()
+          .filter(child -> child.info().commandLine().orElse("").contains(directory.toString()))
+          .forEach(ProcessHandle::destroy);
+      example.join();
+    }
+  }
+
+  private static void assertPasses(ProcessBuilder builder, Path directory) throws Exception {
+    Path log = directory.resolve("node.js.log");
+    Process process = builder.redirectErrorStream(true).redirectOutput(log.toFile()).start();
+    try {
+      boolean passed = process.waitFor(5, TimeUnit.MINUTES) && process.exitValue() == 0;
+      assertThat(passed).as("%s", Files.readString(log)).isTrue();
+    } finally {
+      process.descendants().forEach(ProcessHandle::destroyForcibly);
+      process.destroyForcibly();
+    }
+  }
+}

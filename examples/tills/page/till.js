@@ -1,0 +1,119 @@
+/** @import { Row } from '@converge/edge' */
+/** @typedef {{ till: number, items: string, cents: number, at: string, isServed: boolean }} Order */
+import { EdgeClient } from '@converge/edge';
+import { terminal } from '@converge/edge/terminal';
+
+const MENU = { Espresso: 240, Cappuccino: 360, Tea: 280, Lemonade: 320, Croissant: 260, 'Carrot cake': 420 };
+const till = new URLSearchParams(location.search).get('till') === '2' ? 2 : 1;
+/** @type {[string, number][]} */
+let basket = [];
+let isCharging = false;
+
+/** @param {string} selector @param {ParentNode} parent */
+const find = (selector, parent = document) => /** @type {HTMLButtonElement} */ (parent.querySelector(selector));
+/** @param {number} cents */
+const price = (cents) => (cents / 100).toLocaleString('en', { style: 'currency', currency: 'EUR' });
+const total = () => basket.reduce((sum, [, cents]) => sum + cents, 0);
+/** @param {Error} [error] */
+const report = (error) => find('#error').replaceChildren(error?.message ?? '');
+
+/** A terminal has no data of its own, so it opens only while it reaches the hub. @returns {Promise<EdgeClient>} */
+async function open() {
+  try {
+    const options = terminal(`ws://${location.host}`, { token: `demo-${till}` });
+    return await EdgeClient.open({ ...options, documents: ['order'] });
+  } catch (error) {
+    report(/** @type {Error} */ (error));
+    await new Promise((resolve) => setTimeout(resolve, 2000));
+    return open();
+  }
+}
+
+function itemsOf() {
+  const names = basket.map(([name]) => name);
+  return [...new Set(names)].map((name) => `${names.filter((it) => it === name).length} × ${name}`).join(', ');
+}
+
+function showBasket(next = basket) {
+  basket = next;
+  find('#basket').textContent = itemsOf() || 'Choose from the menu.';
+  find('#charge').textContent = basket.length ? `Charge ${price(total())}` : 'Charge';
+  find('#charge').disabled = find('#clear').disabled = isCharging || !basket.length;
+  find('#menu').inert = isCharging;
+}
+
+/** Keeps the basket until the hub has stored the order. */
+async function charge() {
+  const order = { till, items: itemsOf(), cents: total(), at: new Date(), isServed: false };
+  isCharging = true;
+  showBasket();
+  try {
+    await client.document('order', `harbour/${crypto.randomUUID()}`).replace(order);
+    basket = [];
+    report();
+  } catch (error) {
+    report(/** @type {Error} */ (error));
+  }
+  isCharging = false;
+  showBasket();
+}
+
+/** @param {Row<Order>} order */
+function rowOf({ id, pending, value: { fields } }) {
+  const row = document.importNode(/** @type {HTMLTemplateElement} */ (document.getElementById('order')).content, true);
+  const time = new Date(fields.at ?? 0).toLocaleTimeString('en', { timeStyle: 'short' });
+  find('.avatar', row).textContent = `T${fields.till}`;
+  find('.avatar', row).dataset.color = String(fields.till);
+  find('strong', row).textContent = fields.items ?? '';
+  find('small', row).textContent = `${price(fields.cents ?? 0)} · ${time}`;
+  find('.badge', row).textContent = pending ? 'On the hub' : 'At head office';
+  find('.badge', row).classList.toggle('synced', !pending);
+  Object.assign(find('button', row), {
+    textContent: fields.isServed ? 'Served' : 'Serve',
+    disabled: fields.isServed,
+    onclick: () =>
+      client
+        .document('order', id)
+        .patch({ isServed: true })
+        .then(() => report(), report),
+  });
+  return row;
+}
+
+/** @param {Row<Order>[]} orders */
+function showOrders(orders) {
+  const waiting = orders.filter(({ pending }) => pending).length;
+  const state = waiting ? `${waiting} of these waiting for the uplink.` : 'The head office has them all.';
+  find('#summary').textContent = orders.length ? state : 'No orders yet.';
+  find('#orders').replaceChildren(...orders.map(rowOf));
+}
+
+function showLink() {
+  const { code, phase } = client.status;
+  const isLost = code === 'hub-unreachable' || phase === 'stopped';
+  const state = isLost ? 'No hub' : code ? 'No uplink' : 'Online';
+  find('#link').textContent = find('#link').dataset.state = state;
+  Object.assign(find('#uplink'), {
+    textContent: code ? 'Restore the uplink' : 'Cut the uplink',
+    disabled: isLost,
+    onclick: () => fetch('/demo/uplink', { method: code ? 'PUT' : 'DELETE' }).catch(report),
+  });
+}
+
+find('#till').textContent = `Till ${till}`;
+const client = await open();
+report();
+for (const [name, cents] of Object.entries(MENU)) {
+  const button = Object.assign(document.createElement('button'), {
+    onclick: () => showBasket([...basket, [name, cents]]),
+  });
+  button.append(name, Object.assign(document.createElement('small'), { textContent: price(cents) }));
+  find('#menu').append(button);
+}
+find('#clear').onclick = () => showBasket([]);
+find('#charge').onclick = charge;
+client.watch({ type: 'order', orderBy: 'fields.at', descending: true, limit: 20 }, showOrders);
+client.on('status', showLink);
+client.on('refused', ({ why }) => report(new Error(`The head office refused a change: ${why}`)));
+showLink();
+showBasket();

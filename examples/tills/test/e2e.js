@@ -1,0 +1,53 @@
+// Runs two tills in Chromium. APP_URL and CONVERGE_URL name a demo without orders; TillsTest starts one. The screenshots
+// go to the directory SCREENSHOTS, by default examples/target/screenshots.
+/** @import { BrowserContextOptions, Page } from 'playwright-core' */
+import assert from 'node:assert/strict';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { newProfile, openPage } from '../../../edge/js/test/fixture.js';
+import { eventually, post } from '../../../edge/js/test/node.js';
+import { checkPage, press } from '../../web/steps.js';
+
+const APP = process.env.APP_URL ?? assert.fail('set APP_URL to the URL of a demo without orders');
+const SCREENSHOTS = process.env.SCREENSHOTS ?? join(import.meta.dirname, '../../target/screenshots');
+const PHONE = { viewport: { width: 390, height: 844 }, deviceScaleFactor: 2, isMobile: true, hasTouch: true };
+
+/** @param {number} till @param {BrowserContextOptions} options */
+const open = async (till, options) => openPage(await newProfile(options), `${APP}/?till=${till}`);
+
+/** @param {Page} page @param {string[]} items */
+async function sell(page, ...items) {
+  for (const name of items) await page.getByRole('button', { name }).click();
+  await page.getByRole('button', { name: 'Charge' }).click();
+  await page.getByText('Choose from the menu.').waitFor();
+}
+
+/** @param {Page} page */
+const badgesOf = (page) => page.locator('#orders .badge').allTextContents();
+const ordersAtNode = async () => (await post('/v1/entities/order')).ids.length;
+
+test('two tills share their orders while the uplink is cut, and the head office gets them afterwards', async () => {
+  const desktop = await open(1, { viewport: { width: 1280, height: 640 } });
+  const phone = await open(2, PHONE);
+  await sell(desktop, 'Espresso', 'Croissant');
+  await eventually(() => badgesOf(phone), ['At head office']);
+
+  await press(desktop, 'Cut the uplink');
+  await phone.getByText('No uplink').waitFor();
+  await press(phone, 'Serve');
+  await sell(phone, 'Cappuccino', 'Cappuccino', 'Carrot cake');
+  await sell(desktop, 'Tea');
+  await phone.reload();
+  for (const [name, page] of Object.entries({ desktop, phone })) {
+    await eventually(() => badgesOf(page), Array(3).fill('On the hub'));
+    await page.getByRole('button', { name: 'Served' }).waitFor();
+    await page.getByRole('button', { name: 'Lemonade' }).click();
+    await page.screenshot({ path: join(SCREENSHOTS, `tills-${name}.png`) });
+    await checkPage(page, 'main');
+  }
+  assert.equal(await ordersAtNode(), 1);
+
+  await press(phone, 'Restore the uplink');
+  for (const page of [desktop, phone]) await eventually(() => badgesOf(page), Array(3).fill('At head office'));
+  assert.equal(await ordersAtNode(), 3);
+});
