@@ -52,7 +52,7 @@ export class HubStore {
     for (const [id, state] of receipts)
       states.set(keyOf({ type: TYPE, id }), state && { type: TYPE, id, seen: NOTHING, time: 0, state });
     const revision = await this.#store.commit({ ...change, states }, term);
-    this.#seq += added.length;
+    this.#seq = Number(added.at(-1)?.seq);
     for (const [id, receipt] of receipts) receipt ? this.receipts.set(id, receipt) : this.receipts.delete(id);
     return revision;
   }

@@ -86,6 +86,7 @@ test(`after 14 days and ${KILLS} kills, every acknowledged write is applied once
   first.document('profile', foreign).watch(() => {});
   await eventually(() => first.document('profile', foreign).view().code, 'not-allowed');
   uplink.cut();
+  await eventually(() => first.status.phase, 'offline');
 
   /** @type {Map<string, string>} the entity of each acknowledged increment, by its field */
   const acknowledged = new Map();

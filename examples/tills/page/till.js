@@ -17,15 +17,16 @@ const total = () => basket.reduce((sum, [, cents]) => sum + cents, 0);
 /** @param {Error} [error] */
 const report = (error) => find('#error').replaceChildren(error?.message ?? '');
 
-/** A terminal has no data of its own, so it opens only while it reaches the hub. @returns {Promise<EdgeClient>} */
+/** A terminal has no data of its own, so it opens only while it reaches the hub. */
 async function open() {
-  try {
-    const options = terminal(`ws://${location.host}`, { token: `demo-${till}` });
-    return await EdgeClient.open({ ...options, documents: ['order'] });
-  } catch (error) {
-    report(/** @type {Error} */ (error));
-    await new Promise((resolve) => setTimeout(resolve, 2000));
-    return open();
+  for (;;) {
+    try {
+      const options = terminal(`ws://${location.host}`, { token: `demo-${till}` });
+      return await EdgeClient.open({ ...options, documents: ['order'] });
+    } catch (error) {
+      report(/** @type {Error} */ (error));
+      await new Promise((resolve) => setTimeout(resolve, 2000));
+    }
   }
 }
 

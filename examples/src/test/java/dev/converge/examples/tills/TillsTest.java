@@ -1,7 +1,6 @@
 package dev.converge.examples.tills;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.converge.examples.web.InChromium;
@@ -10,7 +9,6 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
@@ -39,9 +37,10 @@ class TillsTest {
         new Thread(() -> line.execute("--port=" + port, "--data=" + directory), "tills");
     example.start();
     try {
-      await()
-          .atMost(Duration.ofMinutes(3))
-          .untilAsserted(() -> assertThat(out.toString()).contains("Open http://"));
+      while (example.isAlive() && !out.toString().contains("Open http://")) {
+        example.join(100);
+      }
+      assertThat(out.toString()).contains("Open http://");
       ProcessBuilder test = new ProcessBuilder("node", "--test-reporter=spec", "tills/test/e2e.js");
       test.environment().put("APP_URL", "http://127.0.0.1:" + port);
       test.environment().put("CONVERGE_URL", "http://127.0.0.1:" + (port + 1));
