@@ -3,6 +3,7 @@
 /** @import { Priority, Session, Write } from './types.js' */
 import { demand } from './errors.js';
 import { Waiting } from './order.js';
+import { isDone } from './queue.js';
 
 /** A write's rank is the index of its priority. */
 const PRIORITIES = ['critical', 'high', 'normal', 'low'];
@@ -19,17 +20,19 @@ export function checkPriority(priority) {
  * @param {Machine} machine @param {Session} session @returns {{ ranks: number[], of(write: Write): number }}
  */
 export function ranksOf({ ledger: { queue } }, session) {
-  const open = queue.open();
   /** @param {Write} write */
   const own = (write) => PRIORITIES.indexOf(write.priority ?? 'normal');
-  const ranks = [...new Set(open.map(own))].sort();
+  /** @type {Set<number>} */
+  const used = new Set();
+  for (const write of queue.values()) if (!isDone(write)) used.add(own(write));
+  const ranks = [...used].sort();
   if (ranks.length < 2) return { ranks, of: own };
   const later = PRIORITIES.map(() => new Waiting(session));
   /** @type {Map<Write, number>} */
   const raised = new Map();
   /** @param {Write} write */
   const of = (write) => Math.min(raised.get(write) ?? Infinity, own(write));
-  for (const write of open.reverse()) {
+  for (const write of queue.open().reverse()) {
     const parts = queue.partsOf(write);
     const rank = Math.min(...parts.map(of), ...ranks.filter((it) => parts.some((part) => later[it]?.has(part))));
     later[rank]?.add(parts);

@@ -121,6 +121,11 @@ export class Queue {
       : [write];
   }
 
+  /** Iterates without copying, for the passes that each uploaded message needs. */
+  values() {
+    return this.#all.values();
+  }
+
   all() {
     return [...this.#all.values()];
   }

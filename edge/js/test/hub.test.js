@@ -9,6 +9,7 @@ import { WebSocket, WebSocketServer } from 'ws';
 import { EdgeClient } from '../client/index.js';
 import { MemoryStore } from '../client/memory.js';
 import { hub, serveTerminals } from '../site/hub.js';
+import { decode, encode } from '../site/protocol.js';
 import { terminal } from '../site/terminal.js';
 import { eventually } from './node.js';
 import { startProxy } from './proxy.js';
@@ -314,6 +315,11 @@ test('wrong options and tokens are reported at once', async (t) => {
   const options = terminal(origin.replace('http', 'ws'), { token: TOKEN, WebSocket });
   await (await EdgeClient.open(options)).close();
   await assert.rejects(EdgeClient.open(options), { code: 'in-use' });
+});
+
+test('values without a JSON form survive the protocol', () => {
+  for (const value of [2n ** 70n, Infinity, null, '\u0001i1', 'text'])
+    assert.deepEqual(decode(encode({ value })), { value });
 });
 
 /** Replaces the values that differ between runs. @param {Json} message */

@@ -32,7 +32,9 @@ async function open() {
 
 function itemsOf() {
   const names = basket.map(([name]) => name);
-  return [...new Set(names)].map((name) => `${names.filter((it) => it === name).length} × ${name}`).join(', ');
+  return [...new Set(names)]
+    .map((name) => `${names.filter((it) => it === name).length}\u00a0×\u00a0${name}`)
+    .join(', ');
 }
 
 function showBasket(next = basket) {
@@ -84,7 +86,7 @@ function rowOf({ id, pending, value: { fields } }) {
 /** @param {Row<Order>[]} orders */
 function showOrders(orders) {
   const waiting = orders.filter(({ pending }) => pending).length;
-  const state = waiting ? `${waiting} of these waiting for the uplink.` : 'The head office has them all.';
+  const state = waiting ? `Waiting for the uplink: ${waiting}` : 'The head office has them all.';
   find('#summary').textContent = orders.length ? state : 'No orders yet.';
   find('#orders').replaceChildren(...orders.map(rowOf));
 }

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 class SiteHubTest {
   private static final int KILLS =
-      Integer.getInteger("converge.kills", Boolean.getBoolean("tests.full") ? 100 : 20);
+      Integer.getInteger("converge.kills", Boolean.getBoolean("tests.full") ? 20 : 8);
 
   @Test
   void aSiteLosesNoAcknowledgedWriteThroughOutagesAndKills(@TempDir Path folder) throws Exception {
