@@ -80,7 +80,20 @@ test(`after 14 days and ${KILLS} kills, every acknowledged write is applied once
   let hub = await start(14 * DAY);
   t.after(() => hub.kill());
   const links = [await startProxy(hub.origin), await startProxy(hub.origin)];
-  const tills = await Promise.all(links.map(({ origin }) => openTerminal(origin)));
+  /** @type {(() => void) | undefined} while set, the next acknowledgment is lost */
+  let onLoss;
+  // A kill rarely falls between a commit and its acknowledgment by itself.
+  class LossySocket extends WebSocket {
+    /** @override @param {string} name @param {Json[]} args */
+    emit(name, ...args) {
+      if (!onLoss || name !== 'message' || !String(args[0]).startsWith('{"kind":"stored"'))
+        return super.emit(name, ...args);
+      onLoss();
+      onLoss = undefined;
+      return true;
+    }
+  }
+  const tills = await Promise.all(links.map(({ origin }) => openTerminal(origin, {}, { WebSocket: LossySocket })));
   t.after(() => Promise.all(tills.map((till) => till.close())));
   const [first = assert.fail()] = tills;
   first.document('profile', foreign).watch(() => {});
@@ -94,7 +107,7 @@ test(`after 14 days and ${KILLS} kills, every acknowledged write is applied once
   t.after(() => (isOver = true));
   const sellers = tills.map(async (till) => {
     while (!isOver) {
-      if (acknowledged.size >= quota || till.status.code === 'hub-unreachable') {
+      if ((acknowledged.size >= quota && !onLoss) || till.status.code === 'hub-unreachable') {
         await setTimeout(10);
         continue;
       }
@@ -127,10 +140,12 @@ test(`after 14 days and ${KILLS} kills, every acknowledged write is applied once
       links[1]?.cut(false);
       await sell(4);
     }
+    if (kill % 2) await new Promise((resolve) => (onLoss = () => resolve(0)));
     await hub.kill();
+    for (const link of links) link.cut();
     await atNode('profile', foreign, increment('ticks'));
     hub = await start(Math.round(14 * DAY * (1 - kill / KILLS)));
-    for (const link of links) link.target = hub.origin;
+    for (const link of links) Object.assign(link, { target: hub.origin, isDown: false });
     await eventually(async () => (await finalTime()) > before, true);
     if (kill === Math.floor(KILLS * 0.8)) {
       const [oldest] = first.queue();

@@ -306,7 +306,7 @@ test('a terminal closes if the database of its hub was replaced', async (t) => {
 
 test('wrong options and tokens are reported at once', async (t) => {
   const { client, origin, server } = await closing(t, startHub(new MemoryStore()));
-  await assert.rejects(openTerminal(origin, {}, 'wrong'), { code: 'unauthenticated' });
+  await assert.rejects(openTerminal(origin, {}, { token: 'wrong' }), { code: 'unauthenticated' });
   assert.throws(() => terminal(origin, { token: TOKEN }), /must be a URL such as wss:/);
   assert.throws(() => hub(/** @type {Json} */ ('till.db')), /needs a store/);
   assert.throws(() => serveTerminals(client, /** @type {Json} */ ({ server })), /'authenticate' must be/);

@@ -28,10 +28,10 @@ export async function startHub(store, options = { gateways: ['http://hub.invalid
   return { client, close, server, origin: `http://127.0.0.1:${/** @type {AddressInfo} */ (server.address()).port}` };
 }
 
-/** @param {string} origin @param {Options} [options] */
-export const openTerminal = (origin, options = {}, token = TOKEN) =>
+/** @param {string} origin @param {Options} [options] @param {object} [connection] options of `terminal` */
+export const openTerminal = (origin, options = {}, connection = {}) =>
   EdgeClient.open({
-    ...terminal(origin.replace('http', 'ws'), { token, WebSocket }),
+    ...terminal(origin.replace('http', 'ws'), { token: TOKEN, WebSocket, ...connection }),
     documents: ['profile'],
     ...options,
   });
