@@ -78,13 +78,20 @@ public final class Tills implements ExampleMain {
   private LoadedConfig config() throws InvalidConfigException {
     Map<String, Object> values =
         Map.of(
-            "node.name", "node-1",
-            "node.data-dir", data.resolve("node").toString(),
-            "http.host", LOOPBACK,
-            "http.port", port + 1,
-            "remote.host", LOOPBACK,
-            "remote.port", port + 2,
-            "documents.order.resolver", "field-merge");
+            "node.name",
+            "node-1",
+            "node.data-dir",
+            data.resolve("node").toString(),
+            "http.host",
+            LOOPBACK,
+            "http.port",
+            port + 1,
+            "remote.host",
+            LOOPBACK,
+            "remote.port",
+            port + 2,
+            "documents.order.resolver",
+            "field-merge");
     return ConfigLoader.load(ConfigFactory.parseMap(values).atKey("converge"));
   }
 
