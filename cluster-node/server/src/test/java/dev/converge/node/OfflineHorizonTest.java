@@ -126,6 +126,7 @@ class OfflineHorizonTest {
     for (int i = 1; i <= BURST; i++) {
       write("ydoc/changed", chunk("s" + i, "'s" + (i - 1) + "'"));
     }
+    cluster.read(0, "ydoc/changed"); // so that age() awaits its release too
     age("note/old");
     cluster.pass(Duration.ofDays(32));
     cluster.awaitCompaction("note/old");

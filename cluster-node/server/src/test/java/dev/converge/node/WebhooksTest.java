@@ -93,6 +93,7 @@ class WebhooksTest {
       billing.respondWith(503);
       cluster.pass(Duration.ofDays(8));
       // The stop writes the snapshot, but only of released events.
+      cluster.read(0, "counter/a");
       cluster.awaitRelease(0);
       cluster.stop(0);
       cluster.start(deployment(""), 0);

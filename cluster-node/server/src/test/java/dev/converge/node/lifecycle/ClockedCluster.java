@@ -537,7 +537,10 @@ public final class ClockedCluster implements AutoCloseable {
     }
   }
 
-  /** Waits until a node's live entities have released all their events from memory. */
+  /**
+   * Waits until a node's live entities have released all their events from memory. Read an entity
+   * after its last write: otherwise it reports unreleased events only at the next periodic sweep.
+   */
   public void awaitRelease(int node) {
     await("release of events at " + name(node))
         .until(
