@@ -55,9 +55,7 @@ class FencingTest {
     try (BufferedReader lines =
         new BufferedReader(
             new InputStreamReader(writer.getInputStream(), StandardCharsets.UTF_8))) {
-      for (int stored = 20 + random.nextInt(50); stored > 0; stored--) {
-        assertThat(lines.readLine()).startsWith("STORED ");
-      }
+      awaitStored(lines, 20 + random.nextInt(50));
       LockSupport.parkNanos(random.nextInt(3_000_000)); // somewhere in a transaction
       signal("-STOP", writer);
       long stored;
@@ -84,6 +82,18 @@ class FencingTest {
     } finally {
       signal("-CONT", writer);
       writer.destroyForcibly().waitFor();
+    }
+  }
+
+  /** On a loaded machine, the writer's short timeout can also fail a write that is not paused. */
+  private static void awaitStored(BufferedReader lines, int count) throws IOException {
+    int failed = 0;
+    for (int stored = 0; stored < count; ) {
+      String line = lines.readLine();
+      assertThat(line).isNotNull().doesNotStartWith("REFUSED");
+      stored += line.startsWith("STORED ") ? 1 : 0;
+      failed += line.startsWith("FAILED ") ? 1 : 0;
+      assertThat(failed).as(line).isLessThan(10);
     }
   }
 

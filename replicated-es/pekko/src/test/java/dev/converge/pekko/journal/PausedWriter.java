@@ -18,7 +18,8 @@ final class PausedWriter {
     try (JournalDatabase database =
         JournalDatabase.open(address, "the test's database", "node-1", () -> 1L)) {
       boolean refused = false;
-      for (long sequence = 1; !refused; sequence++) {
+      while (!refused) {
+        long sequence = database.held().get(database.self()) + 1;
         try {
           Samples.await(
               Samples.submit(
