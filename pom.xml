@@ -58,7 +58,7 @@
     <!-- Tests with the tag any-partitions run a second time, on nodes with four partitions. -->
     <tests.skip-partitioned>true</tests.skip-partitioned>
     <!-- Seconds for all tests of one JVM, which in CI shares the machine with other stages. -->
-    <longest.run>3600</longest.run>
+    <longest.run>4500</longest.run>
     <!-- Options for test JVMs that depend on the machine; .ci/stage sets them. -->
     <machine.jvm/>
     <!-- For test JVMs that start nodes and wait for them: the second compiler costs them more than it gives. -->
