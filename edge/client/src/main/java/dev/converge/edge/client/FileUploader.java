@@ -121,7 +121,7 @@ final class FileUploader {
     }
   }
 
-  /** Returns whether the device has a session, and so is not paused, revoked or another user's. */
+  /** A paused or revoked device, or another user's, has no session and so no cluster time. */
   private boolean mayUpload() {
     return !loop.isClosed()
         && !loop.state().isCriticalOnly()
