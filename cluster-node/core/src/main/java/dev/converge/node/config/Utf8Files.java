@@ -64,7 +64,12 @@ record Utf8Files(@Nullable ConfigIncluder parser, List<Problem> faults)
         ? ConfigFactory.parseString(
             text.substring(1),
             options.setSyntax(ConfigSyntax.PROPERTIES).setOriginDescription(file.toString()))
-        : ConfigFactory.parseFile(file.toFile(), options);
+        : ConfigFactory.parseFile(withDirectory(file).toFile(), options);
+  }
+
+  /** The parser looks for includes next to a file only if its path names a directory. */
+  private static Path withDirectory(Path file) {
+    return file.getParent() == null ? Path.of(".").resolve(file) : file;
   }
 
   private String text(Path file) throws IOException {

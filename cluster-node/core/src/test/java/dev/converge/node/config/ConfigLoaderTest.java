@@ -515,6 +515,25 @@ class ConfigLoaderTest {
   }
 
   @Test
+  void aFileThatIsNamedWithoutADirectoryIncludesItsNeighbors() throws Exception {
+    Path file = Files.createTempFile(Path.of(""), "node", ".conf");
+    Path other = Path.of("other-" + file);
+    try {
+      Files.writeString(other, "converge.http.port = 9000");
+      for (String include : List.of("include \"%s\"", "include required(\"%s\")")) {
+        Files.writeString(file, "converge.node.name = a\n" + include.formatted(other));
+        assertThat(ConfigLoader.load(file).node().http().port()).as(include).isEqualTo(9000);
+      }
+
+      Files.writeString(file, "converge.node.name = a\nconverge.http.port = many");
+      assertThatThrownBy(() -> ConfigLoader.load(file)).hasMessageContaining(file + ":2");
+    } finally {
+      Files.delete(file);
+      Files.deleteIfExists(other);
+    }
+  }
+
+  @Test
   void theReferenceDeploymentsAreValid() throws Exception {
     Path config = Path.of("../..", "config", "local");
     for (int n = 1; n <= 3; n++) {

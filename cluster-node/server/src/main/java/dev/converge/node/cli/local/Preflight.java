@@ -83,7 +83,7 @@ final class Preflight {
     try {
       said =
           ConfigFactory.parseFile(
-              file.toFile(), ConfigParseOptions.defaults().setAllowMissing(false));
+              file.toAbsolutePath().toFile(), ConfigParseOptions.defaults().setAllowMissing(false));
     } catch (ConfigException e) {
       throw new StartupException(
           "The configuration file " + file + " cannot be read: " + e.getMessage(), e);
