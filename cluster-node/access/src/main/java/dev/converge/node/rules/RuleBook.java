@@ -288,7 +288,7 @@ final class RuleBook {
     String hint = "";
     if (parent != null) {
       hint =
-          "; it must name its parent, which must be an existing %s that you may read"
+          "; besides passing the rule, it must name its parent, which must be an existing %s that you may read"
               .formatted(parent.type());
       if (layout.isPartitioned() && !parent.isLike()) {
         hint +=
