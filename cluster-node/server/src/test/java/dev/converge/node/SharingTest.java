@@ -61,7 +61,12 @@ class SharingTest {
   private static String ann;
 
   static String settings() throws IOException {
-    return Files.readString(Path.of("../../docs/sharing.md")).split("```(hocon)?")[1];
+    return firstBlockAfter("# Sharing");
+  }
+
+  private static String firstBlockAfter(String heading) throws IOException {
+    String page = Files.readString(Path.of("../../docs/sharing.md"));
+    return page.substring(page.indexOf(heading)).split("```(hocon)?")[1];
   }
 
   static Map<String, Object> claims(String address) {
@@ -70,7 +75,7 @@ class SharingTest {
 
   @BeforeAll
   static void start() throws Exception {
-    node = new RuledNode(folder, settings() + BADGES);
+    node = new RuledNode(folder, settings() + firstBlockAfter("## Invitations by link") + BADGES);
     ann = node.signed("ann", claims("ann@example.com"));
   }
 
@@ -139,6 +144,27 @@ class SharingTest {
       offline.signOut();
       assertThat(offline.groups()).isEmpty();
     }
+  }
+
+  @Test
+  void aLinkAdmitsOneUserOnce() throws Exception {
+    node.put(ann, "board/trip", "'owner':'ann'");
+    node.put(ann, "invite/secret", "'board':'trip','expires':'2999-01-01T00:00:00Z'");
+    String gil = node.signed("gil", Map.of());
+    String hal = node.signed("hal", Map.of());
+    assertThat(node.patch(gil, "invite/secret", "'user':'gil'").statusCode()).isEqualTo(403);
+
+    node.put(gil, "ticket/gil", "'user':'gil','invite':'secret'");
+    node.put(hal, "ticket/hal", "'user':'hal','invite':'secret'");
+    assertThat(status(gil, "board/trip")).isEqualTo(404);
+    node.put(gil, "invite/secret", "'user':'gil'");
+    assertThat(status(gil, "board/trip")).isEqualTo(200);
+    assertThat(node.patch(hal, "invite/secret", "'user':'hal'").statusCode()).isEqualTo(403);
+
+    node.post(ann, "/v1/entities/invite/secret", "{'command':'delete'}");
+    assertThat(node.patch(gil, "invite/secret", "'board':'trip','user':'gil'").statusCode())
+        .isEqualTo(403);
+    assertThat(status(gil, "board/trip")).isEqualTo(404);
   }
 
   @Test
