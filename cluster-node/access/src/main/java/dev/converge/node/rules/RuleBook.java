@@ -286,11 +286,14 @@ final class RuleBook {
   AccessDeniedException denied(String type, String id) {
     Parent parent = parents.get(type);
     String hint = "";
-    if (parent != null) {
+    if (parent != null && parent.isLike()) {
+      hint =
+          "; it needs an existing %s with the same id that you may read".formatted(parent.type());
+    } else if (parent != null) {
       hint =
           "; besides passing the rule, it must name its parent, which must be an existing %s that you may read"
               .formatted(parent.type());
-      if (layout.isPartitioned() && !parent.isLike()) {
+      if (layout.isPartitioned()) {
         hint +=
             ", with the same partition key '%s' as the child, so start a child's id with its parent's key and '/'"
                 .formatted(layout.keyOf(id));

@@ -311,6 +311,8 @@ class WriteGuardTest {
 
     assertThat(run(BOB, "text", "noted", typed, RunOptions.DEFAULT).written()).isNotEmpty();
     assertDenied(() -> run(EVE, "text", "noted", typed, RunOptions.DEFAULT));
+    assertThatThrownBy(() -> run(EVE, "text", "noted", typed, RunOptions.DEFAULT))
+        .hasMessageEndingWith("it needs an existing job with the same id that you may read");
     assertThat(join(rules.mayReadHistory("text", "noted", ANN, entities))).isTrue();
     assertThat(join(rules.mayReadHistory("text", "noted", BOB, entities))).isFalse();
 
