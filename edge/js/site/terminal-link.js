@@ -46,7 +46,9 @@ export class TerminalLink {
       const socket = new WebSocket(this.#url);
       this.#socket = socket;
       socket.onopen = () => this.send({ kind: 'hello', protocol: [1, PROTOCOL], token, ...this.#handlers.hello() });
-      socket.onerror = socket.onclose = () => lose('the connection failed or was closed');
+      // Browsers hide the cause, such as an untrusted certificate. Other runtimes give it in the error event.
+      socket.onerror = socket.onclose = (/** @type {Json} */ event) =>
+        lose(event?.message || 'the connection failed or was closed');
       socket.onmessage = (/** @type {Json} */ { data }) => {
         if (attempt !== this.#attempt) return;
         try {

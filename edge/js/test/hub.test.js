@@ -1,16 +1,21 @@
 // A hub without an uplink, and its terminals. `hub-acceptance.js` adds a node.
+/** @import { AddressInfo } from 'node:net' */
 /** @import { TestContext } from 'node:test' */
 /** @import { Change, Json, Options } from '../client/types.js' */
 import assert from 'node:assert/strict';
 import { on, once } from 'node:events';
 import { readFileSync } from 'node:fs';
+import { createServer } from 'node:https';
 import { test } from 'node:test';
 import { WebSocket, WebSocketServer } from 'ws';
+import * as Y from 'yjs';
 import { EdgeClient } from '../client/index.js';
 import { MemoryStore } from '../client/memory.js';
 import { hub, serveTerminals } from '../site/hub.js';
 import { decode, encode } from '../site/protocol.js';
 import { terminal } from '../site/terminal.js';
+import { YjsProvider, ydoc } from '../yjs/index.js';
+import { selfSigned } from './certificate.js';
 import { eventually } from './node.js';
 import { startProxy } from './proxy.js';
 import { fill, increment, openTerminal, startHub, TOKEN } from './site.js';
@@ -167,6 +172,54 @@ test('a terminal cannot control the sync, change subscriptions, sign out or atta
   for (const call of calls) await assert.rejects(call, { code: 'not-allowed' });
   await assert.rejects(till.document('profile', 'a').attach('files', new Blob(['x'])), { code: 'unsupported' });
   assert.equal(client.status.phase, 'paused');
+});
+
+test('a terminal connects over TLS, and says why if it does not trust the certificate', async (t) => {
+  const { cert, key } = selfSigned();
+  const client = await closing(t, EdgeClient.open({ ...hub(new MemoryStore()), documents: ['profile'], ...OFFLINE }));
+  const server = createServer({ cert, key });
+  t.after(() => server.close());
+  serveTerminals(client, { server, authenticate: (token) => token === TOKEN, heartbeat: 120_000 });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const origin = `https://127.0.0.1:${/** @type {AddressInfo} */ (server.address()).port}`;
+  await assert.rejects(openTerminal(origin), { code: 'hub-unreachable', message: /wss:.*self.signed certificate/ });
+
+  class Trusting extends WebSocket {
+    /** @param {string} url */
+    constructor(url) {
+      super(url, { ca: cert });
+    }
+  }
+  const till = await closing(t, openTerminal(origin, {}, { WebSocket: Trusting }));
+  await till.document('profile', 'a').write(increment('n'));
+  assert.equal(countAt(client), 1);
+  await client.document('profile', 'a').write(increment('n'));
+  await eventually(() => countAt(till), 2);
+});
+
+test('terminals share a Yjs document, and an edit without the hub is handed back in a reset', async (t) => {
+  const options = { types: { ydoc } };
+  const { link, origin, till } = await siteOf(t, options);
+  const one = new YjsProvider(till, 'log', new Y.Doc());
+  const two = new YjsProvider(await closing(t, openTerminal(origin, options)), 'log', new Y.Doc());
+  /** @type {string[]} */
+  const events = [];
+  one.on('error', ({ code }) => events.push(code));
+  one.on('reset', ({ rejected }) => events.push(rejected.getText().toString()));
+  try {
+    two.doc.getText().insert(0, 'stored');
+    await eventually(() => one.doc.getText().toString(), 'stored');
+    link.cut();
+    await eventually(() => till.status.code, 'hub-unreachable');
+    one.doc.getText().insert(0, 'not ');
+    await eventually(() => events, ['hub-unreachable', 'not stored']);
+    link.isDown = false;
+    await eventually(() => till.status.code, 'paused');
+    one.doc.getText().insert(0, 'also ');
+    await eventually(() => two.doc.getText().toString(), 'also stored');
+  } finally {
+    for (const provider of [one, two]) provider.destroy();
+  }
 });
 
 test('bad messages end only their own connection', async (t) => {
