@@ -1,10 +1,13 @@
 /** @import { FileRow } from '../client/files-types.js' */
+/** @import { Json } from '../client/types.js' */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { filesToEvict } from '../client/files-cache.js';
 import { FileLink } from '../client/files-link.js';
 import { contentOfFile, markerOf, prepareFile, referencesOf } from '../client/files-refs.js';
 import { contentOf } from '../sqlite/files.js';
+import { MemoryGateway } from './memory-gateway.js';
+import { eventually } from './node.js';
 
 const JOB = { type: 'job', id: 'a/b c' };
 const HASH = 'ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad';
@@ -103,6 +106,32 @@ test('an upload adapts to a small body limit', async () => {
   const link = new FileLink({ gateways: ['http://a'], fetch: node.answer }, 'up', signal);
   assert.equal((await link.upload(row, () => true)).safe, true);
   assert.deepEqual(await bytesOf(new Blob(node.pieces)), await bytesOf(row.blob));
+});
+
+test('criticalOnly pauses a running upload after the piece in flight, and it resumes there', async (t) => {
+  const { blob } = rowOf(200_000);
+  const node = newNode(blob.size);
+  const gateway = new MemoryGateway(t);
+  /** @param {Json} url @param {Json} request */
+  async function route(url, request) {
+    if (request.method !== 'PATCH') return fetch(url, request);
+    if (request.body && !node.pieces.length) await client.criticalOnly(true);
+    sent += request.body?.size ?? 0;
+    return node.answer(url, request);
+  }
+  let sent = 0;
+  const client = await gateway.open({ files: true, fetch: route });
+  await client.document('job', 'a').attach('photos', { bytes: await bytesOf(blob), type: 'image/jpeg' });
+  await eventually(() => node.pieces.length > 0, true);
+  await client.document('job', 'b').priority('critical').patch({ alarm: true });
+  await client.sync();
+  assert.deepEqual(gateway.state('job', 'b').fields, { alarm: true });
+  assert.deepEqual([node.pieces.length, (await client.uploads()).length], [1, 1]);
+
+  await client.criticalOnly(false);
+  await eventually(() => client.uploads(), []);
+  assert.deepEqual(await bytesOf(new Blob(node.pieces)), await bytesOf(blob));
+  assert.equal(sent, blob.size);
 });
 
 test('after an outage, an upload continues at the gateway that has its beginning', async () => {
