@@ -92,6 +92,8 @@ final class TypeReader {
         warn(
             "%s cannot deliver the next event: %s"
                 .formatted(page.path("heldBackBy"), page.path("blocked").asText()));
+        // Waiting here is futile, and the nodes with the new code are those that just restarted.
+        failedAt.clear();
       } else if (page.has("heldBackBy")) {
         warn(
             "events are not final, heldBackBy=%s. Start these nodes or retire them (converge.replicas.retire-after)"

@@ -14,6 +14,8 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.IntSupplier;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.junit.jupiter.api.AfterEach;
@@ -34,13 +36,17 @@ class TypeReaderTest {
 
   /** Adds a node that always gives this response. */
   private void node(int status, String body) throws IOException {
+    node(() -> status, body);
+  }
+
+  private void node(IntSupplier status, String body) throws IOException {
     HttpServer server =
         HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     server.createContext(
         "/",
         exchange -> {
           byte[] bytes = body.replace('\'', '"').getBytes(UTF_8);
-          exchange.sendResponseHeaders(status, bytes.length);
+          exchange.sendResponseHeaders(status.getAsInt(), bytes.length);
           exchange.getResponseBody().write(bytes);
           exchange.close();
         });
@@ -76,7 +82,25 @@ class TypeReaderTest {
     node(200, ONE_EVENT);
     TypeReader reader = reader();
     Child.await("the second node's event")
-        .until(() -> reader.next().stream().anyMatch(one -> one.key().equals("o1")));
+        .until(() -> hasEvent(reader.next()));
+  }
+
+  @Test
+  void a_node_with_old_code_is_left_for_one_that_has_just_restarted() throws Exception {
+    AtomicBoolean isRestarting = new AtomicBoolean(true);
+    node(() -> isRestarting.getAndSet(false) ? 503 : 200, ONE_EVENT);
+    node(200, "{'next':'c0','end':true,'events':[],'heldBackBy':['node-2'],'blocked':'upgrade'}");
+    TypeReader reader = reader();
+    List<SourceRecord> records = new ArrayList<>();
+    // Polls are at least 250 ms apart, so at most 21 precede the switch on any machine.
+    for (int polls = 0; polls < 30 && !hasEvent(records); polls++) {
+      records.addAll(reader.next());
+    }
+    assertThat(records).extracting(SourceRecord::key).contains("o1");
+  }
+
+  private static boolean hasEvent(List<SourceRecord> records) {
+    return records.stream().anyMatch(one -> one.key().equals("o1"));
   }
 
   @Test
