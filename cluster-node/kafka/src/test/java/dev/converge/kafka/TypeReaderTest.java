@@ -81,8 +81,7 @@ class TypeReaderTest {
     node(200, "{'next':'c0','end':true,'events':[],'heldBackBy':['node-2']}");
     node(200, ONE_EVENT);
     TypeReader reader = reader();
-    Child.await("the second node's event")
-        .until(() -> hasEvent(reader.next()));
+    Child.await("the second node's event").until(() -> hasEvent(reader.next()));
   }
 
   @Test
