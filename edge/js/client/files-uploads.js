@@ -72,7 +72,7 @@ export class FileUploads {
       if (writes.length) attempts.wasRefused = writes.every(({ status }) => status === 'refused');
       if (this.#tab.mirror.models.has(row.type) && this.#tab.mirror.view(row).erased !== undefined) {
         await this.#finish(key, row, attempts, { status: 'dropped', code: 'erased' });
-      } else if (this.#worker.isOnline() && !this.#tab.status.isCriticalOnly && !this.#awaitsWrite(row)) {
+      } else if (this.#maySend() && !this.#awaitsWrite(row)) {
         if (this.#isOrphan(row) !== attempts.isOrphan)
           Object.assign(attempts, { isOrphan: !attempts.isOrphan, tries: 0, notBefore: 0 });
         if (attempts.notBefore <= performance.now()) await this.#send(key, row, attempts);
@@ -81,6 +81,10 @@ export class FileUploads {
       }
     }
     return next - performance.now();
+  }
+
+  #maySend() {
+    return this.#worker.isOnline() && !this.#tab.status.isCriticalOnly;
   }
 
   /** Keeps the entities of unsent files in sync, to learn when a reference is gone. @param {[string, Unsent][]} unsent */
@@ -122,7 +126,7 @@ export class FileUploads {
         if (sent > attempts.sent) attempts.tries = 0;
         attempts.sent = sent;
         this.#report(row, attempts, { status: 'sending' });
-        return this.#worker.isOnline() && !this.#tab.status.isCriticalOnly;
+        return this.#maySend();
       });
     } catch (thrown) {
       if (this.#worker.isCurrent() && this.#attempts.has(key))

@@ -82,6 +82,7 @@ export class Ledger {
       write.seq,
       fields && { ...Object.assign(write, fields) },
     );
+    this.queue.changed(write);
   }
 
   /** Deletes what a write holds of an erased or withheld entity. An empty part keeps its batch complete. @param {Write} write */

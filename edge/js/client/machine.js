@@ -4,10 +4,11 @@ import { guarded } from './errors.js';
 import { isGoverned, MAX_HOLDS, review, takeAccess } from './groups.js';
 import { helloOf, newSession, offers, setAsideOf, takeWelcome } from './handshake.js';
 import { joinedPatch } from './joins.js';
-import { byType, isDenied, Ledger, MAX_IDS } from './ledger.js';
+import { byType, Ledger, MAX_IDS } from './ledger.js';
 import { awaitedBy, mayMerge } from './order.js';
 import { FIRST_PIECE, takeHave } from './parts.js';
 import { hasFailed, keyOf, lacksVerdict, runOf, UNSENT } from './queue.js';
+import { ageOf, forgetSynced } from './retention.js';
 import { backoffOf } from './settings.js';
 import { BATCH_TIME, expire, sendNext } from './upload.js';
 import { blame, takeVerdicts } from './verdicts.js';
@@ -408,23 +409,10 @@ export class Machine {
   /** @param {Session} session */
   #start(session) {
     const { ledger, now, settings } = this;
-    /** @param {Write} write */
-    const ageOf = (write) => Math.abs(now.wall - write.lastTry);
-    // Found once, because an entity that is being edited has thousands of writes.
-    const busy = new Set(ledger.queue.open().map(keyOf));
-    /** @param {Write} it */
-    const isOld = (it) =>
-      it.status === 'safe' && !it.conflict && ageOf(it) > settings.keepSynced && !busy.has(keyOf(it));
-    for (const write of ledger.queue.all()) {
-      if (write.status === 'applied' && ageOf(write) > RESEND_UNSAFE_AFTER) session.verified.delete(write);
-      if (write.status !== 'safe') continue;
-      const known = ledger.states.get(keyOf(write));
-      // A restore may need the whole batch again, so its parts leave together.
-      if (isOld(write) && ledger.queue.partsOf(write).every(isOld)) ledger.update(write, null);
-      else if (isDenied(known) || (known?.isGone && write.isIn)) ledger.purge(write);
-      else continue;
-      session.verified.delete(write);
+    for (const write of ledger.queue.eachOpen()) {
+      if (write.status === 'applied' && ageOf(write, now) > RESEND_UNSAFE_AFTER) session.verified.delete(write);
     }
+    forgetSynced(this, session);
     const isRegular = this.#isWanted || now.steady >= session.fullAt;
     if (isRegular) {
       session.fullAt = now.steady + settings.every;
@@ -433,7 +421,7 @@ export class Machine {
     this.#isQuick = !isRegular && !session.blocked && offers(session, 'delta');
     this.#isWanted = this.#isDirty = false;
     this.round++;
-    this.goal = ledger.queue.all().at(-1)?.seq ?? 0;
+    this.goal = ledger.queue.lastSeq;
     this.horizon = this.goal;
     this.phase = 'syncing';
     Object.assign(session, { asked: 0, isThrough: false, uploads: 0, turnAt: now.steady });
@@ -449,7 +437,7 @@ export class Machine {
   #proceed() {
     const { session, ledger, now } = this;
     if (this.phase !== 'syncing' || !session || session.flying.size || session.asked || session.upload?.ask) return;
-    this.horizon = Math.min(this.horizon, ledger.queue.all().at(-1)?.seq ?? 0);
+    this.horizon = Math.min(this.horizon, ledger.queue.lastSeq);
     const isTurnOver = session.uploads >= TURN.uploads && now.steady >= session.turnAt + TURN.time;
     if (isTurnOver || this.#hasLostPiece) session.isThrough = this.#isQuick = this.#hasLostPiece = false;
     else if (sendNext(this, session)) return void session.uploads++;

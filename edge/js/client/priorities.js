@@ -3,7 +3,6 @@
 /** @import { Priority, Session, Write } from './types.js' */
 import { demand } from './errors.js';
 import { Waiting } from './order.js';
-import { isDone } from './queue.js';
 
 /** A write's rank is the index of its priority. */
 const PRIORITIES = ['critical', 'high', 'normal', 'low'];
@@ -24,7 +23,7 @@ export function ranksOf({ ledger: { queue } }, session) {
   const own = (write) => PRIORITIES.indexOf(write.priority ?? 'normal');
   /** @type {Set<number>} */
   const used = new Set();
-  for (const write of queue.values()) if (!isDone(write)) used.add(own(write));
+  for (const write of queue.eachOpen()) used.add(own(write));
   const ranks = [...used].sort();
   if (ranks.length < 2) return { ranks, of: own };
   const later = PRIORITIES.map(() => new Waiting(session));

@@ -36,6 +36,34 @@ export const isDone = (write) => hasFailed(write) || (write.status === 'safe' &&
 /** Tells whether a write may have an event that a token does not cover. @param {Write} write @param {string} token */
 export const isBeyond = (write, token) => lacksVerdict(write) || (!!write.place && !covers(token, write.place));
 
+/** @type {WeakMap<Write, { place: string, token: string }>} the last token that was found to cover each write */
+const covering = new WeakMap();
+
+/**
+ * Returns `isBeyond` for many writes. An entity that is being edited has thousands, which all passed the same token at
+ * the last keystroke. One comparison with that token replaces the parsing of their places.
+ * @param {string} token @returns {(write: Write) => boolean}
+ */
+export function beyond(token) {
+  /** @type {Map<string, boolean>} */
+  const isCovered = new Map();
+  return (write) => {
+    const { place } = write;
+    if (!place || lacksVerdict(write)) return lacksVerdict(write);
+    const last = covering.get(write);
+    if (last?.place === place) {
+      if (!isCovered.has(last.token)) isCovered.set(last.token, covers(token, last.token));
+      if (isCovered.get(last.token)) {
+        last.token = token;
+        return false;
+      }
+    }
+    if (!covers(token, place)) return true;
+    covering.set(write, { place, token });
+    return false;
+  };
+}
+
 /** @param {Named & Pick<Write, 'name' | 'command' | 'seen' | 'version'>} made @param {Moment} now @returns {Write} */
 export const newWrite = (made, now) => ({
   ...made,
@@ -64,6 +92,11 @@ export class Queue {
   #all = new Map();
   /** @type {Map<string, Write[]>} */
   #byEntity = new Map();
+  /** @type {Map<number, Write>} the writes that are not done, so that a sync need not pass those kept for a restore */
+  #open = new Map();
+  #isOpenSorted = true;
+  /** The highest sequence number that the queue has had. */
+  lastSeq = 0;
 
   /** @param {Write} write */
   put(write) {
@@ -72,12 +105,23 @@ export class Queue {
     if (same) same.splice(indexOf(same, write.seq), +this.#all.has(write.seq), write);
     else this.#byEntity.set(key, [write]);
     this.#all.set(write.seq, write);
+    this.changed(write);
+    this.lastSeq = Math.max(this.lastSeq, write.seq);
+  }
+
+  /** Must follow each change of a write's `status` or `isIn`. @param {Write} write */
+  changed({ seq }) {
+    const write = this.get(seq);
+    if (!write || isDone(write)) return void this.#open.delete(seq);
+    this.#isOpenSorted &&= seq >= this.lastSeq || this.#open.has(seq);
+    this.#open.set(seq, write);
   }
 
   /** @param {Write} write */
   remove(write) {
     const same = this.#same(write);
     if (this.#all.delete(write.seq)) same.splice(indexOf(same, write.seq), 1);
+    this.#open.delete(write.seq);
     if (!same.length) this.#byEntity.delete(keyOf(write));
   }
 
@@ -121,9 +165,16 @@ export class Queue {
       : [write];
   }
 
-  /** Iterates without copying, for the passes that each uploaded message needs. */
-  values() {
-    return this.#all.values();
+  /** Iterates over the writes that are not done without copying them, for the passes that each message needs. */
+  eachOpen() {
+    if (!this.#isOpenSorted) this.#open = new Map([...this.#open].sort(([a], [b]) => a - b));
+    this.#isOpenSorted = true;
+    return this.#open.values();
+  }
+
+  /** Returns the writes to each entity, by its key. The lists change with the queue. */
+  byEntity() {
+    return [...this.#byEntity];
   }
 
   all() {
@@ -131,6 +182,6 @@ export class Queue {
   }
 
   open() {
-    return this.all().filter((write) => !isDone(write));
+    return [...this.eachOpen()];
   }
 }

@@ -5,7 +5,7 @@ import { stringify } from './json.js';
 import { awaitedBy, Waiting } from './order.js';
 import { LARGE_COMMAND, sendPiece } from './parts.js';
 import { CRITICAL, ranksOf } from './priorities.js';
-import { hasFailed, isBeyond, isDone, numberOf, runOf } from './queue.js';
+import { beyond, hasFailed, numberOf, runOf } from './queue.js';
 import { covers } from './tokens.js';
 
 /** The time within which a batch has to become events. */
@@ -36,8 +36,8 @@ function pick(machine, session, isDue, isLater, horizon = machine.horizon) {
   const batch = [];
   const waiting = new Waiting(session);
   let end = 0;
-  for (const write of ledger.queue.values()) {
-    if (isDone(write) || write.seq < end || write.seq > horizon || verified.has(write) || !isDue(write)) continue;
+  for (const write of ledger.queue.eachOpen()) {
+    if (write.seq < end || write.seq > horizon || verified.has(write) || !isDue(write)) continue;
     // The parts of a batch go or wait together, even those that are done.
     const parts = ledger.queue.partsOf(write);
     for (const part of parts) end = part.seq + 1;
@@ -89,8 +89,8 @@ function pickByRank(machine, session, isDue) {
 /** Sets aside writes whose names the cluster may have forgotten, as they could count twice. @param {Machine} machine @param {Session} session */
 export function expire(machine, session) {
   const { ledger, now } = machine;
-  for (const write of ledger.queue.values()) {
-    if (isDone(write) || !write.tried || write.tried >= now.steady + session.lead - session.welcome.remember) continue;
+  for (const write of ledger.queue.eachOpen()) {
+    if (!write.tried || write.tried >= now.steady + session.lead - session.welcome.remember) continue;
     if (write.place) ledger.update(write, { status: 'safe' });
     else machine.setAside(write, 'asked', 'forgotten', 'sent too long ago to retry');
   }
@@ -140,9 +140,10 @@ function madeOn({ ledger }, session, write) {
   const groupOf = offers(session, 'runs') ? runOf : (/** @type {Write} */ it) => it.name;
   /** @type {Map<string, Write>} */
   const earlier = new Map();
+  const isBeyond = beyond(write.seen);
   for (const other of ledger.queue.before(write)) {
-    const named = earlier.get(groupOf(other));
-    if ((named && numberOf(named) > numberOf(other)) || !isBeyond(other, write.seen)) continue;
+    const named = earlier.size && earlier.get(groupOf(other));
+    if ((named && numberOf(named) > numberOf(other)) || !isBeyond(other)) continue;
     earlier.set(groupOf(other), other);
     // That one names those before it, unless its token covers more, as after a reset.
     if (session.flying.has(other) && covers(write.seen, other.seen)) break;

@@ -8,7 +8,7 @@ import { covers, NOTHING } from './tokens.js';
 /** @param {Machine} machine @param {Session} session @param {Frame} frame */
 export function takeVerdicts(machine, session, { batch, run, items, safe = [] }) {
   const open = new Map([...session.flying.keys()].map((write) => [write.name, write]));
-  for (const write of machine.ledger.queue.values()) if (write.status === 'applied') open.set(write.name, write);
+  for (const write of machine.ledger.queue.eachOpen()) if (write.status === 'applied') open.set(write.name, write);
   /** @param {string | number} name */
   const find = (name) => open.get(typeof name === 'number' ? `${run}.${name}` : name);
   if (items[0]) {
