@@ -59,6 +59,7 @@ final class Lifecycle implements AutoCloseable {
   private final Random random;
   private final boolean hasBusyPartition;
   private final boolean hasReboot;
+  private final boolean hasSite;
   private final TestClock clock = TestClock.inThePast();
   private final long began = clock.wallMillis();
   private final Oracle oracle = new Oracle();
@@ -69,6 +70,7 @@ final class Lifecycle implements AutoCloseable {
   private final Reminders reminders;
   private final TeamJobs jobs;
   private final OfflineAuthors authors;
+  private final Site site;
   private final int[] versions = new int[3];
   private final List<String> log = new ArrayList<>();
   private @Nullable TroubledDevice troubled;
@@ -79,6 +81,10 @@ final class Lifecycle implements AutoCloseable {
     this.random = new Random(seed * 0x9E3779B97F4A7C15L);
     this.hasBusyPartition = seed % 3 == 0;
     this.hasReboot = seed % 3 == 2 && databases == SQLITE && BootId.read() != null;
+    this.hasSite = seed % 3 == 1;
+    if (hasSite) {
+      Site.assumeInstalled();
+    }
     this.accounts = new Accounts(folder);
     this.cluster = new ClockedCluster(folder, versions.length, clock, databases, accounts);
     this.workload = new Workload(random, oracle);
@@ -88,6 +94,7 @@ final class Lifecycle implements AutoCloseable {
     this.reminders = new Reminders(cluster, clock);
     this.jobs = new TeamJobs(cluster);
     this.authors = new OfflineAuthors(cluster, clock, oracle, workload, random, this::acknowledged);
+    this.site = new Site(cluster, clock, folder);
   }
 
   /** Makes each of the three nodes a region of two workers. */
@@ -114,6 +121,9 @@ final class Lifecycle implements AutoCloseable {
   void run() throws Exception {
     int early = random.nextInt(3) == 0 ? 1 + random.nextInt(Ledgers.NEWEST - 1) : 0;
     take(new Step("start", this::begin));
+    if (hasSite) {
+      take(new Step("a site loses its uplink", site::leave));
+    }
     troubled = new TroubledDevice(cluster, clock, oracle, random, this::acknowledged);
     take(new Step("deploy version " + early, () -> deploy(early)));
     take(
@@ -144,6 +154,9 @@ final class Lifecycle implements AutoCloseable {
       passUntil(authors.nextReturn());
     }
     take(new Step("users return after ninety days", jobs::devicesReturn));
+    if (hasSite) {
+      take(new Step("the site's uplink returns", site::comeBack));
+    }
     take(new Step("end", this::end));
     take(new Step("a read model begins during writes", this::newReadModel));
     take(new Step("export and import", this::exportAndImport));
@@ -469,6 +482,7 @@ final class Lifecycle implements AutoCloseable {
       }
       IndexQueries.verify(cluster, node, oracle, versions[node]);
       jobs.verify(node, rules(versions[node]));
+      site.verify(node);
     }
     reminders.verifyRings();
   }
