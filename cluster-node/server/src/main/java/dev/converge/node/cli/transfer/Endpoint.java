@@ -40,7 +40,10 @@ public record Endpoint(
 
   static final String CONTEXT_HEADER = "Converge-Context";
 
-  private static final int MAX_DOCUMENT_BYTES = 1 << 16;
+  private static final int MAX_PROBLEM_BYTES = 1 << 16;
+
+  /** A session lists all groups of its user. */
+  private static final int MAX_SESSION_BYTES = 16 << 20;
 
   /**
    * A response. Its body is in a file, because it can be larger than the heap allows.
@@ -102,11 +105,15 @@ public record Endpoint(
     return sendTo("/v1/entities/" + encoded(type) + query, headers, body);
   }
 
-  /** Returns the caller's role and scopes, as {@code GET /v1/session} describes them. */
+  /**
+   * Returns the caller as {@code GET /v1/session} describes it. Behind a proxy that passes only the
+   * routes of entities, the result has no {@code role}.
+   */
   JsonNode caller() throws IOException {
     try (Response response = sendTo("/v1/session", Map.of(), null)) {
-      // Behind a proxy that passes only the routes of entities, this has no scopes.
-      return response.isSuccess() ? document(response.body()) : response.problem();
+      return response.isSuccess()
+          ? document(response.body(), MAX_SESSION_BYTES)
+          : MissingNode.getInstance();
     }
   }
 
@@ -156,7 +163,7 @@ public record Endpoint(
     return new Response(
         status,
         context,
-        status < 300 ? MissingNode.getInstance() : document(scratch),
+        status < 300 ? MissingNode.getInstance() : document(scratch, MAX_PROBLEM_BYTES),
         scratch,
         isRetry);
   }
@@ -169,8 +176,8 @@ public record Endpoint(
     }
   }
 
-  private static JsonNode document(Scratch scratch) throws IOException {
-    byte[] bytes = scratch.input().readNBytes(MAX_DOCUMENT_BYTES);
+  private static JsonNode document(Scratch scratch, int maxBytes) throws IOException {
+    byte[] bytes = scratch.input().readNBytes(maxBytes);
     try {
       return ExactJson.parse(new String(bytes, StandardCharsets.UTF_8));
     } catch (InvalidRowException e) {

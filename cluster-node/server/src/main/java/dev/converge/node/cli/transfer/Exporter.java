@@ -67,9 +67,15 @@ public final class Exporter {
   /** A list omits what its caller may not read, so the export would look complete without it. */
   private void checkAccess() throws IOException {
     JsonNode caller = endpoint.caller();
+    if (!caller.has("role")) {
+      endpoint
+          .terminal()
+          .notice("Cannot read /v1/session, so the export may be limited by the token's access.");
+    }
     if (caller.has("groups")) {
       endpoint.terminal().notice("Access rules limit the export to what this user may read.");
-    } else if (caller.has("types")) {
+    }
+    if (caller.has("types")) {
       List<String> types = caller.path("types").valueStream().map(JsonNode::asText).toList();
       List<String> ids = new Scopes(List.of(), types).idsWithin(endpoint.type(), prefix);
       if (ids.isEmpty()) {
