@@ -32,8 +32,10 @@ public final class ProductionCheck {
     int replicas = 1 + region.map(it -> it.contacts().size()).orElse(node.peers().size());
     WithoutToken anonymous = node.access().withoutToken();
     return List.of(
+        // PostgreSQL flushes every commit, whatever this setting says.
         new Rule(
-            node.database().durability() == DatabaseConfig.Durability.POWER,
+            node.database().durability() == DatabaseConfig.Durability.POWER
+                || node.database().kind() == DatabaseConfig.Kind.POSTGRESQL,
             "database.durability = power",
             "a power loss or a crash of the machine can lose acknowledged writes"),
         new Rule(

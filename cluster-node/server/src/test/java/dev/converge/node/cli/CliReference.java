@@ -93,9 +93,9 @@ final class CliReference {
   private final List<OptionSpec> connectionOptions;
 
   private CliReference(CommandSpec root) {
-    // The status command has the connection options and no others.
+    // The drain command has the connection options and no others.
     connectionOptions =
-        options(Objects.requireNonNull(root.subcommands().get("status")).getCommandSpec());
+        options(Objects.requireNonNull(root.subcommands().get("drain")).getCommandSpec());
   }
 
   /** Returns the pages by file name. */

@@ -54,6 +54,18 @@ class ProductionTest {
         .doesNotContain("Warning");
   }
 
+  @Test
+  void postgresqlNeedsNoDurabilitySetting() throws IOException {
+    Path file = folder.resolve("node.conf");
+    Files.writeString(
+        file,
+        Files.readString(EXAMPLE).replace("database.durability = power", "")
+            + "converge.database { kind = postgresql, user = converge,"
+            + " url = \"jdbc:postgresql://pg-a/converge\" }");
+    assertThat(succeed("config", "--check", file, "--production", "--offline"))
+        .contains("has the settings for production");
+  }
+
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',

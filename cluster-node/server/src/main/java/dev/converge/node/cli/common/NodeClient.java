@@ -32,7 +32,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class NodeClient {
   private static final ObjectMapper JSON = new ObjectMapper();
-  private static final Duration CONNECT = Duration.ofSeconds(3);
+
+  /** Includes the TLS handshake, which takes a new JVM several seconds on a busy machine. */
+  private static final Duration CONNECT = Duration.ofSeconds(10);
 
   private final Duration limit;
   private final HttpClient http;

@@ -8,6 +8,7 @@ import dev.converge.node.cli.common.NodeClient;
 import java.io.PrintWriter;
 import java.net.URI;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -31,7 +32,8 @@ import picocli.CommandLine.Spec;
     },
     mixinStandardHelpOptions = true)
 public final class StatusCommand implements Callable<Integer> {
-  private static final Duration LIMIT = Duration.ofSeconds(3);
+  /** Includes connecting, and the 2 seconds for which a worker waits for a silent partition. */
+  private static final Duration LIMIT = Duration.ofSeconds(10);
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
@@ -50,6 +52,7 @@ public final class StatusCommand implements Callable<Integer> {
     List<NodeView> views = new NodeViews(client).fetch(addresses.all());
     List<JsonNode> regions = regionViews.stream().map(CompletableFuture::join).toList();
     List<JsonNode> reports = statuses.stream().map(CompletableFuture::join).toList();
+    List<String> unknown = unknownAlarms(views, reports);
     RegionReports shown = new RegionReports(views, reports, regions);
     PrintWriter out = spec.commandLine().getOut();
     StatusTable.lines(shown.viewsByWorker()).forEach(out::println);
@@ -59,7 +62,8 @@ public final class StatusCommand implements Callable<Integer> {
             ReplicasTable.lines(shown.views()),
             PartitionsTable.lines(shown.statuses()),
             TypesTable.lines(reports),
-            StatusTable.remarks(reports).stream().distinct().toList())) {
+            StatusTable.remarks(reports).stream().distinct().toList(),
+            unknown)) {
       if (!section.isEmpty()) {
         out.println();
         section.forEach(out::println);
@@ -71,10 +75,20 @@ public final class StatusCommand implements Callable<Integer> {
             && PartitionsTable.areAllOpen(reports)
             && regions.stream().allMatch(WorkersTable::isHealthy);
     boolean hasAlarm = reports.stream().anyMatch(report -> !report.path("alarms").isEmpty());
-    return isHealthy && !(failsOnAlarm && hasAlarm) ? 0 : 1;
+    return isHealthy && !(failsOnAlarm && (hasAlarm || !unknown.isEmpty())) ? 0 : 1;
   }
 
-  /** A node that does not respond is already shown in the first table. */
+  /** Names the nodes that look well in the first table, although their report is missing. */
+  private static List<String> unknownAlarms(List<NodeView> views, List<JsonNode> reports) {
+    List<String> lines = new ArrayList<>();
+    for (int i = 0; i < views.size(); i++) {
+      if (views.get(i) instanceof NodeView.Responding node && reports.get(i).isMissingNode()) {
+        lines.add(node.url() + " did not respond to /v1/status, so its alarms are unknown");
+      }
+    }
+    return lines;
+  }
+
   private List<CompletableFuture<JsonNode>> getAll(NodeClient client, String path) {
     return addresses.all().stream().map(node -> get(client, node, path)).toList();
   }
