@@ -1,130 +1,38 @@
 // Real clients that a Java test drives: one JSON request on each line of the input, and one response to each.
-/** @import { EdgeClient } from '../client/index.js' */
-/** @import { Json, Write } from '../client/types.js' */
-import assert from 'node:assert/strict';
+// CONVERGE_RUNTIME is one of `runtime.js`, or `chromium` for the client that the node serves, on IndexedDB.
+//
+//   node driven-devices.js GATEWAY DIRECTORY
+import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { newDurableStore } from './runtime.js';
+import { respond } from './driven-device.js';
 
-/** CONVERGE_JS_CLIENT names the index.js of another version. One without SqliteStore needs CONVERGE_RUNTIME=memory. */
-const module = await import(process.env.CONVERGE_JS_CLIENT ?? '../client/index.js');
+const [gateway, directory] = process.argv.slice(2);
 
-class Device {
-  /** @type {Write[]} */
-  #writes = [];
-  /** @type {Map<number, Write & { rank: number }>} by `seq`; the queue drops what the user may not read */
-  #verdicts = new Map();
-
-  /** @param {EdgeClient} client */
-  constructor(client) {
-    this.client = client;
-    client.on('change', () => client.status.phase === 'paused' || this.#noteVerdicts());
-  }
-
-  #noteVerdicts() {
-    for (const write of this.client.queue()) {
-      if (write.status !== 'pending' && write.status !== 'sending' && !this.#verdicts.has(write.seq))
-        this.#verdicts.set(write.seq, { ...write, rank: this.#verdicts.size });
-    }
-  }
-
-  /** @param {Write | undefined} write */
-  #track(write, number = this.#writes.length) {
-    this.#writes[number] = write ?? assert.fail('the write is not in the queue');
-    return number;
-  }
-
-  /** @param {number} number */
-  #get(number) {
-    return this.#writes[number] ?? assert.fail(`no write ${number}`);
-  }
-
-  /** @param {string} type @param {string} id @param {Json} command @param {number} [after] */
-  async write(type, id, command, after) {
-    const entity = this.client.entity(type, id);
-    return this.#track(await (after === undefined ? entity : entity.after(this.#get(after))).write(command));
-  }
-
-  /** @param {string} id @param {string} text */
-  async prepend(id, text) {
-    return this.#track(await this.client.text(id).splice(0, 0, text));
-  }
-
-  /** @param {string} type @param {string} id @param {string} content */
-  async attach(type, id, content) {
-    await this.client.document(type, id).attach('files', new Blob([content], { type: 'text/plain' }));
-    return this.#track(this.client.queue().at(-1));
-  }
-
-  /** A write that was merged into a later one has that one's verdict. @param {number} number */
-  verdict(number) {
-    const { type, id, seq } = this.#get(number);
-    const [own] = this.#writes
-      .filter((it) => it.id === id && it.type === type && it.seq >= seq)
-      .flatMap((it) => this.#verdicts.get(it.seq) ?? []);
-    const { status, rule, conflict, rank } = own ?? assert.fail(`write ${seq} has no verdict`);
-    return { isRefused: status === 'refused', rule: conflict ? 'conflict' : rule, rank };
-  }
-
-  /** @param {number} number */
-  async retry(number) {
-    const write = this.#get(number);
-    await this.client.retry(write);
-    this.#verdicts.delete(write.seq);
-    this.#track(this.client.queue().find((it) => it.seq === write.seq) ?? this.client.queue().at(-1), number);
-  }
-
-  async dropRefused() {
-    for (const write of this.client.queue()) if (write.status === 'refused') await this.client.drop(write);
-  }
-
-  /** @param {string} type @param {string} id */
-  view(type, id) {
-    return this.client.entity(type, id).view().value;
-  }
-
-  /** @param {string} type @param {string} id */
-  read(type, id) {
-    return this.client.entity(type, id).read();
-  }
-
-  /** @param {string} type @param {string} prefix */
-  want(type, prefix) {
-    return this.client.want({ type, prefix });
-  }
-
-  async trySync() {
-    await this.client.resume();
-    const { error = '' } = await this.client.sync();
-    this.#noteVerdicts();
-    return error;
-  }
-
-  pause() {
-    return this.client.pause();
-  }
-
-  close() {
-    return this.client.close();
-  }
+async function onNode() {
+  const { newDurableStore } = await import('./runtime.js');
+  // CONVERGE_JS_CLIENT names the index.js of another version. One without SqliteStore needs CONVERGE_RUNTIME=memory.
+  const { EdgeClient } = await import(process.env.CONVERGE_JS_CLIENT ?? '../client/index.js');
+  return (/** @type {string} */ request) => respond(request, EdgeClient, newDurableStore);
 }
 
-/** @type {Map<string, Json>} */
-const devices = new Map();
-
-/** @param {{ device: string, method: string, args: Json[] }} request */
-async function perform({ device, method, args }) {
-  if (method !== 'open') return devices.get(device)[method](...args);
-  const [gateway, token, documents] = args;
-  const settings = { debounce: 0, firstBackoff: 50 };
-  const options = { device, gateways: [gateway], token, documents, settings, paused: true, files: true };
-  devices.set(device, new Device(await module.EdgeClient.open({ ...options, store: newDurableStore() })));
-}
-
-for await (const line of createInterface({ input: process.stdin })) {
-  const response = await perform(JSON.parse(line)).then(
-    (value) => ({ value }),
-    (error) => ({ error: String(error.stack) }),
+async function inChromium() {
+  const { launch } = await import('./chromium.js');
+  const { browser } = await launch(join(directory, 'chromium'));
+  const page = await browser.contexts()[0].newPage();
+  await page.route('**/driven-device.js', (route) =>
+    route.fulfill({ path: join(import.meta.dirname, 'driven-device.js') }),
   );
-  console.log(JSON.stringify(response));
+  await page.goto(`${gateway}/client/modules.js`);
+  return (/** @type {string} */ request) =>
+    page.evaluate(async (request) => {
+      const [{ respond }, { EdgeClient }] = await Promise.all([
+        import('/driven-device.js'),
+        import('/client/index.js'),
+      ]);
+      return respond(request, EdgeClient);
+    }, request);
 }
+
+const perform = await (process.env.CONVERGE_RUNTIME === 'chromium' ? inChromium() : onNode());
+for await (const line of createInterface({ input: process.stdin })) console.log(await perform(line));
 process.exit();

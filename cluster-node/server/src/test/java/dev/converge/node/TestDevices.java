@@ -64,7 +64,11 @@ final class TestDevices implements AutoCloseable {
       assumeTrue(Files.isDirectory(Path.of("../../node_modules")), "needs Node.js and 'npm ci'");
       ProcessBuilder builder =
           new ProcessBuilder(
-              "node", "--experimental-websocket", "../../edge/js/test/driven-devices.js");
+              "node",
+              "--experimental-websocket",
+              "../../edge/js/test/driven-devices.js",
+              gateway,
+              folder.toString());
       String runtime = Boolean.getBoolean("tests.full") ? "sqlite" : "memory";
       builder.environment().putIfAbsent("CONVERGE_RUNTIME", runtime);
       process = builder.redirectError(folder.resolve("node.js.log").toFile()).start();
@@ -83,11 +87,13 @@ final class TestDevices implements AutoCloseable {
   @Override
   public void close() {
     if (process != null) {
-      process.destroyForcibly();
+      // Not forcibly, so that it can end its browser before the directory is deleted.
+      process.destroy();
+      process.onExit().join();
     }
   }
 
-  /** Forwards each call to the method of the same name in {@code driven-devices.js}. */
+  /** Forwards each call to the method of the same name in {@code driven-device.js}. */
   private final class JavaScriptDevice implements TestDevice {
     private final String name = "js-" + opened++;
 
