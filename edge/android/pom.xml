@@ -59,6 +59,19 @@
         <!-- Robolectric's own dependencies do not converge. -->
         <enforcer.skip>true</enforcer.skip>
       </properties>
+      <repositories>
+        <!-- Listed first, so that Google's repository is asked only for what this one lacks. -->
+        <repository>
+          <id>central</id>
+          <url>https://repo.maven.apache.org/maven2</url>
+          <snapshots><enabled>false</enabled></snapshots>
+        </repository>
+        <repository>
+          <id>google</id>
+          <url>https://dl.google.com/dl/android/maven2</url>
+          <snapshots><enabled>false</enabled></snapshots>
+        </repository>
+      </repositories>
       <dependencies>
         <dependency>
           <groupId>org.robolectric</groupId>
