@@ -16,9 +16,6 @@ record TextQuery(Match match, List<String> words) {
   private static final int MAX_CHARS = 1_000;
   private static final int MAX_WORDS = 32;
 
-  /** The letters of the longest prefix that has entries of its own in the {@link TextTables}. */
-  private static final int INDEXED_PREFIX = 3;
-
   /**
    * Splits what a user has typed.
    *
@@ -55,7 +52,7 @@ record TextQuery(Match match, List<String> words) {
   }
 
   private static String indexedPrefix(String word) {
-    int letters = Math.min(INDEXED_PREFIX, word.codePointCount(0, word.length()));
+    int letters = Math.min(TextTables.INDEXED_PREFIX, word.codePointCount(0, word.length()));
     return word.substring(0, word.offsetByCodePoints(0, letters));
   }
 

@@ -18,6 +18,9 @@ import java.util.TreeMap;
 final class TextTables {
   static final int TIE_BITS = 16;
 
+  /** The letters of the longest prefix that has entries of its own. Stored indexes depend on it. */
+  static final int INDEXED_PREFIX = 3;
+
   /** The pages that one step of a rewrite merges, while other updates wait. */
   private static final int MERGE_PAGES = 250;
 
@@ -43,7 +46,9 @@ final class TextTables {
     execute(
         "CREATE VIRTUAL TABLE "
             + text
-            + " USING fts5(words, content='', columnsize=0, tokenize=ascii, prefix='3 4')");
+            + " USING fts5(words, content='', columnsize=0, tokenize=ascii, prefix='"
+            + (INDEXED_PREFIX + " " + (INDEXED_PREFIX + 1))
+            + "')");
     command("usermerge", 2); // see Rewrite
     command("automerge", 8); // transactions are small, so the default, 4, would merge too often
   }
