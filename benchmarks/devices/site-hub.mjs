@@ -2,6 +2,8 @@
 // The hub is a process of its own, on SQLite with fsync. The ten terminals share this process.
 //
 //   node benchmarks/devices/site-hub.mjs [PENDING [WRITES]]
+//
+// If CONVERGE_URL names a node with no data, the uplink then returns, and the hub uploads the pending writes.
 
 import { once } from 'node:events';
 import { createServer } from 'node:net';
@@ -60,7 +62,24 @@ async function measure(pending, entities) {
   console.log(`| ${[`${pending}, to ${entities} documents`, ...figures, ...opening].join(' | ')} |`);
 }
 
+async function upload(node, pending, entities) {
+  const file = newFile();
+  await fill(openSqlite(file), pending, (at) => ({ id: `north/${at % entities}`, name: `earlier.${at + 1}` }));
+  const hub = await spawnHub([file, node, 'unused']);
+  const start = performance.now();
+  const till = await openTerminal(hub.origin);
+  try {
+    while (till.queue().some(({ status }) => status === 'pending' || status === 'sending')) await setTimeout(1000);
+    const applied = till.queue().filter(({ status }) => status === 'applied' || status === 'safe').length;
+    console.log(`${applied} of ${pending} writes were applied in ${Math.round((performance.now() - start) / 1000)} s`);
+  } finally {
+    await till.close();
+    await hub.kill();
+  }
+}
+
 console.log('| Pending writes | Write to nine terminals, median ms | p95 | Opening, median ms | Longest of ten |');
 await measure(0, WRITES);
 await measure(PENDING, Math.ceil(PENDING / 5));
 await measure(PENDING, 1);
+if (process.env.CONVERGE_URL) await upload(process.env.CONVERGE_URL, PENDING, Math.ceil(PENDING / 5));

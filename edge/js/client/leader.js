@@ -3,7 +3,7 @@
 import { isEqual } from './json.js';
 import { Link } from './link.js';
 import { Machine } from './machine.js';
-import { keyOf } from './queue.js';
+import { keyOf, workingCopy } from './queue.js';
 
 export const moment = () => ({ wall: Date.now(), steady: Math.round(performance.now()), chance: Math.random() });
 
@@ -150,7 +150,8 @@ export class Leader {
     // A phone suspends the application, and may run its overdue timers before it reports the return.
     const wasSuspended = this.#tab.platform.onWake && !machine.isAtRest && now.steady - machine.due > 5000;
     if ((hasSlept && machine.session) || wasSuspended) machine.connect();
-    for (let write = queue.get(this.#seq + 1); write; write = queue.get(++this.#seq + 1)) machine.add({ ...write });
+    for (let write = queue.get(this.#seq + 1); write; write = queue.get(++this.#seq + 1))
+      machine.add(workingCopy(write));
     input?.(machine);
     const change = machine.ledger.takeChange();
     if (change) await this.#tab.commit(change, this.#term);

@@ -1,7 +1,7 @@
 /** @import { Change, Confirmed, Contents, Filter, Named, Progress, Write } from './types.js' */
 import { compare, isEqual } from './json.js';
 import { matches } from './query.js';
-import { hasFailed, isDone, isEmptied, keyOf, Queue } from './queue.js';
+import { hasFailed, isDone, isEmptied, keyOf, Queue, workingCopy } from './queue.js';
 import { NOTHING } from './tokens.js';
 
 export const MAX_IDS = 10_000;
@@ -61,7 +61,9 @@ export class Ledger {
     for (const state of states) this.#put(keyOf(state), state.type, state);
     for (const write of writes) {
       // The database may be a copy that was put back, so any write may have been sent.
-      this.queue.put({ ...write, status: write.status === 'pending' ? 'sending' : write.status, notBefore: 0 });
+      this.queue.put(
+        workingCopy(write, { status: write.status === 'pending' ? 'sending' : write.status, notBefore: 0 }),
+      );
       if (!isDone(write) && !this.states.get(keyOf(write))?.isNamed) this.need(write);
     }
   }
