@@ -29,6 +29,8 @@ export class Session {
   #hasGreeted = false;
   #isWriting = false;
   #silentBeats = 0;
+  /** The bytes of an unsent message that alone exceeds the buffer. The first sync after a start changes all writes at once. */
+  #oversized = 0;
   #socket;
   #site;
 
@@ -51,8 +53,13 @@ export class Session {
 
   /** Sends a message to a terminal that is welcome, or disconnects one that has fallen behind. @param {string} text */
   send(text) {
-    if (this.#socket.bufferedAmount > this.#site.maxBuffered) this.close();
-    else if (this.#calls) this.#socket.send(text);
+    const [{ bufferedAmount }, { maxBuffered }] = [this.#socket, this.#site];
+    if (!bufferedAmount) this.#oversized = 0;
+    if (bufferedAmount > maxBuffered + this.#oversized) return this.close();
+    if (!this.#calls) return;
+    const size = Buffer.byteLength(text);
+    if (size > maxBuffered) this.#oversized = Math.max(this.#oversized, size);
+    this.#socket.send(text);
   }
 
   /** Browsers do not show pings to a page, so the terminal gets a message too. */

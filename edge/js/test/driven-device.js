@@ -112,7 +112,7 @@ const devices = new Map();
 
 /**
  * Performs a request, and returns the response. Both are JSON.
- * @param {string} request @param {typeof EdgeClient} Client @param {() => Storage | undefined} [newStore]
+ * @param {string} request @param {Json} Client @param {() => Storage | undefined} [newStore]
  */
 export async function respond(request, Client, newStore) {
   const { device, method, args } = JSON.parse(request);
@@ -124,6 +124,6 @@ export async function respond(request, Client, newStore) {
     devices.set(device, new Device(await Client.open({ ...options, name: device, store: newStore?.() })));
     return '{}';
   } catch (error) {
-    return JSON.stringify({ error: String(error.stack) });
+    return JSON.stringify({ error: String(/** @type {Error} */ (error).stack) });
   }
 }

@@ -2,11 +2,12 @@
 // CONVERGE_RUNTIME is one of `runtime.js`, or `chromium` for the client that the node serves, on IndexedDB.
 //
 //   node driven-devices.js GATEWAY DIRECTORY
+import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { respond } from './driven-device.js';
 
-const [gateway, directory] = process.argv.slice(2);
+const [gateway, directory = ''] = process.argv.slice(2);
 
 async function onNode() {
   const { newDurableStore } = await import('./runtime.js');
@@ -18,17 +19,17 @@ async function onNode() {
 async function inChromium() {
   const { launch } = await import('./chromium.js');
   const { browser } = await launch(join(directory, 'chromium'));
-  const page = await browser.contexts()[0].newPage();
+  const [context = assert.fail()] = browser.contexts();
+  const page = await context.newPage();
   await page.route('**/driven-device.js', (route) =>
     route.fulfill({ path: join(import.meta.dirname, 'driven-device.js') }),
   );
   await page.goto(`${gateway}/client/modules.js`);
   return (/** @type {string} */ request) =>
     page.evaluate(async (request) => {
-      const [{ respond }, { EdgeClient }] = await Promise.all([
-        import('/driven-device.js'),
-        import('/client/index.js'),
-      ]);
+      const [{ respond }, { EdgeClient }] = await Promise.all(
+        ['/driven-device.js', '/client/index.js'].map((path) => import(path)),
+      );
       return respond(request, EdgeClient);
     }, request);
 }

@@ -316,6 +316,20 @@ test('a terminal that does not read is disconnected, and the others continue', a
   assert.equal(till.queue().length, client.queue().length);
 });
 
+test('one message that exceeds the buffer does not disconnect a terminal', async (t) => {
+  const { client, origin, server } = await closing(t, startHub(new MemoryStore(), OFFLINE, { maxBuffered: 1 << 20 }));
+  const accepted = once(server, 'connection');
+  const till = await connect(t, origin);
+  const [stream] = await accepted;
+  till.socket.pause();
+  // Writes of one moment share a commit.
+  const text = 'x'.repeat(900_000);
+  await Promise.all(Array.from({ length: 14 }, (_, at) => client.document('profile', `a${at}`).patch({ text })));
+  await client.document('profile', 'b').patch({ text: 'x' });
+  assert.deepEqual([stream.destroyed, stream.writableLength > 1 << 20], [false, true]);
+  till.socket.resume();
+});
+
 test('each side gives up a silent link', async (t) => {
   const { origin } = await closing(t, startHub(new MemoryStore(), OFFLINE, { heartbeat: 20 }));
   await once(new WebSocket(origin.replace('http', 'ws')), 'close');
