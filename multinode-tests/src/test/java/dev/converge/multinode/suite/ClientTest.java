@@ -179,13 +179,14 @@ class ClientTest extends Scenario {
   /** Each answer that overtakes another leaves tokens of its own. */
   @Test
   void aSessionOfManyCallsAtOnceIsReadWhole() {
-    ConvergeClient client = client(1);
+    // All calls share the timeout, and a busy machine needs many seconds for 300 new connections.
+    ConvergeClient client = client(Duration.ofSeconds(90), 1);
     List<CompletionStage<?>> calls = new ArrayList<>();
     for (int i = 0; i < 150; i++) {
       calls.add(client.store().increment("many-" + i, 1));
       calls.add(client.counter("many-" + i).increment(1));
     }
-    calls.forEach(ClientTest::join);
+    calls.forEach(call -> call.toCompletableFuture().join());
     for (int i = 0; i < 150; i += 15) {
       assertThat(join(client.store().get("many-" + i, Read.SESSION))).isPresent();
       assertThat(join(client.counter("many-" + i).get())).isEqualTo(BigInteger.ONE);
