@@ -33,7 +33,7 @@ final class ResponseHandler {
         step,
         isVerified ? 1 : 0,
         0,
-        verdict.is() == Verdict.Is.CONFLICT ? 1 : 0,
+        verdict.is() == Verdict.Is.CONFLICT && write.conflict() == null ? 1 : 0,
         verdict.is() == Verdict.Is.REFUSED ? 1 : 0);
     boolean isPart = step.queue.position(write) != null;
     if (write.isScrubbed() && !isPart) {

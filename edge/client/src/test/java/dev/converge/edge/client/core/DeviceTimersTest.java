@@ -44,6 +44,18 @@ class DeviceTimersTest extends DrivenDevice {
   }
 
   @Test
+  void a_write_that_is_sent_again_counts_as_one_conflict() {
+    writeMany(1);
+    for (int session = 0; session < 2; session++) {
+      connect();
+      answer(name -> Verdict.conflict(name, PLACE, "c1", "a person decides"));
+      pauseAfterLoss();
+    }
+    assertThat(results.stream().mapToInt(News.Synced::uploaded).sum()).isEqualTo(2);
+    assertThat(results.stream().mapToInt(News.Synced::conflicts).sum()).isOne();
+  }
+
+  @Test
   void a_sync_is_due_after_thirty_seconds_or_a_second_after_a_write() {
     take(new Input.WantAll(new EntityRange("note", "")));
     connect();

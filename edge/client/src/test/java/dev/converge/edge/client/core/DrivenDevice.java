@@ -29,6 +29,7 @@ abstract class DrivenDevice {
   final MemoryStore store = new MemoryStore("phone");
   final List<Frame> sent = new ArrayList<>();
   final List<Phase> phases = new ArrayList<>();
+  final List<News.Synced> results = new ArrayList<>();
   long time = 1_000;
   long clockError;
   DeviceState state = start("r1");
@@ -59,6 +60,8 @@ abstract class DrivenDevice {
         sent.add(part.frame(store::command));
       } else if (effect instanceof Effect.Publish tell && tell.news() instanceof News.Now now) {
         phases.add(now.phase());
+      } else if (effect instanceof Effect.Publish tell && tell.news() instanceof News.Synced end) {
+        results.add(end);
       }
     }
     if (next.effects().stream().anyMatch(Effect.Save.class::isInstance)) {
