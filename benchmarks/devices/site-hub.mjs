@@ -8,6 +8,7 @@
 import { once } from 'node:events';
 import { createServer } from 'node:net';
 import { setTimeout } from 'node:timers/promises';
+import { lacksVerdict } from '../../edge/js/client/queue.js';
 import { fill, increment, openTerminal, spawnHub } from '../../edge/js/test/site.js';
 import { newFile, openSqlite } from '../../edge/js/test/sqlite.js';
 
@@ -69,7 +70,7 @@ async function upload(node, pending, entities) {
   const start = performance.now();
   const till = await openTerminal(hub.origin);
   try {
-    while (till.queue().some(({ status }) => status === 'pending' || status === 'sending')) await setTimeout(1000);
+    while (till.queue().some(lacksVerdict)) await setTimeout(1000);
     const applied = till.queue().filter(({ status }) => status === 'applied' || status === 'safe').length;
     console.log(`${applied} of ${pending} writes were applied in ${Math.round((performance.now() - start) / 1000)} s`);
   } finally {

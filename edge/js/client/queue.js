@@ -40,8 +40,8 @@ export const isBeyond = (write, token) => lacksVerdict(write) || (!!write.place 
 const covering = new WeakMap();
 
 /**
- * Returns `isBeyond` for many writes. An entity that is being edited has thousands, which all passed the same token at
- * the last keystroke. One comparison with that token replaces the parsing of their places.
+ * Returns `isBeyond` for many writes. An entity that is being edited has thousands, which one token covered at the last
+ * keystroke. One comparison with that token replaces the parsing of their places.
  * @param {string} token @returns {(write: Write) => boolean}
  */
 export function beyond(token) {
@@ -79,7 +79,7 @@ export const newWrite = (made, now) => ({
 
 /**
  * Copies a write for the sync. Copies made by spreading stop sharing their layout in V8 once they change, which makes
- * each pass over a long queue more than twice as slow.
+ * each scan of a long queue more than twice as slow.
  * @param {Write} write @param {Partial<Write>} [fields] @returns {Write}
  */
 export const workingCopy = (write, fields) => Object.assign({}, write, fields);
@@ -99,7 +99,7 @@ export class Queue {
   #all = new Map();
   /** @type {Map<string, Write[]>} */
   #byEntity = new Map();
-  /** @type {Map<number, Write>} the writes that are not done, so that a sync need not pass those kept for a restore */
+  /** @type {Map<number, Write>} the writes that are not done, so that a sync need not scan those kept for a restore */
   #open = new Map();
   #isOpenSorted = true;
   /** The highest sequence number that the queue has had. */
@@ -172,7 +172,7 @@ export class Queue {
       : [write];
   }
 
-  /** Iterates over the writes that are not done without copying them, for the passes that each message needs. */
+  /** Iterates over the writes that are not done without copying them, for the scans that each message needs. */
   eachOpen() {
     if (!this.#isOpenSorted) this.#open = new Map([...this.#open].sort(([a], [b]) => a - b));
     this.#isOpenSorted = true;
