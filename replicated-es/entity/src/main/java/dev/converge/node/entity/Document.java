@@ -329,10 +329,20 @@ public final class Document
     }
   }
 
-  /** Returns an upper bound of a value's length as JSON; an escape has six characters. */
+  /** Returns an upper bound of a string's length as JSON; an escape has at most six characters. */
+  private static long maxCharacters(String text) {
+    long length = 2L + text.length();
+    for (int i = 0; i < text.length(); i++) {
+      char c = text.charAt(i);
+      length += c < ' ' || c == '"' || c == '\\' ? 5 : 0;
+    }
+    return length;
+  }
+
+  /** Returns an upper bound of a value's length as JSON. */
   private static long maxCharacters(JsonNode value) {
     if (value.isTextual()) {
-      return 2 + 6L * value.textValue().length();
+      return maxCharacters(value.textValue());
     }
     if (value.isInt() || value.isLong()) {
       return 20;
@@ -344,7 +354,7 @@ public final class Document
     }
     long sum = 2;
     for (Iterator<String> names = value.fieldNames(); names.hasNext(); ) {
-      sum += 3 + 6L * names.next().length();
+      sum += 1 + maxCharacters(names.next());
     }
     for (JsonNode element : value) {
       sum += 1 + maxCharacters(element);

@@ -278,4 +278,17 @@ class DecisionsTest {
         .hasMessageContaining("limited to 1048576 characters");
     assertThat(x.run(3, patch("a", half + "y"))).isTrue();
   }
+
+  @Test
+  void escapes_count_towards_the_size_of_a_document() {
+    int room = Document.MAX_CHARACTERS - "a\"\"".length();
+    Map.of("x", 1, "é", 1, "\"", 2, "\\", 2, "\n", 2, "\u0001", 6)
+        .forEach(
+            (character, written) -> {
+              String longest = character.repeat(room / written);
+              assertThat(x.run(1, patch("a", longest))).isTrue();
+              assertThatThrownBy(() -> x.run(2, patch("a", longest + character)))
+                  .hasMessageContaining("limited to 1048576 characters");
+            });
+  }
 }
