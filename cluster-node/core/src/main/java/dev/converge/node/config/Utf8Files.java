@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * @param parser what includes files once they are looked at; the parser sets it itself
  * @param faults collects the first invalid byte of each file
  */
-record Utf8Files(@Nullable ConfigIncluder parser, List<Problem> faults)
+public record Utf8Files(@Nullable ConfigIncluder parser, List<Problem> faults)
     implements ConfigIncluder, ConfigIncluderFile {
   private static final List<String> ENDINGS = List.of("", ".conf", ".json", ".properties");
   private static final String BYTE_ORDER_MARK = "\uFEFF";
@@ -43,7 +43,7 @@ record Utf8Files(@Nullable ConfigIncluder parser, List<Problem> faults)
    *
    * @throws ConfigException if it, or one that it includes, is not UTF-8 or not understood
    */
-  static Config parse(Path file, Consumer<Problem> warnings) throws IOException {
+  public static Config parse(Path file, Consumer<Problem> warnings) throws IOException {
     Utf8Files files = new Utf8Files(null, new ArrayList<>());
     Config config = files.read(file);
     if (!files.faults.isEmpty()

@@ -2,16 +2,16 @@ package dev.converge.node.cli.local;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
-import com.typesafe.config.ConfigFactory;
-import com.typesafe.config.ConfigParseOptions;
 import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.config.InvalidConfigException;
+import dev.converge.node.config.Utf8Files;
 import dev.converge.node.lifecycle.DataFolderLock;
 import dev.converge.node.lifecycle.StartupException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
@@ -81,10 +81,11 @@ final class Preflight {
   private static void checkSettings(Path file, LocalTopology topology) throws StartupException {
     Config said;
     try {
-      said =
-          ConfigFactory.parseFile(
-              file.toAbsolutePath().toFile(), ConfigParseOptions.defaults().setAllowMissing(false));
-    } catch (ConfigException e) {
+      said = Utf8Files.parse(file, warning -> {}); // each node logs the warnings
+    } catch (NoSuchFileException e) {
+      throw new StartupException(
+          "The configuration file " + file + " cannot be read: it does not exist.", e);
+    } catch (ConfigException | IOException e) {
       throw new StartupException(
           "The configuration file " + file + " cannot be read: " + e.getMessage(), e);
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.config.RegionSettings;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -86,6 +87,31 @@ class LocalRegionsTest {
     assertThatThrownBy(
             () -> Preflight.run(layout(1, 1, LocalStorage.DEFAULT, Optional.of(settings)), false))
         .hasMessageContaining("sets converge.region, which the local cluster manages");
+  }
+
+  @Test
+  void includesOfSettingsThatAreNamedWithoutADirectoryAreCheckedToo() throws Exception {
+    Path settings = Files.createTempFile(Path.of(""), "local", ".conf");
+    Path included = Path.of("included-" + settings);
+    try {
+      Files.writeString(included, "converge.region.name = mars");
+      Files.writeString(settings, "include \"" + included + "\"");
+
+      assertThatThrownBy(() -> Preflight.run(layout(1, 1, GIVEN, Optional.of(settings)), false))
+          .hasMessageContaining("sets converge.region, which the local cluster manages");
+    } finally {
+      Files.delete(settings);
+      Files.deleteIfExists(included);
+    }
+  }
+
+  @Test
+  void settingsInUtf16AreRefusedBeforeAnyNodeStarts() throws Exception {
+    Path settings = folder.resolve("wide.conf");
+    Files.writeString(settings, "converge.partitions.count = 8", StandardCharsets.UTF_16);
+
+    assertThatThrownBy(() -> Preflight.run(layout(1, 1, GIVEN, Optional.of(settings)), false))
+        .hasMessageContaining("wide.conf is UTF-16; save it as UTF-8");
   }
 
   @Test
