@@ -10,27 +10,6 @@ seconds=${1:-30}
 warm=${2:-150}
 . benchmarks/http/common.sh
 
-# Hundredths of a second that these processes have taken.
-cpu() { cat $(printf '/proc/%s/stat ' "$@") | awk '{ sum += $14 + $15 } END { print sum }'; }
-
-load() { # WORKLOAD CONNECTIONS SECONDS
-  # wrk leaves responses beyond its timeout out of the latencies, and counts them among the socket errors.
-  ROW=$1 wrk -t1 -c"$2" -d"$3" --timeout 30 --latency -s benchmarks/http/rows.lua "http://127.0.0.1:$port" >"$folder/wrk"
-  if grep -E 'Non-2xx|Socket errors|^ *0 requests in' "$folder/wrk" >&2; then
-    echo "The row '$1' had errors." >&2
-    exit 1
-  fi
-}
-
-row() { # WORKLOAD REMARK CONNECTIONS SECONDS
-  local before
-  before=$(cpu "${servers[@]}")
-  load "$1" "$3" "$4"
-  awk -v name="$1$2" -v connections="$3" -v cpu=$(($(cpu "${servers[@]}") - before)) '
-    $1 == "50%" { p50 = $2 } $1 == "99%" { p99 = $2 } /requests in/ { count = $1 } /Requests\/sec/ { rate = $2 }
-    END { printf "| %s | %d | %d | %s / %s | %d |\n", name, connections, rate, p50, p99, cpu * 10000 / count }' "$folder/wrk"
-}
-
 rows() { # WORKLOAD REMARK WARM
   load "$1" 32 "$3"
   row "$1" "$2" 32 "$seconds"
@@ -61,12 +40,6 @@ measure_etcd() { # REMARK
   { kill -KILL "${servers[@]}" && wait; } 2>/dev/null || true
 }
 
-start_converge() { # NAME
-  start "$1" --http-port 24700 --remote-port 24750
-  port=24700
-  mapfile -t servers < <(pgrep -f -- "--config $folder/$1")
-}
-
 # Writes each of the 100,000 keys, so that reads find them all.
 create_keys() {
   for first in $(seq 1 1000 100000); do
@@ -81,9 +54,7 @@ echo '| --- | --- | --- | --- | --- |'
 measure_etcd ', first'
 
 start_converge default
-age=$(ps -o etimes= -p "${servers[0]}")
-load "$commands" 32 $((age < 27 ? 27 - age : 1))
-row "$commands" ', 27 to 33 s after the start' 32 6
+row_at_age "$commands" 30
 rows "$commands" '' $((warm > 33 ? warm - 33 : 1))
 create_keys
 rows 'increments of 100,000 keys' '' $((warm / 4))

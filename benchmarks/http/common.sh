@@ -1,4 +1,4 @@
-# Shared by the scripts beside this one: a temporary folder, and servers that end with the script.
+# Shared by the scripts beside this one: a temporary folder, servers that end with the script, and load from wrk.
 folder=$(mktemp -d)
 trap 'kill $(jobs -p) 2>/dev/null || true; wait; rm -rf "$folder"' EXIT
 
@@ -14,4 +14,38 @@ await() { # TEXT LOG
 start() { # NAME OPTIONS...
   "${CONVERGE:-./converge}" local --fresh --data "$folder/$1" "${@:2}" >"$folder/$1.log" 2>&1 &
   await 'The cluster is up' "$folder/$1.log"
+}
+
+# Hundredths of a second that these processes have taken.
+cpu() { cat $(printf '/proc/%s/stat ' "$@") | awk '{ sum += $14 + $15 } END { print sum }'; }
+
+load() { # WORKLOAD CONNECTIONS SECONDS
+  # wrk leaves responses beyond its timeout out of the latencies, and counts them among the socket errors.
+  ROW=$1 wrk -t1 -c"$2" -d"$3" --timeout 30 --latency -s benchmarks/http/rows.lua "http://127.0.0.1:$port" >"$folder/wrk"
+  if grep -E 'Non-2xx|Socket errors|^ *0 requests in' "$folder/wrk" >&2; then
+    echo "The row '$1' had errors." >&2
+    exit 1
+  fi
+}
+
+row() { # WORKLOAD REMARK CONNECTIONS SECONDS
+  local before
+  before=$(cpu "${servers[@]}")
+  load "$1" "$3" "$4"
+  awk -v name="$1$2" -v connections="$3" -v cpu=$(($(cpu "${servers[@]}") - before)) '
+    $1 == "50%" { p50 = $2 } $1 == "99%" { p99 = $2 } /requests in/ { count = $1 } /Requests\/sec/ { rate = $2 }
+    END { printf "| %s | %d | %d | %s / %s | %d |\n", name, connections, rate, p50, p99, cpu * 10000 / count }' "$folder/wrk"
+}
+
+start_converge() { # NAME OPTIONS...
+  start "$1" --http-port 24700 --remote-port 24750 "${@:2}"
+  port=24700
+  mapfile -t servers < <(pgrep -f -- "--config $folder/$1")
+}
+
+# Loads the servers until they are nearly so many seconds old, and prints the row of the six seconds around that age.
+row_at_age() { # WORKLOAD AGE
+  local left=$(($2 - 3 - $(ps -o etimes= -p "${servers[0]}")))
+  load "$1" 32 $((left > 0 ? left : 1))
+  row "$1" ", $2 s after the start" 32 6
 }
