@@ -44,7 +44,7 @@ measure_etcd() { # REMARK
 create_keys() {
   for first in $(seq 1 1000 100000); do
     seq -f '{"key": "key-%.0f", "type": "gcounter", "op": "increment"}' "$first" $((first + 999)) | paste -sd, |
-      sed 's/.*/{"operations": [&]}/' | curl -sSf --json @- http://127.0.0.1:24700/v1/data >/dev/null
+      sed 's/.*/{"operations": [&]}/' | curl -sSf --json @- "http://127.0.0.1:$port/v1/data" >/dev/null
   done
 }
 

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# How the rate of commands grows after the start of a local cluster, for comparing builds and JVM options. CONVERGE,
-# JAVA_HOME and CONVERGE_JAVA_OPTS select them. Needs wrk.
+# How the rate of commands grows after the start of a local cluster, for comparing JVMs and their options, which
+# JAVA_HOME and CONVERGE_JAVA_OPTS select. To run several at once, give each its own PORT, 100 apart. Needs wrk.
 #
 #   benchmarks/http/cold-start.sh [NODES [SECONDS]]    by default 3 nodes, with a row every 30 of 120 seconds
 set -euo pipefail

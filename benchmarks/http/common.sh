@@ -38,8 +38,8 @@ row() { # WORKLOAD REMARK CONNECTIONS SECONDS
 }
 
 start_converge() { # NAME OPTIONS...
-  start "$1" --http-port 24700 --remote-port 24750 "${@:2}"
-  port=24700
+  port=${PORT:-24700}
+  start "$1" --http-port "$port" --remote-port $((port + 50)) "${@:2}"
   mapfile -t servers < <(pgrep -f -- "--config $folder/$1")
 }
 
