@@ -34,6 +34,7 @@ public final class CommitWitness {
   private VersionVector written = VersionVector.empty();
   private long storeCommits;
   private boolean isFailing;
+  private boolean isLossPending;
 
   /** The store's commit count in the file, until it has been compared with the database. */
   private long earlierStoreCommits;
@@ -79,21 +80,23 @@ public final class CommitWitness {
    * @return true, once, if the store had committed more than it found when it opened
    */
   public synchronized boolean record(VersionVector held, @Nullable TableCommits store) {
-    boolean isLost = store != null && store.found() < earlierStoreCommits;
+    boolean isFound = store != null && store.found() < earlierStoreCommits;
     long count = store == null ? storeCommits : store.current().getAsLong();
     if (store != null) {
       earlierStoreCommits = 0;
     }
-    if (held.covers(written) && (!written.covers(held) || count != storeCommits)) {
+    if (held.covers(written) && (isFailing || !written.covers(held) || count != storeCommits)) {
       write(held, count);
     }
-    if (isLost && isFailing) {
+    if (isFound && isFailing) {
       LOG.error(
-          "the store's database has lost commits, but {} cannot be written; make it writable and"
-              + " restart this node, which then recovers",
+          "the store's database has lost commits, but {} cannot be written; make it writable, and"
+              + " this node recovers without a restart",
           file);
     }
-    // Unless the file has the new count, each restart would find the same loss again.
+    // Until the file has the new count, each recovery would find the same loss again.
+    boolean isLost = isFound || isLossPending;
+    isLossPending = isLost && isFailing;
     return isLost && !isFailing;
   }
 

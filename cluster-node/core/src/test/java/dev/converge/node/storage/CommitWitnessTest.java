@@ -75,4 +75,21 @@ class CommitWitnessTest {
     assertThat(last.findLoss(held(6, 5), false)).isEmpty();
     assertThat(last.record(held(6, 5), new TableCommits(10, () -> 10))).isFalse();
   }
+
+  @Test
+  void aLossThatIsFoundWhileTheFileCannotBeWrittenIsReportedOnceItCan() throws IOException {
+    of(7).record(held(5, 5), new TableCommits(0, () -> 9));
+    CommitWitness next = of(7);
+    assertThat(next.findLoss(held(5, 5), false)).isEmpty();
+    TableCommits restored = new TableCommits(8, () -> 10);
+
+    Files.delete(file());
+    Files.createDirectory(file());
+    assertThat(next.record(held(5, 5), restored)).isFalse();
+    assertThat(next.record(held(5, 5), restored)).isFalse();
+
+    Files.delete(file());
+    assertThat(next.record(held(5, 5), restored)).isTrue();
+    assertThat(next.record(held(5, 5), restored)).isFalse();
+  }
 }
