@@ -56,7 +56,7 @@ record ServiceWiring(
     if (partitions instanceof WorkerPartitions hosted) {
       metrics.addLeases(hosted.leases());
     }
-    metrics.addLosses(partitions);
+    metrics.addLosses(partitions, setup.wallMillis());
     IndexService indexes = IndexWiring.start(setup, storage, types, metrics, lifetime);
     NodeRequests requests = new NodeRequests(partitions);
     AddressExchange addresses =

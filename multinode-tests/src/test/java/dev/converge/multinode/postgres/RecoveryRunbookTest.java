@@ -99,6 +99,7 @@ class RecoveryRunbookTest {
 
   private static void assertReported(Deployment region, String how) {
     until("the loss is reported", () -> status(region).contains(how + " " + LOST));
+    until("the alarm is raised", () -> status(region).contains(" lost-commits: "));
     until(
         "the metric has the time",
         () ->

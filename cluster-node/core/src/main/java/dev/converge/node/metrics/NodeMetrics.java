@@ -7,7 +7,6 @@ import dev.converge.pekko.FeedReaders;
 import dev.converge.pekko.FinalFeed;
 import dev.converge.pekko.Partitions;
 import dev.converge.pekko.journal.JournalGroup;
-import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.expositionformats.ExpositionFormatWriter;
 import io.prometheus.metrics.expositionformats.OpenMetricsTextFormatWriter;
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
@@ -74,20 +73,15 @@ public final class NodeMetrics {
     new FileMetrics(registry, files).register();
   }
 
-  /** Adds the metric of lost commits. Call it at most once. */
-  public void addLosses(Partitions partitions) {
-    GaugeWithCallback.builder()
-        .name("converge_lost_commits_timestamp_seconds")
-        .help(
-            "When this node last found that its database has or may have lost commits, in Unix seconds; 0 if never.")
-        .callback(
-            series ->
-                series.call(
-                    partitions.open().stream()
-                        .mapToDouble(it -> it.replicas().latestLossMillis() / 1_000.0)
-                        .max()
-                        .orElse(0)))
-        .register(registry);
+  /** Adds the metric and the alarm of lost commits. Call it at most once. */
+  public void addLosses(Partitions partitions, LongSupplier wallMillis) {
+    LongSupplier latest =
+        () ->
+            partitions.open().stream()
+                .mapToLong(it -> it.replicas().latestLossMillis())
+                .max()
+                .orElse(0);
+    stuck.add(new LossMetrics(registry, latest, wallMillis)::alarms);
   }
 
   /** Adds the metrics of a worker's region. Call it at most once. */
@@ -129,7 +123,7 @@ public final class NodeMetrics {
     stuck.add(projections::alarms);
   }
 
-  /** Returns the alarms of timers and projections. */
+  /** Returns the alarms of timers, projections and lost commits. */
   public StuckWork stuck() {
     return stuck;
   }

@@ -18,8 +18,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The alarms of a node's timers and projections. On a worker it also has those that the other
- * workers publish, because a status covers the whole region. Thread-safe.
+ * The alarms of a node's timers, projections and lost commits. On a worker it also has those that
+ * the other workers publish, because a status covers the whole region. Thread-safe.
  *
  * <p>For Converge's own modules; not part of the API.
  */

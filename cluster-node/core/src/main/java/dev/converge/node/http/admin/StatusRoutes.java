@@ -68,7 +68,7 @@ final class StatusRoutes {
   /**
    * Adds the route.
    *
-   * @param stuck returns the alarms of timers and projections
+   * @param stuck returns the alarms of timers, projections and lost commits
    * @param amend extends each response
    */
   void addTo(Router router, Supplier<List<JsonNode>> stuck, Consumer<ObjectNode> amend) {

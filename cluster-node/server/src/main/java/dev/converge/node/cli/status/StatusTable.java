@@ -25,6 +25,7 @@ final class StatusTable {
           "memory-exhausted",
           "partition-unavailable",
           "layout-mismatch",
+          "lost-commits",
           "hook",
           "timer",
           "timers-paused",
