@@ -1,8 +1,10 @@
 package dev.converge.pekko.entity;
 
+import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.entity.memory.Unsettled;
 import dev.converge.pekko.replication.ReplicaState.Frontier;
+import dev.converge.pekko.wire.LoggedEvent;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -40,8 +42,8 @@ final class EntityHandle {
   final AtomicBoolean isOutdated = new AtomicBoolean();
 
   /**
-   * The requests since {@link EvictionOrder} last reset the count, up to the number that matters to
-   * it. A lost update costs at most a reload.
+   * The requests and remote events since {@link EvictionOrder} last reset the count, up to the
+   * number that matters to it. A lost update costs at most a reload.
    */
   final AtomicInteger uses = new AtomicInteger();
 
@@ -82,10 +84,7 @@ final class EntityHandle {
   boolean give(EntityMsg.Work work) {
     CompletableFuture<?> response = work.response();
     pending.add(response);
-    int used = uses.get();
-    if (used < EvictionOrder.USES_TO_KEEP) {
-      uses.set(used + 1);
-    }
+    countUse();
     switch (inbox.add(work)) {
       case CLOSED -> {
         pending.remove(response);
@@ -99,6 +98,24 @@ final class EntityHandle {
     }
     response.whenComplete((value, error) -> pending.remove(response));
     return true;
+  }
+
+  /**
+   * Queues a committed event. One from another replica counts as a use, because the {@link
+   * Preloader} would soon load a busy entity again.
+   */
+  void committed(LoggedEvent event, ReplicaId self) {
+    inbox.rows.add(event, self);
+    if (!self.equals(event.origin())) {
+      countUse();
+    }
+  }
+
+  private void countUse() {
+    int used = uses.get();
+    if (used < EvictionOrder.USES_TO_KEEP) {
+      uses.set(used + 1);
+    }
   }
 
   void started(Consumer<EntityMsg> mailbox) {

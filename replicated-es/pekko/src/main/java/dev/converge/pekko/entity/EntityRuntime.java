@@ -225,7 +225,7 @@ public final class EntityRuntime implements EntityHost {
         }
         EntityHandle handle = directory.slots.get(event.key());
         if (handle != null) {
-          handle.inbox.rows.add(LoggedEvent.of(row, event), parts.log().self());
+          handle.committed(LoggedEvent.of(row, event), parts.log().self());
           if (!handle.cacheEntry.isLeaving()) {
             touched.add(handle);
           }
