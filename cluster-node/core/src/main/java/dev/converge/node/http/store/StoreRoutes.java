@@ -81,7 +81,12 @@ public final class StoreRoutes {
   /** A batch is never quick, since its keys are known only after parsing. */
   private boolean isQuick(Router.Match match) {
     String key = match.path().get("key");
-    return key != null && NodeStore.isQuick(store, key);
+    if (key == null) {
+      return false;
+    }
+    return store instanceof RegionStore region
+        ? match.route().method().equals("GET") && region.isQuickToRead(key)
+        : NodeStore.isQuick(store, key);
   }
 
   /** A value is rendered at its host, so that a large one is never decoded on another worker. */

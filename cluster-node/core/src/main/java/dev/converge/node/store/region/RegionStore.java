@@ -153,6 +153,13 @@ public final class RegionStore implements DistributedData, NodeStore, AutoClosea
     return locator.partitionOf(key);
   }
 
+  /**
+   * Works like {@link NodeStore#isQuick} for a read, which is only forwarded unless it is local.
+   */
+  public boolean isQuickToRead(String key) {
+    return shares.find(partitionOf(key)).map(it -> NodeStore.isQuick(it.store(), key)).orElse(true);
+  }
+
   @Override
   public DistributedData data() {
     return this;

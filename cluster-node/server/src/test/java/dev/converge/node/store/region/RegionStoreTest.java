@@ -124,6 +124,18 @@ class RegionStoreTest {
   }
 
   @Test
+  void onlyTheHostOfATextLeavesTheConnectionThreadToReadIt() throws Exception {
+    String text = keyAt(1, "quick-text-");
+    String insert = "{'type':'text','op':'insert','index':0,'text':'a'}";
+    assertThat(http(1).send("POST", "/v1/data/" + text, insert).statusCode()).isEqualTo(200);
+
+    assertThat(((RegionStore) at(1)).isQuickToRead(text)).isFalse();
+    assertThat(((RegionStore) at(2)).isQuickToRead(text)).isTrue();
+    assertThat(((RegionStore) at(1)).isQuickToRead(keyAt(1, "quick-other-"))).isTrue();
+    assertThat(http(2).get("/v1/data/" + text).path("value").asText()).isEqualTo("a");
+  }
+
+  @Test
   void eachWorkerHoldsOnlyItsKeysAndListsAllInOrder() throws Exception {
     List<String> keys = IntStream.range(0, 900).mapToObj("list/%03d"::formatted).toList();
     HttpResponse<String> written =
