@@ -9,7 +9,10 @@ import io.prometheus.metrics.model.snapshots.Unit;
 import java.util.List;
 import java.util.function.LongSupplier;
 
-/** Counts, statuses and latencies of HTTP requests. Thread-safe; O(1) a request. */
+/**
+ * Counts, statuses and latencies of HTTP requests. They have no exemplars, whose sampling would
+ * keep waking a thread. Thread-safe; O(1) a request.
+ */
 public final class HttpMetrics {
   /** The route of what fits none, and the method of that: a client may send any. */
   private static final String NONE = "none";
@@ -27,6 +30,7 @@ public final class HttpMetrics {
   public HttpMetrics(PrometheusRegistry registry) {
     this.duration =
         Histogram.builder()
+            .withoutExemplars()
             .name("converge_http_request_duration")
             .unit(Unit.SECONDS)
             .help("Time from receiving a request to the start of its response, by route pattern.")
@@ -37,26 +41,31 @@ public final class HttpMetrics {
             .register(registry);
     this.underWay =
         Gauge.builder()
+            .withoutExemplars()
             .name("converge_http_requests_under_way")
             .help("Requests in flight, excluding established streams.")
             .register(registry);
     this.connections =
         Gauge.builder()
+            .withoutExemplars()
             .name("converge_http_connections")
             .help("Open HTTP connections, including idle connections and streams.")
             .register(registry);
     this.streams =
         Gauge.builder()
+            .withoutExemplars()
             .name("converge_http_streams")
             .help("Open change streams: Server-Sent Events and WebSockets.")
             .register(registry);
     this.admitted =
         Counter.builder()
+            .withoutExemplars()
             .name("converge_admission_admitted")
             .help("Data requests accepted by admission control.")
             .register(registry);
     this.overloaded =
         Counter.builder()
+            .withoutExemplars()
             .name("converge_admission_refused")
             .help("Requests rejected with 429 because the node was overloaded, by reason.")
             .labelNames("reason")

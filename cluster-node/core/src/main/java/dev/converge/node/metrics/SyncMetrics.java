@@ -50,17 +50,20 @@ public final class SyncMetrics {
     this.registry = registry;
     this.sessions =
         Gauge.builder()
+            .withoutExemplars()
             .name("converge_sync_sessions")
             .help("Device sessions on this node.")
             .register(registry);
     this.verdicts =
         Counter.builder()
+            .withoutExemplars()
             .name("converge_sync_verdicts")
             .help("Device writes, by outcome.")
             .labelNames("is")
             .register(registry);
     this.deferred =
         Counter.builder()
+            .withoutExemplars()
             .name("converge_sync_deferred")
             .help("Writes, reads and sessions that the gateway deferred because of overload.")
             .labelNames("what")
@@ -79,12 +82,14 @@ public final class SyncMetrics {
         .register(registry);
     this.problems =
         Counter.builder()
+            .withoutExemplars()
             .name("converge_sync_problems")
             .help("Device messages that resulted in an error, by error code.")
             .labelNames("code")
             .register(registry);
     this.latency =
         Histogram.builder()
+            .withoutExemplars()
             .name("converge_sync_latency")
             .unit(Unit.SECONDS)
             .help(
@@ -98,29 +103,34 @@ public final class SyncMetrics {
     latency.initLabelValues("");
     this.failures =
         Counter.builder()
+            .withoutExemplars()
             .name("converge_sync_failures")
             .help("Device writes that were rejected or failed on this node.")
             .register(registry);
     this.bytes =
         Counter.builder()
+            .withoutExemplars()
             .name("converge_sync_bytes")
             .help("Size of sync messages by direction, as JSON (raw) and after compression (sent).")
             .labelNames("direction", "stage")
             .register(registry);
     this.lookups =
         Counter.builder()
+            .withoutExemplars()
             .name("converge_sync_lookups")
             .help("Lookups of changed entities, by source: memory, index or scan.")
             .labelNames("source")
             .register(registry);
     this.indexLag =
         Gauge.builder()
+            .withoutExemplars()
             .name("converge_sync_index_lag")
             .unit(Unit.SECONDS)
             .help("Time for which the scope index has been behind the journal.")
             .register(registry);
     this.apply =
         Histogram.builder()
+            .withoutExemplars()
             .name("converge_sync_apply")
             .unit(Unit.SECONDS)
             .help("Time to run and commit a batch of writes.")
@@ -129,6 +139,7 @@ public final class SyncMetrics {
             .register(registry);
     this.behind =
         Histogram.builder()
+            .withoutExemplars()
             .name("converge_sync_behind_rows")
             .help(
                 "Journal rows by which a device's sync cursor is behind when it requests"
