@@ -92,6 +92,9 @@ final class SharedClasses {
     }
     return List.of(
         Files.exists(archive) ? "-XX:SharedArchiveFile=" + archive : "-XX:+RecordDynamicDumpInfo",
+        // Without relocation, the children share the archive's pages.
+        "-XX:+UnlockDiagnosticVMOptions",
+        "-XX:ArchiveRelocationMode=0",
         // Of each class that cannot be in an archive it would tell in a line.
         "-Xlog:cds=off",
         "-Xlog:cds+dynamic=off");

@@ -118,6 +118,8 @@ public record ChildCommand(String mainClass, List<String> jvmOptions) {
     if (classes != null) {
       boolean isCache = Runtime.version().feature() >= HAS_AOT_CACHE;
       command.add((isCache ? "-XX:AOTCache=" : "-XX:SharedArchiveFile=") + classes);
+      // Relocating the archive would give each node a private copy of all its pages.
+      command.addAll(List.of("-XX:+UnlockDiagnosticVMOptions", "-XX:ArchiveRelocationMode=0"));
       command.add("-Xlog:cds=off");
       command.add(isCache ? "-Xlog:aot*=off" : "-Xlog:cds+dynamic=off");
     }
