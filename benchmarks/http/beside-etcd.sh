@@ -1,43 +1,54 @@
 #!/usr/bin/env bash
-# Writes over HTTP beside those of etcd: three nodes each on this machine, 32 and 256 connections to one of them, one row
-# after the other. Prints a table; latencies are those of all requests of a row. A row with errors fails the run. Needs wrk
-# and etcd (Debian: wrk, etcd-server).
+# Writes over HTTP beside those of etcd: three nodes each on this machine, 32 and 256 connections to one of them. The sides
+# take short turns, so that a change in the machine's speed affects both. Prints the pair of turns with the median ratio,
+# and the range of the ratios. A turn with errors fails the run. Needs wrk and etcd (Debian: wrk, etcd-server).
 #
-#   benchmarks/http/beside-etcd.sh [SECONDS [WARM]]    by default 30 seconds a row, after 150 to warm up
+#   benchmarks/http/beside-etcd.sh [SECONDS [WARM]]    by default 10 seconds a turn, after 150 to warm up
 set -euo pipefail
 cd "$(dirname "$0")/../.."
-seconds=${1:-30}
+seconds=${1:-10}
 warm=${2:-150}
 . benchmarks/http/common.sh
 
+# The other side is suspended meanwhile, so that neither pays for the other's background work.
+etcd_turn() { # CONNECTIONS SECONDS
+  local nodes=("${servers[@]}")
+  local port=24791 servers=("${etcd[@]}")
+  kill -STOP "${nodes[@]}"
+  kill -CONT "${etcd[@]}"
+  row 'etcd: put' '' "$1" "$2"
+  kill -STOP "${etcd[@]}"
+  kill -CONT "${nodes[@]}"
+}
+
 rows() { # WORKLOAD REMARK WARM
   load "$1" 32 "$3"
-  row "$1" "$2" 32 "$seconds"
-  row "$1" "$2" 256 "$seconds"
+  for connections in 32 256; do
+    for _ in 1 2 3; do
+      row "$1" "$2" $connections "$seconds"
+      etcd_turn $connections "$seconds"
+    done >"$folder/turns"
+    paste -d '' - - <"$folder/turns" |
+      awk -F '|' -v OFS='|' '{ print sprintf("%.2f", $4 / $10), $2, $3, $4, $5, $6, $10, $11, $12 }' | sort -n |
+      awk -F '|' '{ ratio[NR] = $1; cells[NR] = substr($0, length($1) + 1) }
+        END { printf "%s| %s (%s to %s) |\n", cells[2], ratio[2], ratio[1], ratio[3] }'
+  done
 }
 
-# Only one side runs at a time, so that neither pays for the other's idle work.
-stop() {
-  kill $(jobs -p)
-  wait || true
-}
-
-measure_etcd() { # REMARK
+start_etcd() {
   local cluster=a=http://127.0.0.1:24801,b=http://127.0.0.1:24802,c=http://127.0.0.1:24803 number=1 name
-  port=24791 servers=()
-  rm -f "$folder"/etcd-*.log
+  etcd=()
   for name in a b c; do
     etcd --name $name --data-dir "$(mktemp -d -p "$folder")" --initial-cluster $cluster --initial-cluster-state new \
       --listen-client-urls http://127.0.0.1:2479$number --advertise-client-urls http://127.0.0.1:2479$number \
       --listen-peer-urls http://127.0.0.1:2480$number --initial-advertise-peer-urls http://127.0.0.1:2480$number \
       >"$folder/etcd-$name.log" 2>&1 &
-    servers+=($!)
+    etcd+=($!)
     number=$((number + 1))
   done
   await 'ready to serve client requests' "$folder/etcd-a.log"
-  rows 'etcd: put' "$1" 2
-  # A graceful stop would wait for a transfer of leadership.
-  { kill -KILL "${servers[@]}" && wait; } 2>/dev/null || true
+  port=24791 load 'etcd: put' 32 2
+  kill -STOP "${etcd[@]}"
 }
 
 # Writes each of the 100,000 keys, so that reads find them all.
@@ -49,22 +60,21 @@ create_keys() {
 }
 
 commands='commands to 1,000 entities'
-echo '| | connections | a second | p50 / p99 | CPU µs each, all three |'
-echo '| --- | --- | --- | --- | --- |'
-measure_etcd ', first'
+echo '| | connections | a second | p50 / p99 | CPU µs each, all three | etcd: a second | p50 / p99 | CPU µs | ratio |'
+echo '| --- | --- | --- | --- | --- | --- | --- | --- | --- |'
+start_etcd
 
 start_converge default
 row_at_age "$commands" 30
 rows "$commands" '' $((warm > 33 ? warm - 33 : 1))
 create_keys
 rows 'increments of 100,000 keys' '' $((warm / 4))
-rows 'GET of 100,000 keys' '' $((warm / 12))
-stop
+load 'GET of 100,000 keys' 32 $((warm / 12))
+row 'GET of 100,000 keys' '' 32 "$seconds"
+kill $supervisor
+wait $supervisor || true
 
 CONVERGE_JAVA_OPTS="${CONVERGE_JAVA_OPTS:-} -Dconverge.database.durability=power" start_converge durable
 rows 'commands, write=majority' ', durability = power' "$warm"
 create_keys
 rows 'increments, write=majority' ', durability = power' $((warm / 4))
-stop
-
-measure_etcd ', last'

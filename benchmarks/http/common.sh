@@ -1,6 +1,13 @@
 # Shared by the scripts beside this one: a temporary folder, servers that end with the script, and load from wrk.
 folder=$(mktemp -d)
-trap 'kill $(jobs -p) 2>/dev/null || true; wait; rm -rf "$folder"' EXIT
+end() {
+  # A suspended server would never stop.
+  pkill -CONT -f -- "$folder" || true
+  kill $(jobs -p) 2>/dev/null || true
+  wait
+  rm -rf "$folder"
+}
+trap end EXIT
 
 # Waits until the last background job has logged a text.
 await() { # TEXT LOG
@@ -13,6 +20,7 @@ await() { # TEXT LOG
 # Starts a local cluster in a folder of that name; CONVERGE names the command of another checkout or a package.
 start() { # NAME OPTIONS...
   "${CONVERGE:-./converge}" local --fresh --data "$folder/$1" "${@:2}" >"$folder/$1.log" 2>&1 &
+  supervisor=$!
   await 'The cluster is up' "$folder/$1.log"
 }
 
