@@ -178,7 +178,7 @@ async function cpuDuring(region, load) {
 
 /** Prints a row of `compareCpu`. Shares compare the CPU time for the same requests, however long they took. */
 function printCpu(title, own, lone, limit) {
-  const rate = lone ? (sizes.rate * sizes.seconds) / own.seconds : 0;
+  const rate = (own.requests ?? 0) / own.seconds;
   const shares = lone ? own.workers.map((each) => percent(each * own.seconds, lone.workers[0] * lone.seconds)) : [];
   const target = limit ? `at most ${limit}${Math.max(...shares) > limit ? ' (missed)' : ''}` : '';
   const others = [own.compilers, own.postgresql, own.calls].map(Math.round);
@@ -198,12 +198,21 @@ async function compareCpu(counts, prepare) {
     const routes = workers === 1 ? ['client'] : Object.keys(ROUTES);
     for (const route of routes.toReversed())
       await client.send(route, Math.ceil((workers * sizes.warmUp) / routes.length));
+    const measure = async (route, rate) => {
+      const requests = rate * sizes.seconds;
+      return { requests, ...(await cpuDuring(region, () => client.send(route, requests, rate))) };
+    };
     header(`Workers: ${workers}`, ...columns, 'Target');
     for (const run of range(sizes.runs)) {
       for (const route of routes) {
-        const own = await cpuDuring(region, () => client.send(route, sizes.rate * sizes.seconds, sizes.rate));
+        const own = await measure(route, sizes.rate);
         lone[run] ??= own;
         printCpu(`Run ${run + 1}, ${ROUTES[route].title}`, own, lone[run], workers === 4 && ROUTES[route].limit);
+      }
+      if (workers === 1) {
+        // The share that one of four workers would have if dividing the requests cost nothing.
+        const quarter = await measure('client', Math.round(sizes.rate / 4));
+        printCpu(`Run ${run + 1}, a quarter of the requests`, quarter, lone[run]);
       }
     }
     printCpu('Without requests', await cpuDuring(region, () => pause(1000 * sizes.seconds)));
