@@ -10,23 +10,23 @@ seconds=${1:-10}
 warm=${2:-150}
 . benchmarks/http/common.sh
 
-# The other side is suspended meanwhile, so that neither pays for the other's background work.
-etcd_turn() { # CONNECTIONS SECONDS
-  local nodes=("${servers[@]}")
+# In the first second, which is not measured, the other side finishes its background work.
+turn() { # WORKLOAD REMARK CONNECTIONS
+  load "$1" "$3" 1
+  row "$@" "$seconds"
+}
+
+etcd_turn() { # CONNECTIONS
   local port=24791 servers=("${etcd[@]}")
-  kill -STOP "${nodes[@]}"
-  kill -CONT "${etcd[@]}"
-  row 'etcd: put' '' "$1" "$2"
-  kill -STOP "${etcd[@]}"
-  kill -CONT "${nodes[@]}"
+  turn 'etcd: put' '' "$1"
 }
 
 rows() { # WORKLOAD REMARK WARM
   load "$1" 32 "$3"
   for connections in 32 256; do
     for _ in 1 2 3; do
-      row "$1" "$2" $connections "$seconds"
-      etcd_turn $connections "$seconds"
+      turn "$1" "$2" $connections
+      etcd_turn $connections
     done >"$folder/turns"
     paste -d '' - - <"$folder/turns" |
       awk -F '|' -v OFS='|' '{ print sprintf("%.2f", $4 / $10), $2, $3, $4, $5, $6, $10, $11, $12 }' | sort -n |
@@ -47,8 +47,6 @@ start_etcd() {
     number=$((number + 1))
   done
   await 'ready to serve client requests' "$folder/etcd-a.log"
-  port=24791 load 'etcd: put' 32 2
-  kill -STOP "${etcd[@]}"
 }
 
 # Writes each of the 100,000 keys, so that reads find them all.

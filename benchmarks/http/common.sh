@@ -1,13 +1,6 @@
 # Shared by the scripts beside this one: a temporary folder, servers that end with the script, and load from wrk.
 folder=$(mktemp -d)
-end() {
-  # A suspended server would never stop.
-  pkill -CONT -f -- "$folder" || true
-  kill $(jobs -p) 2>/dev/null || true
-  wait
-  rm -rf "$folder"
-}
-trap end EXIT
+trap 'kill $(jobs -p) 2>/dev/null || true; wait; rm -rf "$folder"' EXIT
 
 # Waits until the last background job has logged a text.
 await() { # TEXT LOG
