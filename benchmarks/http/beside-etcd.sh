@@ -1,39 +1,28 @@
 #!/usr/bin/env bash
-# Writes over HTTP beside those of etcd: three nodes each on this machine, 32 and 256 connections to one of them. The sides
-# take short turns, so that a change in the machine's speed affects both. Prints the pair of turns with the median ratio,
-# and the range of the ratios. A turn with errors fails the run. Needs wrk and etcd (Debian: wrk, etcd-server).
+# Writes over HTTP beside those of etcd: three nodes each on this machine, 32 and 256 connections to one of them. etcd's rows
+# directly follow those of each workload, because a machine's speed changes within minutes. Prints a table; latencies are
+# those of all requests of a row. A row with errors fails the run. Needs wrk and etcd (Debian: wrk, etcd-server).
 #
-#   benchmarks/http/beside-etcd.sh [SECONDS [WARM]]    by default 10 seconds a turn, after 150 to warm up
+#   benchmarks/http/beside-etcd.sh [SECONDS [WARM]]    by default 8 seconds a row, after 150 to warm up
 set -euo pipefail
 cd "$(dirname "$0")/../.."
-seconds=${1:-10}
+seconds=${1:-8}
 warm=${2:-150}
 . benchmarks/http/common.sh
 
-# In the first second, which is not measured, the other side finishes its background work.
-turn() { # WORKLOAD REMARK CONNECTIONS
-  load "$1" "$3" 1
-  row "$@" "$seconds"
-}
-
-etcd_turn() { # CONNECTIONS
-  local port=24791 servers=("${etcd[@]}")
-  turn 'etcd: put' '' "$1"
-}
-
 rows() { # WORKLOAD REMARK WARM
   load "$1" 32 "$3"
-  for connections in 32 256; do
-    for _ in 1 2 3; do
-      turn "$1" "$2" $connections
-      etcd_turn $connections
-    done >"$folder/turns"
-    paste -d '' - - <"$folder/turns" |
-      awk -F '|' -v OFS='|' '{ print sprintf("%.2f", $4 / $10), $2, $3, $4, $5, $6, $10, $11, $12 }' | sort -n |
-      awk -F '|' '{ ratio[NR] = $1; cells[NR] = substr($0, length($1) + 1) }
-        END { printf "%s| %s (%s to %s) |\n", cells[2], ratio[2], ratio[1], ratio[3] }'
-  done
+  row "$1" "$2" 32 "$seconds"
+  row "$1" "$2" 256 "$seconds"
 }
+
+# The nodes are suspended meanwhile, so that etcd does not pay for their background work. They recover in the next warm-up.
+etcd_rows() (
+  trap "kill -CONT ${servers[*]}" EXIT
+  kill -STOP "${servers[@]}"
+  port=24791 servers=("${etcd[@]}")
+  rows 'etcd: put' '' 1
+)
 
 start_etcd() {
   local cluster=a=http://127.0.0.1:24801,b=http://127.0.0.1:24802,c=http://127.0.0.1:24803 number=1 name
@@ -58,21 +47,24 @@ create_keys() {
 }
 
 commands='commands to 1,000 entities'
-echo '| | connections | a second | p50 / p99 | CPU µs each, all three | etcd: a second | p50 / p99 | CPU µs | ratio |'
-echo '| --- | --- | --- | --- | --- | --- | --- | --- | --- |'
+echo '| | connections | a second | p50 / p99 | CPU µs each, all three |'
+echo '| --- | --- | --- | --- | --- |'
 start_etcd
 
 start_converge default
 row_at_age "$commands" 30
 rows "$commands" '' $((warm > 33 ? warm - 33 : 1))
+etcd_rows
 create_keys
 rows 'increments of 100,000 keys' '' $((warm / 4))
-load 'GET of 100,000 keys' 32 $((warm / 12))
-row 'GET of 100,000 keys' '' 32 "$seconds"
+etcd_rows
+rows 'GET of 100,000 keys' '' $((warm / 12))
 kill $supervisor
 wait $supervisor || true
 
 CONVERGE_JAVA_OPTS="${CONVERGE_JAVA_OPTS:-} -Dconverge.database.durability=power" start_converge durable
 rows 'commands, write=majority' ', durability = power' "$warm"
+etcd_rows
 create_keys
 rows 'increments, write=majority' ', durability = power' $((warm / 4))
+etcd_rows
