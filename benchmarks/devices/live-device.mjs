@@ -68,7 +68,9 @@ export class LiveDevice {
     this.#isSending = true;
     const [id, now, items] = [`${this.#team.name}/${this.#index}`, Date.now(), []];
     for (let n = this.#decided + 1; n <= this.#writes.length && items.length < BATCH; n++) {
-      const [x, y] = [1 + ((n * 7919 + now) % 999), 1 + ((n * 104729 + now) % 997)];
+      // A retry must repeat the command, or the gateway takes it for another write under a used number.
+      const due = Math.floor(this.#writes[n - 1].due);
+      const [x, y] = [1 + ((n * 7919 + due) % 999), 1 + ((n * 104729 + due) % 997)];
       const fields = `{"stop":${canonical(n)},"x":${canonical(x)},"y":${canonical(y)}}`;
       const sum = hash('sha256', `["profile","${id}",{"command":"patch","fields":${fields}}]`).slice(0, 16);
       const command = `{"command":"patch","fields":{"stop":${n},"x":${x},"y":${y}}}`;
