@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import javax.management.JMException;
 import javax.management.ObjectName;
@@ -15,9 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Returns unused memory to the operating system, once after each period of work. The JVM's own
- * options for this also apply under load, where they shrink the heap again and again, or trace a
- * large heap for as long as the node is idle. So they are set for a moment only.
+ * Returns unused memory to the operating system after each period of work. The JVM's own options
+ * for this also apply under load, where they shrink the heap again and again, or trace a large heap
+ * for as long as the node is idle. So they are set for a moment only.
  */
 final class IdleMemory {
   private static final Logger LOG = LoggerFactory.getLogger(IdleMemory.class);
@@ -27,7 +28,10 @@ final class IdleMemory {
   /** A tick is idle if the process has used less than a tenth of a processor. */
   private static final Duration IDLE_CPU = TICK.dividedBy(10);
 
-  private static final int IDLE_TICKS = 3;
+  /**
+   * When memory is returned: soon, and again after the default idle time has evicted the entities.
+   */
+  private static final Set<Long> DUE_TICKS = Set.of(3L, 9L);
 
   /** A heap with more in use is collected concurrently, because a pause would be too long. */
   private static final long MAX_COMPACTED_BYTES = 256 << 20;
@@ -36,7 +40,7 @@ final class IdleMemory {
   private final Map<String, String> usual = new HashMap<>();
 
   private Duration lastCpu = Duration.ZERO;
-  private int idleTicks;
+  private long idleTicks;
 
   /** Watches this process for as long as it runs. */
   static void watch() {
@@ -64,8 +68,8 @@ final class IdleMemory {
     boolean isIdle = cpu.minus(lastCpu).compareTo(IDLE_CPU) < 0;
     lastCpu = cpu;
     // The collection's own CPU time, in the tick after it, does not count as work.
-    idleTicks = isIdle || idleTicks == IDLE_TICKS ? Math.min(idleTicks + 1, IDLE_TICKS + 1) : 0;
-    return idleTicks == IDLE_TICKS;
+    idleTicks = isIdle || DUE_TICKS.contains(idleTicks) ? idleTicks + 1 : 0;
+    return DUE_TICKS.contains(idleTicks);
   }
 
   private void shrinkHeap() {

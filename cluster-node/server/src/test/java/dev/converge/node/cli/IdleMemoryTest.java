@@ -20,7 +20,7 @@ class IdleMemoryTest {
   }
 
   @Test
-  void memoryIsReturnedOnceAfterEachPeriodOfWork() {
+  void memoryIsReturnedAfterEachPeriodOfWork() {
     assertThat(returns("BB.......B.....")).isEqualTo("BB..!....B..!..");
   }
 
@@ -31,6 +31,11 @@ class IdleMemoryTest {
 
   @Test
   void theCollectionItselfIsNotWork() {
-    assertThat(returns("B...B.......")).containsOnlyOnce("!");
+    assertThat(returns("B...B.....B.......")).isEqualTo("B..!B....!B.......");
+  }
+
+  @Test
+  void theMemoryOfEvictedEntitiesIsReturnedLaterAndThenNothingIsCollected() {
+    assertThat(returns("B" + ".".repeat(109))).isEqualTo("B..!.....!" + ".".repeat(100));
   }
 }
