@@ -210,7 +210,7 @@ async function compareCpu(counts, prepare) {
         printCpu(`Run ${run + 1}, ${ROUTES[route].title}`, own, lone[run], workers === 4 && ROUTES[route].limit);
       }
       if (workers === 1) {
-        // The share that one of four workers would have if dividing the requests cost nothing.
+        // A control: even without other workers, a quarter of the requests takes more than a quarter of the time.
         const quarter = await measure('client', Math.round(sizes.rate / 4));
         printCpu(`Run ${run + 1}, a quarter of the requests`, quarter, lone[run]);
       }
