@@ -134,11 +134,15 @@ final class Alarms extends ReplicatedEntity<Alarms.Change, Alarms.Change, Alarms
         .toList();
   }
 
-  /** Returns the number of attempts with an outcome since the node started. */
+  /**
+   * Returns the number of this type's attempts with an outcome since the node started. Other types
+   * do not count, because a rebuilt index retries the timers that other tests have left set.
+   */
   static long attempts(ConvergeNode node, String outcome) {
     return node.metrics().toCompletableFuture().join().stream()
         .filter(metric -> metric.getMetadata().getName().equals("converge_timer_attempts"))
         .flatMap(metric -> ((CounterSnapshot) metric).getDataPoints().stream())
+        .filter(point -> TYPE.name().equals(point.getLabels().get("type")))
         .filter(point -> outcome.equals(point.getLabels().get("outcome")))
         .mapToLong(point -> (long) point.getValue())
         .sum();
