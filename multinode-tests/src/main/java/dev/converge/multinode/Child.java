@@ -36,7 +36,7 @@ final class Child {
 
   /** Small and quick to start: several share a machine with the test. */
   private static final List<String> FLAGS =
-      List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xshare:auto");
+      List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:MetaspaceSize=256m");
 
   /** Passed on from the test's JVM, which has it only where the kernel supports it. */
   private static final String HUGE_PAGES = "-XX:+UseTransparentHugePages";
@@ -170,7 +170,7 @@ final class Child {
     return process.isAlive();
   }
 
-  /** Completes when it runs and is connected to the conductor. */
+  /** Completes when its node has started. */
   CompletableFuture<Void> started() {
     return started;
   }

@@ -160,7 +160,7 @@ final class Crew {
     return run(names, task, limit);
   }
 
-  private Map<String, Object> run(Collection<String> names, NodeCall<?> task, Duration limit) {
+  Map<String, Object> run(Collection<String> names, NodeCall<?> task, Duration limit) {
     byte[] bytes = bytes(task);
     Run run = new Run(names);
     List<Long> own = new ArrayList<>();

@@ -9,11 +9,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
-import java.util.concurrent.TimeUnit;
-import org.apache.pekko.remote.testconductor.RoleName;
-import org.apache.pekko.remote.testconductor.TestConductor;
-import scala.jdk.javaapi.CollectionConverters;
-import scala.jdk.javaapi.FutureConverters;
 
 /**
  * Nodes in JVMs of their own on this machine, and their conductor, to a test. Every method returns
@@ -26,6 +21,7 @@ public final class MultiNode implements AutoCloseable {
   private final Places places;
   private final OutputLog log;
   private final Crew crew;
+  private final Conductor conductor;
   private final Links links;
   private final Proxies proxies;
   private final Map<String, Integer> lives = new HashMap<>();
@@ -36,12 +32,13 @@ public final class MultiNode implements AutoCloseable {
     this.places = Places.of(layout);
     this.log = new OutputLog(layout.output());
     this.crew = new Crew(log, layout.limit(), layout.jvmFlags(), SharedClasses.of(layout));
+    this.conductor = new Conductor(crew, places.settings(Layout.CONDUCTOR, Duration.ZERO, 1));
     this.links = new Links(crew);
     this.proxies = Proxies.start(places);
   }
 
   /**
-   * Starts the conductor and the nodes; for use without JUnit. Whoever starts closes.
+   * Starts the nodes; for use without JUnit. Whoever starts closes.
    *
    * @throws NodeFailure if one does not start; nothing is left running then
    */
@@ -49,7 +46,6 @@ public final class MultiNode implements AutoCloseable {
     MultiNode group = new MultiNode(layout);
     try {
       group.log.begin("start");
-      group.crew.launch(group.places.settings(Layout.CONDUCTOR, Duration.ZERO, 1));
       group.startMissing();
     } catch (RuntimeException | Error e) {
       group.close();
@@ -102,12 +98,13 @@ public final class MultiNode implements AutoCloseable {
       int life = lives.merge(node, 1, Integer::sum);
       crew.launch(places.settings(node, clocks.getOrDefault(node, Duration.ZERO), life));
     }
-    crew.awaitStarted(Layout.CONDUCTOR);
-    for (String node : absent) {
-      crew.awaitStarted(node);
-      awaitKnown(node, true);
-      links.cameBack(node, true, names());
-    }
+    absent.forEach(crew::awaitStarted);
+    conductor.connect(absent.stream().filter(this::needsConductor).toList());
+    absent.forEach(node -> links.cameBack(node, true, names()));
+  }
+
+  private boolean needsConductor(String name) {
+    return !callOn(name, node -> node.node(TestNode.class).isWithoutSystem());
   }
 
   private void startMissing() {
@@ -126,35 +123,17 @@ public final class MultiNode implements AutoCloseable {
 
   private void end(String node, Runnable ends) {
     if (isRunning(node)) {
-      // SUBTLE: first, or a barrier that is open fails. The answer never comes.
-      onConductor(
-          conductor -> {
-            TestConductor.get(conductor.system()).removeNode(RoleName.apply(node));
-            return true;
-          });
-      ends.run();
-      awaitKnown(node, false);
+      conductor.without(node, ends);
     }
   }
 
-  private void awaitKnown(String node, boolean known) {
-    await(
-        "the conductor knows that " + node + (known ? " is there" : " is gone"),
-        Crew.START_LIMIT,
-        () -> known == onConductor(conductor -> nodes(conductor).contains(node)));
-  }
-
-  private static List<String> nodes(NodeContext conductor) throws Exception {
-    var roles =
-        FutureConverters.asJava(TestConductor.get(conductor.system()).getNodes())
-            .toCompletableFuture()
-            .get(10, TimeUnit.SECONDS);
-    return CollectionConverters.asJavaCollection(roles).stream().map(RoleName::name).toList();
-  }
-
-  @SuppressWarnings("unchecked") // of the call, whose result it is
-  private <T> T onConductor(NodeCall<T> call) {
-    return (T) crew.run(Layout.CONDUCTOR, call);
+  /**
+   * Connects the running nodes to the conductor, so that their tasks can use barriers. Only nodes
+   * that are {@linkplain TestNode#isWithoutSystem without an actor system} need this, after each
+   * start.
+   */
+  public void connect() {
+    conductor.connect(names().stream().filter(crew::takesTasks).toList());
   }
 
   /** Calls {@link #kill} and {@link #start}. */

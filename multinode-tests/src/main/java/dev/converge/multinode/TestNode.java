@@ -25,8 +25,8 @@ public interface TestNode {
   Optional<ActorSystem> system();
 
   /**
-   * Returns whether {@link #system} is always empty. Then the other system is made while this one
-   * starts, on another core.
+   * Returns whether {@link #system} is always empty. Then the node is connected to the conductor
+   * only by {@link MultiNode#connect}.
    */
   default boolean isWithoutSystem() {
     return false;

@@ -1,6 +1,7 @@
 package dev.converge.multinode.child;
 
 import dev.converge.multinode.NodeContext;
+import dev.converge.multinode.TestNode;
 import dev.converge.multinode.wire.ChildSettings;
 import java.nio.file.Path;
 import java.util.Set;
@@ -44,9 +45,16 @@ final class ChildContext implements NodeContext {
     this.atBarrier = atBarrier;
   }
 
-  void started(ActorSystem system, Object node) {
-    shared.system = system;
+  void started(TestNode node) {
     shared.node = node;
+  }
+
+  void connected(ActorSystem system) {
+    shared.system = system;
+  }
+
+  void connect() throws Exception {
+    connected(ChildNode.connect(settings, node(TestNode.class)));
   }
 
   void setClock(long offsetMillis) {
@@ -136,7 +144,8 @@ final class ChildContext implements NodeContext {
   public ActorSystem system() {
     ActorSystem system = shared.system;
     if (system == null) {
-      throw new IllegalStateException(name() + " is still starting");
+      throw new IllegalStateException(
+          name() + " is not connected to the conductor; call MultiNode.connect first");
     }
     return system;
   }

@@ -12,8 +12,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Optional;
-import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.ActorSystem;
@@ -22,7 +20,7 @@ import org.apache.pekko.remote.testconductor.TestConductor;
 import org.apache.pekko.remote.testconductor.TestConductorExt;
 import scala.jdk.javaapi.FutureConverters;
 
-/** The node in a child JVM, connected to the test conductor. Thread-safe. */
+/** The node in a child JVM. Thread-safe. */
 final class ChildNode {
   private static final int CONNECT_SECONDS = 60;
 
@@ -35,16 +33,14 @@ final class ChildNode {
   }
 
   /**
-   * Starts the node, or the conductor, and waits until it is connected.
+   * Starts the node, or the conductor.
    *
    * @throws Exception if it cannot
    */
   static ChildNode start(ChildSettings settings, Consumer<FromChild> toParent) throws Exception {
     ChildContext context = new ChildContext(settings);
     if (settings.conductor()) {
-      ActorSystem system = link(settings);
-      context.started(system, new Object());
-      connect(settings, system);
+      context.connected(connect(settings, link(settings)));
     } else {
       Files.createDirectories(Path.of(settings.dataFolder()));
       TestNode node =
@@ -52,21 +48,15 @@ final class ChildNode {
               .asSubclass(TestNode.class)
               .getDeclaredConstructor()
               .newInstance();
-      Optional<FutureTask<ActorSystem>> meanwhile =
-          node.isWithoutSystem()
-              ? Optional.of(new FutureTask<>(() -> connect(settings, link(settings))))
-              : Optional.empty();
-      meanwhile.ifPresent(link -> new Thread(link, "link to the conductor").start());
       node.start(context);
-      if (meanwhile.isPresent()) {
-        context.started(meanwhile.get().get(), node);
-      } else {
-        ActorSystem system = node.system().orElseGet(() -> link(settings));
-        context.started(system, node);
-        connect(settings, system);
-      }
+      context.started(node);
     }
     return new ChildNode(context, toParent);
+  }
+
+  /** Connects a started node to the conductor, through its own actor system if it has one. */
+  static ActorSystem connect(ChildSettings settings, TestNode node) throws Exception {
+    return connect(settings, node.system().orElseGet(() -> link(settings)));
   }
 
   private static ActorSystem connect(ChildSettings settings, ActorSystem system) throws Exception {

@@ -33,6 +33,7 @@ class ConvergenceTest extends Scenario {
 
   @Test
   void parallelUpdatesOfEveryStoreTypeConvergeAndNoneIsLost() {
+    group.connect();
     group.runOnAll(
         node -> {
           JsonHttp own = own(node);
@@ -53,6 +54,7 @@ class ConvergenceTest extends Scenario {
 
   @Test
   void parallelCommandsToEveryEntityTypeConvergeInOneOrderAndNoneIsLost() {
+    group.connect();
     group.runOnAll(
         node -> {
           JsonHttp own = own(node);
@@ -76,6 +78,7 @@ class ConvergenceTest extends Scenario {
 
   @Test
   void aMajorityReadAtAnyNodeSeesTheMajorityWritesOfAllNodes() {
+    group.connect();
     group.runOnAll(
         node -> {
           JsonHttp own = own(node);
