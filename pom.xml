@@ -62,7 +62,7 @@
     <!-- Options for test JVMs that depend on the machine; .ci/stage sets them. -->
     <machine.jvm/>
     <!-- For test JVMs that start nodes and wait for them: the second compiler costs them more than it gives. -->
-    <waiting.jvm>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=160m -XX:+UseSerialGC ${machine.jvm}</waiting.jvm>
+    <waiting.jvm>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=160m -XX:+UseSerialGC -XX:MetaspaceSize=256m ${machine.jvm}</waiting.jvm>
     <argLine>${waiting.jvm}</argLine>
     <!-- For those that compute for long: the default collector's barriers and threads slow them down. -->
     <computing.jvm>-XX:+UseParallelGC ${machine.jvm}</computing.jvm>
@@ -518,7 +518,7 @@
           <debuglevel>${debug.tables}</debuglevel>
           <showWarnings>true</showWarnings>
           <compilerArgs>
-            <arg>-Xlint:all,-processing,-serial,-classfile,-options,-requires-automatic,-requires-transitive-automatic,-module</arg>
+            <arg>-Xlint:all,-path,-processing,-serial,-classfile,-options,-requires-automatic,-requires-transitive-automatic,-module</arg>
             <arg>-Werror</arg>
             <arg>-Xdoclint:all/protected,-missing</arg>
           </compilerArgs>
@@ -630,6 +630,8 @@
             <configuration>
               <compilerArgs combine.children="append">
                 <arg>-XDcompilePolicy=simple</arg>
+                <!-- See .ci/SharedProcessors.java. -->
+                <arg>-XDprocloader=SharedProcessors</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
                 <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
               </compilerArgs>

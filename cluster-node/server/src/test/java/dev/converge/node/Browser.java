@@ -42,9 +42,12 @@ final class Browser implements AutoCloseable {
     this.socket = HTTP.newWebSocketBuilder().buildAsync(debugger, new Answers()).join();
   }
 
-  /** Returns the path of an installed browser, if any. */
+  /**
+   * Returns the path of an installed browser, if any. The headless shell needs far less CPU time.
+   */
   static Optional<Path> installed() {
-    return Stream.of("chromium", "chromium-browser", "google-chrome", "chrome")
+    return Stream.of(
+            "chromium-headless-shell", "chromium", "chromium-browser", "google-chrome", "chrome")
         .flatMap(
             name ->
                 Arrays.stream(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator))

@@ -45,7 +45,8 @@ public final class InChromium {
   /** Returns the browser on the PATH. */
   public static Optional<Path> chromium() {
     String path = System.getenv().getOrDefault("PATH", "");
-    return Stream.of("chromium", "chromium-browser", "google-chrome", "chrome")
+    return Stream.of(
+            "chromium-headless-shell", "chromium", "chromium-browser", "google-chrome", "chrome")
         .flatMap(
             name ->
                 Pattern.compile(File.pathSeparator)
