@@ -255,8 +255,7 @@ final class RegionJoiner {
       return;
     }
     String own = workerSystem.address();
-    boolean hasExpired = members.isEmpty() && registry.hasExpiredMembers();
-    List<String> chosen = seeds.choose(own, members, hasExpired, clock.nanoTime());
+    List<String> chosen = seeds.choose(own, members, registry.renewals(), clock.nanoTime());
     if (chosen.contains(own)) {
       found();
     } else if (!chosen.isEmpty()) {

@@ -14,6 +14,7 @@ final class Seeds {
 
   private final SustainedCondition vacant;
   private List<String> contacted = List.of();
+  private long previousRenewals = Long.MAX_VALUE;
 
   Seeds(TimeFactor time) {
     this.vacant = new SustainedCondition(time.timeout(RECONNECTION));
@@ -24,13 +25,21 @@ final class Seeds {
    * if it must wait.
    *
    * @param members the addresses in the registry's live rows
-   * @param hasExpired whether the registry has expired rows of members
+   * @param renewals see {@link WorkerRegistry#renewals}
    */
-  List<String> choose(String own, List<String> members, boolean hasExpired, long now) {
+  List<String> choose(String own, List<String> members, long renewals, long now) {
+    boolean isRenewed = renewals > previousRenewals;
+    previousRenewals = renewals;
     if (members.isEmpty()) {
-      return !hasExpired || vacant.hasLasted(true, now) ? List.of(own) : List.of();
+      // Any row that is left has expired: its member has crashed, or has lost the database.
+      return renewals == 0 || vacant.hasLasted(true, now) ? List.of(own) : List.of();
     }
     vacant.reset();
+    // A fresh copy of the database has live rows too, but nobody renews them. A worker that joined
+    // those members would serve the original region's partitions from the copy.
+    if (!isRenewed) {
+      return List.of();
+    }
     // Pekko founds a cluster if its own address is the first seed. Another row can have that
     // address after a crash, or on another host's loopback interface.
     List<String> others = members.stream().filter(it -> !it.equals(own)).toList();
@@ -44,11 +53,13 @@ final class Seeds {
 
   /** Restarts the wait for members, which cannot renew their rows during an outage either. */
   void databaseFailed() {
+    previousRenewals = Long.MAX_VALUE;
     vacant.reset();
   }
 
   /** Forgets the last attempt, which has ended with its actor system. */
   void systemReplaced() {
+    previousRenewals = Long.MAX_VALUE;
     contacted = List.of();
   }
 }

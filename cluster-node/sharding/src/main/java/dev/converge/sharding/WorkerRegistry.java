@@ -38,8 +38,8 @@ final class WorkerRegistry implements AutoCloseable {
       "SELECT address FROM converge_workers WHERE is_member AND expires > clock_timestamp()"
           + " ORDER BY since, name";
 
-  private static final String EXPIRED =
-      "SELECT 1 FROM converge_workers WHERE is_member AND expires <= clock_timestamp()";
+  private static final String RENEWALS =
+      "SELECT sum(extract(epoch FROM expires) * 1000)::bigint FROM converge_workers WHERE is_member";
 
   private final String worker;
   private final String renewal;
@@ -88,13 +88,16 @@ final class WorkerRegistry implements AutoCloseable {
         });
   }
 
-  /** Returns whether members have crashed, or have lost the database, without withdrawing. */
-  boolean hasExpiredMembers() throws SQLException {
+  /**
+   * Returns a number that grows whenever a member renews its row; 0 if no member has a row, not
+   * even an expired one.
+   */
+  long renewals() throws SQLException {
     return connection.use(
         it -> {
-          try (PreparedStatement query = it.prepareStatement(EXPIRED);
+          try (PreparedStatement query = it.prepareStatement(RENEWALS);
               ResultSet rows = query.executeQuery()) {
-            return rows.next();
+            return rows.next() ? rows.getLong(1) : 0;
           }
         });
   }

@@ -12,14 +12,20 @@ class SeedsTest {
 
   private final Seeds seeds = new Seeds(TimeFactor.NONE);
 
-  /** Chooses at a given second, while the registry also has expired rows. */
+  /**
+   * Chooses at a given second, while the registry has expired rows, and these members renew theirs.
+   */
   private List<String> afterOutage(int second, String... members) {
-    return seeds.choose(OWN, List.of(members), true, Duration.ofSeconds(second).toNanos());
+    return seeds.choose(
+        OWN,
+        List.of(members),
+        members.length == 0 ? 1 : 8 + second,
+        Duration.ofSeconds(second).toNanos());
   }
 
   @Test
   void theFirstWorkerOfARegionFoundsItAtOnce() {
-    assertThat(seeds.choose(OWN, List.of(), false, 0)).containsExactly(OWN);
+    assertThat(seeds.choose(OWN, List.of(), 0, 0)).containsExactly(OWN);
   }
 
   @Test
@@ -54,10 +60,23 @@ class SeedsTest {
 
   @Test
   void onlyANewActorSystemContactsTheSameMembersAgain() {
-    assertThat(afterOutage(0, "eu-2")).containsExactly("eu-2");
-    assertThat(afterOutage(1, "eu-2")).isEmpty();
+    assertThat(afterOutage(0, "eu-2")).isEmpty();
+    assertThat(afterOutage(1, "eu-2")).containsExactly("eu-2");
+    assertThat(afterOutage(2, "eu-2")).isEmpty();
 
     seeds.systemReplaced();
-    assertThat(afterOutage(2, "eu-2")).containsExactly("eu-2");
+
+    assertThat(afterOutage(3, "eu-2")).isEmpty();
+    assertThat(afterOutage(4, "eu-2")).containsExactly("eu-2");
+  }
+
+  @Test
+  void theMembersInACopyOfTheDatabaseAreNeverContacted() {
+    for (int second = 0; second < 8; second++) {
+      assertThat(seeds.choose(OWN, List.of("eu-2"), 8, Duration.ofSeconds(second).toNanos()))
+          .isEmpty();
+    }
+    assertThat(afterOutage(8)).isEmpty();
+    assertThat(afterOutage(14)).containsExactly(OWN);
   }
 }

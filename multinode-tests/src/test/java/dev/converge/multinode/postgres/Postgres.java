@@ -257,6 +257,16 @@ public final class Postgres implements AutoCloseable {
         .collect(Collectors.joining(",", "jdbc:postgresql://", "/converge"));
   }
 
+  /** Runs a command line with PostgreSQL's programs, and this server's directory as PGDATA. */
+  void shell(String line) {
+    ProcessBuilder command = Programs.command("sh", "-c", line);
+    command.environment().put("PGDATA", data.toString());
+    command
+        .environment()
+        .put("PATH", Programs.find("postgres").getParent() + ":" + System.getenv("PATH"));
+    Programs.run(command);
+  }
+
   /** Runs a statement as the superuser, and returns the first column of its rows. */
   public List<String> sql(String statement) {
     return query("converge", statement);

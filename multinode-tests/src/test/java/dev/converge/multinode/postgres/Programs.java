@@ -30,7 +30,7 @@ final class Programs {
     return new ProcessBuilder(command).directory(new File("/")).redirectErrorStream(true);
   }
 
-  private static Path find(String program) {
+  static Path find(String program) {
     List<Path> directories = new ArrayList<>();
     try (Stream<Path> versions = Files.list(Path.of("/usr/lib/postgresql"))) {
       versions.sorted(Comparator.reverseOrder()).forEach(it -> directories.add(it.resolve("bin")));
