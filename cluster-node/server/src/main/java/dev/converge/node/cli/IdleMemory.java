@@ -8,7 +8,6 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import javax.management.JMException;
 import javax.management.ObjectName;
@@ -28,10 +27,7 @@ final class IdleMemory {
   /** A tick is idle if the process has used less than a tenth of a processor. */
   private static final Duration IDLE_CPU = TICK.dividedBy(10);
 
-  /**
-   * When memory is returned: soon, and again after the default idle time has evicted the entities.
-   */
-  private static final Set<Long> DUE_TICKS = Set.of(3L, 9L);
+  private static final long FIRST_DUE_TICK = 3;
 
   /** A heap with more in use is collected concurrently, because a pause would be too long. */
   private static final long MAX_COMPACTED_BYTES = 256 << 20;
@@ -39,12 +35,22 @@ final class IdleMemory {
   /** The options that are changed at present, with their usual values. */
   private final Map<String, String> usual = new HashMap<>();
 
+  /** When memory is returned: soon, and again once the idle entities have been evicted. */
+  private final List<Long> dueTicks;
+
   private Duration lastCpu = Duration.ZERO;
   private long idleTicks;
 
+  IdleMemory(Duration entityIdleTime) {
+    // The sweep that evicts an entity comes up to half the idle time late.
+    long evicted =
+        entityIdleTime.multipliedBy(3).dividedBy(2).plus(TICK).minusNanos(1).dividedBy(TICK);
+    dueTicks = List.of(FIRST_DUE_TICK, Math.max(FIRST_DUE_TICK, evicted));
+  }
+
   /** Watches this process for as long as it runs. */
-  static void watch() {
-    IdleMemory memory = new IdleMemory();
+  static void watch(Duration entityIdleTime) {
+    IdleMemory memory = new IdleMemory(entityIdleTime);
     new ThreadScheduler("converge-idle-memory", 1, new CompletableFuture<>())
         .repeat(TICK, TICK, memory::tick);
   }
@@ -68,8 +74,8 @@ final class IdleMemory {
     boolean isIdle = cpu.minus(lastCpu).compareTo(IDLE_CPU) < 0;
     lastCpu = cpu;
     // The collection's own CPU time, in the tick after it, does not count as work.
-    idleTicks = isIdle || DUE_TICKS.contains(idleTicks) ? idleTicks + 1 : 0;
-    return DUE_TICKS.contains(idleTicks);
+    idleTicks = isIdle || dueTicks.contains(idleTicks) ? idleTicks + 1 : 0;
+    return dueTicks.contains(idleTicks);
   }
 
   private void shrinkHeap() {

@@ -58,7 +58,7 @@ final class NodeCommand implements Callable<Integer> {
     }
     RunningNode node = runner.start(loaded.node(), loaded.raw());
     stop.willStop(node);
-    IdleMemory.watch();
+    IdleMemory.watch(loaded.node().entities().idleTime());
     return awaitEnd(node);
   }
 

@@ -8,7 +8,11 @@ import org.junit.jupiter.api.Test;
 class IdleMemoryTest {
   /** Takes B for a busy tick and a dot for an idle one; marks the ticks that return memory. */
   private static String returns(String ticks) {
-    IdleMemory memory = new IdleMemory();
+    return returns(ticks, Duration.ofMinutes(1));
+  }
+
+  private static String returns(String ticks, Duration idleTime) {
+    IdleMemory memory = new IdleMemory(idleTime);
     StringBuilder result = new StringBuilder();
     Duration cpu = Duration.ZERO;
     for (int i = 0; i < ticks.length(); i++) {
@@ -37,5 +41,11 @@ class IdleMemoryTest {
   @Test
   void theMemoryOfEvictedEntitiesIsReturnedLaterAndThenNothingIsCollected() {
     assertThat(returns("B" + ".".repeat(109))).isEqualTo("B..!.....!" + ".".repeat(100));
+  }
+
+  @Test
+  void theSecondReturnFollowsTheIdleTimeOfEntities() {
+    assertThat(returns("B............", Duration.ofSeconds(70))).isEqualTo("B..!.......!.");
+    assertThat(returns("B............", Duration.ofSeconds(1))).isEqualTo("B..!.........");
   }
 }
