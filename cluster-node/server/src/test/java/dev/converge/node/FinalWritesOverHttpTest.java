@@ -30,15 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class FinalWritesOverHttpTest {
   private static final String FINAL = "?write=final&timeout=50s";
-  private static final String CLAIMS =
-      """
-      converge.access.claim {
-        readers = "has(doc.owner) && id.startsWith('email/') ? ['user:' + doc.owner] : ['team:all']"
-        create = "true"
-        update = "true"
-      }
-      converge.access.member.create = "doc.user == user.id"
-      """;
+  private static final String MEMBERS = "converge.access.member.create = \"doc.user == user.id\"\n";
 
   private Path folder;
   private RuledNode node;
@@ -48,7 +40,7 @@ class FinalWritesOverHttpTest {
   @BeforeAll
   void start(@TempDir Path folder) throws Exception {
     this.folder = folder;
-    node = new RuledNode(folder, CLAIMS);
+    node = new RuledNode(folder, Manual.blocks("final-writes", "hocon").get(0) + MEMBERS);
     ada = node.member("ada", "all", "write");
     bob = node.member("bob", "all", "write");
   }

@@ -1,15 +1,17 @@
 package dev.converge.node.cli;
 
+import static dev.converge.node.Manual.blocks;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.converge.client.ConvergeClient;
 import dev.converge.client.EntityPage;
 import dev.converge.client.Find;
 import dev.converge.client.GroupPage;
 import dev.converge.node.ConvergeNode;
-import dev.converge.node.RestartingNode;
+import dev.converge.node.NodeBuilder;
 import dev.converge.node.cli.local.FreePorts;
 import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.entity.HostedType;
@@ -17,8 +19,6 @@ import dev.converge.node.index.IndexGroups;
 import dev.converge.node.index.IndexPage;
 import dev.converge.node.index.IndexQuery;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.math.BigDecimal;
 import java.net.URI;
 import java.nio.file.Files;
@@ -39,31 +39,59 @@ class PageSamplesTest {
       Path.of("src/test/java/dev/converge/node/cli/PageSamplesTest.java");
 
   @TempDir Path folder;
-  private final int port = FreePorts.row(2, new Random());
+  private final int port = FreePorts.row(3, new Random());
   private final String url = "http://127.0.0.1:" + port;
   private final List<String> shown = new ArrayList<>();
-
-  private static List<String> blocks(String page, String label) throws IOException {
-    return Pattern.compile("```" + label + "\n(.*?)```", Pattern.DOTALL)
-        .matcher(Files.readString(Path.of("../../docs", page + ".md")))
-        .results()
-        .map(block -> block.group(1))
-        .toList();
-  }
 
   private Path write(String settings) throws IOException {
     return Files.writeString(folder.resolve("node.conf"), settings);
   }
 
   private static String converge(String... arguments) {
-    StringWriter out = new StringWriter();
-    int code =
-        Main.commandLine(Main.class, RestartingNode::start)
-            .setOut(new PrintWriter(out, true))
-            .setErr(new PrintWriter(out, true))
-            .execute(arguments);
-    assertThat(code).as("%s", out).isZero();
-    return out.toString();
+    return TestCli.run(0, (Object[]) arguments);
+  }
+
+  private NodeBuilder nodeWith(String settings) throws Exception {
+    String own =
+        "converge { node { name = a, data-dir = \"%s\" }, http.port = %d, remote.port = %d }\n"
+            .formatted(folder.resolve("data"), port, port + 1);
+    return ConvergeNode.builder(ConfigLoader.load(write(own + settings)));
+  }
+
+  @Test
+  void aNodeAcceptsTheTokensOfTheDevelopmentIssuer() throws Exception {
+    assumeTrue(!shell("command -v node || true").isEmpty(), "needs Node.js");
+    String issuerPort = Integer.toString(port + 2);
+    String program = blocks("identity-providers", "js").get(0).replace("8560", issuerPort);
+    String settings = blocks("identity-providers", "hocon").get(0).replace("8560", issuerPort);
+    String rules =
+        """
+        converge.documents.note {}
+        converge.access.note { readers = "['user:ann']", create = "user.id == 'ann'" }
+        """;
+    String create =
+        """
+        curl -s -o /dev/null -w '%%{http_code}' --oauth2-bearer "$(curl -s 127.0.0.1:%s/%s)" \
+          --json '{"command": "patch", "fields": {"a": 1}}' http://127.0.0.1:8551/v1/entities/note/%2$s
+        """;
+    Path file = Files.writeString(folder.resolve("issuer.mjs"), program);
+    Process issuer = new ProcessBuilder("node", file.toString()).start();
+    try {
+      shell(
+          "curl -f --retry 60 --retry-delay 1 --retry-connrefused 127.0.0.1:"
+              + issuerPort
+              + "/keys");
+      try (ConvergeNode node = nodeWith(settings + rules).start()) {
+        await().atMost(Duration.ofMinutes(1)).until(node::isReady);
+        await()
+            .atMost(Duration.ofMinutes(1))
+            .untilAsserted(
+                () -> assertThat(shell(create.formatted(issuerPort, "ann"))).isEqualTo("200"));
+        assertThat(shell(create.formatted(issuerPort, "bob"))).isEqualTo("403");
+      }
+    } finally {
+      issuer.destroyForcibly();
+    }
   }
 
   @Test
@@ -74,11 +102,7 @@ class PageSamplesTest {
 
   @Test
   void queriesHaveTheResultsThatTheirPageShows() throws Exception {
-    String own =
-        "converge { node { name = a, data-dir = \"%s\" }, http.port = %d, remote.port = %d }\n"
-            .formatted(folder.resolve("data"), port, port + 1);
-    Path file = write(own + String.join("", blocks("queries", "hocon")));
-    try (ConvergeNode node = ConvergeNode.builder(ConfigLoader.load(file)).start();
+    try (ConvergeNode node = nodeWith(String.join("", blocks("queries", "hocon"))).start();
         ConvergeClient client = ConvergeClient.of(URI.create(url))) {
       await().atMost(Duration.ofMinutes(1)).until(node::isReady);
       for (String index : List.of("by-customer", "revenue")) {
