@@ -7,6 +7,7 @@ import dev.converge.node.cluster.LinkAddresses;
 import dev.converge.node.config.NetworkConfig;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.Endpoint;
+import dev.converge.node.config.PekkoManifests;
 import dev.converge.node.http.server.HttpApi;
 import dev.converge.node.security.RemotingTls;
 import java.time.Duration;
@@ -46,7 +47,7 @@ final class ActorSettings {
         .withFallback(ConfigFactory.parseResources("converge-node.conf"))
         .withFallback(ConfigFactory.parseResources("converge-http.conf"))
         .withFallback(journal)
-        .withFallback(ConfigFactory.load());
+        .withFallback(PekkoManifests.loadConfig());
   }
 
   /**

@@ -5,8 +5,8 @@ import com.typesafe.config.ConfigFactory;
 import dev.converge.node.config.DatabaseConfig;
 import dev.converge.node.config.NetworkConfig;
 import dev.converge.node.config.NodeConfig;
+import dev.converge.node.config.PekkoManifests;
 import dev.converge.node.entity.DocumentSettings;
-import dev.converge.node.lifecycle.PekkoManifests;
 import dev.converge.node.lifecycle.StartupException;
 import dev.converge.node.region.PartitionLeases;
 import dev.converge.node.region.RegionMember;
@@ -159,7 +159,7 @@ record StorageWiring(
     SharedResources shared =
         new SharedResources(
             layout,
-            MemoryBudget.of(setup.raw().withFallback(ConfigFactory.load())),
+            MemoryBudget.of(setup.raw().withFallback(PekkoManifests.loadConfig())),
             leases,
             setup.wallMillis(),
             () -> new WriteTraces(telemetry, config.name(), config.tracing().showsIds()),

@@ -3,6 +3,7 @@ package dev.converge.sharding;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValueFactory;
+import dev.converge.node.config.PekkoManifests;
 import dev.converge.node.config.TimeFactor;
 import dev.converge.node.region.RegionMember;
 import java.time.Duration;
@@ -42,7 +43,7 @@ final class ClusterSettings {
                 isDedicated ? resource("converge-region-dedicated.conf") : ConfigFactory.empty())
             .withFallback(resource("converge-region.conf"))
             .withFallback(ConfigFactory.parseResources(loader, "converge-actors.conf"))
-            .withFallback(ConfigFactory.defaultReferenceUnresolved(loader))
+            .withFallback(ConfigFactory.defaultReferenceUnresolved(PekkoManifests.only(loader)))
             .resolve();
     // Without a factor they stay unread, because Pekko also accepts "off" for some of them.
     if (time.equals(TimeFactor.NONE)) {

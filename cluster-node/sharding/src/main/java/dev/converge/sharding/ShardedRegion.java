@@ -2,7 +2,7 @@ package dev.converge.sharding;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigValueFactory;
-import dev.converge.node.lifecycle.PekkoManifests;
+import dev.converge.node.config.PekkoManifests;
 import dev.converge.node.lifecycle.StartupException;
 import dev.converge.node.region.RegionMember;
 import dev.converge.node.region.RegionProvider;

@@ -4,7 +4,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValueFactory;
 import dev.converge.node.cluster.ClusterView.MemberView;
-import dev.converge.node.lifecycle.PekkoManifests;
+import dev.converge.node.config.PekkoManifests;
 import dev.converge.pekko.PeerQuestions;
 import dev.converge.pekko.threads.ThreadScheduler;
 import java.time.Duration;

@@ -85,7 +85,7 @@ public record AccessSettings(
 
   static RuleSettings read(Config raw, NodeConfig node) throws InvalidConfigException {
     Config all =
-        raw.withFallback(ConfigFactory.load().withOnlyPath("converge"))
+        raw.withFallback(PekkoManifests.loadConfig().withOnlyPath("converge"))
             .withFallback(ConfigFactory.parseString("converge {}"))
             .resolve(ConfigResolveOptions.defaults().setAllowUnresolved(true));
     List<Problem> problems = new ArrayList<>();

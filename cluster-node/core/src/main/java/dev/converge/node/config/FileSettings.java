@@ -45,7 +45,7 @@ public record FileSettings(
    */
   public static FileSettings from(Config raw) {
     Config all =
-        raw.withFallback(ConfigFactory.load().withOnlyPath(PATH))
+        raw.withFallback(PekkoManifests.loadConfig().withOnlyPath(PATH))
             .withFallback(ConfigFactory.parseMap(DEFAULTS))
             .resolve(ConfigResolveOptions.defaults().setAllowUnresolved(true));
     List<Problem> problems = new ArrayList<>();

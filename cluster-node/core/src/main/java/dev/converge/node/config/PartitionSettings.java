@@ -34,7 +34,7 @@ public final class PartitionSettings {
     // Parsing the reference file once more for this one default would delay every start.
     Config single = ConfigFactory.parseMap(Map.of(PATH + ".count", PartitionLayout.SINGLE.count()));
     Config all =
-        raw.withFallback(ConfigFactory.load().withOnlyPath(PATH))
+        raw.withFallback(PekkoManifests.loadConfig().withOnlyPath(PATH))
             .withFallback(single)
             .resolve(ConfigResolveOptions.defaults().setAllowUnresolved(true));
     List<Problem> problems = new ArrayList<>();

@@ -1,7 +1,6 @@
 package dev.converge.node.config;
 
 import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,7 +27,7 @@ public final class RetirementSettings {
    * @throws IllegalArgumentException if the value is invalid
    */
   public static Duration retireAfter(Config raw) {
-    Config source = raw.hasPath(SECTION + "." + KEY) ? raw : ConfigFactory.load();
+    Config source = raw.hasPath(SECTION + "." + KEY) ? raw : PekkoManifests.loadConfig();
     if (!source.hasPath(SECTION + "." + KEY)) {
       return Duration.ZERO;
     }

@@ -2,7 +2,6 @@ package dev.converge.node.config;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
-import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigList;
 import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigOrigin;
@@ -58,7 +57,7 @@ final class Section {
   static <T> T readWithDefaults(Config raw, String name, T absent, Function<Section, T> reader) {
     String path = "converge." + name;
     Config all =
-        raw.withFallback(ConfigFactory.load().withOnlyPath(path))
+        raw.withFallback(PekkoManifests.loadConfig().withOnlyPath(path))
             .resolve(ConfigResolveOptions.defaults().setAllowUnresolved(true));
     if (!all.hasPath(path)) {
       return absent;

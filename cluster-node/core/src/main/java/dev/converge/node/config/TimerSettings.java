@@ -31,7 +31,7 @@ public record TimerSettings(int maxRate, Duration takeoverDelay) {
    */
   public static TimerSettings from(Config raw) {
     Config all =
-        raw.withFallback(ConfigFactory.load().withOnlyPath(PATH))
+        raw.withFallback(PekkoManifests.loadConfig().withOnlyPath(PATH))
             .withFallback(ConfigFactory.parseMap(DEFAULTS))
             .resolve(ConfigResolveOptions.defaults().setAllowUnresolved(true));
     List<Problem> problems = new ArrayList<>();

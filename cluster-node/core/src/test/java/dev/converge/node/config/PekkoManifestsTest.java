@@ -1,7 +1,9 @@
-package dev.converge.node.lifecycle;
+package dev.converge.node.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
 import java.net.URL;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -22,5 +24,13 @@ class PekkoManifestsTest {
         .anyMatch(path -> path.contains("pekko-actor"))
         .noneMatch(path -> path.contains("bcprov"));
     assertThat(found(loader, "reference.conf")).isEqualTo(found(ALL, "reference.conf"));
+  }
+
+  @Test
+  void anActorSystemDoesNotEvictTheParsedSettings() {
+    Config before = PekkoManifests.loadConfig();
+    ConfigFactory.defaultReference(PekkoManifests.only());
+
+    assertThat(PekkoManifests.loadConfig()).isSameAs(before).isEqualTo(ConfigFactory.load());
   }
 }
