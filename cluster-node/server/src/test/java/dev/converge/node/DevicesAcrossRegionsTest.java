@@ -102,7 +102,8 @@ class DevicesAcrossRegionsTest {
       Path backup = folder.resolve("old.backup");
       RuledDevice user;
       RuledDevice operator;
-      try (RuledNode old = new RuledNode(Files.createDirectory(folder.resolve("old")))) {
+      try (RuledNode old =
+          new RuledNode(Files.createDirectory(folder.resolve("old")), RuledRegion.TASKS)) {
         String token = old.member("ann", "ann", "write");
         for (int i = 0; i < 20; i++) {
           old.put(OPERATOR, "job/j" + i, "'team':'ann'");

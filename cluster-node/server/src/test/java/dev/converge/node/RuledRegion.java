@@ -33,6 +33,13 @@ final class RuledRegion implements AutoCloseable {
   private static final HttpClient HTTP =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
+  /** What a {@link RuledNode} lacks to have the same rules. Under other rules, devices reload. */
+  static final String TASKS =
+      """
+      converge.documents.task {}
+      converge.access.task { parent { type = job, id = "doc.job" }, create = "true" }
+      """;
+
   final TestRegion workers;
   private final Issuer issuer = new Issuer();
   private final Path folder;
@@ -47,11 +54,7 @@ final class RuledRegion implements AutoCloseable {
     workers =
         new TestRegion(folder, name, 4)
             .settings(RuledNode.RULES)
-            .settings(
-                """
-                converge.documents.task {}
-                converge.access.task { parent { type = job, id = "doc.job" }, create = "true" }
-                """)
+            .settings(TASKS)
             .settings(
                 "converge.security { tokens-file = \"%s\", jwt { issuer = \"%s\", audience = converge } }"
                     .formatted(tokens, issuer.url()));
