@@ -125,6 +125,11 @@ final class Directory {
         .findFirst();
   }
 
+  /** Returns the addresses of the other members that are up and reachable. */
+  Stream<Address> others() {
+    return otherMembers().map(Member::address);
+  }
+
   /** Returns whether a reachable worker reports that the first database responds to it. */
   boolean anyHasDatabase() {
     return reachable().anyMatch(member -> reportOf(member).hasDatabase());
@@ -132,11 +137,7 @@ final class Directory {
 
   /** Returns whether another worker can take partitions. */
   boolean hasSuccessor() {
-    return reachable()
-        .anyMatch(
-            it ->
-                it.status().equals(MemberStatus.up())
-                    && !it.address().equals(cluster.selfAddress()));
+    return otherMembers().findAny().isPresent();
   }
 
   boolean isMember(String address) {
@@ -145,12 +146,16 @@ final class Directory {
 
   /** Returns a fact of each other member that is up, reachable and has the first database. */
   Stream<String> factsOfOthers(String name) {
-    return reachable()
-        .filter(it -> it.status().equals(MemberStatus.up()))
-        .filter(it -> !it.address().equals(cluster.selfAddress()))
+    return otherMembers()
         .map(this::reportOf)
         .filter(Report::hasDatabase)
         .flatMap(report -> Stream.ofNullable(report.facts().get(name)));
+  }
+
+  private Stream<Member> otherMembers() {
+    return reachable()
+        .filter(it -> it.status().equals(MemberStatus.up()))
+        .filter(it -> !it.address().equals(cluster.selfAddress()));
   }
 
   private Stream<Member> reachable() {

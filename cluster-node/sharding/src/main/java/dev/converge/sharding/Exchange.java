@@ -47,6 +47,9 @@ final class Exchange {
   /** That of remoting, so that messages pass to and from the endpoint without waking a thread. */
   static final String DISPATCHER = "pekko.remote.default-remote-dispatcher";
 
+  /** Belongs to one actor system, unlike {@link Services}. Release 3 responds with a failure. */
+  private static final String LEAVING = "leaving/1";
+
   private static final long LOCATE_PAUSE_NANOS = Duration.ofMillis(50).toNanos();
 
   private final ActorSystem system;
@@ -70,7 +73,11 @@ final class Exchange {
       LongAdder unanswered) {}
 
   private record Pending(
-      Address host, int partition, Delivery delivery, CompletableFuture<Result> result) {}
+      Address host, int partition, Delivery delivery, CompletableFuture<Result> result) {
+    boolean isForPartitionOnce() {
+      return partition >= 0 && delivery == Delivery.ONCE;
+    }
+  }
 
   /** A call or reply for the endpoint to send. */
   private record Send(ActorRef to, Message message) {}
@@ -129,6 +136,11 @@ final class Exchange {
     long id = ids.incrementAndGet();
     CompletableFuture<Result> result =
         expect(id, route.endpoint().path().address(), partition, delivery, timeout);
+    // A host that has begun to leave since the first look does not wait for this call.
+    if (!routes.leadsTo(partition, route.endpoint(), now)) {
+      result.complete(Result.NOT_HERE);
+      return result;
+    }
     long expiresAt = now + timeout.toNanos() + route.clockOffset();
     send(
         route.endpoint(),
@@ -167,6 +179,24 @@ final class Exchange {
                 Payloads.pack(request, system)),
             endpoint);
     return result;
+  }
+
+  /**
+   * Asks a worker to stop calling this one, and completes once its calls have their responses. A
+   * call that reached a terminating actor system would be lost, and could not be repeated.
+   */
+  CompletionStage<?> announceLeaving(Address worker, Duration timeout) {
+    return call(worker, LEAVING, new byte[0], timeout);
+  }
+
+  private CompletionStage<Result> release(Address leaving) {
+    routes.forget(leaving);
+    return CompletableFuture.allOf(
+            pending.values().stream()
+                .filter(call -> call.host().equals(leaving) && call.isForPartitionOnce())
+                .map(Pending::result)
+                .toArray(CompletableFuture<?>[]::new))
+        .thenApply(ended -> Result.of(Outcome.DONE, ""));
   }
 
   private void send(ActorRef to, Message message) {
@@ -230,7 +260,12 @@ final class Exchange {
     Long expiresAt = call.expiresAt();
     long deadline = expiresAt != null && expiresAt - latest < 0 ? expiresAt : latest;
     Payloads.unpack(call.payload(), system)
-        .thenComposeAsync(request -> run(call, request, deadline), ends.scheduler())
+        .thenComposeAsync(
+            request ->
+                call.service().equals(LEAVING)
+                    ? release(caller.path().address())
+                    : run(call, request, deadline),
+            ends.scheduler())
         .exceptionally(error -> Result.of(Outcome.UNKNOWN, Failures.cause(error).toString()))
         .thenAccept(
             result ->

@@ -89,7 +89,7 @@ final class Routes {
     return moved;
   }
 
-  private boolean leadsTo(int partition, ActorRef endpoint, long now) {
+  boolean leadsTo(int partition, ActorRef endpoint, long now) {
     return find(partition, now).filter(it -> it.endpoint().equals(endpoint)).isPresent();
   }
 

@@ -2,6 +2,7 @@ package dev.converge.sharding;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -27,6 +28,7 @@ final class WorkerSystem {
 
   // Together below the default stop timeout. Partitions that remain are closed all the same.
   private static final Duration HANDOVER_LIMIT = Duration.ofSeconds(5);
+  private static final Duration CALLERS_LIMIT = Duration.ofSeconds(2);
   private static final Duration LEAVE_LIMIT = Duration.ofSeconds(4);
 
   final Exchange exchange;
@@ -112,6 +114,14 @@ final class WorkerSystem {
 
   /** Leaves the cluster and terminates the actor system. Blocks. */
   void leave() {
+    if (isMember()) {
+      CompletableFuture.allOf(
+              directory
+                  .others()
+                  .map(it -> exchange.announceLeaving(it, CALLERS_LIMIT).toCompletableFuture())
+                  .toArray(CompletableFuture<?>[]::new))
+          .join();
+    }
     // Pekko would wait for it to deliver its buffer, which the last worker cannot.
     system.classicSystem().stop(proxy);
     system.terminate();

@@ -3,17 +3,13 @@ package dev.converge.sharding;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.converge.node.region.Hosting;
 import dev.converge.pekko.PartitionUnavailableException;
 import dev.converge.pekko.region.CallException;
 import dev.converge.pekko.region.Region.Delivery;
 import dev.converge.pekko.threads.Scheduler;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -22,26 +18,8 @@ class CallsTest {
   private static final Duration LONG = Duration.ofMinutes(1);
   private static final byte[] EMPTY = new byte[0];
 
-  private final Set<Integer> open = ConcurrentHashMap.newKeySet();
-  private final Services services =
-      new Services(
-          new Hosting() {
-            @Override
-            public void assign(int partition) {
-              open.add(partition);
-            }
-
-            @Override
-            public CompletionStage<Void> revoke(int partition) {
-              open.remove(partition);
-              return CompletableFuture.completedFuture(null);
-            }
-
-            @Override
-            public boolean isServing(int partition) {
-              return open.contains(partition);
-            }
-          });
+  private final InstantHosting hosting = new InstantHosting();
+  private final Services services = new Services(hosting);
   private final Calls calls =
       new Calls("w", services, Optional::empty, Scheduler.on(Runnable::run), 1 << 20);
 
@@ -74,12 +52,12 @@ class CallsTest {
 
     CompletableFuture<Void> handover = services.handOver(0).toCompletableFuture();
 
-    assertThat(open).contains(0);
+    assertThat(hosting.open).contains(0);
     assertThat(services.hold(0)).isEmpty();
     running.complete(EMPTY);
     handover.join();
     assertThat(response).isCompleted();
-    assertThat(open).isEmpty();
+    assertThat(hosting.open).isEmpty();
   }
 
   @Test
@@ -89,7 +67,7 @@ class CallsTest {
 
     services.handOver(0).toCompletableFuture().join();
 
-    assertThat(open).isEmpty();
+    assertThat(hosting.open).isEmpty();
   }
 
   @Test

@@ -175,13 +175,19 @@ class WorkersTest {
             task -> new Thread(task).start());
 
     region.stop(1);
-    assertThat(poll.join()).containsExactly(2);
-    region.awaitBalanced();
-    isDone.set(true);
+    try {
+      assertThat(poll.join()).containsExactly(2);
+      region.awaitBalanced();
+      isDone.set(true);
 
-    assertThat(RUNS).hasSize(load.join()).allSatisfy((name, runs) -> assertThat(runs).hasValue(1));
-    launch(1);
-    region.awaitBalanced();
+      assertThat(RUNS)
+          .hasSize(load.join())
+          .allSatisfy((name, runs) -> assertThat(runs).hasValue(1));
+    } finally {
+      isDone.set(true);
+      launch(1); // the other tests need it
+      region.awaitBalanced();
+    }
   }
 
   @Test
