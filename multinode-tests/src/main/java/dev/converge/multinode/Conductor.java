@@ -61,13 +61,10 @@ final class Conductor {
 
   private void awaitKnown(String node, boolean known) {
     NodeCall<Boolean> knows = conductor -> nodes(conductor).contains(node);
-    String why =
-        Waiting.until(Crew.START_LIMIT, () -> crew.run(Layout.CONDUCTOR, knows).equals(known));
-    if (why != null) {
-      crew.requireHealthy();
-      throw new AssertionError(
-          "The conductor has not seen " + node + (known ? " join; " : " leave; ") + why);
-    }
+    crew.awaitCondition(
+        "the conductor sees " + node + (known ? " join" : " leave"),
+        Crew.START_LIMIT,
+        () -> crew.run(Layout.CONDUCTOR, knows).equals(known));
   }
 
   private static List<String> nodes(NodeContext conductor) throws Exception {

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
@@ -143,6 +144,15 @@ final class Crew {
   void requireHealthy() {
     if (failed.isCompletedExceptionally()) {
       await(Map.of(), "", limit);
+    }
+  }
+
+  /** See {@link MultiNode#await}. A failed node is the likelier cause, so it is reported first. */
+  void awaitCondition(String what, Duration timeout, Callable<Boolean> condition) {
+    String why = Waiting.until(timeout, condition);
+    if (why != null) {
+      requireHealthy();
+      throw new AssertionError("Waited " + timeout.toSeconds() + " s for: " + what + "; " + why);
     }
   }
 

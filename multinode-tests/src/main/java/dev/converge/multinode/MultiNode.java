@@ -280,11 +280,7 @@ public final class MultiNode implements AutoCloseable {
    * @throws AssertionError if it has not become so
    */
   public void await(String what, Duration limit, Callable<Boolean> condition) {
-    String why = Waiting.until(limit, condition);
-    if (why != null) {
-      crew.requireHealthy();
-      throw new AssertionError("Waited " + limit.toSeconds() + " s for: " + what + "; " + why);
-    }
+    crew.awaitCondition(what, limit, condition);
   }
 
   /**
