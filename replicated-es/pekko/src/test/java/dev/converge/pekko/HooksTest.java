@@ -8,6 +8,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.converge.pekko.Deploys.Balance;
 import dev.converge.pekko.Deploys.Paid;
 import dev.converge.pekko.TestCluster.Node;
+import dev.converge.pekko.journal.ReplicaLog;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,6 +22,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
@@ -125,6 +129,34 @@ class HooksTest {
     cluster.settle();
     eventually(() -> assertThat(mails).contains("past:4"));
     assertThat(mails).containsExactlyInAnyOrder("pending:1", "new:1", "past:4");
+  }
+
+  @Test
+  void a_backlog_is_not_read_again_for_every_call() {
+    LongAdder rowsRead = new LongAdder();
+    cluster.logs = log -> counting(log, rowsRead);
+    Node node = cluster.start("n1", hooked);
+    pay(node, hooked, "busy", 1, 2_000);
+
+    cluster.settle();
+
+    eventually(() -> assertThat(mails).hasSize(2_000));
+    assertThat(mails).isEqualTo(mails("busy", 1, 2_000));
+    assertThat(rowsRead.sum()).isBetween(1_000L, 20_000L);
+  }
+
+  private static ReplicaLog counting(ReplicaLog log, LongAdder rowsRead) {
+    InvocationHandler handler =
+        (proxy, method, arguments) -> {
+          Object result = method.invoke(log, arguments);
+          if (method.getName().equals("log")) {
+            rowsRead.add(((List<?>) result).size());
+          }
+          return result;
+        };
+    return (ReplicaLog)
+        Proxy.newProxyInstance(
+            ReplicaLog.class.getClassLoader(), new Class<?>[] {ReplicaLog.class}, handler);
   }
 
   @Test

@@ -10,7 +10,9 @@ import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.frontier.Promise;
 import dev.converge.engine.membership.ReplicaSet;
 import dev.converge.pekko.journal.JournalDatabase;
+import dev.converge.pekko.journal.ReplicaLog;
 import dev.converge.pekko.replication.ReplicaState;
+import dev.converge.pekko.snapshot.CheckpointStore;
 import dev.converge.pekko.wire.LogRow;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -27,6 +29,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.UnaryOperator;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.jspecify.annotations.Nullable;
@@ -48,6 +51,9 @@ public final class TestCluster implements AutoCloseable {
   private final Map<String, ReplicaId> ids = new ConcurrentHashMap<>();
 
   private final String config;
+
+  /** Wraps the log that the entities of each further node use. */
+  UnaryOperator<ReplicaLog> logs = UnaryOperator.identity();
 
   public TestCluster(Path folder) {
     this(folder, "");
@@ -90,9 +96,15 @@ public final class TestCluster implements AutoCloseable {
       this.system = ActorSystem.create(Behaviors.empty(), name, config);
       this.clock = new NodeClock(System::currentTimeMillis);
       try {
-        this.entities =
-            Entities.on(
-                system, database, NodeParts.on(database, this, this, clock), types, settings);
+        NodeParts parts =
+            new NodeParts(
+                logs.apply(database),
+                CheckpointStore.in(database),
+                NodeParts.Rows.in(database),
+                this,
+                this,
+                clock);
+        this.entities = Entities.on(system, database, parts, types, settings);
       } catch (RuntimeException refused) {
         system.terminate();
         database.close();

@@ -9,6 +9,7 @@ import dev.converge.node.NodeBuilder;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -106,6 +107,7 @@ final class Consumers implements AutoCloseable {
         .untilAsserted(() -> assertThat(missing(references, mails)).as("missing mails").isEmpty());
     if (hasWebhook) {
       await("the webhook has had every event")
+          .pollInterval(Duration.ofMillis(250)) // each check goes through all deliveries
           .untilAsserted(
               () -> assertThat(missing(references, posted())).as("not posted").isEmpty());
     }

@@ -59,7 +59,12 @@ final class HookQueue {
   }
 
   boolean hasRoom() {
-    return entries.size() < CAPACITY && failing.size() < MAX_FAILING;
+    return room() > 0;
+  }
+
+  /** Returns the number of entries that the window accepts now. */
+  int room() {
+    return failing.size() < MAX_FAILING ? Math.max(0, CAPACITY - entries.size()) : 0;
   }
 
   /** Returns the LSN up to which the log was scanned. */

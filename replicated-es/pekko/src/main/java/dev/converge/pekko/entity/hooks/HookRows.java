@@ -25,6 +25,9 @@ final class HookRows {
   private static final long LOG_PAGE_BYTES = 1L << 20;
   private static final int ENTITY_PAGE = 20;
 
+  /** Rows that need no hook take no room. Those that find none are read again, so they are few. */
+  private static final int SPARE_ROWS = 10;
+
   private final ReplicaLog log;
   private final ReplicaId origin;
   private final HookLedger ledger;
@@ -58,9 +61,9 @@ final class HookRows {
     }
   }
 
-  /** Returns the next page of the log. */
-  List<LogRow> after(long lsn) {
-    return log.log(origin, lsn, LOG_PAGE, LOG_PAGE_BYTES);
+  /** Returns the next page of the log, for a queue with room for so many events. */
+  List<LogRow> after(long lsn, int room) {
+    return log.log(origin, lsn, Math.min(LOG_PAGE, room + SPARE_ROWS), LOG_PAGE_BYTES);
   }
 
   /** Returns the events at these LSNs that still need a hook. */

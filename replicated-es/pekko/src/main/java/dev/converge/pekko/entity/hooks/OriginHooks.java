@@ -113,7 +113,8 @@ final class OriginHooks {
       if (!scanning && queue.hasRoom() && queue.scanned() < held) {
         scanning = true;
         long after = queue.scanned();
-        CompletableFuture.supplyAsync(() -> rows.after(after), runtime.blocking())
+        int room = queue.room();
+        CompletableFuture.supplyAsync(() -> rows.after(after, room), runtime.blocking())
             .whenComplete((page, error) -> scanned(page, held));
       }
       due = begin(held, calls.shareOf(MAX_CALLS) - running);
