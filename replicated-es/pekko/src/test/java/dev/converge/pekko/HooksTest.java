@@ -4,6 +4,7 @@ import static dev.converge.pekko.Deploys.deploy;
 import static dev.converge.pekko.TestCluster.eventually;
 import static dev.converge.pekko.TestCluster.join;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.converge.pekko.Deploys.Balance;
 import dev.converge.pekko.Deploys.Paid;
@@ -140,7 +141,7 @@ class HooksTest {
 
     cluster.settle();
 
-    eventually(() -> assertThat(mails).hasSize(2_000));
+    await().atMost(Duration.ofMinutes(2)).until(() -> mails.size() >= 2_000);
     assertThat(mails).isEqualTo(mails("busy", 1, 2_000));
     assertThat(rowsRead.sum()).isBetween(1_000L, 20_000L);
   }
