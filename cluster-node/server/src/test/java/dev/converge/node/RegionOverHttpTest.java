@@ -255,8 +255,10 @@ class RegionOverHttpTest {
     String context = header(response, "Converge-Context");
     assertThat(SessionToken.parse(context).positions().entries()).hasSize(2);
     String list = "/v1/entities/counter?read=session&states=true";
-    assertThat(json(send(1, SCOPED, list, "", "Converge-Context", context)).findValuesAsText("id"))
-        .containsExactlyInAnyOrder(here, there);
+    JsonNode listed =
+        ListPages.joined(
+            list, path -> json(send(1, SCOPED, path, "", "Converge-Context", context)));
+    assertThat(listed.findValuesAsText("id")).containsExactlyInAnyOrder(here, there);
     assertThat(json(ok("/v1/entities/counter/" + there + "/history", "")).findValuesAsText("by"))
         .contains("scoped");
   }
@@ -375,7 +377,9 @@ class RegionOverHttpTest {
                       .as("%s", results)
                       .isEqualTo(Collections.nCopies(4, Integer.toString(count + 1)));
                   assertThat(
-                          json(ok("/v1/entities/counter?prefix=moving&states=true", ""))
+                          ListPages.joined(
+                                  "/v1/entities/counter?prefix=moving&states=true",
+                                  path -> json(ok(path, "")))
                               .path("ids"))
                       .hasSize(4);
                 }

@@ -1,8 +1,11 @@
 package dev.converge.multinode.bank;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.multinode.suite.JsonHttp;
+import java.net.URLEncoder;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -45,11 +48,14 @@ final class Books {
   /** Reads a node's balances. They are of one moment only while nothing is written. */
   static Map<String, Long> read(JsonHttp node) {
     Map<String, Long> balances = new TreeMap<>();
-    node.get("/v1/entities/counter?states=true&limit=" + 2 * ACCOUNTS)
-        .expectSuccess()
-        .body()
-        .path("entities")
-        .forEach(it -> balances.put(it.path("id").asText(), it.at("/state/value").asLong()));
+    String list = "/v1/entities/counter?states=true&limit=" + 2 * ACCOUNTS;
+    for (String path = list; path != null; ) {
+      JsonNode page = node.get(path).expectSuccess().body();
+      page.path("entities")
+          .forEach(it -> balances.put(it.path("id").asText(), it.at("/state/value").asLong()));
+      JsonNode next = page.path("next");
+      path = next.isTextual() ? list + "&after=" + URLEncoder.encode(next.asText(), UTF_8) : null;
+    }
     return balances;
   }
 

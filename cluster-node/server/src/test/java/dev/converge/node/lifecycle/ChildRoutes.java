@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import dev.converge.node.ListPages;
 import dev.converge.node.lifecycle.ClockedCluster.Response;
 import dev.converge.node.security.access.Token;
 import java.util.ArrayList;
@@ -119,7 +120,9 @@ final class ChildRoutes {
 
   private void askForLists(Set<String> readable) {
     for (String type : TeamRules.PARENTS.keySet()) {
-      JsonNode page = get(ENTITIES + type + "?states=true&read=local").expect(200).body();
+      JsonNode page =
+          ListPages.joined(
+              ENTITIES + type + "?states=true&read=local", it -> get(it).expect(200).body());
       expect("the list", TeamRules.contents(type, page).keySet(), ofType(type, readable));
     }
     // Ids include deleted documents, but a remark is deleted only when its task is.
@@ -206,7 +209,7 @@ final class ChildRoutes {
     Map<String, JsonNode> pages = new TreeMap<>();
     for (String type : List.of("member", "job", "task", "remark")) {
       String path = ENTITIES + type + "?states=true&read=local";
-      pages.put(type, cluster.get(node, path).expect(200).body());
+      pages.put(type, ListPages.joined(path, it -> cluster.get(node, it).expect(200).body()));
     }
     return pages;
   }

@@ -8,6 +8,7 @@ import com.typesafe.config.Config;
 import dev.converge.edge.client.EdgeClient;
 import dev.converge.edge.client.EdgeConfig;
 import dev.converge.node.ConvergeNode;
+import dev.converge.node.ListPages;
 import dev.converge.node.NodeBuilder;
 import dev.converge.node.backup.BackupContents;
 import dev.converge.node.cli.local.FreePorts;
@@ -396,15 +397,11 @@ public final class ClockedCluster implements AutoCloseable {
   /** Returns the states of a type that a node has, by id. */
   Map<String, JsonNode> states(int node, String type) {
     Map<String, JsonNode> states = new TreeMap<>();
-    String after = "";
-    while (true) {
-      JsonNode page = get(node, "/v1/entities/" + type + "?states=true" + after).expect(200).body();
-      page.path("entities").forEach(it -> states.put(it.path("id").asText(), it.path("state")));
-      if (!page.path("next").isTextual()) {
-        return states;
-      }
-      after = "&after=" + encoded(page.path("next").asText());
-    }
+    ListPages.joined(
+            "/v1/entities/" + type + "?states=true", path -> get(node, path).expect(200).body())
+        .path("entities")
+        .forEach(it -> states.put(it.path("id").asText(), it.path("state")));
+    return states;
   }
 
   static String encoded(String parameter) {

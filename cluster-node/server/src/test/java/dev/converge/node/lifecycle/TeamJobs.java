@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.edge.client.EdgeClient;
 import dev.converge.edge.client.QueuedWrite;
+import dev.converge.node.ListPages;
 import dev.converge.node.json.Json;
 import java.net.http.HttpResponse;
 import java.util.LinkedHashMap;
@@ -154,15 +155,20 @@ final class TeamJobs {
     return "stale-context".equals(write.rule());
   }
 
+  private JsonNode page(String user, int node, String query) {
+    HttpResponse<byte[]> page = get(user, node, query);
+    assertThat(page.statusCode()).as(new String(page.body(), UTF_8)).isEqualTo(200);
+    return Json.read(page.body());
+  }
+
   /** Checks what a node shows to each user over HTTP. */
   void verify(int node, TeamRules rules) {
     Map<String, JsonNode> all = TeamRules.contents(cluster, node);
     for (String user : List.of(LEAD, WORKER, OUTSIDER)) {
       Map<String, JsonNode> listed = new TreeMap<>();
       for (String type : List.of("member", "job", "task", "remark")) {
-        HttpResponse<byte[]> page = get(user, node, TeamRules.query(type));
-        assertThat(page.statusCode()).as(new String(page.body(), UTF_8)).isEqualTo(200);
-        listed.putAll(TeamRules.contents(type, Json.read(page.body())));
+        JsonNode list = ListPages.joined(TeamRules.query(type), query -> page(user, node, query));
+        listed.putAll(TeamRules.contents(type, list));
       }
       assertThat(listed)
           .as("the lists of %s at %s", user, cluster.name(node))

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.typesafe.config.ConfigFactory;
+import dev.converge.node.ListPages;
 import dev.converge.node.NodeBuilder;
 import dev.converge.node.json.Json;
 import java.util.HashSet;
@@ -145,7 +146,9 @@ record TeamRules(String personField, int maxTitle) {
   static Map<String, JsonNode> contents(ClockedCluster cluster, int node) {
     Map<String, JsonNode> all = new TreeMap<>();
     for (String type : TYPES) {
-      all.putAll(contents(type, cluster.list(node, query(type)).expect(200).body()));
+      JsonNode list =
+          ListPages.joined(query(type), it -> cluster.list(node, it).expect(200).body());
+      all.putAll(contents(type, list));
     }
     return all;
   }
