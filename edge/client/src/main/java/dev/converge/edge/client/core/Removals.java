@@ -10,6 +10,8 @@ import java.util.Set;
 
 /** Removes the data that a device may no longer hold: that of denied or erased entities. */
 final class Removals {
+  static final String WHY_ERASED = "the entity was erased";
+
   private Removals() {}
 
   /** Removes all that a welcome denies. */
@@ -89,7 +91,6 @@ final class Removals {
 
   /** Removes the commands of all writes to an erased entity, which accepts no more. */
   static void erased(SyncStep step, EntityName name) {
-    String why = "the entity was erased";
     Set<Long> refused = new HashSet<>();
     for (Queued write : step.queue.of(name)) {
       if (write.isUnsure() && step.queue.position(write) != null) {
@@ -99,8 +100,8 @@ final class Removals {
       boolean hadEffect = write.status() == Status.APPLIED || write.status() == Status.SAFE;
       step.scrub(
           hadEffect
-              ? write.ledToNothing(SyncError.ERASED, why)
-              : write.left(Status.REFUSED, SyncError.ERASED, why));
+              ? write.ledToNothing(SyncError.ERASED, WHY_ERASED)
+              : write.left(Status.REFUSED, SyncError.ERASED, WHY_ERASED));
       if (!hadEffect) {
         refused.add(write.seq());
       }

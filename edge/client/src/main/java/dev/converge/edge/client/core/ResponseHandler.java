@@ -43,6 +43,13 @@ final class ResponseHandler {
       step.put(write.ledToNothing(write.rule(), write.why()));
       return;
     }
+    if (write.isScrubbed()
+        && verdict.is() == Verdict.Is.REFUSED
+        && "command".equals(verdict.rule())) {
+      // The gateway has only seen that the command is empty.
+      step.put(write.left(Status.REFUSED, SyncError.ERASED, Removals.WHY_ERASED));
+      return;
+    }
     switch (verdict.is()) {
       case APPLIED, CONFLICT -> {
         SessionToken place = step.tokens.parse(verdict.place());

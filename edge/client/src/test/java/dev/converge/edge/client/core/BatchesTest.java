@@ -165,6 +165,22 @@ class BatchesTest extends DrivenDevice {
   }
 
   @Test
+  void a_part_that_is_refused_for_its_emptied_command_names_the_erasure() {
+    queueBatch("a", "b");
+    connectWithBatches();
+    hear(
+        new Frame.Changes(
+            99, List.of(EntityState.erased("note", "a", PLACE, 0, "asked")), PLACE, 0, false));
+    take(new Input.Lost(state.link(), "cut", 0));
+    connectWithBatches();
+
+    answer(name -> Verdict.refused(name, name.number() == 1 ? "command" : "batch", "no command"));
+
+    assertThat(statuses()).containsExactly(Status.REFUSED, Status.REFUSED);
+    assertThat(store.load().writes()).extracting(Queued::rule).containsExactly("erased", "batch");
+  }
+
+  @Test
   void a_batch_that_gets_its_messages_rejected_is_held_whole() {
     queueBatch("a", "b", "c");
     for (int i = 0; i < Settings.DEFAULT.maxTries(); i++) {
