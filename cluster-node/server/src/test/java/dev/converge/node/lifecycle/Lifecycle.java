@@ -227,8 +227,10 @@ final class Lifecycle implements AutoCloseable {
     // The first batch raises the format version, for which all nodes must be reachable.
     batch(anyNode(), oracle.everything());
     cluster.replicate();
-    List.of("cart/a", "contract/a", "offer/a", "note/a", "counter/a", "ledger/a")
-        .forEach(entity -> burst(anyNode(), entity));
+    List<String> busy =
+        List.of("cart/a", "contract/a", "offer/a", "note/a", "counter/a", "ledger/a");
+    // The batch may have deleted the note.
+    workload.writable(busy, oracle.everything()).forEach(entity -> burst(anyNode(), entity));
     jobs.begin(BURST);
     deliverEverything();
     // Checkpoints cover only what has left memory, and the first ones are needed for compaction.
