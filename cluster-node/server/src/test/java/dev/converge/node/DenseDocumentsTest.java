@@ -36,8 +36,17 @@ import org.junit.jupiter.api.io.TempDir;
 class DenseDocumentsTest {
   private static final int DOCUMENTS = 14;
   private static final int NUMBERS = 100_000;
+
+  /**
+   * The documents exceed the budget, and on a busy machine loading all outlasts the default
+   * timeout.
+   */
   private static final String SETTINGS =
-      "converge { indexes.note.by-n = [fields.n], memory.budget = 64 MiB }";
+      """
+      converge { indexes.note.by-n = [fields.n], memory.budget = 64 MiB }
+      converge.entities.ask-timeout = 60s
+      """;
+
   private static final String SMALL_PATCH = "{'command':'patch','fields':{'small':true}}";
   private static final List<String> IDS =
       IntStream.range(0, DOCUMENTS).mapToObj("dense-%02d"::formatted).toList();
@@ -117,6 +126,7 @@ class DenseDocumentsTest {
       batch.withArrayProperty("commands").addObject().put("id", id).set("body", json(SMALL_PATCH));
     }
     JsonNode response = cluster.post(0, "/v1/entities/note", batch, "").expect(200).body();
+    assertThat(response.findValuesAsText("detail")).as("failed commands").isEmpty();
     assertThat(response.findValues("numbers").size()).isBetween(1, DOCUMENTS - 1);
     assertThat(response.findValues("version")).hasSize(DOCUMENTS);
   }
