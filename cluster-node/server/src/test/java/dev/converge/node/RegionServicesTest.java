@@ -132,17 +132,22 @@ class RegionServicesTest {
   }
 
   private static List<String> pages(int worker, String token, String query) {
+    return idsOfPages(worker, token, JOBS + "&" + query);
+  }
+
+  private static List<String> idsOfPages(int worker, String token, String path) {
+    JsonNode all =
+        ListPages.joined(
+            path + "&limit=3",
+            next -> {
+              JsonNode page = Json.read(get(eu.http(worker), token, next));
+              assertThat(page.path("ids").size()).isLessThanOrEqualTo(3);
+              return page;
+            });
+    assertThat(all.path("next").isNull()).isTrue();
     List<String> ids = new ArrayList<>();
-    String after = "";
-    while (true) {
-      JsonNode page = Json.read(get(eu.http(worker), token, JOBS + "&limit=3&" + query + after));
-      assertThat(page.path("ids").size()).isLessThanOrEqualTo(3);
-      page.path("ids").forEach(id -> ids.add(id.asText()));
-      if (page.path("next").isNull()) {
-        return ids;
-      }
-      after = "&after=" + page.path("next").asText();
-    }
+    all.path("ids").forEach(id -> ids.add(id.asText()));
+    return ids;
   }
 
   private static long count(int worker, String token, String query) {
@@ -207,7 +212,9 @@ class RegionServicesTest {
                                 .path("count")
                                 .asInt())
                         .isEqualTo(visible));
-        JsonNode first = Json.read(get(uri, token, search + "&limit=3&states=true"));
+        assertThat(idsOfPages(worker, token, search + "&states=true"))
+            .isEqualTo(ids.subList(0, visible));
+        JsonNode first = Json.read(get(uri, token, search + "&limit=3"));
         JsonNode rest =
             Json.read(get(uri, token, search + "&after=" + first.path("next").asText()));
         assertThat(first.path("ids")).map(JsonNode::asText).isEqualTo(ids.subList(0, 3));
