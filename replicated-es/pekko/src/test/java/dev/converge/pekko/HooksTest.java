@@ -9,9 +9,6 @@ import static org.awaitility.Awaitility.await;
 import dev.converge.pekko.Deploys.Balance;
 import dev.converge.pekko.Deploys.Paid;
 import dev.converge.pekko.TestCluster.Node;
-import dev.converge.pekko.journal.ReplicaLog;
-import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -135,7 +132,7 @@ class HooksTest {
   @Test
   void a_backlog_is_not_read_again_for_every_call() {
     LongAdder rowsRead = new LongAdder();
-    cluster.logs = log -> counting(log, rowsRead);
+    cluster.logs = log -> RowCounting.of(log, "log", rowsRead);
     Node node = cluster.start("n1", hooked);
     pay(node, hooked, "busy", 1, 2_000);
 
@@ -144,20 +141,6 @@ class HooksTest {
     await().atMost(Duration.ofMinutes(2)).until(() -> mails.size() >= 2_000);
     assertThat(mails).isEqualTo(mails("busy", 1, 2_000));
     assertThat(rowsRead.sum()).isBetween(1_000L, 20_000L);
-  }
-
-  private static ReplicaLog counting(ReplicaLog log, LongAdder rowsRead) {
-    InvocationHandler handler =
-        (proxy, method, arguments) -> {
-          Object result = method.invoke(log, arguments);
-          if (method.getName().equals("log")) {
-            rowsRead.add(((List<?>) result).size());
-          }
-          return result;
-        };
-    return (ReplicaLog)
-        Proxy.newProxyInstance(
-            ReplicaLog.class.getClassLoader(), new Class<?>[] {ReplicaLog.class}, handler);
   }
 
   @Test

@@ -1,5 +1,6 @@
 package dev.converge.pekko.entity;
 
+import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.fold.FoldException;
 import dev.converge.pekko.EntityErasedException;
 import dev.converge.pekko.EntityType;
@@ -588,10 +589,14 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
       try {
         present.memory().evictLate();
         Unsettled waitsFor = present.unsettled();
+        VersionVector retainedAfter = refolder.retainedAfter();
         if (waitsFor != null && waitsFor.isMovedBy(frontier)) {
-          present.advance(frontier, host.holdBehind(kind.type()));
+          present.advance(frontier, host.holdBehind(kind.type()), retainedAfter);
         }
-        snapshots.settled(present.memory(), frontier);
+        // Otherwise the snapshot could be older than the last one.
+        if (retainedAfter == null) {
+          snapshots.settled(present.memory(), frontier);
+        }
         alarms.reportConflicts(present, !refolder.isIdle());
         state.cameTooLate = present.cameTooLate();
       } catch (FoldException e) {

@@ -1,5 +1,7 @@
 package dev.converge.pekko.entity;
 
+import dev.converge.crdt.clock.VersionVector;
+import dev.converge.pekko.entity.memory.AuthorRetention;
 import dev.converge.pekko.entity.memory.FoldLimits;
 import dev.converge.pekko.entity.memory.RefoldNeed;
 import dev.converge.pekko.entity.storage.EntityErrors;
@@ -45,6 +47,7 @@ final class Refolder<S, E> {
   private final EntityStorage<S, E> storage;
   private final EntityHost host;
   private final EntityHandle handle;
+  private final AuthorRetention retention = new AuthorRetention();
 
   /** What {@link #command} has asked for so far; a snapshot must meet all of it. */
   private final Set<RefoldNeed> commandNeeds = new LinkedHashSet<>();
@@ -53,6 +56,7 @@ final class Refolder<S, E> {
   private Phase phase = Phase.IDLE;
   private List<RefoldNeed> needs = List.of();
   private boolean isLoad;
+  private long startedAt;
 
   /**
    * Grows with each late event, so that ordinary replication lag does not cause fold after fold.
@@ -95,6 +99,11 @@ final class Refolder<S, E> {
     return command instanceof EntityMsg.Hold && isIdle() && !command.response().isDone();
   }
 
+  /** Returns the LSNs after which events stay in memory for late commands, or null. */
+  @Nullable VersionVector retainedAfter() {
+    return retention.limit(host.nanoTime());
+  }
+
   /** Records what a command needs of the next folds, until it is answered. */
   void wantedBy(EntityMsg.Work work, RefoldNeed wanted) {
     if (work != command) {
@@ -118,6 +127,7 @@ final class Refolder<S, E> {
     needs = new ArrayList<>(ofRows);
     needs.addAll(commandNeeds);
     this.isLoad = isLoad;
+    startedAt = host.nanoTime();
     if (!ofRows.isEmpty()) {
       leastTailBytes = Math.min(EntityRuntime.MAX_TAIL_BYTES, 4 * tailBytes());
     }
@@ -198,6 +208,10 @@ final class Refolder<S, E> {
   /** Records the end of a fold. */
   @SuppressWarnings("CollectionUndefinedEquality") // futures are compared by identity
   void ended() {
+    VersionVector seen = command instanceof EntityMsg.Write write ? write.request().seen() : null;
+    if (seen != null) {
+      retention.folded(seen, startedAt, host.nanoTime());
+    }
     phase = Phase.IDLE;
     handle.isFolding.set(false);
     if (pin != null) {

@@ -85,11 +85,12 @@ class DeferredEventsTest {
     take(memory, 20);
 
     memory.advance(
-        new Frontier(FoldLimits.END_OF_TIME, stable, VersionVector.empty()), Long.MAX_VALUE);
+        new Frontier(FoldLimits.END_OF_TIME, stable, VersionVector.empty()), Long.MAX_VALUE, null);
     assertThat(memory.isTentative()).isTrue();
     memory.advance(
         new Frontier(FoldLimits.END_OF_TIME, here.log.held(), VersionVector.empty()),
-        Long.MAX_VALUE);
+        Long.MAX_VALUE,
+        null);
     assertThat(memory.isTentative()).isFalse();
   }
 }

@@ -141,6 +141,9 @@ public final class CommandDecider<C, E, S> {
     if (check != null) {
       AccessChecks.checkEffect(live, check, events);
     }
+    if (events != null && stored != null) {
+      events.requireTail(live);
+    }
     Consumer<S> sideEffects = by == null ? null : by.sideEffects();
     return events == null
         ? new PreparedCommand.Unchanged<>(List.of(), sideEffects)

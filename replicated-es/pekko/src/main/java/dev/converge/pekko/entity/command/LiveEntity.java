@@ -195,10 +195,11 @@ public final class LiveEntity<C, E, S> {
    * Applies a new frontier. All rows that it depends on must have been {@linkplain #take taken}.
    *
    * @param ownHold local events after this LSN stay in memory
+   * @param retainedAfter events after these LSNs also stay, unless they are below the floor
    */
-  public void advance(Frontier frontier, long ownHold) {
+  public void advance(Frontier frontier, long ownHold, @Nullable VersionVector retainedAfter) {
     stable = frontier.stable();
-    memory.advance(frontier, ownHold);
+    memory.advance(frontier, ownHold, retainedAfter);
     knows(frontier);
     settledTime = finalTime;
   }

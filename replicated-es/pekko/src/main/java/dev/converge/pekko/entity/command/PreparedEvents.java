@@ -3,11 +3,13 @@ package dev.converge.pekko.entity.command;
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
+import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.conflict.Decision;
 import dev.converge.engine.event.EventFields;
 import dev.converge.engine.event.OriginId;
 import dev.converge.engine.event.ReplicatedEvent;
 import dev.converge.engine.fold.EventContext;
+import dev.converge.engine.fold.TailNeeded;
 import dev.converge.pekko.CommandTooLateException;
 import dev.converge.pekko.entity.memory.FoldLimits;
 import dev.converge.pekko.entity.memory.RefoldNeed;
@@ -81,6 +83,28 @@ record PreparedEvents<E>(
     HybridTimestamp time = live.clock().now(events.size());
     requireInTime(time, events.size(), notAfter);
     return new PreparedEvents<>(decoded, payloads, versions, name, fields, time, context, null);
+  }
+
+  /**
+   * Asks for the fold that creating these events would need. By then, a batch has changed its
+   * earlier entities, and each of them would have to be loaded again.
+   *
+   * @throws RefoldNeededException if they may conflict with events that were dropped from memory
+   */
+  void requireTail(LiveEntity<?, E, ?> live) {
+    if (!live.replica().needsTail(context)) {
+      return;
+    }
+    Dot dot = live.version().next(live.self());
+    ReplicatedEvent<E> first =
+        ReplicatedEvent.of(
+            dot, time, context, versions[0], name, fields, decoded.get(0), payloads.get(0));
+    RefoldNeed need = RefoldNeed.of(new TailNeeded(dot, time, context));
+    // Creation also counts the floor, so it alone decides that a write is stale.
+    if (live.replica().fold().needsTail(first, VersionVector.empty())
+        && !live.memory().cannotMeet(need)) {
+      throw new RefoldNeededException(need);
+    }
   }
 
   private static void requireInTime(HybridTimestamp first, int count, @Nullable Long notAfter) {

@@ -472,8 +472,9 @@ public final class EntityMemory<S, E> {
    * Applies a new frontier.
    *
    * @param ownHold local events after this LSN stay in memory regardless of the frontier
+   * @param retainedAfter events after these LSNs also stay, unless they are below the floor
    */
-  public void advance(Frontier frontier, long ownHold) {
+  public void advance(Frontier frontier, long ownHold, @Nullable VersionVector retainedAfter) {
     HybridTimestamp finalTime = heldBack(frontier.finalTime());
     evictLate();
     if (eviction().time().compareTo(finalTime) <= 0
@@ -481,6 +482,9 @@ public final class EntityMemory<S, E> {
       eviction().confirm();
     }
     VersionVector stable = capped(frontier.stable(), ownHold);
+    if (retainedAfter != null) {
+      stable = stable.meet(retainedAfter.merge(frontier.floor()));
+    }
     // Mark first, so that no outcomes are listed: hooks ask for theirs.
     replica.fold().markFinal(finalTime);
     replica.advance(

@@ -85,6 +85,7 @@ public final class HistoryNode {
 
   public LiveEntity<Board.Command, Board.Event, Board.State> live;
   private HybridTimestamp finalSoFar = HybridTimestamp.ZERO;
+  private VersionVector retainedAfter;
   int inexactFolds;
   int tailsRead;
   int checkpointsUsed;
@@ -199,6 +200,7 @@ public final class HistoryNode {
       } catch (RefoldNeededException e) {
         inexactFolds += live.isSpoiled() ? 1 : 0;
         needs.add(e.wanted());
+        retainedAfter = e.wanted().author() == null ? null : e.wanted().author().seen();
         assertThat(needs).as("the search for a checkpoint ends").hasSizeLessThan(20);
         refold(needs);
       }
@@ -314,7 +316,9 @@ public final class HistoryNode {
       counted = log.held().covers(one.getValue()) ? counted.merge(one.getKey()) : counted;
     }
     finalSoFar = finalSoFar.max(time);
-    live.advance(new Frontier(time, stable, counted, unrepeatable(time)), Long.MAX_VALUE);
+    live.advance(
+        new Frontier(time, stable, counted, unrepeatable(time)), Long.MAX_VALUE, retainedAfter);
+    retainedAfter = null;
     assertThat(live.cameTooLate()).isEmpty();
   }
 

@@ -30,7 +30,7 @@ class LiveEntityTest {
     Unsettled waitsFor = Objects.requireNonNull(node.live.unsettled());
     assertThat(waitsFor.isMovedBy(ALL_FINAL)).isTrue();
 
-    node.live.advance(ALL_FINAL, Long.MAX_VALUE);
+    node.live.advance(ALL_FINAL, Long.MAX_VALUE, null);
     assertThat(Objects.requireNonNull(node.live.unsettled()).isMovedBy(ALL_FINAL)).isFalse();
     assertThat(node.live.history(0, 10).events()).isNotEmpty().allMatch(Folded::isFinal);
   }
