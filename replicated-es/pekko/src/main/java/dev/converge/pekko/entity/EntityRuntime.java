@@ -6,6 +6,7 @@ import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.event.OriginId;
+import dev.converge.engine.fold.Folded;
 import dev.converge.engine.replica.EntityReplica;
 import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityErasedException;
@@ -41,6 +42,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -444,9 +446,20 @@ public final class EntityRuntime implements EntityHost {
       Wanted wanted,
       Position gone,
       Function<EntityMemory<S, E>, A> query) {
+    return readOld(type, key, storage -> oldEvents.lookAtMemory(storage, wanted, gone, query));
+  }
+
+  /** Returns the outcomes of events that have left memory; blocks. */
+  <C, E, S> Map<Dot, Folded<E>> oldOutcomes(
+      EntityType<C, E, S> type, String key, Set<Dot> dots, Position gone) {
+    return readOld(type, key, storage -> oldEvents.outcomes(storage, dots, gone));
+  }
+
+  private <C, E, S, A> A readOld(
+      EntityType<C, E, S> type, String key, Function<EntityStorage<S, E>, A> read) {
     EntityStorage<S, E> archive = EntityStorage.of(type, key, log(), checkpoints());
     try {
-      return oldEvents.lookAtMemory(archive, wanted, gone, query);
+      return read.apply(archive);
     } catch (JournalException | UnreadableException | JournalFold.TooLargeException e) {
       throw isErased(key) ? EntityErrors.erased(log(), key) : EntityErrors.unreadable(e);
     }

@@ -134,13 +134,18 @@ public final class Outcomes {
   private <C, E, S> WithStates<E, S> old(
       EntityType<C, E, S> type, String key, InMemory<E, S> live, boolean needsStates) {
     try {
+      if (!needsStates) {
+        Map<Dot, Folded<E>> old = runtime.oldOutcomes(type, key, live.others(), live.gone());
+        live.known().found().outcomes().putAll(old);
+        return live.known();
+      }
       return runtime.queryOldEvents(
           type,
           key,
           Wanted.events(live.others()),
           live.gone(),
           replica -> {
-            live.others().forEach(dot -> add(replica, dot, needsStates, live.known()));
+            live.others().forEach(dot -> add(replica, dot, true, live.known()));
             return live.known();
           });
     } catch (EntityUnavailableException

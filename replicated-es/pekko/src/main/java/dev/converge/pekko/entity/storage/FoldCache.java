@@ -116,6 +116,12 @@ final class FoldCache<F> {
     }
   }
 
+  boolean contains(String key) {
+    synchronized (kept) {
+      return kept.containsKey(key);
+    }
+  }
+
   /** O(cached folds), which is little beside reading one. */
   private void trim() {
     synchronized (kept) {

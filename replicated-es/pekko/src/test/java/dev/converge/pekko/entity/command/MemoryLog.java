@@ -131,7 +131,7 @@ public class MemoryLog implements ReplicaLog, CheckpointStore {
 
   @Override
   public Optional<LogRow> row(ReplicaId origin, long lsn) {
-    throw new UnsupportedOperationException();
+    return rows.stream().filter(row -> row.origin().equals(origin) && row.lsn() == lsn).findAny();
   }
 
   @Override

@@ -21,6 +21,7 @@ import dev.converge.pekko.wire.LogRow;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.assertj.core.groups.Tuple;
@@ -156,6 +157,48 @@ class OldEventCacheTest {
         .allMatch(Folded::isFinal)
         .extracting(one -> one.dot().replica().name())
         .containsExactly("n2", "n1");
+  }
+
+  /** Returns the outcome of an event of this node, after the folds have left the cache. */
+  private Folded<Board.Event> outcome(long sequence) {
+    nanos.addAndGet(TimeUnit.MINUTES.toNanos(1));
+    cache.forgetIdle();
+    Dot dot = new Dot(here.self, sequence);
+    return cache.outcomes(storage(), Set.of(dot), end()).get(dot);
+  }
+
+  private static void pin(HistoryNode node, int notes) {
+    for (int i = 0; i < notes; i++) {
+      node.run(new Board.Command("d", List.of("note")), null, new Random(1));
+    }
+  }
+
+  @Test
+  void an_outcome_that_can_still_change_does_not_outlast_its_fold() {
+    pin(there, 1);
+    pin(here, 2);
+    here.log.rows.forEach(journal::add);
+    assertThat(outcome(1).effect()).isPresent();
+
+    there.log.rows.forEach(journal::add);
+
+    assertThat(outcome(2).effect()).isEmpty();
+  }
+
+  @Test
+  void a_final_outcome_outlasts_its_fold_but_not_a_repair() {
+    pin(there, 1);
+    pin(here, 3);
+    here.log.rows.forEach(journal::add);
+    finalTime = FoldLimits.END_OF_TIME;
+    assertThat(outcome(1).effect()).isPresent();
+    assertThat(outcome(2).effect()).isPresent();
+    assertThat(journal.rowsRead).isEqualTo(3);
+
+    there.log.rows.forEach(journal::add);
+    cache.forget(HistoryNode.KEY);
+
+    assertThat(outcome(3).effect()).isEmpty();
   }
 
   /** Carries all that a node has written, or half of it. */
