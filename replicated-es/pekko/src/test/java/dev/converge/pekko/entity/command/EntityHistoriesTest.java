@@ -156,6 +156,8 @@ class EntityHistoriesTest {
       } else if (what == 12) {
         node.promise();
         noteStable(nodes);
+      } else if (what == 13) {
+        node.advanceRetaining(nodes);
       } else if (what < 16) {
         node.advance(nodes);
       } else if (what == 16) {

@@ -300,6 +300,12 @@ public final class HistoryNode {
   }
 
   void advance(List<HistoryNode> all) {
+    retainedAfter = null;
+    advanceRetaining(all);
+  }
+
+  /** Keeps the events that the last late author had not seen, until the next advance. */
+  void advanceRetaining(List<HistoryNode> all) {
     HybridTimestamp time = new HybridTimestamp(HybridTimestamp.MAX_MILLIS, 0);
     VersionVector stable = log.held();
     for (HistoryNode one : all) {
