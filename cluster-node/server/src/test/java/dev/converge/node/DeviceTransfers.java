@@ -110,7 +110,7 @@ final class DeviceTransfers {
           // These lists fit one response, so no view may differ, even while the device loads.
           int sum = rows.stream().mapToInt(DeviceTransfers::balance).sum();
           if (sum != 0) {
-            wrongSums.add(device.device() + " showed " + sum);
+            wrongSums.add(device.device() + " showed " + sum + ", loaded: " + device.isLoaded());
           }
           views.incrementAndGet();
         });
