@@ -24,6 +24,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -78,6 +79,12 @@ final class ChangesPage {
   private int next;
   private long size;
   private boolean isCutShort;
+
+  /** The keys whose reads have failed for a reason that may be transient. */
+  private final List<String> failed = new ArrayList<>();
+
+  /** Whether an item reports an erasure or the loss of access. */
+  private boolean isUrgent;
 
   /** Creates an empty page; {@code reader} returns an entity as the caller may see it. */
   ChangesPage(
@@ -170,6 +177,9 @@ final class ChangesPage {
     }
     for (int i = 0; i < reads.size(); i++) {
       String key = keys.get(next + i);
+      if (reads.get(i).isCompletedExceptionally()) {
+        failed.add(key);
+      }
       reads.set(
           i, reads.get(i).exceptionally(e -> EncodedStates.unavailable(key, Failures.cause(e))));
     }
@@ -208,6 +218,28 @@ final class ChangesPage {
   /** Returns whether the gateway was too busy to make any progress. */
   boolean isDeferred() {
     return isCutShort && next == 0;
+  }
+
+  /**
+   * Discards the page if failed or late reads would make a loaded device show part of a batch, and
+   * another attempt may avoid that. Returns whether it did.
+   */
+  boolean discardIfSplit() {
+    if (consistent == null || together.isEmpty() || end != null || isUrgent) {
+      return false;
+    }
+    List<String> late = isCutShort ? keys.subList(next, keys.size()) : List.of();
+    boolean isSplit =
+        consistent.isTorn()
+            || Stream.concat(failed.stream(), late.stream()).anyMatch(consistent::isTogether);
+    if (!open.lists().holdsBack(isSplit)) {
+      return false;
+    }
+    // The device will not have these states as the bases of patches.
+    for (EntityState item : items) {
+      open.with(session -> session.sent(Keys.key(item.type(), item.id()), null));
+    }
+    return true;
   }
 
   /**
@@ -265,6 +297,7 @@ final class ChangesPage {
     if (isTogether && items.size() > position) {
       together.add(position);
     }
+    isUrgent |= state.state() == null && items.size() > position;
   }
 
   /**

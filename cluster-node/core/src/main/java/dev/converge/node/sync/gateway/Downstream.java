@@ -355,6 +355,10 @@ final class Downstream {
                     .fill())
         .thenCompose(
             filled -> {
+              if (filled.discardIfSplit()) {
+                return completedFuture(
+                    new Page(request.unchanged(0), true, false, false, filled.cost(), null));
+              }
               Frame.Changes changes =
                   filled.frame(got.ask(), upTo, fingerprint, finalTo, node.now());
               if (consistent != null && changes.more()) {

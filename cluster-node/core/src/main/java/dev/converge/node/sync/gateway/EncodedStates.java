@@ -204,7 +204,7 @@ final class EncodedStates {
 
   /**
    * Returns an entity as it was at a position, or a problem if that cannot be told. Devices that
-   * one commit has woken share the read. Fails as {@link #latest} does.
+   * one commit has woken share the read. Fails only with {@link ReadDeferredException}.
    */
   CompletableFuture<Encoded> at(String key, boolean code, SessionToken position) {
     HostedType<?, ?, ?> type = types.find(Keys.typeOf(key));

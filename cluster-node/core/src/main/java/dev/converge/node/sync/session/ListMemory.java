@@ -17,9 +17,13 @@ public final class ListMemory {
    */
   public record Start(SessionToken upTo, long finalTo) {}
 
+  /** The most responses in a row that are held back, so that one entity cannot stop the others. */
+  private static final int MAX_HELD_BACK = 3;
+
   private Set<String> groups = Set.of();
   private @Nullable Start start;
   private @Nullable SessionToken answered;
+  private int heldBack;
 
   /** Returns the user's groups at the last page. */
   public synchronized Set<String> groups() {
@@ -44,6 +48,19 @@ public final class ListMemory {
    */
   public synchronized void continues(@Nullable Start list, Set<String> ofUser) {
     start = groups.equals(ofUser) ? list : null;
+  }
+
+  /**
+   * Notes a page with parts of batches, and returns whether to hold it back for another attempt.
+   *
+   * @param isSplit whether a failed read has left a batch incomplete
+   */
+  public synchronized boolean holdsBack(boolean isSplit) {
+    if (isSplit && heldBack == MAX_HELD_BACK) {
+      return false;
+    }
+    heldBack = isSplit ? heldBack + 1 : 0;
+    return isSplit;
   }
 
   /** Notes that the response to a cursor has states that the device stores all or none. */

@@ -67,6 +67,9 @@ final class SimulatedNode implements HostedPartition {
   /** Completes when a read may run. */
   Supplier<CompletableFuture<Void>> readGate = CompletableFuture::allOf;
 
+  /** Completes when a read of an earlier state may run. */
+  CompletableFuture<Void> earlierReadGate = CompletableFuture.allOf();
+
   /** The last positions of retired replicas' logs. */
   final Map<ReplicaId, Long> cutOffs = new HashMap<>();
 
@@ -302,6 +305,7 @@ final class SimulatedNode implements HostedPartition {
     SimulatedNode then = new SimulatedNode(name(), partition, time, new ArrayList<>());
     journal.stream().filter(row -> row.lsn() <= rows.get(row.origin())).forEach(then.journal::add);
     then.putBack(then.journal.size());
+    then.readGate = () -> earlierReadGate;
     return then.read(type, entity, ReadLevel.local(), Duration.ZERO).thenApply(Optional::of);
   }
 

@@ -1,0 +1,136 @@
+package dev.converge.node.sync.gateway;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.converge.edge.protocol.Capabilities;
+import dev.converge.edge.protocol.EntityState;
+import dev.converge.edge.protocol.Filter;
+import dev.converge.edge.protocol.Frame;
+import dev.converge.pekko.EntityErasedException;
+import dev.converge.pekko.EntityUnavailableException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** What a loaded device receives while its gateway can read only one of a batch's two entities. */
+class FailedBatchReadsTest {
+  private enum Fault {
+    UNAVAILABLE,
+    OVERLOADED,
+    /** Another batch is committed between the reads, and the state before it cannot be read. */
+    NO_EARLIER_STATE
+  }
+
+  private final SimulatedNode node =
+      new SimulatedNode("node-1", () -> 1_000_000, new ArrayList<>());
+  private final SimulatedGateway simulated = new SimulatedGateway(node);
+  private final Caller phone = new Caller(() -> simulated.gateway);
+  private int batches;
+  private String cursor;
+
+  @BeforeEach
+  void load() {
+    phone.can = Set.of(Capabilities.PROBLEMS, Capabilities.BATCHES, Capabilities.PATCH);
+    writeBatch();
+    phone.hello(Filter.all("tags", ""));
+    cursor = phone.changes(null).from();
+  }
+
+  /** The tags are long enough for states to be sent as patches. */
+  private void writeBatch() {
+    String tag = ++batches + "x".repeat(100);
+    node.writeBatch(Map.of("a" + tag, "tags|a", "b" + tag, "tags|b"));
+  }
+
+  private static CompletableFuture<Void> timeout() {
+    return CompletableFuture.failedFuture(new EntityUnavailableException("timeout", null));
+  }
+
+  private void failSecondRead(Fault fault) {
+    AtomicInteger reads = new AtomicInteger();
+    node.readGate =
+        () -> {
+          if (reads.incrementAndGet() != 2) {
+            return CompletableFuture.allOf();
+          }
+          return switch (fault) {
+            case UNAVAILABLE -> timeout();
+            case OVERLOADED -> CompletableFuture.failedFuture(new ReadDeferredException());
+            case NO_EARLIER_STATE -> {
+              writeBatch();
+              node.earlierReadGate = timeout();
+              yield CompletableFuture.allOf();
+            }
+          };
+        };
+  }
+
+  private List<EntityState> sync() {
+    Frame.Changes changes = phone.changes(cursor);
+    cursor = changes.from();
+    assertThat(changes.more() || !changes.items().isEmpty()).isTrue();
+    return changes.items();
+  }
+
+  private List<EntityState> syncBatchWith(Fault fault) {
+    writeBatch();
+    failSecondRead(fault);
+    return sync();
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aTransientFailureDelaysTheBatchInsteadOfSplittingIt(Fault fault) {
+    for (int round = 0; round < 10; round++) {
+      assertThat(syncBatchWith(fault)).isEmpty();
+
+      List<EntityState> states = sync();
+      assertThat(states).extracting(EntityState::id).containsExactly("a", "b");
+      assertThat(states).allMatch(EntityState::together);
+      assertThat(states.get(0).patch()).as("a patch of the discarded state").isNull();
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aLastingFailureDoesNotStopTheOtherEntities(Fault fault) {
+    for (int attempt = 0; attempt < 3; attempt++) {
+      assertThat(syncBatchWith(fault)).isEmpty();
+    }
+
+    assertThat(syncBatchWith(fault)).extracting(EntityState::id).contains("a");
+  }
+
+  @Test
+  void anErasureIsNotHeldBack() {
+    writeBatch();
+    simulated.write("c");
+    List<CompletableFuture<Void>> reads =
+        List.of(
+            CompletableFuture.allOf(),
+            timeout(),
+            CompletableFuture.failedFuture(new EntityErasedException("c", null)));
+    node.readGate = reads.iterator()::next;
+
+    assertThat(sync()).anyMatch(state -> state.erased() != null);
+  }
+
+  @Test
+  void aFailureOutsideBatchesDelaysNothing() {
+    writeBatch();
+    simulated.write("a2");
+    failSecondRead(Fault.UNAVAILABLE);
+
+    assertThat(sync())
+        .filteredOn(state -> state.problem() == null)
+        .extracting(EntityState::id)
+        .containsExactly("a", "b");
+  }
+}
