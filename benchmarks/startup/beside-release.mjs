@@ -2,6 +2,8 @@
 // Both are built and started once beforehand. Prints a table of medians.
 //
 //   node benchmarks/startup/beside-release.mjs [COMMIT [ROUNDS]]    5a07fdc5 and 5 by default
+//
+// BASELINE names the launcher of an existing checkout, which saves building the commit.
 import fs from 'node:fs';
 import path from 'node:path';
 import { checkOut, folder, freePorts, launcher, request, run, start, stopAll } from '../documents/servers.mjs';
@@ -40,7 +42,7 @@ async function seconds(command, measure) {
 }
 
 await run(async () => {
-  const sides = [launcher, checkOut(commit)];
+  const sides = [launcher, process.env.BASELINE ?? checkOut(commit)];
   console.log(`| Seconds | This checkout | ${commit} | Ratio |\n| --- | --- | --- | --- |`);
   for (const [name, measure] of Object.entries(MEASURES)) {
     const times = sides.map(() => []);
