@@ -28,8 +28,8 @@ import {
 /** `warmUp` counts requests for each worker, because a JVM compiles a method only after thousands of calls. */
 const sizes = { entities: 150_000, keys: 1_000_000, rate: 600, seconds: 30, runs: 3, warmUp: 40_000 };
 const BATCH = 250;
-/** An entity that was used only once or twice is evicted early. */
-const USES = 3;
+/** An entity that was used only once or twice is evicted early, and its creation in bulk does not count. */
+const USES = 4;
 const HEAP_MB = 768;
 
 const entityId = (i) => `e${i}`;
