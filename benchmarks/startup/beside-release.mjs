@@ -1,7 +1,7 @@
 // Startup times of this checkout beside those of another commit, in alternating rounds with empty data directories.
 // Both are built and started once beforehand. Prints a table of medians.
 //
-//   node benchmarks/startup/beside-release.mjs [COMMIT [ROUNDS]]    5a07fdc5 and 5 by default
+//   node benchmarks/startup/beside-release.mjs [COMMIT [ROUNDS]]    bf356546 (release 3) and 3 by default
 //
 // BASELINE names the launcher of an existing checkout, which saves building the commit.
 import fs from 'node:fs';
@@ -9,8 +9,8 @@ import path from 'node:path';
 import { checkOut, folder, freePorts, launcher, request, run, start, stopAll } from '../documents/servers.mjs';
 import { median } from '../statistics.mjs';
 
-const commit = process.argv[2] ?? '5a07fdc5';
-const rounds = Number(process.argv[3] ?? 5);
+const commit = process.argv[2] ?? 'bf356546';
+const rounds = Number(process.argv[3] ?? 3);
 const NODES = 3;
 
 /** For each measure: the launcher's arguments, and the request that ends it by succeeding. */
