@@ -235,10 +235,7 @@ final class ChangesPage {
     if (!open.lists().holdsBack(isSplit)) {
       return false;
     }
-    // The device will not have these states as the bases of patches.
-    for (EntityState item : items) {
-      open.with(session -> session.sent(Keys.key(item.type(), item.id()), null));
-    }
+    EncodedStates.notSent(open, items);
     return true;
   }
 

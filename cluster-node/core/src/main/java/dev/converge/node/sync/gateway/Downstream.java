@@ -22,7 +22,6 @@ import dev.converge.node.sync.session.ListMemory;
 import dev.converge.node.sync.session.ListMemory.Start;
 import dev.converge.node.sync.session.OpenSession;
 import dev.converge.node.sync.session.ScopedFilters;
-import dev.converge.pekko.ReadLevel;
 import dev.converge.pekko.SessionToken;
 import dev.converge.pekko.sql.IdOrder;
 import dev.converge.pekko.threads.Failures;
@@ -54,7 +53,6 @@ final class Downstream {
   private static final int LIST_COST = 1 << 10;
 
   private final CallerScheduler turns;
-  private final CallerScheduler readTurns;
   private final GatewayNode node;
   private final DeviceTypes types;
   private final EncodedStates states;
@@ -72,7 +70,6 @@ final class Downstream {
       ResponseLimits responseLimits,
       BooleanSupplier isBusy) {
     this.turns = node.newTurns();
-    this.readTurns = node.newTurns();
     this.node = node;
     this.types = types;
     this.states = states;
@@ -287,7 +284,15 @@ final class Downstream {
     CompletionStage<Page> made =
         held == null ? fill(request, finalTo, null, null) : userPage(request, finalTo, held);
     return made.handle((page, error) -> wanted.isCurrent())
-        .thenCompose(isCurrent -> isCurrent ? made : page(request));
+        .thenCompose(
+            isCurrent -> {
+              if (isCurrent) {
+                return made;
+              }
+              made.thenAccept(
+                  page -> EncodedStates.notSent(request.open(), page.changes().items()));
+              return page(request);
+            });
   }
 
   private CompletionStage<Page> userPage(Request request, long finalTo, GroupCursor held) {
@@ -497,58 +502,5 @@ final class Downstream {
       }
     }
     return all;
-  }
-
-  /** Reads one entity at the level that the device asks for. */
-  CompletionStage<Frame.Answer> read(OpenSession open, Frame.Read read) {
-    if (!open.who().scopes().hasEntity(read.type(), read.id())) {
-      return completedFuture(
-          new Frame.Answer(read.ask(), null, ScopedFilters.refusal(read.type(), read.id())));
-    }
-    HostedType<?, ?, ?> type = types.find(read.type());
-    if (type == null) {
-      return completedFuture(
-          new Frame.Answer(read.ask(), null, EncodedStates.unknownType(read.type())));
-    }
-    String key = Keys.key(read.type(), read.id());
-    String after = read.after();
-    ReadLevel level =
-        read.strong()
-            ? ReadLevel.majority()
-            : after == null || after.isEmpty()
-                ? ReadLevel.local()
-                : ReadLevel.session(SessionToken.parse(after));
-    // Reads may wait for other nodes, so they have turns apart from pages.
-    return readTurns
-        .run(
-            open.who().name(),
-            0,
-            responseLimits.timeout(),
-            () -> shown(open, key, states.read(type, read.id(), level, open.hasCode(read.type()))),
-            Encoded::size)
-        .thenApply(
-            state -> {
-              Frame.Problem problem = state.state().problem();
-              return problem != null
-                  ? new Frame.Answer(read.ask(), null, problem)
-                  : new Frame.Answer(read.ask(), states.send(open, key, state, true), null);
-            });
-  }
-
-  private CompletionStage<Encoded> shown(
-      OpenSession open, String key, CompletionStage<Encoded> read) {
-    User caller = open.who().user().orElse(null);
-    if (caller == null) {
-      return read;
-    }
-    // The reason of a lasting failure may describe the state.
-    return read.exceptionallyCompose(
-            error ->
-                EncodedStates.isTransient(Failures.cause(error))
-                    ? CompletableFuture.failedFuture(error)
-                    : completedFuture(EncodedStates.unavailable(key, Failures.cause(error))))
-        .thenCompose(
-            state ->
-                node.groups().of(caller).thenCompose(user -> userStates.shownTo(user, key, state)));
   }
 }

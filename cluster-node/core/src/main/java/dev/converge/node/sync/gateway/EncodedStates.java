@@ -402,6 +402,13 @@ final class EncodedStates {
         : smallest.withGroups(next.readers().stream().sorted().toList());
   }
 
+  /** Notes that results of {@link #send} were discarded, so that no patch builds on them. */
+  static void notSent(OpenSession open, List<EntityState> items) {
+    for (EntityState item : items) {
+      open.with(session -> session.sent(Keys.key(item.type(), item.id()), null));
+    }
+  }
+
   private EntityState smallest(OpenSession open, String key, Encoded next, boolean whole) {
     EntityState state = next.state();
     if (!open.can(Capabilities.PATCH)) {

@@ -129,6 +129,7 @@ public final class Gateway implements AutoCloseable {
                 metrics,
                 responseLimits,
                 () -> reads.isBusy() || writes.isBusy()),
+            new SingleReads(node, types, states, responseLimits.timeout()),
             historyVerifier,
             rooms,
             roomAccess,

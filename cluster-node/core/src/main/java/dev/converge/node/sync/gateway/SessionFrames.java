@@ -30,6 +30,7 @@ final class SessionFrames {
 
   private final Upstream upstream;
   private final Downstream downstream;
+  private final SingleReads reads;
   private final HistoryVerifier historyVerifier;
   private final Rooms rooms;
   private final RoomAccess roomAccess;
@@ -39,6 +40,7 @@ final class SessionFrames {
   SessionFrames(
       Upstream upstream,
       Downstream downstream,
+      SingleReads reads,
       HistoryVerifier historyVerifier,
       Rooms rooms,
       RoomAccess roomAccess,
@@ -46,6 +48,7 @@ final class SessionFrames {
       AccessRules rules) {
     this.upstream = upstream;
     this.downstream = downstream;
+    this.reads = reads;
     this.historyVerifier = historyVerifier;
     this.rooms = rooms;
     this.roomAccess = roomAccess;
@@ -85,7 +88,7 @@ final class SessionFrames {
     }
     if (work instanceof Work.ReadEntity look) {
       return exchange.mayWaitForStates()
-          ? downstream.read(open, look.read()).thenApply(List::of)
+          ? reads.read(open, look.read()).thenApply(List::of)
           : reply(new Frame.Answer(look.read().ask(), null, NO_MEMORY));
     }
     return reply(((Work.Respond) work).frame());

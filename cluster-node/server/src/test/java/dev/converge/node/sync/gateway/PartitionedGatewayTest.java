@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.edge.protocol.Capabilities;
 import dev.converge.edge.protocol.Digest;
 import dev.converge.edge.protocol.EntityState;
 import dev.converge.edge.protocol.Filter;
@@ -191,6 +192,29 @@ class PartitionedGatewayTest {
     Frame.Changes rest = phone.changes(waiting.from());
     assertThat(ids(rest)).containsExactly("north/a");
     assertThat(rest.more()).isFalse();
+  }
+
+  @Test
+  void noPatchBuildsOnAResponseThatAClosingPartitionHasDiscarded() {
+    phone.can = Set.of(Capabilities.PROBLEMS, Capabilities.PATCH);
+    phone.hello(ALL);
+    write("north/a");
+    String from = phone.changes(null).from();
+    SimulatedNode south = node.partitions.get(SOUTH);
+    south.next("tags|south/a");
+    Tag large = new Tag("x".repeat(1_000), false);
+    south.mint("tags|south/a", large, new OriginId("large"), CausalContext.empty());
+    south.readGate =
+        () -> {
+          node.close(NORTH);
+          return CompletableFuture.allOf();
+        };
+    assertThat(phone.changes(from).items()).isEmpty();
+
+    Frame.Changes again = phone.changes(from);
+
+    assertThat(ids(again)).containsExactly("south/a");
+    assertThat(again.items().get(0).patch()).isNull();
   }
 
   @Test

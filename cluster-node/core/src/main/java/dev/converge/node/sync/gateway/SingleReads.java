@@ -1,0 +1,93 @@
+package dev.converge.node.sync.gateway;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import dev.converge.edge.protocol.Frame;
+import dev.converge.node.entity.HostedType;
+import dev.converge.node.load.CallerScheduler;
+import dev.converge.node.security.access.User;
+import dev.converge.node.sync.gateway.EncodedStates.Encoded;
+import dev.converge.node.sync.partition.DeviceTypes;
+import dev.converge.node.sync.partition.GatewayNode;
+import dev.converge.node.sync.session.OpenSession;
+import dev.converge.node.sync.session.ScopedFilters;
+import dev.converge.pekko.ReadLevel;
+import dev.converge.pekko.SessionToken;
+import dev.converge.pekko.threads.Failures;
+import dev.converge.pekko.wire.Keys;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** Responds to the {@code read} frames of devices. Thread-safe. */
+final class SingleReads {
+  /** Reads may wait for other nodes, so they have turns apart from lists of changes. */
+  private final CallerScheduler turns;
+
+  private final GatewayNode node;
+  private final DeviceTypes types;
+  private final EncodedStates states;
+  private final UserStates userStates;
+  private final Duration timeout;
+
+  SingleReads(GatewayNode node, DeviceTypes types, EncodedStates states, Duration timeout) {
+    this.turns = node.newTurns();
+    this.node = node;
+    this.types = types;
+    this.states = states;
+    this.userStates = new UserStates(node, states);
+    this.timeout = timeout;
+  }
+
+  /** Reads one entity at the level that the device asks for. */
+  CompletionStage<Frame.Answer> read(OpenSession open, Frame.Read read) {
+    if (!open.who().scopes().hasEntity(read.type(), read.id())) {
+      return completedFuture(
+          new Frame.Answer(read.ask(), null, ScopedFilters.refusal(read.type(), read.id())));
+    }
+    HostedType<?, ?, ?> type = types.find(read.type());
+    if (type == null) {
+      return completedFuture(
+          new Frame.Answer(read.ask(), null, EncodedStates.unknownType(read.type())));
+    }
+    String key = Keys.key(read.type(), read.id());
+    String after = read.after();
+    ReadLevel level =
+        read.strong()
+            ? ReadLevel.majority()
+            : after == null || after.isEmpty()
+                ? ReadLevel.local()
+                : ReadLevel.session(SessionToken.parse(after));
+    return turns
+        .run(
+            open.who().name(),
+            0,
+            timeout,
+            () -> shown(open, key, states.read(type, read.id(), level, open.hasCode(read.type()))),
+            Encoded::size)
+        .thenApply(
+            state -> {
+              Frame.Problem problem = state.state().problem();
+              return problem != null
+                  ? new Frame.Answer(read.ask(), null, problem)
+                  : new Frame.Answer(read.ask(), states.send(open, key, state, true), null);
+            });
+  }
+
+  private CompletionStage<Encoded> shown(
+      OpenSession open, String key, CompletionStage<Encoded> read) {
+    User caller = open.who().user().orElse(null);
+    if (caller == null) {
+      return read;
+    }
+    // The reason of a lasting failure may describe the state.
+    return read.exceptionallyCompose(
+            error ->
+                EncodedStates.isTransient(Failures.cause(error))
+                    ? CompletableFuture.failedFuture(error)
+                    : completedFuture(EncodedStates.unavailable(key, Failures.cause(error))))
+        .thenCompose(
+            state ->
+                node.groups().of(caller).thenCompose(user -> userStates.shownTo(user, key, state)));
+  }
+}
