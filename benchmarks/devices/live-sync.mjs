@@ -151,7 +151,7 @@ async function measureSide(name, command) {
 }
 
 await run(async () => {
-  const baseline = options.release === 'none' ? null : (process.env.BASELINE ?? checkOut(options.release));
+  const baseline = options.release === 'none' ? null : checkOut(options.release);
   console.log('| Nodes | Offered/s | Shown/s | p50 ms | p99 ms | Nodes, µs per write | Of that, JIT | Devices, µs |');
   console.log('| --- | --- | --- | --- | --- | --- | --- | --- |');
   const ours = await measureSide('checkout', launcher);

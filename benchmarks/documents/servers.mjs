@@ -54,8 +54,12 @@ export function collectedHeap(pid, gcLog) {
   return liveHeaps(gcLog).at(-1);
 }
 
-/** Clones this repository at a commit, and returns its launcher, which builds it on first use. */
+/**
+ * Clones this repository at a commit, and returns its launcher, which builds it on first use. If BASELINE names the
+ * launcher of an existing checkout, returns that instead.
+ */
 export function checkOut(commit) {
+  if (process.env.BASELINE) return process.env.BASELINE;
   const source = path.join(folder, 'release');
   execFileSync('git', ['clone', '-q', '--no-checkout', fileURLToPath(new URL('../..', import.meta.url)), source]);
   execFileSync('git', ['-C', source, 'checkout', '-q', commit]);

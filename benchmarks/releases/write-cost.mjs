@@ -37,7 +37,7 @@ const MEASURES = {
 };
 
 await run(async () => {
-  const commands = [launcher, process.env.BASELINE ?? checkOut(commit)];
+  const commands = [launcher, checkOut(commit)];
   console.log(`| CPU µs per write | This checkout | ${commit} | Ratio |\n| --- | --- | --- | --- |`);
   for (const [name, measure] of Object.entries(MEASURES)) {
     const sides = [];

@@ -42,7 +42,7 @@ async function seconds(command, measure) {
 }
 
 await run(async () => {
-  const sides = [launcher, process.env.BASELINE ?? checkOut(commit)];
+  const sides = [launcher, checkOut(commit)];
   console.log(`| Seconds | This checkout | ${commit} | Ratio |\n| --- | --- | --- | --- |`);
   for (const [name, measure] of Object.entries(MEASURES)) {
     const times = sides.map(() => []);

@@ -5,9 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.pekko.Board;
-import dev.converge.pekko.EntityType;
 import dev.converge.pekko.entity.command.HistoryNode;
-import dev.converge.pekko.entity.memory.EntityKind;
 import dev.converge.pekko.wire.LogEntry;
 import java.util.List;
 import java.util.Random;
@@ -27,11 +25,7 @@ class AppliedEventCacheTest {
     HistoryNode node = new HistoryNode("n1", () -> 1_000);
     node.run(new Board.Command("k", List.of("v")), null, new Random(1));
     Dot dot = ((LogEntry.Event) node.log.rows.get(0).entry()).record().dot();
-    var type =
-        EntityType.<Board.Command, Board.Event, Board.State>of(
-            "board", Board.Event.class, id -> new Board());
-    var storage =
-        new EntityStorage<>(HistoryNode.KEY, EntityKind.of(type, new Board()), node.log, node.log);
+    var storage = new EntityStorage<>(HistoryNode.KEY, OldEventCacheTest.KIND, node.log, node.log);
     return AppliedEvents.after(
         Set.of(),
         storage.loadUpTo(VersionVector.empty().with(dot.replica(), dot.sequence()), List.of()));

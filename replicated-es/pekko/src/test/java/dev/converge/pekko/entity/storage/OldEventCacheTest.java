@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 
 /** The history of an entity whose type stores no checkpoints, so that there are no marks. */
 class OldEventCacheTest {
-  private static final EntityKind<Board.Command, Board.Event, Board.State> KIND =
+  static final EntityKind<Board.Command, Board.Event, Board.State> KIND =
       EntityKind.of(
           EntityType.<Board.Command, Board.Event, Board.State>of(
               "board", Board.Event.class, id -> new Board()),
