@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** A user's events as CBOR. */
 public abstract class Cbor<E> {
@@ -50,8 +51,11 @@ public abstract class Cbor<E> {
   private final TypeGraph graph;
   private final ObjectMapper mapper;
   private final JavaType type;
-  private final ObjectReader reader;
-  private final ObjectWriter writer;
+
+  // Created on first use, since they load hundreds of classes, and a device has built-in types that
+  // it may never use. Both are immutable, so it does not matter if two threads create them.
+  private volatile @Nullable ObjectReader reader;
+  private volatile @Nullable ObjectWriter writer;
 
   public Cbor(JavaType type) {
     this(type, new TypeGraph(MAPPER, type));
@@ -62,8 +66,24 @@ public abstract class Cbor<E> {
     this.type = type;
     this.graph = graph;
     this.mapper = graph.mapper();
-    this.reader = mapper.readerFor(type).withHandler(new SkippedProperties());
-    this.writer = mapper.writerFor(type);
+  }
+
+  private ObjectReader reader() {
+    ObjectReader known = reader;
+    if (known == null) {
+      known = mapper.readerFor(type).withHandler(new SkippedProperties());
+      reader = known;
+    }
+    return known;
+  }
+
+  private ObjectWriter writer() {
+    ObjectWriter known = writer;
+    if (known == null) {
+      known = mapper.writerFor(type);
+      writer = known;
+    }
+    return known;
   }
 
   /** See {@link TypeGraph#replies}. */
@@ -76,12 +96,12 @@ public abstract class Cbor<E> {
   }
 
   public byte[] encode(E event) {
-    return encode(writer, event);
+    return encode(writer(), event);
   }
 
   /** Encodes a command, and adds its actor references to {@code addresses}. */
   public byte[] encodeExporting(E command, List<ReplyRefs.Address> addresses) {
-    return encode(writer.withAttribute(ReplyRefs.ATTRIBUTE, addresses), command);
+    return encode(writer().withAttribute(ReplyRefs.ATTRIBUTE, addresses), command);
   }
 
   private byte[] encode(ObjectWriter with, E event) {
@@ -98,12 +118,12 @@ public abstract class Cbor<E> {
   }
 
   public E decode(byte[] bytes, Consumer<String> skipped) {
-    return decode(reader, bytes, skipped);
+    return decode(reader(), bytes, skipped);
   }
 
   /** Decodes the output of {@link #encodeExporting}. */
   public E decodeRecording(byte[] bytes, Consumer<String> skipped, ReplyRefs.Recorder recorder) {
-    return decode(reader.withAttribute(ReplyRefs.ATTRIBUTE, recorder), bytes, skipped);
+    return decode(reader().withAttribute(ReplyRefs.ATTRIBUTE, recorder), bytes, skipped);
   }
 
   private E decode(ObjectReader with, byte[] bytes, Consumer<String> skipped) {
