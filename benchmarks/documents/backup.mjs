@@ -7,8 +7,8 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { promisify } from 'node:util';
-import { folder, launcher, liveHeaps, request, run, startConverge, stopAll } from './servers.mjs';
-import { idOf, load, writeConverge } from './workload.mjs';
+import { folder, launcher, liveHeaps, run, startConverge, stopAll } from './servers.mjs';
+import { load, sampleStates, writeConverge } from './workload.mjs';
 
 const count = Number(process.argv[2] ?? 800_000);
 const execute = promisify(execFile);
@@ -19,14 +19,6 @@ async function timed(what, ...args) {
   const started = performance.now();
   await execute(launcher, args);
   console.log(`${what}: ${((performance.now() - started) / 1000).toFixed(1)} s`);
-}
-
-async function sampleStates(node) {
-  const states = [];
-  for (let number = 999; number < count; number += 1000) {
-    states.push(JSON.parse(await request('GET', `${node.url}/v1/entities/note/${idOf(number)}`)).state);
-  }
-  return states;
 }
 
 /** Uses a backup of its own, because the forced collections slow it down. */
@@ -43,7 +35,7 @@ await run(async () => {
   // The restart empties the caches, so that the heap holds little but the backup's data.
   await stopAll();
   const node = await startConverge();
-  const expected = await sampleStates(node);
+  const expected = await sampleStates(node, count);
   const file = inFolder('first.backup');
   await timed('backup', 'backup', '--url', node.url, '--out', file);
   console.log(`journal: ${megabytes(inFolder('converge', 'node-1', 'journal.db'))} MB; backup: ${megabytes(file)} MB`);
@@ -58,5 +50,5 @@ await run(async () => {
     converge { peers = [], node { name = node-1, data-dir = ${JSON.stringify(inFolder('restored', 'node-1'))} } }`,
   );
   await timed('restore', 'restore-from', file, '--config', config);
-  assert.deepEqual(await sampleStates(await startConverge({ name: 'restored' })), expected);
+  assert.deepEqual(await sampleStates(await startConverge({ name: 'restored' }), count), expected);
 });

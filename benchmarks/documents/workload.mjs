@@ -66,3 +66,12 @@ export async function read(server, prefix, count, seconds) {
   if (result.errors > 0 || result.requests === 0) throw new Error(`reads of ${server.url} had errors:\n${stdout}`);
   return { ...result, rate: result.requests / seconds, cpuEach: (cpu(server.pid) - before) / result.requests };
 }
+
+/** Returns the state of every 1,000th of a node's first `count` documents. */
+export async function sampleStates(node, count) {
+  const states = [];
+  for (let number = 999; number < count; number += 1000) {
+    states.push(JSON.parse(await request('GET', `${node.url}/v1/entities/note/${idOf(number)}`)).state);
+  }
+  return states;
+}
