@@ -117,7 +117,7 @@ public final class StoreLoop implements AutoCloseable {
 
   private void start() {
     if (isStarted.compareAndSet(false, true)) {
-      thread.repeat(Duration.ZERO, TICK, this::tick);
+      execute(this::tick);
       written();
     }
   }
@@ -253,6 +253,7 @@ public final class StoreLoop implements AutoCloseable {
   }
 
   private void tick() {
+    thread.aligned(TICK, this::tick); // the partitions of a worker share one wake-up
     step(StoreSync.Tick.TICK);
     hasMetPeers |= exchange.hasMetPeers();
     flush();
