@@ -52,7 +52,7 @@ public abstract class Cbor<E> {
   private final ObjectMapper mapper;
   private final JavaType type;
 
-  // Created on first use, since they load hundreds of classes, and a device has built-in types that
+  // Created on first use, since they load over 100 classes, and a device has built-in types that
   // it may never use. Both are immutable, so it does not matter if two threads create them.
   private volatile @Nullable ObjectReader reader;
   private volatile @Nullable ObjectWriter writer;
