@@ -23,6 +23,7 @@ import org.apache.pekko.cluster.Cluster;
 import org.apache.pekko.cluster.ClusterEvent.CurrentClusterState;
 import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.MemberStatus;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The members of one cluster, with the reports that they send to each other. A report stays
@@ -33,13 +34,15 @@ final class Directory {
   static final String ROLE = "converge-node-";
 
   /** The cluster role of workers that read batches and reports, unlike those of release 3. */
-  static final String PROTOCOL = "converge-protocol-2";
+  static final String PROTOCOL = "converge-protocol-3";
 
   private static final String INBOX = "converge-reports";
 
   private final ActorSystem system;
   private final Cluster cluster;
-  private final ReleaseThreeReports releaseThree;
+
+  /** Null until a worker of release 3 is a member, since its replicator gossips even when idle. */
+  private volatile @Nullable ReleaseThreeReports releaseThree;
 
   /** By the member's unique number, so that a restarted worker does not inherit a report. */
   private final Map<Long, Report> reports = new ConcurrentHashMap<>();
@@ -57,7 +60,6 @@ final class Directory {
   Directory(ActorSystem system) {
     this.system = system;
     cluster = Cluster.get(system);
-    releaseThree = new ReleaseThreeReports(system);
     ((ExtendedActorSystem) system)
         .systemActorOf(
             Props.create(Inbox.class, () -> new Inbox()).withDispatcher(Exchange.DISPATCHER),
@@ -91,11 +93,16 @@ final class Directory {
     if (isRepeated) {
       reports.keySet().retainAll(present);
     }
+    ReleaseThreeReports older = releaseThree;
     if (hasReleaseThree) {
-      releaseThree.publish(report);
+      if (older == null) {
+        older = new ReleaseThreeReports(system);
+        releaseThree = older;
+      }
+      older.publish(report);
     }
-    if (cluster.selfAddress().equals(state.getLeader())) {
-      releaseThree.retain(present);
+    if (older != null && cluster.selfAddress().equals(state.getLeader())) {
+      older.retain(present);
     }
   }
 
@@ -171,9 +178,10 @@ final class Directory {
     if (member.uniqueAddress().equals(cluster.selfUniqueAddress())) {
       return own;
     }
-    return member.hasRole(PROTOCOL)
+    ReleaseThreeReports older = releaseThree;
+    return member.hasRole(PROTOCOL) || older == null
         ? reports.getOrDefault(idOf(member), Report.NONE)
-        : releaseThree.of(idOf(member));
+        : older.of(idOf(member));
   }
 
   private static long idOf(Member member) {

@@ -345,8 +345,7 @@ final class Exchange {
         getSelf().tell(Flush.NOW, getSelf());
       }
       Outbox outbox =
-          outboxes.computeIfAbsent(
-              send.to(), to -> new Outbox(message -> to.tell(message, getSelf())));
+          outboxes.computeIfAbsent(send.to(), to -> new Outbox(batch -> to.tell(batch, getSelf())));
       if (send.message() instanceof Call call) {
         outbox.add(call);
       } else {

@@ -3,7 +3,7 @@ package dev.converge.sharding;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What workers send to each other. Field names are part of the wire format. */
+/** What workers send to each other. The names and the order of fields are part of the format. */
 @SuppressWarnings("ArrayRecordComponent") // never compared, and too large to copy
 sealed interface Message {
   /**

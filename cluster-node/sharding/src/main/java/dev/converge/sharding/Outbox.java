@@ -16,15 +16,15 @@ final class Outbox {
   /** Half of a frame of Pekko remoting. A larger message travels alone. */
   static final int BATCH_BYTES = 128 << 10;
 
-  /** More than the field names and numbers of a message take. */
-  private static final int FIXED_BYTES = 200;
+  /** More than the numbers, flags and lengths of a message take. */
+  private static final int FIXED_BYTES = 64;
 
-  private final Consumer<Message> send;
+  private final Consumer<Batch> send;
   private final List<Call> calls = new ArrayList<>();
   private final List<Reply> replies = new ArrayList<>();
   private int bytes;
 
-  Outbox(Consumer<Message> send) {
+  Outbox(Consumer<Batch> send) {
     this.send = send;
   }
 
@@ -40,11 +40,8 @@ final class Outbox {
 
   /** Sends what has been added. */
   void flush() {
-    if (calls.size() + replies.size() > 1) {
+    if (!calls.isEmpty() || !replies.isEmpty()) {
       send.accept(new Batch(List.copyOf(calls), List.copyOf(replies)));
-    } else {
-      calls.forEach(send);
-      replies.forEach(send);
     }
     calls.clear();
     replies.clear();

@@ -1,5 +1,6 @@
 package dev.converge.sharding;
 
+import dev.converge.node.region.RegionMember;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -14,6 +15,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.cluster.Cluster;
 import org.apache.pekko.cluster.MemberStatus;
+import org.apache.pekko.cluster.ddata.DistributedData;
 import org.apache.pekko.cluster.sharding.ShardRegion;
 import org.apache.pekko.pattern.Patterns;
 import org.slf4j.Logger;
@@ -61,6 +63,10 @@ final class WorkerSystem {
   private WorkerSystem(ActorSystem<Void> system, Exchange.Ends ends) {
     this.system = system;
     cluster = Cluster.get(system.classicSystem());
+    if (!system.settings().config().hasPath(RegionMember.DEDICATED)) {
+      // A plugin that uses it on one worker needs a replica on the others.
+      DistributedData.get(system.classicSystem());
+    }
     directory = new Directory(system.classicSystem());
     proxy = PartitionActor.startProxy(system.classicSystem());
     exchange = new Exchange(system.classicSystem(), ends, proxy);

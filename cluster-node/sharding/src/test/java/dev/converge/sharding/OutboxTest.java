@@ -24,13 +24,13 @@ class OutboxTest {
   }
 
   @Test
-  void aSingleMessageIsSentAsItIsAndOnlyOnce() {
+  void aSingleMessageIsSentOnlyOnce() {
     Call call = call(1, 10);
     outbox.add(call);
     outbox.flush();
     outbox.flush();
 
-    assertThat(sent).containsExactly(call);
+    assertThat(sent).containsExactly(new Batch(List.of(call), List.of()));
   }
 
   @Test
@@ -63,6 +63,7 @@ class OutboxTest {
     calls.forEach(outbox::add);
     outbox.flush();
 
-    assertThat(sent).isEqualTo(calls);
+    assertThat(sent)
+        .isEqualTo(calls.stream().map(call -> new Batch(List.of(call), List.of())).toList());
   }
 }

@@ -17,7 +17,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import org.apache.pekko.serialization.SerializerWithStringManifest;
 
 /**
- * Records the calls of one worker of this JVM as they cross the network. It reads only their CBOR
+ * Records the calls of one worker of this JVM as they cross the network. It reads only their
  * envelope, so it depends on no service's codec. Pekko creates it by name.
  */
 public final class CallTap extends SerializerWithStringManifest {
@@ -60,17 +60,17 @@ public final class CallTap extends SerializerWithStringManifest {
 
   @Override
   public byte[] toBinary(Object message) {
-    return noted(serializer.toBinary(message), manifest(message));
+    return serializer.toBinary(noted(message, manifest(message)));
   }
 
   @Override
   public Object fromBinary(byte[] bytes, String manifest) throws NotSerializableException {
-    return serializer.fromBinary(noted(bytes, manifest), manifest);
+    return noted(serializer.fromBinary(bytes, manifest), manifest);
   }
 
-  private static byte[] noted(byte[] bytes, String manifest) {
+  private static Object noted(Object sent, String manifest) {
     try {
-      JsonNode message = CBOR.readTree(bytes);
+      JsonNode message = CBOR.valueToTree(sent);
       Iterable<JsonNode> calls =
           manifest.equals("call/1") ? List.of(message) : message.path("calls");
       calls.forEach(call -> OPEN.put(call.path("id").asLong(), call));
@@ -81,7 +81,7 @@ public final class CallTap extends SerializerWithStringManifest {
           answered(call, reply);
         }
       }
-      return bytes;
+      return sent;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
