@@ -1,34 +1,49 @@
 import dev.converge.client.ConvergeClient;
+import dev.converge.node.store.bucket.Buckets;
+import dev.converge.pekko.partition.PartitionLayout;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
  * Sends the requests of shares.mjs with the Java client: in turn a write, a read of an entity and a
  * read of the store. The arguments are the numbers of entities and keys, and the workers' URLs.
  *
- * <p>Each line of input is {@code client|balancer COUNT RATE}, where rate 0 means no limit, and is
- * answered with {@code done}. With {@code client}, one client has all URLs. With {@code balancer},
- * the requests go in turn to clients that have one URL each: the workers receive what a round-robin
- * load balancer would send, and no proxy competes with them for the cores. Each request has its own
- * session, because the size of a shared one would depend on the route.
+ * <p>Each line of input is {@code client|balancer mixed|grouped COUNT RATE}, where rate 0 means no
+ * limit, and is answered with {@code done}. With {@code client}, one client has all URLs. With
+ * {@code balancer}, the requests go in turn to clients that have one URL each: the workers receive
+ * what a round-robin load balancer would send, and no proxy competes with them for the cores. Each
+ * request has its own session, because the size of a shared one would depend on the route.
+ *
+ * <p>{@code grouped} sorts the same requests by partition, and has the balancer change its worker
+ * only after many. A busy worker then receives the whole rate, as a lone one does, and the others
+ * do not displace its code from the processor's caches between two requests.
  */
 final class ClientLoad {
   private static final int IN_FLIGHT = 32;
   private static final int COUNTERS = 997;
+  private static final PartitionLayout LAYOUT = new PartitionLayout(16, 1);
+
+  /** The consecutive requests that the balancer sends to one worker if they are grouped. */
+  private static final int TURN = 100;
 
   private final int entities;
   private final int keys;
   private final long[] writes = new long[COUNTERS];
   private long sent;
+
+  private record Request(int partition, Function<ConvergeClient, CompletionStage<?>> send) {}
 
   private ClientLoad(int entities, int keys) {
     this.entities = entities;
@@ -44,14 +59,22 @@ final class ClientLoad {
     for (String line = input.readLine(); line != null; line = input.readLine()) {
       String[] words = line.split(" ");
       List<ConvergeClient> clients = words[0].equals("client") ? routing : inTurn;
-      load.run(clients, Integer.parseInt(words[1]), Integer.parseInt(words[2]));
+      boolean isGrouped = words[1].equals("grouped");
+      load.run(clients, isGrouped, Integer.parseInt(words[2]), Integer.parseInt(words[3]));
       System.out.println("done");
     }
     load.verify(routing.get(0));
     System.out.println("done");
   }
 
-  private void run(List<ConvergeClient> clients, int count, int rate) {
+  private void run(List<ConvergeClient> clients, boolean isGrouped, int count, int rate) {
+    List<Request> requests = new ArrayList<>();
+    while (requests.size() < count) {
+      requests.add(request(sent++));
+    }
+    if (isGrouped) {
+      requests.sort(Comparator.comparingInt(Request::partition));
+    }
     Semaphore free = new Semaphore(IN_FLIGHT);
     AtomicReference<Throwable> failure = new AtomicReference<>();
     long began = System.nanoTime();
@@ -61,7 +84,11 @@ final class ClientLoad {
         LockSupport.parkNanos(due - System.nanoTime());
       }
       free.acquireUninterruptibly();
-      send(clients.get(i % clients.size()).newSession(), sent++)
+      ConvergeClient client = clients.get((isGrouped ? i / TURN : i) % clients.size());
+      requests
+          .get(i)
+          .send()
+          .apply(client.newSession())
           .whenComplete(
               (result, error) -> {
                 failure.compareAndSet(null, error);
@@ -74,16 +101,22 @@ final class ClientLoad {
     }
   }
 
-  private CompletionStage<?> send(ConvergeClient client, long number) {
+  private Request request(long number) {
     long scattered = number * 7919;
     if (number % 3 == 0) {
       int counter = (int) (number % COUNTERS);
       writes[counter]++;
-      return client.counter("w" + counter).increment(1);
+      String id = "w" + counter;
+      return new Request(LAYOUT.partitionOf(id), client -> client.counter(id).increment(1));
     }
-    return number % 3 == 1
-        ? client.counter("e" + scattered % entities).get()
-        : client.store().get("k" + scattered % keys).thenApply(value -> value.orElseThrow());
+    if (number % 3 == 1) {
+      String id = "e" + scattered % entities;
+      return new Request(LAYOUT.partitionOf(id), client -> client.counter(id).get());
+    }
+    String key = "k" + scattered % keys;
+    return new Request(
+        Buckets.partitionOf(Buckets.of(key), LAYOUT.count()),
+        client -> client.store().get(key).thenApply(value -> value.orElseThrow()));
   }
 
   private void verify(ConvergeClient client) {

@@ -28,9 +28,12 @@ export class JavaClient {
     process.once('exit', () => this.#child.kill());
   }
 
-  /** Sends requests by the route `client` or `balancer`; without a rate, as fast as possible. */
-  send(route, count, rate = 0) {
-    this.#child.stdin.write(`${route} ${count} ${rate}\n`);
+  /**
+   * Sends requests by the route `client` or `balancer`, in the order `mixed` or `grouped`; without a rate, as fast as
+   * possible.
+   */
+  send(route, count, rate = 0, order = 'mixed') {
+    this.#child.stdin.write(`${route} ${order} ${count} ${rate}\n`);
     return this.#done();
   }
 

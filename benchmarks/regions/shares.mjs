@@ -160,6 +160,9 @@ const ROUTES = {
   balancer: { title: 'a load balancer', limit: 50 },
 };
 
+/** The orders of the requests; see ClientLoad.java. Shares compare the same order. */
+const ORDERS = ['mixed', 'grouped'];
+
 /** Returns the CPU milliseconds per second of each worker, of their compilers and of PostgreSQL during `load`. */
 async function cpuDuring(region, load) {
   const calls = () => total(region, 'converge_region_calls_total');
@@ -187,7 +190,7 @@ function printCpu(title, own, lone, limit) {
 
 /** Fills regions of these sizes one after the other, and compares their CPU time with that of the first. */
 async function compareCpu(counts, prepare) {
-  const lone = [];
+  const lone = { mixed: [], grouped: [] };
   const columns = ['Requests/s', 'CPU ms/s of each', 'Of all JIT compilers', 'Of PostgreSQL', 'Calls/s', 'Shares, %'];
   for (const workers of counts) {
     // The total heap is the same, so that one worker can hold everything.
@@ -198,21 +201,24 @@ async function compareCpu(counts, prepare) {
     const routes = workers === 1 ? ['client'] : Object.keys(ROUTES);
     for (const route of routes.toReversed())
       await client.send(route, Math.ceil((workers * sizes.warmUp) / routes.length));
-    const measure = async (route, rate) => {
+    const measure = async (route, rate, order) => {
       const requests = rate * sizes.seconds;
-      return { requests, ...(await cpuDuring(region, () => client.send(route, requests, rate))) };
+      return { requests, ...(await cpuDuring(region, () => client.send(route, requests, rate, order))) };
     };
     header(`Workers: ${workers}`, ...columns, 'Target');
     for (const run of range(sizes.runs)) {
-      for (const route of routes) {
-        const own = await measure(route, sizes.rate);
-        lone[run] ??= own;
-        printCpu(`Run ${run + 1}, ${ROUTES[route].title}`, own, lone[run], workers === 4 && ROUTES[route].limit);
+      for (const order of ORDERS) {
+        for (const route of routes) {
+          const own = await measure(route, sizes.rate, order);
+          const { title, limit } = ROUTES[route];
+          lone[order][run] ??= own;
+          printCpu(`Run ${run + 1}, ${title}, ${order}`, own, lone[order][run], workers === 4 && limit);
+        }
       }
       if (workers === 1) {
         // A control: even without other workers, a quarter of the requests takes more than a quarter of the time.
-        const quarter = await measure('client', Math.round(sizes.rate / 4));
-        printCpu(`Run ${run + 1}, a quarter of the requests`, quarter, lone[run]);
+        const quarter = await measure('client', Math.round(sizes.rate / 4), 'mixed');
+        printCpu(`Run ${run + 1}, a quarter of the requests`, quarter, lone.mixed[run]);
       }
     }
     printCpu('Without requests', await cpuDuring(region, () => pause(1000 * sizes.seconds)));
