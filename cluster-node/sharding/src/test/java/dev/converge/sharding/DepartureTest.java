@@ -3,23 +3,15 @@ package dev.converge.sharding;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
-import dev.converge.node.config.TimeFactor;
 import dev.converge.pekko.region.Region.Delivery;
-import dev.converge.pekko.threads.Scheduler;
 import dev.converge.sharding.Message.Outcome;
 import dev.converge.sharding.Services.Result;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import org.apache.pekko.Done;
-import org.apache.pekko.actor.BootstrapSetup;
 import org.apache.pekko.actor.CoordinatedShutdown;
-import org.apache.pekko.actor.setup.ActorSystemSetup;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.pattern.Patterns;
 import org.junit.jupiter.api.AfterEach;
@@ -42,10 +34,10 @@ class DepartureTest {
 
   @BeforeEach
   void startTwoWorkers() {
-    host = start("host", services, this::stopEndpointFirst);
+    host = TestSystems.start("host", "", services, this::stopEndpointFirst);
     host.found();
     awaitRoute(host, () -> services.isServing(0));
-    caller = start("caller", new Services(new InstantHosting()), system -> {});
+    caller = TestSystems.start("caller", "", new Services(new InstantHosting()), system -> {});
     caller.join(List.of(host.address()));
     await().atMost(LIMIT).until(host.directory::hasSuccessor);
     awaitRoute(caller, () -> caller.exchange.isServedElsewhere(0));
@@ -116,23 +108,5 @@ class DepartureTest {
               from.exchange.locateAll();
               return false;
             });
-  }
-
-  private static WorkerSystem start(
-      String name, Services services, Consumer<ActorSystem<Void>> program) {
-    Config own =
-        ConfigFactory.parseString(
-            """
-            pekko.remote.artery.canonical.hostname = 127.0.0.1
-            pekko.cluster.downing-provider-class = ""
-            converge-test.interval-factor = 5
-            """);
-    Config config =
-        ClusterSettings.of(own, DepartureTest.class.getClassLoader(), TimeFactor.from(own));
-    Exchange.Ends ends =
-        new Exchange.Ends(
-            name, 1, services, Scheduler.on(Runnable::run), new LongAdder(), new LongAdder());
-    return WorkerSystem.start(
-        "departure", ActorSystemSetup.create(BootstrapSetup.create(config)), ends, program);
   }
 }
