@@ -2,7 +2,9 @@ package dev.converge.benchmarks;
 
 import dev.converge.crdt.ORSet;
 import dev.converge.crdt.clock.ReplicaId;
+import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.apache.pekko.cluster.ddata.SelfUniqueAddress;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;
@@ -53,9 +55,13 @@ public class SetBenchmark {
   private org.apache.pekko.cluster.ddata.ORSet<String> theirRelative = theirs;
   private org.apache.pekko.cluster.ddata.ORSet<String> theirStranger = theirs;
 
+  private final SplittableRandom random = new SplittableRandom(1);
+  private String[] names = {};
+
   /** Fills both sets alike; makes deltas, and sets that differ in one hundredth. */
   @Setup
   public void fill() {
+    names = IntStream.range(0, elements).mapToObj(i -> "element-" + i).toArray(String[]::new);
     ours = filled(ORSet.empty(), SELF, "element-", elements);
     ourStranger = filled(ORSet.empty(), SELF, "element-", elements);
     theirs = filled(org.apache.pekko.cluster.ddata.ORSet.create(), peerSelf, "element-", elements);
@@ -131,6 +137,37 @@ public class SetBenchmark {
   @Benchmark
   public Object removePekko() {
     return theirs.remove(peerSelf, PRESENT);
+  }
+
+  /** Measures adding random existing elements in Converge, each to the previous result. */
+  @Benchmark
+  public Object randomAddConverge() {
+    ours = ours.merge(ours.add(SELF, names[random.nextInt(elements)]));
+    return ours;
+  }
+
+  /** Measures adding random existing elements in Pekko, each to the previous result. */
+  @Benchmark
+  public Object randomAddPekko() {
+    theirs = theirs.add(peerSelf, names[random.nextInt(elements)]).resetDelta();
+    return theirs;
+  }
+
+  /** Measures removing a random element and adding it again in Converge. */
+  @Benchmark
+  public Object randomReplaceConverge() {
+    String name = names[random.nextInt(elements)];
+    ours = ours.merge(ours.remove(name));
+    ours = ours.merge(ours.add(SELF, name));
+    return ours;
+  }
+
+  /** Measures removing a random element and adding it again in Pekko. */
+  @Benchmark
+  public Object randomReplacePekko() {
+    String name = names[random.nextInt(elements)];
+    theirs = theirs.remove(peerSelf, name).resetDelta().add(peerSelf, name).resetDelta();
+    return theirs;
   }
 
   /** Measures a membership test in Converge. */
