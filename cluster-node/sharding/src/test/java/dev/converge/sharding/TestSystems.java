@@ -1,6 +1,5 @@
 package dev.converge.sharding;
 
-
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.converge.node.config.TimeFactor;
