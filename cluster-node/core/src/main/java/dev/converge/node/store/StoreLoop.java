@@ -117,7 +117,7 @@ public final class StoreLoop implements AutoCloseable {
 
   private void start() {
     if (isStarted.compareAndSet(false, true)) {
-      execute(this::tick);
+      thread.later(Duration.ZERO, this::tick);
       written();
     }
   }
