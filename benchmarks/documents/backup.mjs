@@ -7,13 +7,12 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { promisify } from 'node:util';
-import { folder, launcher, liveHeaps, run, startConverge, stopAll } from './servers.mjs';
+import { folder, launcher, liveHeaps, megabytes, run, startConverge, stopAll } from './servers.mjs';
 import { load, sampleStates, writeConverge } from './workload.mjs';
 
 const count = Number(process.argv[2] ?? 800_000);
 const execute = promisify(execFile);
 const inFolder = (...names) => path.join(folder, ...names);
-const megabytes = (file) => Math.round(fs.statSync(file).size / 2 ** 20);
 
 async function timed(what, ...args) {
   const started = performance.now();

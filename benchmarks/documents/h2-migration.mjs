@@ -2,20 +2,19 @@
 //
 //   node benchmarks/documents/h2-migration.mjs [DOCUMENTS]    200000 by default; a multiple of 1000
 import assert from 'node:assert/strict';
-import fs from 'node:fs';
 import path from 'node:path';
-import { folder, run, startConverge, stopAll } from './servers.mjs';
+import { folder, megabytes, run, startConverge, stopAll } from './servers.mjs';
 import { load, sampleStates, writeConverge } from './workload.mjs';
 
 const count = Number(process.argv[2] ?? 200_000);
-const megabytes = (name) => Math.round(fs.statSync(path.join(folder, 'converge', 'node-1', name)).size / 2 ** 20);
+const dataDir = path.join(folder, 'converge', 'node-1');
 
 await run(async () => {
   const onH2 = await startConverge({ javaOptions: '-Dconverge.database.kind=h2' });
   await load(onH2, writeConverge, 0, count);
   const expected = await sampleStates(onH2, count);
   await stopAll();
-  console.log(`H2: ${megabytes('journal.mv.db')} MB`);
+  console.log(`H2: ${megabytes(path.join(dataDir, 'journal.mv.db'))} MB`);
 
   for (const what of ['start with the migration', 'next start']) {
     const started = performance.now();
@@ -24,5 +23,5 @@ await run(async () => {
     assert.deepEqual(await sampleStates(node, count), expected);
     await stopAll();
   }
-  console.log(`SQLite: ${megabytes('journal.db')} MB`);
+  console.log(`SQLite: ${megabytes(path.join(dataDir, 'journal.db'))} MB`);
 });

@@ -41,6 +41,9 @@ export async function stopAll() {
   await Promise.all([...children].map((child) => child.kill() && once(child, 'close')));
 }
 
+/** Returns the size of a file in MB. */
+export const megabytes = (file) => Math.round(fs.statSync(file).size / 2 ** 20);
+
 /** Returns the MB of heap after each full collection in a JVM's GC log file. */
 export function liveHeaps(gcLog) {
   const heaps = [...fs.readFileSync(gcLog, 'utf8').matchAll(/Pause Full.*->(\d+)M/g)].map(([, mb]) => Number(mb));
