@@ -18,7 +18,8 @@ import java.util.stream.Stream;
 
 /**
  * Sends the requests of shares.mjs with the Java client: in turn a write, a read of an entity and a
- * read of the store. The arguments are the numbers of entities and keys, and the workers' URLs.
+ * read of the store. The arguments are the numbers of entities, keys and partitions, and the
+ * workers' URLs.
  *
  * <p>Each line of input is {@code client|balancer mixed|grouped COUNT RATE}, where rate 0 means no
  * limit, and is answered with {@code done}. With {@code client}, one client has all URLs. With
@@ -27,32 +28,33 @@ import java.util.stream.Stream;
  * request has its own session, because the size of a shared one would depend on the route.
  *
  * <p>{@code grouped} sorts the same requests by partition, and has the balancer change its worker
- * only after many. A busy worker then receives the whole rate, as a lone one does, and the others
- * do not displace its code from the processor's caches between two requests.
+ * only after many. A busy worker then receives the whole rate, as a lone one does.
  */
 final class ClientLoad {
   private static final int IN_FLIGHT = 32;
   private static final int COUNTERS = 997;
-  private static final PartitionLayout LAYOUT = new PartitionLayout(16, 1);
 
   /** The consecutive requests that the balancer sends to one worker if they are grouped. */
   private static final int TURN = 100;
 
   private final int entities;
   private final int keys;
+  private final PartitionLayout layout;
   private final long[] writes = new long[COUNTERS];
   private long sent;
 
   private record Request(int partition, Function<ConvergeClient, CompletionStage<?>> send) {}
 
-  private ClientLoad(int entities, int keys) {
+  private ClientLoad(int entities, int keys, int partitions) {
     this.entities = entities;
     this.keys = keys;
+    this.layout = new PartitionLayout(partitions, 1);
   }
 
   public static void main(String[] args) throws IOException {
-    ClientLoad load = new ClientLoad(Integer.parseInt(args[0]), Integer.parseInt(args[1]));
-    URI[] urls = Stream.of(args).skip(2).map(URI::create).toArray(URI[]::new);
+    int[] sizes = Stream.of(args).limit(3).mapToInt(Integer::parseInt).toArray();
+    ClientLoad load = new ClientLoad(sizes[0], sizes[1], sizes[2]);
+    URI[] urls = Stream.of(args).skip(3).map(URI::create).toArray(URI[]::new);
     List<ConvergeClient> routing = List.of(ConvergeClient.of(urls));
     List<ConvergeClient> inTurn = Stream.of(urls).map(ConvergeClient::of).toList();
     var input = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
@@ -107,15 +109,15 @@ final class ClientLoad {
       int counter = (int) (number % COUNTERS);
       writes[counter]++;
       String id = "w" + counter;
-      return new Request(LAYOUT.partitionOf(id), client -> client.counter(id).increment(1));
+      return new Request(layout.partitionOf(id), client -> client.counter(id).increment(1));
     }
     if (number % 3 == 1) {
       String id = "e" + scattered % entities;
-      return new Request(LAYOUT.partitionOf(id), client -> client.counter(id).get());
+      return new Request(layout.partitionOf(id), client -> client.counter(id).get());
     }
     String key = "k" + scattered % keys;
     return new Request(
-        Buckets.partitionOf(Buckets.of(key), LAYOUT.count()),
+        Buckets.partitionOf(Buckets.of(key), layout.count()),
         client -> client.store().get(key).thenApply(value -> value.orElseThrow()));
   }
 

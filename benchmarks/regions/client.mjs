@@ -4,6 +4,7 @@ import path from 'node:path';
 import readline from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { launcher } from '../documents/servers.mjs';
+import { PARTITIONS } from './workers.mjs';
 
 const SOURCE = fileURLToPath(new URL('ClientLoad.java', import.meta.url));
 /** The client shares the cores with the workers. On two cores, the JDK would start a thread for each response. */
@@ -22,7 +23,8 @@ export class JavaClient {
   constructor(region, { entities, keys }) {
     const java = process.env.JAVA_HOME ? path.join(process.env.JAVA_HOME, 'bin/java') : 'java';
     const classpath = execFileSync(launcher, ['classpath']).toString().trim();
-    const args = [...OPTIONS, '-cp', classpath, SOURCE, entities, keys, ...region.workers.map((worker) => worker.url)];
+    const urls = region.workers.map((worker) => worker.url);
+    const args = [...OPTIONS, '-cp', classpath, SOURCE, entities, keys, PARTITIONS, ...urls];
     this.#child = spawn(java, args, { stdio: ['pipe', 'pipe', 'inherit'] });
     this.#lines = readline.createInterface({ input: this.#child.stdout })[Symbol.asyncIterator]();
     process.once('exit', () => this.#child.kill());
