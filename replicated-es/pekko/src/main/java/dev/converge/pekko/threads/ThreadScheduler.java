@@ -34,12 +34,13 @@ public final class ThreadScheduler extends ScheduledThreadPoolExecutor implement
   private final Map<Runnable, ScheduledFuture<?>> nextRuns = new HashMap<>();
 
   /**
-   * Creates a pool whose threads start on demand.
+   * Creates a pool whose threads start on demand. {@link #aligned} counts intervals from now, so
+   * that the nodes of one machine do not work in step.
    *
    * @param ended gets the first error
    */
   public ThreadScheduler(String name, int threads, CompletableFuture<Throwable> ended) {
-    this(name, threads, 0, ended);
+    this(name, threads, System.nanoTime(), ended);
   }
 
   /** Creates a pool whose {@link #aligned} counts intervals from the time {@code origin}. */

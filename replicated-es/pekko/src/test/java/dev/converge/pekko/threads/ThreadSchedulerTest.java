@@ -36,6 +36,16 @@ class ThreadSchedulerTest {
   }
 
   @Test
+  void aligned_intervals_count_from_the_creation_of_the_scheduler() {
+    long before = System.nanoTime();
+    ThreadScheduler created = new ThreadScheduler("test", 1, new CompletableFuture<>());
+
+    Duration left = created.untilMultipleOf(HOUR);
+
+    assertThat(left).isBetween(HOUR.minusNanos(System.nanoTime() - before), HOUR);
+  }
+
+  @Test
   void delayed_tasks_are_dropped_after_a_shutdown() {
     thread.shutdown();
     thread.later(HOUR, task);
