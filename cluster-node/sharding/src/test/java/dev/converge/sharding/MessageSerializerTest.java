@@ -56,7 +56,7 @@ class MessageSerializerTest {
   }
 
   @Test
-  void aTruncatedBatchIsDroppedWithoutEndingTheConnection() {
+  void aTruncatedBatchIsNotSerializable() {
     for (int length = 0; length < FIXTURE.length; length++) {
       byte[] truncated = Arrays.copyOf(FIXTURE, length);
 
