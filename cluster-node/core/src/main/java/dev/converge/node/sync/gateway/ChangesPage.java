@@ -60,7 +60,7 @@ final class ChangesPage {
 
   private final long deadline;
   private final BooleanSupplier isBusy;
-  private final EncodedStates states;
+  private final ResponseStates states;
   private final Function<String, CompletableFuture<Encoded>> reader;
   private final @Nullable UserPage user;
   private final @Nullable ConsistentPage consistent;
@@ -88,7 +88,7 @@ final class ChangesPage {
 
   /** Creates an empty page; {@code reader} returns an entity as the caller may see it. */
   ChangesPage(
-      EncodedStates states,
+      ResponseStates states,
       Function<String, CompletableFuture<Encoded>> reader,
       @Nullable UserPage user,
       @Nullable ConsistentPage consistent,
@@ -232,11 +232,7 @@ final class ChangesPage {
     boolean isSplit =
         consistent.isTorn()
             || Stream.concat(failed.stream(), late.stream()).anyMatch(consistent::isTogether);
-    if (!open.lists().holdsBack(isSplit)) {
-      return false;
-    }
-    EncodedStates.notSent(open, items);
-    return true;
+    return open.lists().holdsBack(isSplit);
   }
 
   /**
@@ -283,11 +279,11 @@ final class ChangesPage {
     int position = items.size();
     if (isWanted) {
       boolean isWhole = behind.has(key) || (isTogether && open.lists().isRepeated(from.token()));
-      items.add(states.send(open, key, encoded, isWhole));
+      items.add(states.add(key, encoded, isWhole));
       size += ENVELOPE + key.length() + encoded.size();
     } else if (behind.keys().contains(key)
         || (hasChanged && !from.token().equals(SessionToken.EMPTY))) {
-      open.with(session -> session.sent(key, null));
+      open.sent(key, null);
       items.add(EntityState.gone(state.type(), state.id(), state.seen()));
       size += ENVELOPE + key.length();
     }

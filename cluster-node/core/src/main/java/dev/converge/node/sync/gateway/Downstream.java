@@ -9,28 +9,23 @@ import dev.converge.edge.protocol.Frame;
 import dev.converge.node.changes.KeyPage;
 import dev.converge.node.changes.KeySelection;
 import dev.converge.node.changes.LogPositions;
-import dev.converge.node.entity.HostedType;
 import dev.converge.node.load.CallerScheduler;
 import dev.converge.node.metrics.SyncMetrics;
 import dev.converge.node.security.access.User;
 import dev.converge.node.sync.gateway.EncodedStates.Encoded;
 import dev.converge.node.sync.partition.DeviceTypes;
 import dev.converge.node.sync.partition.GatewayNode;
-import dev.converge.node.sync.partition.GatewayPartition;
 import dev.converge.node.sync.session.GatewaySession;
 import dev.converge.node.sync.session.ListMemory;
 import dev.converge.node.sync.session.ListMemory.Start;
 import dev.converge.node.sync.session.OpenSession;
 import dev.converge.node.sync.session.ScopedFilters;
 import dev.converge.pekko.SessionToken;
-import dev.converge.pekko.sql.IdOrder;
 import dev.converge.pekko.threads.Failures;
 import dev.converge.pekko.wire.Keys;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -38,9 +33,8 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the states that a device lacks. It looks up changed entities in memory, and then in the
- * scope index. If the sync cursor is older than both, it compares all selected entities with the
- * cursor, so no cursor is ever too old. Thread-safe.
+ * Responds to the polls of devices with the states that they lack, among the entities that {@link
+ * ChangedKeys} lists. Thread-safe.
  */
 final class Downstream {
   /** Below the 60 s after which proxies give up by default. */
@@ -54,7 +48,7 @@ final class Downstream {
 
   private final CallerScheduler turns;
   private final GatewayNode node;
-  private final DeviceTypes types;
+  private final ChangedKeys changedKeys;
   private final EncodedStates states;
   private final UserStates userStates;
   private final DigestCheck digests;
@@ -71,7 +65,7 @@ final class Downstream {
       BooleanSupplier isBusy) {
     this.turns = node.newTurns();
     this.node = node;
-    this.types = types;
+    this.changedKeys = new ChangedKeys(types, metrics, responseLimits.entities());
     this.states = states;
     this.userStates = new UserStates(node, states);
     this.digests = new DigestCheck(node, types, states);
@@ -281,21 +275,30 @@ final class Downstream {
     // Read first, so that the listings include all events up to it.
     long finalTo = wanted.finalTo();
     GroupCursor held = request.held();
+    ResponseStates added = states.newResponse(request.open());
     CompletionStage<Page> made =
-        held == null ? fill(request, finalTo, null, null) : userPage(request, finalTo, held);
+        held == null
+            ? fill(request, added, finalTo, null, null)
+            : userPage(request, added, finalTo, held);
     return made.handle((page, error) -> wanted.isCurrent())
         .thenCompose(
             isCurrent -> {
-              if (isCurrent) {
-                return made;
+              if (!isCurrent) {
+                return page(request);
               }
-              made.thenAccept(
-                  page -> EncodedStates.notSent(request.open(), page.changes().items()));
-              return page(request);
+              return made.thenApply(
+                  page -> {
+                    // A page that is held back has no items.
+                    if (!page.changes().items().isEmpty()) {
+                      added.sent();
+                    }
+                    return page;
+                  });
             });
   }
 
-  private CompletionStage<Page> userPage(Request request, long finalTo, GroupCursor held) {
+  private CompletionStage<Page> userPage(
+      Request request, ResponseStates added, long finalTo, GroupCursor held) {
     ListMemory lists = request.open().lists();
     Set<String> known = lists.groups();
     // Unlike the position of the index, this never lies inside a batch.
@@ -306,15 +309,19 @@ final class Downstream {
               // States from before the user joined a group must not be sent.
               if (request.hasBatches() && (cut == null || !known.equals(user.user().groups()))) {
                 lists.regroup(user.user().groups());
-                return userPage(request, finalTo, held);
+                return userPage(request, added, finalTo, held);
               }
-              return fill(request, finalTo, user, cut);
+              return fill(request, added, finalTo, user, cut);
             });
   }
 
   /** Fills a page; {@code cut} is the latest position at which a user's list may end. */
   private CompletionStage<Page> fill(
-      Request request, long presentFinalTo, @Nullable UserPage user, @Nullable VersionVector cut) {
+      Request request,
+      ResponseStates added,
+      long presentFinalTo,
+      @Nullable UserPage user,
+      @Nullable VersionVector cut) {
     OpenSession open = request.open();
     SelectedPartitions wanted = request.wanted();
     Frame.Got got = request.got();
@@ -338,7 +345,9 @@ final class Downstream {
     CompletionStage<KeyPage> listed = completedFuture(KeyPage.EMPTY);
     for (SelectedPartitions.Part whole : wanted.parts()) {
       SelectedPartitions.Part part = isCompleting ? whole.withoutLacking() : whole;
-      listed = listed.thenCompose(others -> list(part, from, after, user).thenApply(others::and));
+      listed =
+          listed.thenCompose(
+              others -> changedKeys.list(part, from, after, user).thenApply(others::and));
     }
     wanted.requestFinality();
     int room = room(got);
@@ -346,7 +355,7 @@ final class Downstream {
         .thenCompose(
             listing ->
                 new ChangesPage(
-                        states,
+                        added,
                         key -> forList(open, key, user, consistent),
                         user,
                         consistent,
@@ -440,67 +449,5 @@ final class Downstream {
     User user = page.user();
     return read.thenCompose(
         state -> userStates.shownTo(user, key, state, seen -> page.decided(key, seen)));
-  }
-
-  private CompletionStage<KeyPage> list(
-      SelectedPartitions.Part part, SyncCursor from, String after, @Nullable UserPage user) {
-    if (user != null) {
-      return user.list(part, from, after, responseLimits.entities());
-    }
-    part.partition().requireConfirmed();
-    // A first load lists all that is wanted anyway.
-    Set<String> lacking = new TreeSet<>(part.lacking());
-    if (from.token().equals(SessionToken.EMPTY)) {
-      lacking.removeAll(part.want().prefixes());
-    }
-    return changed(part.partition(), from.token().positions(), part.want(), after)
-        .thenCombine(all(part.partition(), lacking, after), KeyPage::and);
-  }
-
-  private CompletionStage<KeyPage> changed(
-      GatewayPartition partition, VersionVector position, KeySelection want, String after) {
-    Optional<KeyPage> inMemory =
-        partition.recent().since(position, want, after, responseLimits.entities());
-    if (inMemory.isPresent()) {
-      metrics.lookup("memory");
-      return completedFuture(inMemory.get());
-    }
-    return partition
-        .changed(position, want, after, responseLimits.entities())
-        .thenCompose(
-            indexed -> {
-              metrics.lookup(indexed.isPresent() ? "index" : "scan");
-              return indexed.isPresent()
-                  ? completedFuture(indexed.get())
-                  : all(partition, want.prefixes(), after)
-                      .thenApply(KeyPage.first(want.keys(), after, responseLimits.entities())::and);
-            });
-  }
-
-  /** Lists the next entities of the journal, changed or not. */
-  private CompletionStage<KeyPage> all(
-      GatewayPartition partition, Set<String> prefixes, String after) {
-    CompletionStage<KeyPage> all = completedFuture(KeyPage.EMPTY);
-    for (String prefix : prefixes) {
-      HostedType<?, ?, ?> type = types.find(Keys.typeOf(prefix));
-      boolean isBegun = after.startsWith(prefix);
-      if (type != null && (isBegun || IdOrder.BY_CODE_POINT.compare(after, prefix) < 0)) {
-        // One after the other: thousands at once would hold up the lists of all other devices.
-        String afterId = isBegun ? Keys.idOf(after) : "";
-        all =
-            all.thenCompose(
-                others ->
-                    partition
-                        .ids(type.type(), Keys.idOf(prefix), afterId, responseLimits.entities())
-                        .thenApply(ids -> ids.stream().map(type.type()::key).toList())
-                        .thenApply(
-                            keys ->
-                                keys.isEmpty()
-                                    ? others
-                                    : others.and(
-                                        KeyPage.first(keys, after, responseLimits.entities()))));
-      }
-    }
-    return all;
   }
 }

@@ -1,6 +1,5 @@
 package dev.converge.node.sync.gateway;
 
-import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -8,12 +7,10 @@ import com.fasterxml.jackson.databind.node.TextNode;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.converge.crdt.clock.VersionVector;
-import dev.converge.edge.protocol.Capabilities;
 import dev.converge.edge.protocol.EntityState;
 import dev.converge.edge.protocol.Filter;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.FrameCodec;
-import dev.converge.edge.protocol.StatePatch;
 import dev.converge.engine.fold.UserCode;
 import dev.converge.engine.fold.UserCodeException;
 import dev.converge.node.changes.LogPositions;
@@ -21,7 +18,6 @@ import dev.converge.node.changes.RecentChanges;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.security.access.AccessRules;
 import dev.converge.node.security.access.Chain;
-import dev.converge.node.sync.gateway.PatchBases.Version;
 import dev.converge.node.sync.partition.DeviceTypes;
 import dev.converge.node.sync.partition.GatewayNode;
 import dev.converge.node.sync.partition.GatewayPartition;
@@ -59,9 +55,6 @@ import org.slf4j.LoggerFactory;
 final class EncodedStates {
   private static final Logger LOG = LoggerFactory.getLogger(EncodedStates.class);
   private static final Duration LIMIT = Duration.ofSeconds(5);
-
-  /** A patch of a smaller state saves less than its token costs. */
-  private static final int PATCH_FROM = 200;
 
   /** What {@link FrameCodec} reads, less the levels of the message around a patch. */
   private static final int MAX_DEPTH = 66;
@@ -158,7 +151,8 @@ final class EncodedStates {
     this.versions = new PatchBases(memory.patchBases());
   }
 
-  private static int heap(int jsonBytes) {
+  /** Estimates the heap that a cached state takes. */
+  static int heap(int jsonBytes) {
     return (int) Math.min(Integer.MAX_VALUE, 1_000 + 6L * jsonBytes);
   }
 
@@ -284,6 +278,11 @@ final class EncodedStates {
     versions.removeIf(isThere);
   }
 
+  /** Begins the states of a response to a session. */
+  ResponseStates newResponse(OpenSession open) {
+    return new ResponseStates(versions, open);
+  }
+
   /** Releases the bases of patches that no session has used for a long time. */
   void expire() {
     versions.evict();
@@ -386,55 +385,5 @@ final class EncodedStates {
           "its state contains a number with more than " + MAX_DIGITS + " digits");
     }
     value.forEach(inner -> requireReadable(inner, depth + 1));
-  }
-
-  /**
-   * Notes that a state goes to a session, and returns the smallest representation that its device
-   * can use.
-   *
-   * @param next for a user under access rules, a result of {@link UserStates#shownTo}
-   * @param whole whether the device has asked for the whole state
-   */
-  EntityState send(OpenSession open, String key, Encoded next, boolean whole) {
-    EntityState smallest = smallest(open, key, next, whole);
-    return open.who().user().isEmpty()
-        ? smallest
-        : smallest.withGroups(next.readers().stream().sorted().toList());
-  }
-
-  /** Notes that results of {@link #send} were discarded, so that no patch builds on them. */
-  static void notSent(OpenSession open, List<EntityState> items) {
-    for (EntityState item : items) {
-      open.with(session -> session.sent(Keys.key(item.type(), item.id()), null));
-    }
-  }
-
-  private EntityState smallest(OpenSession open, String key, Encoded next, boolean whole) {
-    EntityState state = next.state();
-    if (!open.can(Capabilities.PATCH)) {
-      return state;
-    }
-    boolean isLarge = next.size() >= PATCH_FROM;
-    String before = open.with(session -> session.sent(key, isLarge ? state.seen() : null));
-    if (!isLarge) {
-      return state;
-    }
-    boolean wantsPatch = !whole && before != null;
-    Version patch = new Version(key, state.form(), state.seen(), before);
-    EntityState known = wantsPatch ? versions.get(patch) : null;
-    // Before the new version is added, which may evict its base.
-    EntityState base =
-        wantsPatch && known == null
-            ? versions.get(new Version(key, state.form(), requireNonNull(before), null))
-            : null;
-    versions.put(new Version(key, state.form(), state.seen(), null), state, heap(next.size()));
-    if (base == null) {
-      return known == null ? state : known;
-    }
-    EntityState smallest = state.against(base);
-    StatePatch steps = smallest.patch();
-    int size = steps == null ? next.size() : DecodedSize.ofJson(FrameCodec.bytes(steps.steps()));
-    versions.put(patch, smallest, heap(size));
-    return smallest;
   }
 }

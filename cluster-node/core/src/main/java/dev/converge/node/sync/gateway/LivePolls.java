@@ -262,11 +262,12 @@ final class LivePolls implements SessionState.Attachment {
       if (!wanted.isCurrent()) {
         return null;
       }
+      ResponseStates added = states.newResponse(open);
       List<EntityState> items = new ArrayList<>(keys.size());
       for (int i = 0; i < keys.size(); i++) {
         Encoded state = reads.get(i).join();
         if (!from.token().covers(state.seen())) {
-          items.add(states.send(open, keys.get(i), state, false));
+          items.add(added.add(keys.get(i), state, false));
         }
       }
       if (items.isEmpty() && !keys.isEmpty()) {
@@ -276,6 +277,7 @@ final class LivePolls implements SessionState.Attachment {
       SyncCursor reached = from.advancedTo(upTo, open, node.now());
       String text = reached.text();
       sent = upTo.equals(SessionToken.EMPTY) ? null : new Sent(text, reached);
+      added.sent();
       return new Frame.Changes(
           ask, items, text, finalTo, false, null, null, wanted.isLaggingFor(open, upTo));
     }

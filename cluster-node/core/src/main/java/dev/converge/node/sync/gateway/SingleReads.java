@@ -2,6 +2,7 @@ package dev.converge.node.sync.gateway;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import dev.converge.edge.protocol.EntityState;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.load.CallerScheduler;
@@ -68,9 +69,13 @@ final class SingleReads {
         .thenApply(
             state -> {
               Frame.Problem problem = state.state().problem();
-              return problem != null
-                  ? new Frame.Answer(read.ask(), null, problem)
-                  : new Frame.Answer(read.ask(), states.send(open, key, state, true), null);
+              if (problem != null) {
+                return new Frame.Answer(read.ask(), null, problem);
+              }
+              ResponseStates response = states.newResponse(open);
+              EntityState whole = response.add(key, state, true);
+              response.sent();
+              return new Frame.Answer(read.ask(), whole, null);
             });
   }
 

@@ -247,7 +247,7 @@ final class UserPage {
               (before, outside) -> {
                 List<EntityState> more = new ArrayList<>(before);
                 for (String key : outside) {
-                  open.with(session -> session.sent(key, null));
+                  open.sent(key, null);
                   more.add(EntityState.gone(Keys.typeOf(key), Keys.idOf(key), seen));
                 }
                 return more;

@@ -139,21 +139,24 @@ public final class GatewaySession {
     return want;
   }
 
+  /** Returns the token of the state on which an entity's next patch can build, if there is one. */
+  public @Nullable String lastSent(String key) {
+    return bases.get(key);
+  }
+
   /**
    * Notes the state of an entity that is sent, as the base of its next patch.
    *
    * @param seen its token; null if it cannot be a base
-   * @return the token noted before
    */
-  public @Nullable String sent(String key, @Nullable String seen) {
-    String before = bases.remove(key);
+  void sent(String key, @Nullable String seen) {
+    bases.remove(key);
     if (seen != null) {
       bases.put(key, seen);
       if (bases.size() > MOST_BASES) {
         bases.remove(bases.keySet().iterator().next());
       }
     }
-    return before;
   }
 
   /** Returns whether the device has the code of a type, and wants its states as bytes. */

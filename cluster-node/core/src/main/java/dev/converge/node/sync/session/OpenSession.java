@@ -157,6 +157,15 @@ public final class OpenSession {
         || with(GatewaySession::want).byPartition(layout).containsKey(partition);
   }
 
+  /** Works like {@link GatewaySession#sent}. */
+  public void sent(String key, @Nullable String seen) {
+    with(
+        session -> {
+          session.sent(key, seen);
+          return true;
+        });
+  }
+
   public String device() {
     return activity.device();
   }

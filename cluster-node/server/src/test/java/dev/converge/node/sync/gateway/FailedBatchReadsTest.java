@@ -34,13 +34,16 @@ class FailedBatchReadsTest {
   private final Caller phone = new Caller(() -> simulated.gateway);
   private int batches;
   private String cursor;
+  private EntityState firstHeld;
 
   @BeforeEach
   void load() {
     phone.can = Set.of(Capabilities.PROBLEMS, Capabilities.BATCHES, Capabilities.PATCH);
     writeBatch();
     phone.hello(Filter.all("tags", ""));
-    cursor = phone.changes(null).from();
+    Frame.Changes loaded = phone.changes(null);
+    cursor = loaded.from();
+    firstHeld = loaded.items().get(0);
   }
 
   /** The tags are long enough for states to be sent as patches. */
@@ -94,7 +97,12 @@ class FailedBatchReadsTest {
       List<EntityState> states = sync();
       assertThat(states).extracting(EntityState::id).containsExactly("a", "b");
       assertThat(states).allMatch(EntityState::together);
-      assertThat(states.get(0).patch()).as("a patch of the discarded state").isNull();
+      if (round > 0) { // the loaded state is too small to be the base of a patch
+        assertThat(states.get(0).patch().base()).isEqualTo(firstHeld.seen());
+      } else {
+        assertThat(states.get(0).patch()).isNull();
+      }
+      firstHeld = states.get(0);
     }
   }
 

@@ -1,0 +1,58 @@
+package dev.converge.node.sync.gateway;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.converge.edge.protocol.Capabilities;
+import dev.converge.edge.protocol.EntityState;
+import dev.converge.edge.protocol.Filter;
+import dev.converge.edge.protocol.Frame;
+import dev.converge.pekko.EntityUnavailableException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+
+class FailedResponsesTest {
+  /** More than one round of reads, so that the response has states before it fails. */
+  private static final int ENTITIES = 70;
+
+  private final SimulatedNode node =
+      new SimulatedNode("node-1", () -> 1_000_000, new ArrayList<>());
+  private final SimulatedGateway simulated = new SimulatedGateway(node);
+  private final Caller phone = new Caller(() -> simulated.gateway);
+
+  private void tagAll(String tag) {
+    for (int i = 0; i < ENTITIES; i++) {
+      node.writeBatch(Map.of(tag + i, "tags|e" + i));
+    }
+  }
+
+  @Test
+  void patchesBuildOnTheLastResponseThatWasSent() {
+    phone.can = Set.of(Capabilities.PATCH);
+    tagAll("x".repeat(250));
+    phone.hello(Filter.all("tags", ""));
+    Frame.Changes loaded = phone.changes(null);
+    tagAll("y");
+    AtomicInteger reads = new AtomicInteger();
+    node.readGate =
+        () ->
+            reads.incrementAndGet() == ENTITIES
+                ? CompletableFuture.failedFuture(new EntityUnavailableException("timeout", null))
+                : CompletableFuture.allOf();
+    assertThat(phone.ask(new Frame.Got(1, loaded.from(), List.of(), 0)))
+        .isInstanceOf(Frame.Problem.class);
+
+    List<EntityState> again = phone.changes(loaded.from()).items();
+
+    Map<String, String> held =
+        loaded.items().stream().collect(Collectors.toMap(EntityState::id, EntityState::seen));
+    assertThat(again)
+        .hasSize(ENTITIES)
+        .allSatisfy(state -> assertThat(state.patch().base()).isEqualTo(held.get(state.id())));
+  }
+}
