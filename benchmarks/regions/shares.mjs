@@ -36,9 +36,9 @@ const entityId = (i) => `e${i}`;
 const total = async (region, name) => sum(await Promise.all(region.workers.map((worker) => worker.metric(name))));
 const percent = (part, whole) => Math.round((100 * part) / whole);
 
-async function startRegion(workers, heapMb) {
-  // The default budget, half of the heap, would evict a seventh of the entities.
-  const settings = `converge.memory.budget = ${Math.round((2 * heapMb) / 3)}MiB
+/** The default budget, half of the heap, would evict a seventh of the entities. */
+async function startRegion(workers, heapMb, budgetMb = Math.round((2 * heapMb) / 3)) {
+  const settings = `converge.memory.budget = ${budgetMb}MiB
     converge.entities { idle-time = 2h, max-live = ${2 * sizes.entities + 10_000} }`;
   return (await startRegions({ workers, heap: `${heapMb}m`, settings }))[0];
 }
@@ -102,13 +102,15 @@ async function printFit(region, heapMb) {
 /** Gives one worker the data that `shares` gives to four of its size. */
 async function capacity() {
   header(`${sizes.entities} live entities and ${sizes.keys} keys`, 'Measured', 'Target');
-  const region = await startRegion(1, HEAP_MB);
+  // The store is outside the budget, and takes more than half of this heap.
+  const region = await startRegion(1, HEAP_MB, HEAP_MB / 2);
   const refusal = await fill(region).catch((error) => error);
   if (refusal) {
     const outcome = region.workers[0].isRunning ? `refused: ${(refusal.cause ?? refusal).message}` : 'it exited';
     figure(`1 × ${HEAP_MB} MB`, outcome, 'do not fit');
   } else {
     await printFit(region, HEAP_MB);
+    figure('Live heap, MB', region.workers[0].liveHeap());
     await checkSample(region);
   }
 }
