@@ -21,17 +21,23 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Shells depend on cores, never the other way; time and chance come in at the doors made for them.
  */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class LayeringTest {
-  static final JavaClasses ALL =
-      new ClassFileImporter()
-          .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
-          .importPackages("dev.converge");
+  /** Not static: its millions of objects would prolong every full collection of later tests. */
+  private final JavaClasses all = importAll();
+
+  static JavaClasses importAll() {
+    return new ClassFileImporter()
+        .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
+        .importPackages("dev.converge");
+  }
 
   @Test
   void cores_know_nothing_but_the_jdk_and_each_other() {
@@ -43,7 +49,7 @@ class LayeringTest {
         .should()
         .onlyDependOnClassesThat()
         .resideInAnyPackage("java..", "org.jspecify..", "dev.converge.crdt..")
-        .check(ALL);
+        .check(all);
     classes()
         .that()
         .resideInAPackage("dev.converge.engine..")
@@ -51,7 +57,7 @@ class LayeringTest {
         .onlyDependOnClassesThat()
         .resideInAnyPackage(
             "java..", "org.jspecify..", "dev.converge.crdt..", "dev.converge.engine..")
-        .check(ALL);
+        .check(all);
   }
 
   @Test
@@ -62,7 +68,7 @@ class LayeringTest {
         .should()
         .dependOnClassesThat()
         .resideInAnyPackage("dev.converge.node..", "org.apache.pekko.cluster..")
-        .check(ALL);
+        .check(all);
   }
 
   @Test
@@ -80,7 +86,7 @@ class LayeringTest {
             "picocli..",
             "ch.qos.logback..")
         .because("an embedded node must run without them")
-        .check(ALL);
+        .check(all);
   }
 
   @Test
@@ -91,7 +97,7 @@ class LayeringTest {
         .should()
         .dependOnClassesThat()
         .resideInAPackage("dev.converge.node.sync.mqtt")
-        .check(ALL);
+        .check(all);
     noClasses()
         .that()
         .resideInAPackage("dev.converge.node..")
@@ -101,7 +107,7 @@ class LayeringTest {
         .dependOnClassesThat()
         .haveNameMatching("dev\\.converge\\.edge\\.mqtt\\.Broker(Clients|Connection).*")
         .because("they need the MQTT client")
-        .check(ALL);
+        .check(all);
   }
 
   @Test
@@ -113,7 +119,7 @@ class LayeringTest {
         .dependOnClassesThat()
         .resideInAPackage("dev.converge.node.rules")
         .because("a node without rules and schemas must run without that module")
-        .check(ALL);
+        .check(all);
   }
 
   @ParameterizedTest
@@ -143,7 +149,7 @@ class LayeringTest {
         .should()
         .dependOnClassesThat()
         .resideInAPackage(library)
-        .check(ALL);
+        .check(all);
   }
 
   @Test
@@ -159,7 +165,7 @@ class LayeringTest {
         .should()
         .dependOnClassesThat()
         .resideInAnyPackage("org.apache.pekko..", "java.net.http..")
-        .check(ALL);
+        .check(all);
   }
 
   /** {@code Entities.ofRegion} is wiring too, but its released signature has no region. */
@@ -171,7 +177,7 @@ class LayeringTest {
         .should()
         .accessTargetWhere(
             target(owner(assignableTo(Partitions.class))).and(target(name("region"))))
-        .check(ALL);
+        .check(all);
   }
 
   /** {@code PartitionCalls} serves the declared services about entities, after their header. */
@@ -186,7 +192,7 @@ class LayeringTest {
         .accessTargetWhere(
             target(owner(assignableTo(Region.class)))
                 .and(target(nameMatching("call|callWorker|serve"))))
-        .check(ALL);
+        .check(all);
   }
 
   /** The listed classes pace or poll deliberately; all others must wait for a signal. */
@@ -215,7 +221,7 @@ class LayeringTest {
         .callMethod(LockSupport.class, "parkNanos", long.class)
         .orShould()
         .callMethod(LockSupport.class, "parkNanos", Object.class, long.class)
-        .check(ALL);
+        .check(all);
   }
 
   @Test
@@ -234,7 +240,7 @@ class LayeringTest {
         .dependOnClassesThat(equivalentTo(Timer.class))
         .orShould()
         .callConstructorWhere(target(owner(equivalentTo(ScheduledThreadPoolExecutor.class))))
-        .check(ALL);
+        .check(all);
   }
 
   /** Other packages still time single requests, rates and commits by the system's clock. */
@@ -257,7 +263,7 @@ class LayeringTest {
             "dev.converge.pekko.replication")
         .should()
         .accessTargetWhere(target(owner(equivalentTo(System.class))).and(target(name("nanoTime"))))
-        .check(ALL);
+        .check(all);
   }
 
   @Test
@@ -267,7 +273,7 @@ class LayeringTest {
         .resideOutsideOfPackages("dev.converge.examples..")
         .should()
         .callMethod(Thread.class, "sleep", long.class)
-        .check(ALL);
+        .check(all);
     noClasses()
         .that()
         .resideInAnyPackage(
@@ -284,7 +290,7 @@ class LayeringTest {
         .callMethod(UUID.class, "randomUUID")
         .orShould()
         .callMethod(Math.class, "random")
-        .check(ALL);
+        .check(all);
   }
 
   @Test
@@ -294,6 +300,6 @@ class LayeringTest {
         .dependOnClassesThat()
         .haveFullyQualifiedName("java.io.DataOutputStream")
         .because("BinaryWriter has the primitives of all binary formats")
-        .check(ALL);
+        .check(all);
   }
 }

@@ -86,7 +86,7 @@ class RecordedCallsTest {
   }
 
   private void findDeclarations() throws ReflectiveOperationException {
-    for (JavaClass type : LayeringTest.ALL) {
+    for (JavaClass type : LayeringTest.importAll()) {
       for (JavaField candidate : type.getFields()) {
         if (candidate.getRawType().isEquivalentTo(Service.class)
             && candidate.getModifiers().contains(JavaModifier.STATIC)) {
