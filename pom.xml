@@ -64,7 +64,7 @@
     <!-- For test JVMs that start nodes and wait for them: the second compiler costs them more than it gives. On a busy
          machine, a full collection outlasts the nodes' failure detection, so the old generation starts large enough to
          need none. Its memory is used only as it fills. -->
-    <waiting.jvm>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=160m -XX:+UseSerialGC -XX:InitialRAMPercentage=10 -XX:NewRatio=9 -XX:MetaspaceSize=256m ${machine.jvm}</waiting.jvm>
+    <waiting.jvm>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=160m -XX:+UseSerialGC -XX:InitialRAMPercentage=15 -XX:NewRatio=14 -XX:MetaspaceSize=256m ${machine.jvm}</waiting.jvm>
     <argLine>${waiting.jvm}</argLine>
     <!-- For those that compute for long: the default collector's barriers and threads slow them down. -->
     <computing.jvm>-XX:+UseParallelGC ${machine.jvm}</computing.jvm>
