@@ -15,16 +15,20 @@ import java.util.regex.Pattern;
 
 /** A process of {@link FakeMain}, leader of a process group of its own, with what it prints. */
 final class Launched implements AutoCloseable {
-  private static final Duration LIMIT = Duration.ofSeconds(30);
+  /** For waits that include the start of a JVM, which on a busy machine takes over 15 seconds. */
+  private static final Duration START = Duration.ofMinutes(3);
+
+  private static final Duration STOP = Duration.ofSeconds(30);
   private static final Pattern STARTED = Pattern.compile("([a-z]+-\\d+) started, process (\\d+)");
 
   private final Process process;
   private final List<String> lines = new CopyOnWriteArrayList<>();
   private final Thread reader;
-  private final Duration limit;
+  private final Duration stopLimit;
+  private boolean isSignalled;
 
-  private Launched(Process process, Duration limit) {
-    this.limit = limit;
+  private Launched(Process process, Duration stopLimit) {
+    this.stopLimit = stopLimit;
     this.process = process;
     this.reader = new Thread(() -> process.inputReader().lines().forEach(lines::add), "launched");
     reader.setDaemon(true);
@@ -32,15 +36,15 @@ final class Launched implements AutoCloseable {
   }
 
   static Launched run(String... args) throws IOException {
-    return launch(FakeMain.class, " -Dconverge.node.stop-timeout=2s", LIMIT, args);
+    return launch(FakeMain.class, " -Dconverge.node.stop-timeout=2s", STOP, args);
   }
 
-  /** Runs the real command line, whose nodes take longer to start. */
+  /** Runs the real command line, whose nodes take longer to stop. */
   static Launched runReal(String... args) throws IOException {
     return launch(Main.class, "", Duration.ofMinutes(3), args);
   }
 
-  private static Launched launch(Class<?> main, String options, Duration limit, String... args)
+  private static Launched launch(Class<?> main, String options, Duration stopLimit, String... args)
       throws IOException {
     List<String> command =
         new ArrayList<>(
@@ -57,7 +61,7 @@ final class Launched implements AutoCloseable {
     ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
     builder.environment().put("CLASSPATH", System.getProperty("java.class.path"));
     builder.environment().put("CONVERGE_JAVA_OPTS", "-XX:TieredStopAtLevel=1" + options);
-    return new Launched(builder.start(), limit);
+    return new Launched(builder.start(), stopLimit);
   }
 
   List<String> lines() {
@@ -65,9 +69,7 @@ final class Launched implements AutoCloseable {
   }
 
   Launched awaitLine(String part) {
-    await("a line with \"" + part + "\" in " + lines)
-        .atMost(limit)
-        .until(() -> lines.stream().anyMatch(l -> l.contains(part)));
+    await().atMost(START).untilAsserted(() -> assertThat(String.join("\n", lines)).contains(part));
     return this;
   }
 
@@ -93,10 +95,12 @@ final class Launched implements AutoCloseable {
   }
 
   void signal(String signal) throws IOException, InterruptedException {
+    isSignalled = true;
     kill(signal, Long.toString(process.pid()));
   }
 
   void signalGroup(String signal) throws IOException, InterruptedException {
+    isSignalled = true;
     kill(signal, "-" + process.pid());
   }
 
@@ -106,16 +110,17 @@ final class Launched implements AutoCloseable {
   }
 
   int awaitExit() throws InterruptedException {
+    Duration limit = isSignalled ? stopLimit : START;
     assertThat(process.waitFor(limit.toSeconds(), TimeUnit.SECONDS))
         .as("the process should end; it printed %s", lines)
         .isTrue();
-    reader.join(LIMIT.toMillis());
+    reader.join(STOP.toMillis());
     return process.exitValue();
   }
 
   static void awaitGone(List<ProcessHandle> processes) {
     await("the end of " + processes)
-        .atMost(LIMIT)
+        .atMost(STOP)
         .until(() -> processes.stream().noneMatch(ProcessHandle::isAlive));
   }
 
