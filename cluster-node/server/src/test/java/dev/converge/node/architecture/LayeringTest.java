@@ -31,13 +31,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class LayeringTest {
   /** Not static: its millions of objects would prolong every full collection of later tests. */
-  private final JavaClasses all = importAll();
-
-  static JavaClasses importAll() {
-    return new ClassFileImporter()
-        .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
-        .importPackages("dev.converge");
-  }
+  private final JavaClasses all =
+      new ClassFileImporter()
+          .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
+          .importPackages("dev.converge");
 
   @Test
   void cores_know_nothing_but_the_jdk_and_each_other() {

@@ -6,11 +6,17 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaField;
 import com.tngtech.archunit.core.domain.JavaModifier;
+import com.tngtech.archunit.core.importer.ClassFileImporter;
+import com.tngtech.archunit.core.importer.ImportOption;
+import com.tngtech.archunit.core.importer.Location;
 import dev.converge.crdt.binary.BinaryReader;
 import dev.converge.node.json.Json;
 import dev.converge.pekko.Entities;
 import dev.converge.pekko.remote.Service;
 import dev.converge.pekko.remote.Wire;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.lang.reflect.Field;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -85,8 +91,25 @@ class RecordedCallsTest {
     return value;
   }
 
+  /** Spares importing all other classes, which takes seconds and hundreds of megabytes. */
+  private static boolean mentionsService(Location location) {
+    if (!location.contains(".class")) {
+      return true;
+    }
+    try (InputStream file = location.asURI().toURL().openStream()) {
+      return new String(file.readAllBytes(), StandardCharsets.ISO_8859_1)
+          .contains(Service.class.descriptorString());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
   private void findDeclarations() throws ReflectiveOperationException {
-    for (JavaClass type : LayeringTest.importAll()) {
+    ClassFileImporter importer =
+        new ClassFileImporter()
+            .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
+            .withImportOption(RecordedCallsTest::mentionsService);
+    for (JavaClass type : importer.importPackages("dev.converge")) {
       for (JavaField candidate : type.getFields()) {
         if (candidate.getRawType().isEquivalentTo(Service.class)
             && candidate.getModifiers().contains(JavaModifier.STATIC)) {
