@@ -71,7 +71,8 @@ public final class CallerScheduler {
 
   /**
    * Runs a task in the caller's turn: on this thread if it is cheap and there is room, else in the
-   * order of arrival.
+   * order of arrival. A task that was taken for cheap queues again if its caller has become
+   * expensive before it starts.
    *
    * @param minCost what the task is known to cost at least
    * @param maxWait after which it fails with {@link NoTurnException}; null for no limit
@@ -87,20 +88,35 @@ public final class CallerScheduler {
         queues.get(caller, first -> new CallerTaskQueue(PROCESSORS, cheap::nanoTime, cheap::later));
     CompletableFuture<Boolean> turn = queue.request(minCost);
     if (turn.isDone() && !queue.isExpensive(minCost)) {
-      return start(queue, minCost, task, cost);
+      return start(queue, queue.needsExactCost(), minCost, task, cost);
     }
+    long asked = System.nanoTime();
     if (maxWait != null) {
       turn.completeOnTimeout(false, maxWait.toNanos(), TimeUnit.NANOSECONDS);
     }
-    return turn.thenComposeAsync(
+    // A change of threads costs more than an exact measurement.
+    Supplier<CompletionStage<T>> start = () -> start(queue, true, minCost, task, cost);
+    Supplier<CompletionStage<T>> queueAgain =
+        () -> {
+          queue.release(minCost);
+          Duration left = maxWait == null ? null : maxWait.minusNanos(System.nanoTime() - asked);
+          return run(caller, minCost, left, task, cost);
+        };
+    return turn.thenCompose(
         isGranted -> {
           if (!isGranted) {
-            throw new NoTurnException();
+            return on(cheap, () -> CompletableFuture.failedFuture(new NoTurnException()));
           }
-          return start(queue, minCost, task, cost);
-        },
-        starter ->
-            (turn.join() && queue.isExpensive(minCost) ? expensive : cheap).execute(starter));
+          // After a run of cheap tasks, hundreds can get their turn before the first of them shows
+          // what they cost. Without the second check they would occupy all threads of cheap tasks.
+          return queue.isExpensive(minCost)
+              ? on(expensive, start)
+              : on(cheap, () -> (queue.isExpensive(minCost) ? queueAgain : start).get());
+        });
+  }
+
+  private static <T> CompletionStage<T> on(Executor executor, Supplier<CompletionStage<T>> step) {
+    return CompletableFuture.allOf().thenComposeAsync(now -> step.get(), executor);
   }
 
   /** Works like {@link #run} for a task that does not wait, whose cost is its processor time. */
@@ -112,11 +128,11 @@ public final class CallerScheduler {
 
   private static <T> CompletionStage<T> start(
       CallerTaskQueue queue,
+      boolean isExact,
       long minCost,
       Supplier<CompletionStage<T>> task,
       ToLongFunction<T> cost) {
     CompletableFuture<T> result = new CompletableFuture<>();
-    boolean isExact = queue.needsExactCost();
     long began = System.nanoTime();
     long before = isExact ? THREADS.getCurrentThreadCpuTime() : 0;
     CompletableFuture<T> started = CompletableFuture.allOf().thenCompose(now -> task.get());
