@@ -136,8 +136,10 @@ public final class EventStream {
     UnsentData unsent = share.unsent();
     return bytes(
         elements
+            // The client may leave while an element waits for its turn.
+            .<Supplier<Source<ByteString, NotUsed>>>map(
+                one -> () -> unsent.isClosed() ? Source.empty() : encode.apply(one, unsent))
             // A failure would otherwise overtake the element that is being encoded.
-            .<Supplier<Source<ByteString, NotUsed>>>map(one -> () -> encode.apply(one, unsent))
             .recover(
                 new PFBuilder<Throwable, Supplier<Source<ByteString, NotUsed>>>()
                     .matchAny(error -> () -> Source.single(problem(Problem.of(error))))

@@ -95,9 +95,14 @@ public final class UnsentData {
     holding.close();
   }
 
+  /** Returns whether the stream has ended, so that nobody will read further data. */
+  public boolean isClosed() {
+    return holding.isClosed();
+  }
+
   private void hold(long heap) {
     // An ended stream discards its last message, which must not be reported as overload.
-    if (!holding.tryAdd(heap) && !holding.isClosed()) {
+    if (!holding.tryAdd(heap) && !isClosed()) {
       throw noRoom();
     }
   }

@@ -134,7 +134,7 @@ final class StreamSocket implements WebSocket.Listener {
         .thenCompose(rendering -> rendering)
         .thenCompose(
             messages -> {
-              CompletionStage<Boolean> last = completedFuture(true);
+              CompletionStage<Boolean> last = completedFuture(!unsent.isClosed());
               for (WebSocket.Message message : messages) {
                 last = socket.send(() -> message);
               }
@@ -143,7 +143,8 @@ final class StreamSocket implements WebSocket.Listener {
   }
 
   private List<WebSocket.Message> messages(StreamSession.Message next) {
-    return next.documents().stream().map(this::message).toList();
+    // The client may have left while the message waited for its turn.
+    return unsent.isClosed() ? List.of() : next.documents().stream().map(this::message).toList();
   }
 
   private WebSocket.Message message(LazyJson document) {

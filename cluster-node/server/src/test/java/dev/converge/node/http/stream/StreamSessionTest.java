@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.node.entity.CounterType;
 import dev.converge.node.http.CallerLimits;
+import dev.converge.node.http.CallerShare;
 import dev.converge.node.http.HostedTypes;
 import dev.converge.node.http.entity.FakeEntities;
+import dev.converge.node.http.message.WebSocket;
 import dev.converge.node.http.rules.RuleCheck;
 import dev.converge.node.json.Json;
 import dev.converge.node.json.LazyJson;
@@ -21,9 +23,15 @@ import dev.converge.pekko.EntityDamagedException;
 import dev.converge.pekko.NodeClock;
 import dev.converge.pekko.memory.MemoryBudget;
 import java.math.BigInteger;
+import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -189,5 +197,44 @@ class StreamSessionTest {
     assertThat(next().isEmpty()).isTrue();
     send("{'subscribe':'k','key':'hits'}");
     assertThat(session.size()).isZero();
+  }
+
+  @Test
+  void aMessageWhoseClientLeftWhileItWaitedForItsTurnIsNotRendered() {
+    CompletableFuture<Void> closed = new CompletableFuture<>();
+    WebSocket socket =
+        new WebSocket() {
+          @Override
+          public CompletionStage<Boolean> send(Supplier<Message> message) {
+            return CompletableFuture.completedFuture(false);
+          }
+
+          @Override
+          public void close(int code, String reason) {}
+
+          @Override
+          public CompletionStage<Void> closed() {
+            return closed;
+          }
+        };
+    Queue<Runnable> later = new ArrayDeque<>();
+    CallerShare share = CallerLimits.of(MemoryBudget.ofHeap(), Runnable::run).share("");
+    StreamSocket.start(socket, session, share, false, later::add);
+    closed.complete(null);
+    AtomicBoolean isRendered = new AtomicBoolean();
+    session
+        .outbox()
+        .add(
+            () -> {
+              isRendered.set(true);
+              return List.of();
+            });
+
+    assertThat(later).as("the socket's end, then the message").hasSize(2);
+    while (!later.isEmpty()) {
+      later.remove().run();
+    }
+
+    assertThat(isRendered).isFalse();
   }
 }
