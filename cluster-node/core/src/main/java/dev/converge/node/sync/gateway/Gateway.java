@@ -34,6 +34,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
@@ -353,8 +354,11 @@ public final class Gateway implements AutoCloseable {
         : frames.respond(exchange, open, frame);
   }
 
-  private static Frame.Problem failed(Exchange exchange, Throwable error) {
+  private Frame.Problem failed(Exchange exchange, Throwable error) {
     Throwable cause = Failures.cause(error);
+    if (isClosed && cause instanceof RejectedExecutionException) {
+      return STOPS;
+    }
     String why = String.valueOf(cause.getMessage());
     boolean isBad =
         cause instanceof IllegalArgumentException || cause instanceof StoreLimitException;

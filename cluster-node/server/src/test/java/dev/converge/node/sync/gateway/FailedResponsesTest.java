@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
@@ -29,6 +30,20 @@ class FailedResponsesTest {
     for (int i = 0; i < ENTITIES; i++) {
       node.writeBatch(Map.of(tag + i, "tags|e" + i));
     }
+  }
+
+  @Test
+  void aResponseThatTheNodesStopInterruptsSendsTheDeviceToAnotherNode() {
+    phone.can = Set.of();
+    simulated.write("a");
+    phone.hello(Filter.all("tags", ""));
+    node.readGate =
+        () -> {
+          simulated.gateway.close();
+          return CompletableFuture.failedFuture(new RejectedExecutionException("shut down"));
+        };
+
+    assertThat(phone.ask(new Frame.Got(1, null, List.of(), 0))).isEqualTo(Gateway.STOPS);
   }
 
   @Test
