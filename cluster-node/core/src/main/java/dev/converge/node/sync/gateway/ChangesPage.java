@@ -210,6 +210,10 @@ final class ChangesPage {
     }
   }
 
+  ResponseStates states() {
+    return states;
+  }
+
   /** Returns the work that the page has caused, in bytes of state. */
   long cost() {
     return cost.get();

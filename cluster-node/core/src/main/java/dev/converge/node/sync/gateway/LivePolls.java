@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Serves the long polls of a session that is up to date. It stays subscribed between them, so a
  * poll needs no search, no turn and no timer of its own. It sends only a few small, plain states at
- * once, and gives up on anything else, which {@link Downstream} then lists. Thread-safe.
+ * once, and gives up on anything else, which {@link ChangeLists} then lists. Thread-safe.
  */
 final class LivePolls implements SessionState.Attachment {
   /** The most bytes of states in a response. Larger ones wait for their caller's turn. */

@@ -1,5 +1,6 @@
 package dev.converge.node.sync.gateway;
 
+import dev.converge.edge.protocol.Frame;
 import java.time.Duration;
 
 /**
@@ -18,4 +19,9 @@ public record ResponseLimits(
   public static final ResponseLimits DEFAULT =
       new ResponseLimits(
           Duration.ofSeconds(2), 256 << 10, 1_000, Duration.ofSeconds(4), Duration.ofSeconds(2));
+
+  /** Returns the size of a page for a poll, which may ask for a smaller one. */
+  int room(Frame.Got got) {
+    return got.room() == 0 ? size : Math.min(got.room(), size);
+  }
 }

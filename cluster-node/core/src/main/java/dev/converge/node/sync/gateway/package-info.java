@@ -10,8 +10,9 @@
  * SessionFrames       the frames of a session
  * HistoryVerifier     devices that hold what the cluster has lost; DigestCheck finds the rest
  * Upstream            Throttle, Quotas, then WriteValidator: commands to entities, and verdicts
- * Downstream          the states that have changed since a SyncCursor
- * LivePolls           the same for a session that is up to date, without a search
+ * Downstream          polls, which wait until there is something to send
+ * ChangeLists         the states that have changed since a SyncCursor
+ * LivePolls           both for a session that is up to date, without a search
  * SingleReads         one entity, at the read level that a device asks for
  * EncodedStates       states and patches, encoded once for all devices
  * DeviceDirectory     which devices are online, and how far behind
