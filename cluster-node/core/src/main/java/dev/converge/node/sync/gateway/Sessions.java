@@ -210,6 +210,8 @@ public final class Sessions {
   }
 
   void end(OpenSession session, Frame.Problem why) {
+    // Before it is removed, so that a listing always finds it among the open or the ended ones.
+    remember(session.activity());
     long freed = session.bytes();
     synchronized (open) {
       if (open.remove(session.id()) != null) {
@@ -217,7 +219,6 @@ public final class Sessions {
       }
       count.accept(open.size());
     }
-    remember(session.activity());
     session.state().end(why);
     rooms.leaveAll(session);
   }
@@ -270,11 +271,12 @@ public final class Sessions {
    * Returns one session for each device seen here: the latest, of those online if there are any.
    */
   Collection<SessionStatistics> devices(long now) {
+    List<OpenSession> present = all(); // first, because one may end meanwhile
     Map<String, SessionStatistics> latest = new HashMap<>(ended.asMap());
     Comparator<SessionStatistics> order =
         Comparator.<SessionStatistics, Boolean>comparing(one -> one.isOnline(now))
             .thenComparingLong(SessionStatistics::lastSeen);
-    for (OpenSession session : all()) {
+    for (OpenSession session : present) {
       latest.merge(session.device(), session.activity(), (a, b) -> order.compare(a, b) > 0 ? a : b);
     }
     return latest.values();
