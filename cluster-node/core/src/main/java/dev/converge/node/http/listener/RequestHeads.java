@@ -128,10 +128,15 @@ final class RequestHeads {
       }
     }
     if (host.isEmpty()) {
-      if (settings.defaultHost().isEmpty()) {
+      host = settings.defaultHost();
+      // RFC 9112, 3.2 requires the header only of HTTP/1.1, and health checks often omit it.
+      if (host.isEmpty() && request.protocolVersion().equals(HttpVersion.HTTP_1_1)) {
         throw new MalformedException("the header 'Host' is required");
       }
-      host = settings.defaultHost();
+      Matcher absolute = ABSOLUTE.matcher(request.uri());
+      if (host.isEmpty() && absolute.matches()) {
+        host = absolute.group(1);
+      }
       headers.add(0, new HttpHeader("Host", host));
     }
     return new Head(method, target(request.uri(), host, settings), headers, length);

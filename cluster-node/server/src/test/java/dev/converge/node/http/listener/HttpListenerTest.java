@@ -509,6 +509,17 @@ class HttpListenerTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"GET /who HTTP/1.0", "GET http://here/who HTTP/1.0", "GET /who HTTP/1.0\r\nHost:"})
+  void aHealthCheckInHttp10NeedsNoHost(String head) throws Exception {
+    try (Server server = new Server(system, PLAIN);
+        Socket socket = server.connect()) {
+      send(socket, head + "\r\n\r\n");
+      assertThat(untilClosed(socket)).contains(" 200 OK").endsWith("http from 127.0.0.1");
+    }
+  }
+
   @Test
   void aClientOfHttp10GetsAStreamWithoutChunks() throws Exception {
     try (Server server = new Server(system, PLAIN);
