@@ -32,7 +32,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -40,32 +39,17 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Runs the tests of {@code edge/js}: on Node.js, and the client and its page in Chromium. */
+/**
+ * Runs the tests of {@code edge/js} that need a node: on Node.js, and the client and its page in
+ * Chromium.
+ */
 @Tag("integration")
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 class BrowserClientTest {
-  private static final String SCRIPTS = "../../edge/js/test/";
-  private static final Duration LIMIT = Duration.ofMinutes(8);
+  static final String SCRIPTS = "../../edge/js/test/";
+  static final Duration LIMIT = Duration.ofMinutes(8);
 
   @TempDir private Path folder;
-
-  @Test
-  void the_client_passes_all_vectors_and_its_unit_tests() throws Exception {
-    assumeNpmPackages();
-    List<String> scripts;
-    try (Stream<Path> files = Files.list(Path.of(SCRIPTS))) {
-      scripts =
-          files
-              .map(file -> file.getFileName().toString())
-              .filter(name -> name.endsWith(".test.js"))
-              .sorted()
-              .toList();
-    }
-    assertThat(scripts).contains("vectors.test.js");
-    for (String script : scripts) {
-      run(Map.of(), script);
-    }
-  }
 
   /** Lists the runtimes of {@code runtime.js}. A phone has SQLite too. */
   static List<String> runtimes() {
@@ -113,6 +97,7 @@ class BrowserClientTest {
     boolean isFull = Boolean.getBoolean("tests.full");
     try (RestorableNode node = new RestorableNode(config)) {
       run(
+          folder,
           isFull ? Duration.ofMinutes(20) : LIMIT,
           Map.of(
               "CONVERGE_URL", "http://" + config.http(),
@@ -130,6 +115,7 @@ class BrowserClientTest {
         new ClockedCluster(folder, 3, TestClock.inThePast(), () -> DatabaseConfig.DEFAULT)) {
       cluster.start(ClockedCluster.Deployment.BUILT_IN, 0, 1, 2);
       run(
+          folder,
           LIMIT,
           Map.of(
               "CONVERGE_URL",
@@ -197,17 +183,17 @@ class BrowserClientTest {
     return new DocumentTypeConfig(resolver, OnDeleteUpdate.DELETE_WINS, OnCreateCreate.MERGE);
   }
 
-  private static void assumeNpmPackages() {
+  static void assumeNpmPackages() {
     assumeTrue(
         Files.isDirectory(Path.of("../../node_modules/playwright-core")),
         "needs Node.js, and 'npm ci' in the root of the repository");
   }
 
   private void run(Map<String, String> environment, String script) throws Exception {
-    run(LIMIT, environment, SCRIPTS + script);
+    run(folder, LIMIT, environment, SCRIPTS + script);
   }
 
-  private void run(Duration limit, Map<String, String> environment, String... arguments)
+  static void run(Path folder, Duration limit, Map<String, String> environment, String... arguments)
       throws Exception {
     Path log = folder.resolve("node.js.log");
     ProcessBuilder builder =

@@ -1,6 +1,6 @@
 package dev.converge.node;
 
-import static dev.converge.node.lifecycle.ClockedCluster.await;
+import static dev.converge.node.testing.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.engine.fold.EventContext;

@@ -1,7 +1,7 @@
 package dev.converge.node;
 
-import static dev.converge.node.lifecycle.ClockedCluster.await;
 import static dev.converge.node.lifecycle.ClockedCluster.json;
+import static dev.converge.node.testing.Waits.await;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -9,25 +9,20 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeType;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.typesafe.config.ConfigFactory;
-import dev.converge.node.config.DatabaseConfig;
-import dev.converge.node.config.NodeConfig.Resolver;
 import dev.converge.node.index.IndexPage;
 import dev.converge.node.index.IndexQuery;
 import dev.converge.node.index.IndexService;
 import dev.converge.node.index.IndexStatus;
-import dev.converge.node.lifecycle.ClockedCluster;
-import dev.converge.node.lifecycle.ClockedCluster.Deployment;
-import dev.converge.node.lifecycle.TestClock;
+import dev.converge.node.testing.NodeFixture;
 import dev.converge.pekko.EntityType;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Pages of documents that take forty times as much heap as their JSON has bytes. */
@@ -37,45 +32,32 @@ class DenseDocumentsTest {
   private static final int DOCUMENTS = 14;
   private static final int NUMBERS = 100_000;
 
-  /**
-   * The documents exceed the budget, and on a busy machine loading all outlasts the default
-   * timeout.
-   */
-  private static final String SETTINGS =
-      """
-      converge { indexes.note.by-n = [fields.n], memory.budget = 64 MiB }
-      converge.entities.ask-timeout = 60s
-      """;
+  /** The documents exceed the budget. */
+  @RegisterExtension
+  static final NodeFixture NODE =
+      new NodeFixture()
+          .settings("converge.documents.note.resolver = field-merge")
+          .settings("converge { indexes.note.by-n = [fields.n], memory.budget = 64 MiB }");
 
   private static final String SMALL_PATCH = "{'command':'patch','fields':{'small':true}}";
   private static final List<String> IDS =
       IntStream.range(0, DOCUMENTS).mapToObj("dense-%02d"::formatted).toList();
 
   @TempDir static Path folder;
-  private static ClockedCluster cluster;
 
   @BeforeAll
-  static void start() {
-    cluster = new ClockedCluster(folder, 1, TestClock.inThePast(), () -> DatabaseConfig.DEFAULT);
-    cluster.start(
-        new Deployment(
-            Resolver.FIELD_MERGE, node -> node.settings(ConfigFactory.parseString(SETTINGS))),
-        0);
+  static void start() throws Exception {
+    NODE.start(folder.resolve("node"));
     await("the build")
-        .until(() -> cluster.node(0).indexes().status().stream().allMatch(IndexStatus::ready));
+        .until(() -> NODE.node().indexes().status().stream().allMatch(IndexStatus::ready));
     ObjectNode create = json("{'command':'patch','fields':{'n':1}}");
     ArrayNode numbers = create.withObjectProperty("fields").putArray("numbers");
     IntStream.range(0, NUMBERS).forEach(i -> numbers.add(i % 10));
     writeToAll(create);
   }
 
-  @AfterAll
-  static void stop() {
-    cluster.close();
-  }
-
   private static void writeToAll(ObjectNode command) {
-    IDS.forEach(id -> cluster.write(0, "note/" + id, command).expect(200));
+    IDS.forEach(id -> NODE.post("/v1/entities/note/" + id, command).expect(200));
     awaitAllFinal();
   }
 
@@ -86,7 +68,7 @@ class DenseDocumentsTest {
   }
 
   private static JsonNode get(String path) {
-    return cluster.get(0, path).expect(200).body();
+    return NODE.get(path).expect(200).body();
   }
 
   /** Follows {@code next} until it has as many items as there are documents. */
@@ -117,6 +99,9 @@ class DenseDocumentsTest {
   @Test
   void aListWithStatesEndsAfterAMillionValues() {
     assertThat(ids("/v1/entities/note?states=true", "&after=", "", "entities", 11)).isEqualTo(IDS);
+    assertThat(NODE.list("/v1/entities/note?limit=5").path("ids"))
+        .extracting(JsonNode::asText)
+        .isEqualTo(IDS);
   }
 
   @Test
@@ -125,7 +110,7 @@ class DenseDocumentsTest {
     for (String id : IDS) {
       batch.withArrayProperty("commands").addObject().put("id", id).set("body", json(SMALL_PATCH));
     }
-    JsonNode response = cluster.post(0, "/v1/entities/note", batch, "").expect(200).body();
+    JsonNode response = NODE.post("/v1/entities/note", batch).expect(200).body();
     assertThat(response.findValuesAsText("detail")).as("failed commands").isEmpty();
     assertThat(response.findValues("numbers").size()).isBetween(1, DOCUMENTS - 1);
     assertThat(response.findValues("version")).hasSize(DOCUMENTS);
@@ -150,12 +135,12 @@ class DenseDocumentsTest {
   @Test
   void aQueryKeepsOnlyTheTextOfEachState() {
     EntityType<?, ?, ?> notes =
-        cluster.node(0).types().stream()
+        NODE.node().types().stream()
             .filter(hosted -> hosted.type().name().equals("note"))
             .findFirst()
             .orElseThrow()
             .type();
-    IndexService indexes = (IndexService) cluster.node(0).indexes();
+    IndexService indexes = (IndexService) NODE.node().indexes();
     IndexQuery query = IndexQuery.by("by-n").equal(1).withStates();
     IndexPage page = indexes.findForResponse(notes, query).toCompletableFuture().join();
     assertThat(page.hits().stream().map(hit -> requireNonNull(hit.state()).getNodeType()))

@@ -58,7 +58,8 @@ class DeviceWritesTest {
 
   static LongStream seeds() {
     long first = Long.getLong("converge.seed", 1);
-    long count = Long.getLong("converge.seeds", Boolean.getBoolean("tests.full") ? 200 : 3);
+    long few = Boolean.getBoolean("tests.quick") ? 1 : 3;
+    long count = Long.getLong("converge.seeds", Boolean.getBoolean("tests.full") ? 200 : few);
     return LongStream.range(first, first + count);
   }
 

@@ -1,7 +1,7 @@
 package dev.converge.node;
 
-import static dev.converge.node.lifecycle.ClockedCluster.await;
 import static dev.converge.node.lifecycle.ClockedCluster.json;
+import static dev.converge.node.testing.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;

@@ -1,7 +1,7 @@
 package dev.converge.node;
 
-import static dev.converge.node.lifecycle.ClockedCluster.await;
 import static dev.converge.node.lifecycle.ClockedCluster.json;
+import static dev.converge.node.testing.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,6 +10,7 @@ import dev.converge.node.config.DatabaseConfig;
 import dev.converge.node.config.RetirementSettings;
 import dev.converge.node.lifecycle.ClockedCluster;
 import dev.converge.node.lifecycle.TestClock;
+import dev.converge.node.testing.Requests;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
@@ -62,7 +63,7 @@ class RetireAfterTest {
     }
   }
 
-  private static ClockedCluster.Response stock(ClockedCluster cluster, int node, String operation) {
+  private static Requests.Response stock(ClockedCluster cluster, int node, String operation) {
     return cluster.post(
         node, "/v1/data/stock", json("{'type':'boundedcounter'," + operation + "}"), "");
   }

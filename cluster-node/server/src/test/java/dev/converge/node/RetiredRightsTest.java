@@ -1,15 +1,15 @@
 package dev.converge.node;
 
-import static dev.converge.node.lifecycle.ClockedCluster.await;
 import static dev.converge.node.lifecycle.ClockedCluster.json;
+import static dev.converge.node.testing.Waits.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.node.config.DatabaseConfig;
 import dev.converge.node.lifecycle.ClockedCluster;
 import dev.converge.node.lifecycle.ClockedCluster.Deployment;
-import dev.converge.node.lifecycle.ClockedCluster.Response;
 import dev.converge.node.lifecycle.TestClock;
+import dev.converge.node.testing.Requests.Response;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;

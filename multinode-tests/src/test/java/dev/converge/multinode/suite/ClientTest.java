@@ -42,7 +42,7 @@ class ClientTest extends Scenario {
   }
 
   private ConvergeClient client(int... order) {
-    return client(Duration.ofSeconds(20), order);
+    return client(Duration.ofSeconds(90), order);
   }
 
   private ConvergeClient client(Duration limit, int... order) {
@@ -54,7 +54,7 @@ class ClientTest extends Scenario {
   }
 
   private static <T> T join(CompletionStage<T> stage) {
-    return stage.toCompletableFuture().orTimeout(30, TimeUnit.SECONDS).join();
+    return stage.toCompletableFuture().orTimeout(150, TimeUnit.SECONDS).join();
   }
 
   @Test

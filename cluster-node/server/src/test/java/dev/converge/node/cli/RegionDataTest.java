@@ -1,7 +1,7 @@
 package dev.converge.node.cli;
 
 import static dev.converge.node.cli.TestCli.run;
-import static dev.converge.node.lifecycle.ClockedCluster.await;
+import static dev.converge.node.testing.Waits.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,8 +1,8 @@
 package dev.converge.node.cli;
 
 import static dev.converge.node.cli.TestCli.run;
-import static dev.converge.node.lifecycle.ClockedCluster.await;
 import static dev.converge.node.lifecycle.ClockedCluster.json;
+import static dev.converge.node.testing.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;

@@ -3,6 +3,7 @@ package dev.converge.node.device;
 import static dev.converge.node.device.OneGateway.await;
 import static dev.converge.node.device.OneGateway.offline;
 import static dev.converge.node.device.OneGateway.settle;
+import static dev.converge.node.lifecycle.ClockedCluster.json;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
@@ -20,11 +21,7 @@ import dev.converge.edge.client.core.Phase;
 import dev.converge.edge.client.core.SetAside;
 import dev.converge.edge.client.core.Status;
 import dev.converge.engine.fold.EventContext;
-import dev.converge.node.ConvergeNode;
 import dev.converge.node.backup.BackupContents;
-import dev.converge.node.cli.local.FreePorts;
-import dev.converge.node.config.ConfigLoader;
-import dev.converge.node.config.LoadedConfig;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.json.Json;
 import dev.converge.node.security.access.Principal;
@@ -32,12 +29,11 @@ import dev.converge.node.security.access.Role;
 import dev.converge.node.security.access.Scopes;
 import dev.converge.node.security.access.Token;
 import dev.converge.node.storage.OfflineRestore;
+import dev.converge.node.testing.NodeFixture;
+import dev.converge.node.testing.Requests;
 import dev.converge.pekko.Effect;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.ReplicatedEntity;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -47,15 +43,14 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Random;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Java devices at a real node whose scopes, users, types and history change. */
@@ -64,17 +59,19 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("any-partitions")
 class DeviceRecoveryTest {
   private static final JsonNode ADD = Json.object().put("command", "add").put("items", 1);
-  private static final HttpClient HTTP = HttpClient.newHttpClient();
-  private static final int PORT = FreePorts.row(2, new Random());
-  private static final String URL = "http://127.0.0.1:" + PORT;
   private static final EntityType<Add, Add, Plain> PLAIN =
       EntityType.of("shelf", PlainShelf::new).withStates();
   private static final EntityType<Add, Add, Labelled> LABELLED =
       EntityType.of("shelf", LabelledShelf::new).withStates();
 
+  @RegisterExtension
+  static final NodeFixture NODE =
+      new NodeFixture()
+          .settings("converge.documents.job.resolver = field-merge")
+          .building(node -> node.serve(LABELLED))
+          .token("token-of-operator");
+
   @TempDir static Path folder;
-  private static ConvergeNode node;
-  private static String data = "first";
 
   record Add(int items) {}
 
@@ -116,26 +113,6 @@ class DeviceRecoveryTest {
     }
   }
 
-  private static LoadedConfig config(String dataFolder) throws Exception {
-    String settings =
-        """
-        converge {
-          node { name = node-1, data-dir = "%s" }
-          http.port = %d
-          remote.port = %d
-          documents.job.resolver = field-merge
-          security.tokens-file = "%s"
-        }
-        """
-            .formatted(folder.resolve(dataFolder), PORT, PORT + 1, folder.resolve("tokens"));
-    return ConfigLoader.load(Files.writeString(folder.resolve("node.conf"), settings));
-  }
-
-  private static ConvergeNode start(String dataFolder) throws Exception {
-    data = dataFolder;
-    return ConvergeNode.builder(config(data)).serve(LABELLED).start();
-  }
-
   @BeforeAll
   static void startFirst() throws Exception {
     Files.write(
@@ -144,28 +121,18 @@ class DeviceRecoveryTest {
             .map(name -> new Principal(name, Role.OPERATE, Scopes.ALL, Optional.empty()))
             .map(who -> Token.of(who, "token-of-" + who.name()).line())
             .toList());
-    node = start(data);
+    NODE.settings("converge.security.tokens-file = \"%s\"".formatted(folder.resolve("tokens")));
+    NODE.start(folder.resolve("first"));
   }
 
-  @AfterAll
-  static void stop() {
-    node.stop();
-  }
-
-  private static byte[] call(String method, String path, String body) throws Exception {
-    HttpRequest request =
-        HttpRequest.newBuilder(URI.create(URL + path))
-            .header("Authorization", "Bearer token-of-operator")
-            .header("Content-Type", "application/json")
-            .method(method, HttpRequest.BodyPublishers.ofString(body.replace('\'', '"')))
-            .build();
-    HttpResponse<byte[]> answer = HTTP.send(request, HttpResponse.BodyHandlers.ofByteArray());
-    assertThat(answer.statusCode()).as(path).isBetween(200, 204);
-    return answer.body();
+  private static JsonNode post(String path, String body) {
+    Requests.Response response = NODE.post(path, json(body));
+    assertThat(response.status()).as(path).isBetween(200, 204);
+    return response.body();
   }
 
   private static void patch(String id, String title) throws Exception {
-    call("POST", path(id), "{'command':'patch','fields':{'title':'" + title + "'}}");
+    post(path(id), "{'command':'patch','fields':{'title':'" + title + "'}}");
   }
 
   private static String path(String id) {
@@ -173,7 +140,7 @@ class DeviceRecoveryTest {
   }
 
   private static JsonNode atNode(String id) throws Exception {
-    return Json.read(call("GET", path(id), "")).get("state");
+    return NODE.get(path(id)).expect(200).body().get("state");
   }
 
   private static EdgeConfig device(String name) {
@@ -181,13 +148,12 @@ class DeviceRecoveryTest {
         .device(name)
         .documents("job")
         .credential("token-of-ada")
-        .gateway(URL);
+        .gateway(NODE.url());
   }
 
   private static EdgeConfig enrol(String name, String scopes) throws Exception {
     String body = "{'device':'" + name + "','types':[" + scopes + "]}";
-    return device(name)
-        .credential(Json.read(call("POST", "/v1/devices", body)).get("token").asText());
+    return device(name).credential(post("/v1/devices", body).get("token").asText());
   }
 
   private static List<String> jobs(EdgeClient device) {
@@ -266,7 +232,7 @@ class DeviceRecoveryTest {
   void a_write_to_a_document_that_is_not_loaded_has_its_effect_or_is_refused() throws Exception {
     patch("unloaded/live", "here");
     patch("unloaded/deleted", "gone");
-    call("POST", path("unloaded/deleted"), "{'command':'delete'}");
+    post(path("unloaded/deleted"), "{'command':'delete'}");
     try (EdgeClient phone = offline(device("blind"))) {
       phone.document("job", "unloaded/live").delete();
       Written late = phone.document("job", "unloaded/deleted").patch(Map.of("title", "again"));
@@ -307,7 +273,7 @@ class DeviceRecoveryTest {
       phone.pause();
       Written unsent = patient.patch(Map.of("alias", name));
       assertThat(filesHold("clinic", name)).isTrue();
-      call("POST", path("patient") + "/erase", "{'reason':'on request'}");
+      post(path("patient") + "/erase", "{'reason':'on request'}");
       settle(phone);
       assertThat(patient.error().orElseThrow().code()).isEqualTo("erased");
       assertThat(unsent.verdict().join().status()).isEqualTo(Status.REFUSED);
@@ -326,10 +292,16 @@ class DeviceRecoveryTest {
       tally.increment("n", 1);
       settleSafely(phone);
       Instant afterFirst = Instant.now();
-      Path backup = Files.write(folder.resolve("backup"), call("GET", "/v1/backup", ""));
-      node.stop();
-      copy(folder.resolve(data), folder.resolve("copy"));
-      node = start(data);
+      Path backup = folder.resolve("backup");
+      assertThat(
+              Requests.HTTP
+                  .send(
+                      NODE.request("/v1/backup").build(), HttpResponse.BodyHandlers.ofFile(backup))
+                  .statusCode())
+          .isEqualTo(200);
+      NODE.stop();
+      copy(folder.resolve("first"), folder.resolve("copy"));
+      NODE.start(folder.resolve("first"));
       for (int i = 0; i < 20; i++) {
         tally.increment("n", 1);
       }
@@ -337,8 +309,8 @@ class DeviceRecoveryTest {
       settleSafely(phone);
 
       phone.pause();
-      node.stop();
-      node = start("copy");
+      NODE.stop();
+      NODE.start(folder.resolve("copy"));
       for (int i = 0; i < 30; i++) {
         patch("restored/" + i, "at a position that was used before");
       }
@@ -362,9 +334,10 @@ class DeviceRecoveryTest {
   private static void restore(EdgeClient phone, Path backup, String into, @Nullable Instant until)
       throws Exception {
     phone.pause();
-    node.stop();
-    OfflineRestore.run(config(into).node(), backup, BackupContents.check(backup), until);
-    node = start(into);
+    NODE.stop();
+    OfflineRestore.run(
+        NODE.config(folder.resolve(into)).node(), backup, BackupContents.check(backup), until);
+    NODE.start(folder.resolve(into));
     settle(phone);
   }
 

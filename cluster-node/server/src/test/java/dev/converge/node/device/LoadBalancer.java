@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.converge.node.cli.local.FreePorts;
+import dev.converge.node.testing.Waits;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -90,10 +91,25 @@ final class LoadBalancer implements AutoCloseable {
         "config");
   }
 
+  /** HAProxy takes a node for healthy until its first check, so this awaits those of both. */
   static LoadBalancer haproxy(Path folder, BrokerCluster cluster, String config)
       throws IOException {
-    return new LoadBalancer(
-        folder, cluster, config, "" + HAPROXY, "-db", "-n", "200", "-f", "config");
+    String logging = config + "  option log-health-checks\n";
+    LoadBalancer balancer =
+        new LoadBalancer(
+            folder, cluster, logging, "" + HAPROXY, "-db", "-n", "200", "-f", "config");
+    try {
+      Waits.await("the health checks")
+          .untilAsserted(
+              () ->
+                  assertThat(folder.resolve("log"))
+                      .content()
+                      .contains("node-1 succeeded", "node-2 succeeded"));
+    } catch (RuntimeException e) {
+      balancer.close();
+      throw e;
+    }
+    return balancer;
   }
 
   String url() {

@@ -1,8 +1,8 @@
 package dev.converge.node.device;
 
 import static dev.converge.node.device.BrokerCluster.LIMIT;
-import static dev.converge.node.lifecycle.ClockedCluster.await;
 import static dev.converge.node.lifecycle.ClockedCluster.json;
+import static dev.converge.node.testing.Waits.await;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 

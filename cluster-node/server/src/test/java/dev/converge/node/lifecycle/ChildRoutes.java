@@ -1,15 +1,15 @@
 package dev.converge.node.lifecycle;
 
-import static dev.converge.node.lifecycle.ClockedCluster.await;
 import static dev.converge.node.lifecycle.ClockedCluster.json;
+import static dev.converge.node.testing.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.converge.node.ListPages;
-import dev.converge.node.lifecycle.ClockedCluster.Response;
 import dev.converge.node.security.access.Token;
+import dev.converge.node.testing.Requests.Response;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;

@@ -1,5 +1,9 @@
 package dev.converge.node.lifecycle;
 
+import static dev.converge.node.testing.Requests.HTTP;
+import static dev.converge.node.testing.Requests.send;
+import static dev.converge.node.testing.Waits.LIMIT;
+import static dev.converge.node.testing.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -25,15 +29,10 @@ import dev.converge.node.config.PartitionSettings;
 import dev.converge.node.config.RegionSettings;
 import dev.converge.node.json.Json;
 import dev.converge.node.storage.OfflineRestore;
+import dev.converge.node.testing.Requests.Response;
 import dev.converge.pekko.SessionToken;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.net.HttpURLConnection;
-import java.net.Proxy;
 import java.net.URI;
 import java.net.URLEncoder;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
@@ -57,15 +56,10 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
-import org.awaitility.Awaitility;
-import org.awaitility.core.ConditionFactory;
 import org.jspecify.annotations.Nullable;
 
 /** Real nodes with the default settings on a {@link TestClock}, used through HTTP. */
 public final class ClockedCluster implements AutoCloseable {
-  private static final Duration LIMIT = Duration.ofSeconds(Long.getLong("tests.await", 90));
-  private static final HttpClient HTTP =
-      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
   private static final int TIME_STEPS = 4;
 
   private final Path folder;
@@ -84,18 +78,6 @@ public final class ClockedCluster implements AutoCloseable {
   /** What an operator deploys: the resolver for offers, and custom types. */
   public record Deployment(Resolver offers, UnaryOperator<NodeBuilder> types) {
     public static final Deployment BUILT_IN = new Deployment(Resolver.FIELD_MERGE, node -> node);
-  }
-
-  /** An HTTP response and its context token. */
-  public record Response(int status, JsonNode body, String context) {
-    private static Response of(int status, byte[] body, String context) {
-      return new Response(status, body.length == 0 ? Json.object() : Json.read(body), context);
-    }
-
-    public Response expect(int expected) {
-      assertThat(status).as("%s", body).isEqualTo(expected);
-      return this;
-    }
   }
 
   /** Reserves ports for {@code size} nodes; {@code databases} creates an empty database. */
@@ -128,14 +110,6 @@ public final class ClockedCluster implements AutoCloseable {
   /** Makes each node a region; call it before the first start. */
   void useRegions() {
     regions = Optional.of(new SecondWorkers());
-  }
-
-  public static ConditionFactory await(String what) {
-    return Awaitility.await(what)
-        .atMost(LIMIT)
-        .pollInSameThread()
-        .pollDelay(Duration.ZERO)
-        .pollInterval(Duration.ofMillis(25));
   }
 
   public static ObjectNode json(String template, Object... values) {
@@ -468,37 +442,6 @@ public final class ClockedCluster implements AutoCloseable {
 
   private static HttpRequest.Builder withContext(HttpRequest.Builder request, String context) {
     return context.isEmpty() ? request : request.header("Converge-Context", context);
-  }
-
-  private static Response send(HttpRequest.Builder builder) {
-    HttpRequest request = builder.timeout(LIMIT).build();
-    try {
-      if (request.method().equals("GET")) {
-        return getOnThisThread(request);
-      }
-      HttpResponse<byte[]> response = HTTP.send(request, BodyHandlers.ofByteArray());
-      String context = response.headers().firstValue("Converge-Context").orElse("");
-      return Response.of(response.statusCode(), response.body(), context);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new IllegalStateException(e);
-    }
-  }
-
-  /** Tests make thousands of reads, and {@link HttpClient} passes each through several threads. */
-  private static Response getOnThisThread(HttpRequest request) throws IOException {
-    HttpURLConnection http =
-        (HttpURLConnection) request.uri().toURL().openConnection(Proxy.NO_PROXY);
-    http.setReadTimeout((int) LIMIT.toMillis());
-    http.setRequestProperty("Accept", "*/*");
-    request.headers().map().forEach((name, all) -> http.setRequestProperty(name, all.get(0)));
-    int status = http.getResponseCode();
-    String context = Objects.requireNonNullElse(http.getHeaderField("Converge-Context"), "");
-    try (InputStream body = status < 400 ? http.getInputStream() : http.getErrorStream()) {
-      return Response.of(status, body == null ? new byte[0] : body.readAllBytes(), context);
-    }
   }
 
   /** Adds a token to what {@link #read} and {@link #replicate} wait for. */

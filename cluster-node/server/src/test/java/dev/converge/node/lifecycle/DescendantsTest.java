@@ -1,8 +1,8 @@
 package dev.converge.node.lifecycle;
 
-import static dev.converge.node.lifecycle.ClockedCluster.await;
 import static dev.converge.node.lifecycle.ClockedCluster.json;
 import static dev.converge.node.lifecycle.ClockedCluster.path;
+import static dev.converge.node.testing.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -11,7 +11,7 @@ import com.typesafe.config.ConfigFactory;
 import dev.converge.client.ConvergeClient;
 import dev.converge.client.EntityClient;
 import dev.converge.node.lifecycle.ClockedCluster.Deployment;
-import dev.converge.node.lifecycle.ClockedCluster.Response;
+import dev.converge.node.testing.Requests.Response;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;

@@ -1,12 +1,12 @@
 package dev.converge.node.lifecycle;
 
-import static dev.converge.node.lifecycle.ClockedCluster.await;
+import static dev.converge.node.testing.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.typesafe.config.ConfigFactory;
 import dev.converge.node.NodeBuilder;
-import dev.converge.node.lifecycle.ClockedCluster.Response;
+import dev.converge.node.testing.Requests.Response;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -21,7 +21,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 class LifecycleTest {
   private static final long FIRST = Long.getLong("converge.seed", 1);
   private static final long SEEDS_IN_CI =
-      Integer.getInteger("converge.partitions.count", 1) > 1 ? 1 : 3;
+      Integer.getInteger("converge.partitions.count", 1) > 1 || Boolean.getBoolean("tests.quick")
+          ? 1
+          : 3;
   private static final long SEEDS =
       Long.getLong("converge.seeds", Boolean.getBoolean("tests.full") ? 20 : SEEDS_IN_CI);
 

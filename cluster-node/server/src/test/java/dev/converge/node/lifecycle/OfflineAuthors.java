@@ -1,6 +1,6 @@
 package dev.converge.node.lifecycle;
 
-import static dev.converge.node.lifecycle.ClockedCluster.await;
+import static dev.converge.node.testing.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -8,7 +8,7 @@ import dev.converge.edge.client.EdgeClient;
 import dev.converge.edge.client.EdgeEntity;
 import dev.converge.edge.client.QueuedWrite;
 import dev.converge.edge.client.core.Status;
-import dev.converge.node.lifecycle.ClockedCluster.Response;
+import dev.converge.node.testing.Requests.Response;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;

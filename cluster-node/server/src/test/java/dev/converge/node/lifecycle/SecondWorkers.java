@@ -7,6 +7,7 @@ import dev.converge.node.NodeBuilder;
 import dev.converge.node.cli.local.FreePorts;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.Endpoint;
+import dev.converge.node.testing.Waits;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -60,7 +61,7 @@ final class SecondWorkers {
     ConvergeNode worker =
         builder.apply(config).settings(name.withFallback(settings(first))).start();
     running.put(region, worker);
-    ClockedCluster.await(worker.name() + " has its share")
+    Waits.await(worker.name() + " has its share")
         .until(
             () ->
                 worker.hostedPartitions().size() == PARTITIONS / 2

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.converge.node.testing.Requests;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -79,7 +80,7 @@ final class Site {
       process.destroyForcibly();
     }
     for (String entity : ENTITIES) {
-      ClockedCluster.Response response = cluster.read(node, entity).expect(200);
+      Requests.Response response = cluster.read(node, entity).expect(200);
       cluster.acknowledge(response.context());
       states.put(entity, response.body().path("state"));
     }

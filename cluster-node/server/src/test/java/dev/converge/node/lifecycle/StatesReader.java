@@ -1,10 +1,10 @@
 package dev.converge.node.lifecycle;
 
-import static dev.converge.node.lifecycle.ClockedCluster.await;
+import static dev.converge.node.testing.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.converge.node.lifecycle.ClockedCluster.Response;
+import dev.converge.node.testing.Requests.Response;
 import java.util.HashMap;
 import java.util.Map;
 

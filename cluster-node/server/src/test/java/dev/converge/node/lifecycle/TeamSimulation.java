@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.node.lifecycle.ClockedCluster.Deployment;
 import dev.converge.node.lifecycle.TeamBatch.Kind;
+import dev.converge.node.testing.Waits;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -131,7 +132,7 @@ final class TeamSimulation implements AutoCloseable {
     log.add("the offline horizon passes");
     cluster.pass(Duration.ofDays(31));
     for (int node : cluster.running()) {
-      ClockedCluster.await("the cascade at " + cluster.name(node))
+      Waits.await("the cascade at " + cluster.name(node))
           .untilAsserted(() -> assertThat(TeamRules.contents(cluster, node)).isEqualTo(expected));
     }
     patch(0, "job/p/0", assignment());
@@ -265,7 +266,7 @@ final class TeamSimulation implements AutoCloseable {
       body.withArray("commands").add(json(part, "task", moved, "job", project));
     }
     int status =
-        ClockedCluster.await("a batch at " + cluster.name(node))
+        Waits.await("a batch at " + cluster.name(node))
             .until(() -> cluster.postAs(user, node, "/v1/batch", body).status(), it -> it != 503);
     log.add(user + " at " + cluster.name(node) + ": " + body + " gets " + status);
     assertThat(status).isIn(200, 403);
@@ -319,7 +320,7 @@ final class TeamSimulation implements AutoCloseable {
       all = TeamRules.contents(cluster, 0);
       device.setOnline(true);
     }
-    ClockedCluster.await("the verdicts of " + batch).untilAsserted(device::assertSynced);
+    Waits.await("the verdicts of " + batch).untilAsserted(device::assertSynced);
     assertThat(batch.refusals()).as("%s", batch).isEqualTo(batch.expectedRefusals(RULES, all));
   }
 
@@ -373,13 +374,13 @@ final class TeamSimulation implements AutoCloseable {
     List<UserDevice> online = devices.stream().filter(UserDevice::isOnline).toList();
     // Every queue is sent first, since it can change what the other users may read.
     for (UserDevice device : online) {
-      ClockedCluster.await("the queue of " + device.user()).untilAsserted(device::assertSynced);
+      Waits.await("the queue of " + device.user()).untilAsserted(device::assertSynced);
     }
     List<UserDevice> members = online.stream().filter(it -> !it.user().equals(STRANGER)).toList();
     any(members).ifPresent(this::predictBatch);
     List<TeamBatch> sent = batches.stream().filter(it -> it.device().isOnline()).toList();
     // The writes of devices may still be replicating, so the oracle is evaluated in each attempt.
-    ClockedCluster.await("devices and streams have what their users may read")
+    Waits.await("devices and streams have what their users may read")
         .pollInterval(Duration.ofMillis(100))
         .untilAsserted(
             () -> {

@@ -1,9 +1,9 @@
 package dev.converge.node.lifecycle;
 
-import static dev.converge.node.lifecycle.ClockedCluster.await;
 import static dev.converge.node.lifecycle.Depot.ORDER;
 import static dev.converge.node.lifecycle.Depot.PERIOD;
 import static dev.converge.node.lifecycle.Depot.STOCK;
+import static dev.converge.node.testing.Waits.await;
 
 import com.typesafe.config.ConfigFactory;
 import dev.converge.engine.fold.Folded;

@@ -1,6 +1,6 @@
 package dev.converge.node.lifecycle;
 
-import static dev.converge.node.lifecycle.ClockedCluster.await;
+import static dev.converge.node.testing.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;

@@ -1,5 +1,6 @@
 package dev.converge.node.region;
 
+import static dev.converge.node.testing.Waits.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -34,11 +35,11 @@ import java.util.stream.IntStream;
 
 /**
  * A region of up to four workers in this JVM, numbered from 1. They gossip and poll more often than
- * by default. Leases and failure detection keep their times, which a stalled JVM must not exceed.
+ * by default. They stall together and never crash, so their failure detection tolerates long
+ * pauses. Leases keep their time.
  */
 public final class TestRegion implements AutoCloseable {
   private static final int MOST = 4;
-  private static final Duration LIMIT = Duration.ofSeconds(60);
 
   private final Path directory;
   private final String name;
@@ -61,7 +62,7 @@ public final class TestRegion implements AutoCloseable {
     return this;
   }
 
-  /** Keeps the default intervals too. */
+  /** Keeps the default intervals. */
   public TestRegion inRealTime() {
     return settings("converge-test.interval-factor = 1");
   }
@@ -139,6 +140,7 @@ public final class TestRegion implements AutoCloseable {
           region { name = %s, databases = [%s], shared-dir = %s }
         }
         converge-test.interval-factor = 4
+        pekko.cluster.failure-detector.acceptable-heartbeat-pause = 30s
         """
             .formatted(
                 name,
