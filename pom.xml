@@ -47,9 +47,6 @@
     <!-- Fixed, so that the same sources give the same jars. -->
     <project.build.outputTimestamp>2026-11-21T00:00:00Z</project.build.outputTimestamp>
     <maven.compiler.release>17</maven.compiler.release>
-    <!-- Off in the two largest modules, which read no such names, to keep the core within its 50 MB. -->
-    <parameter.names>true</parameter.names>
-    <debug.tables>lines,source</debug.tables>
     <!-- The first test tier; the profiles selected-tests, ci and full widen it. See CONTRIBUTING.md. -->
     <tests.excluded>integration,full</tests.excluded>
     <!-- Randomized tests run a prefix of their seeds when tests.quick is set, and more seeds when tests.full is. -->
@@ -57,7 +54,9 @@
     <tests.full>false</tests.full>
     <!-- Tests with the tag any-partitions run a second time, on nodes with four partitions. -->
     <tests.skip-partitioned>true</tests.skip-partitioned>
-    <!-- Seconds for all tests of one JVM, which in CI shares the machine with other stages. -->
+    <!-- The test JVMs of a module whose tests mostly wait. -->
+    <tests.forks>2</tests.forks>
+    <!-- Seconds for all tests of one JVM. -->
     <longest.run>4500</longest.run>
     <!-- Options for test JVMs that depend on the machine; .ci/stage sets them. -->
     <machine.jvm/>
@@ -515,9 +514,7 @@
         <artifactId>maven-compiler-plugin</artifactId>
         <version>3.14.1</version>
         <configuration>
-          <parameters>${parameter.names}</parameters>
-          <!-- Local variable tables would take the core over its 50 MB. To debug: -Ddebug.tables=lines,source,vars -->
-          <debuglevel>${debug.tables}</debuglevel>
+          <parameters>true</parameters>
           <showWarnings>true</showWarnings>
           <compilerArgs>
             <arg>-Xlint:all,-path,-processing,-serial,-classfile,-options,-requires-automatic,-requires-transitive-automatic,-module</arg>

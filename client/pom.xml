@@ -27,7 +27,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <!-- Its tests wait for time-outs and retries. -->
-          <forkCount>2</forkCount>
+          <forkCount>${tests.forks}</forkCount>
         </configuration>
       </plugin>
     </plugins>

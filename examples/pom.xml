@@ -86,7 +86,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <!-- The examples mostly wait for their nodes, so run the tests in two JVMs. -->
-          <forkCount>2</forkCount>
+          <forkCount>${tests.forks}</forkCount>
           <argLine>${waiting.jvm}</argLine>
           <environmentVariables>
             <!-- These nodes run for only seconds, too briefly to benefit from the C2 compiler. -->

@@ -11,9 +11,6 @@
   <artifactId>converge-node-core</artifactId>
   <name>Converge: node-core</name>
   <description>An embeddable Converge node: CRDT store, replicated entities and HTTP API, without a logging back end.</description>
-  <properties>
-    <parameter.names>false</parameter.names>
-  </properties>
   <dependencies>
     <dependency>
       <groupId>dev.converge</groupId>
@@ -306,7 +303,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <!-- Many of its tests wait for nodes and processes: two JVMs use that time. -->
-          <forkCount>2</forkCount>
+          <forkCount>${tests.forks}</forkCount>
           <argLine>${waiting.jvm}</argLine>
         </configuration>
       </plugin>

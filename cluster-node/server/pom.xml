@@ -293,7 +293,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <!-- Many of its tests wait for nodes and processes: two JVMs use that time. -->
-          <forkCount>2</forkCount>
+          <forkCount>${tests.forks}</forkCount>
           <argLine>${waiting.jvm}</argLine>
         </configuration>
         <executions>

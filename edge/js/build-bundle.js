@@ -19,7 +19,7 @@ const ENTRY = 'index.js';
 /** Lists all modules for service workers. It is a classic script, so that `importScripts` can load it. */
 const LIST = 'modules.js';
 /** The most bytes, compressed, that an application without optional features loads. */
-const BUDGET = 35_000;
+const BUDGET = JSON.parse(readFileSync(new URL('budget.json', import.meta.url), 'utf8')).entryBytes;
 const PART = /(?:\{([^{}]*)\}from)?"part:([^"]+)"/g;
 
 /** Builds one module. `external` returns the path to import at run time, or nothing to include the import. */

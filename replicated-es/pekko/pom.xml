@@ -11,7 +11,6 @@
   <name>Converge: pekko</name>
   <description>Runs replicated entities as actors on Pekko Persistence.</description>
   <properties>
-    <parameter.names>false</parameter.names>
     <!-- Pekko's test kit for journals is a ScalaTest suite; it is run as it is, and nothing else is written so. -->
     <banned.exception>org.scalatest:*:*:*:test</banned.exception>
   </properties>
@@ -158,7 +157,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <!-- Many of its tests wait for processes, databases and disks: two JVMs use that time. -->
-          <forkCount>2</forkCount>
+          <forkCount>${tests.forks}</forkCount>
           <argLine>${waiting.jvm}</argLine>
         </configuration>
       </plugin>

@@ -1,11 +1,12 @@
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
+import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { newProfile, openClient } from './fixture.js';
 import { atNode, eventually, NODE } from './node.js';
 import { startProxy } from './proxy.js';
 
-test('the client comes from the node in at most 35 KB', async (t) => {
+test('the client comes from the node within its budget', async (t) => {
   const { page } = await openClient(await newProfile(), NODE);
   const sizes = await page.evaluate(() =>
     performance
@@ -15,7 +16,8 @@ test('the client comes from the node in at most 35 KB', async (t) => {
   );
   const bytes = sizes.reduce((sum, size) => sum + size);
   t.diagnostic(`${sizes.length} modules, ${bytes} bytes`);
-  assert.ok(sizes.every(Boolean) && bytes <= 35_000, `${bytes} bytes`);
+  const { entryBytes } = JSON.parse(readFileSync(new URL('../budget.json', import.meta.url), 'utf8'));
+  assert.ok(sizes.every(Boolean) && bytes <= entryBytes, `${bytes} bytes`);
 });
 
 test('three tabs share one connection, and another leads when the leader is killed', async () => {

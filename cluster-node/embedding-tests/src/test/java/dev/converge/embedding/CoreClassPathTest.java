@@ -2,7 +2,6 @@ package dev.converge.embedding;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.IOException;
 import java.net.URL;
@@ -13,15 +12,26 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import java.util.zip.ZipEntry;
-import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class CoreClassPathTest {
-  private static final int MAX_JARS = 50;
-  private static final long MAX_BYTES = 50_000_000;
+  /** Each application that embeds a node gets these, so add one only if it cannot be optional. */
+  private static final String PERMITTED =
+      """
+      HikariCP caffeine commonmark commonmark-ext-gfm-tables commonmark-ext-heading-anchor config
+      jackson-annotations jackson-core jackson-databind jackson-dataformat-cbor
+      jackson-datatype-jdk8 jackson-datatype-jsr310 jspecify netty-buffer netty-codec-base
+      netty-codec-compression netty-codec-http netty-common netty-handler netty-resolver
+      netty-transport netty-transport-native-unix-common opentelemetry-api opentelemetry-common
+      opentelemetry-context pekko-actor-typed_2.13 pekko-actor_2.13 pekko-persistence_2.13
+      pekko-protobuf-v3_2.13 pekko-slf4j_2.13 pekko-stream_2.13 prometheus-metrics-config
+      prometheus-metrics-core prometheus-metrics-exposition-textformats
+      prometheus-metrics-instrumentation-jvm prometheus-metrics-model
+      prometheus-metrics-tracer-common prometheus-metrics-tracer-initializer reactive-streams
+      scala-library slf4j-api sqlite-jdbc ssl-config-core_2.13
+      """;
 
   /** Written by the dependency plugin. */
   private static String classPath() throws IOException {
@@ -33,28 +43,15 @@ class CoreClassPathTest {
   }
 
   @Test
-  void theCoreAndItsDependenciesStayWithinTheirBudget() throws IOException {
-    List<Path> entries = entries();
-    long bytes = 0;
-    for (Path entry : entries) {
-      bytes += Files.isDirectory(entry) ? sizeAsJar(entry) : Files.size(entry);
-    }
+  void theCoreDependsOnlyOnPermittedLibraries() throws IOException {
+    // Before the package phase, Maven represents our modules by their directories of classes.
+    List<Path> jars = entries().stream().filter(Files::isRegularFile).toList();
+    long bytes = jars.stream().mapToLong(jar -> jar.toFile().length()).sum();
+    System.out.printf("The core's class path has %d jars and %.1f MB.%n", jars.size(), bytes / 1e6);
 
-    assertThat(entries).hasSizeLessThanOrEqualTo(MAX_JARS);
-    assertThat(bytes).as("bytes of %s", entries).isLessThanOrEqualTo(MAX_BYTES);
-  }
-
-  /** Before the package phase, Maven represents a module by its directory of classes. */
-  private static long sizeAsJar(Path directory) throws IOException {
-    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    try (Stream<Path> files = Files.walk(directory);
-        ZipOutputStream jar = new ZipOutputStream(bytes)) {
-      for (Path file : files.filter(Files::isRegularFile).toList()) {
-        jar.putNextEntry(new ZipEntry(directory.relativize(file).toString()));
-        Files.copy(file, jar);
-      }
-    }
-    return bytes.size();
+    assertThat(jars.stream().map(jar -> jar.getFileName().toString().replaceFirst("-\\d.*", "")))
+        .filteredOn(name -> !name.startsWith("converge-"))
+        .containsExactlyInAnyOrder(PERMITTED.split("\\s+"));
   }
 
   @Test

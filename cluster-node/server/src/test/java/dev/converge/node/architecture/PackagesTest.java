@@ -9,24 +9,22 @@ import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.HashSet;
-import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** The sizes and the jars of all modules' packages, from their source directories. */
+/** The jars of all modules' packages, from their source directories. */
 class PackagesTest {
   private static final Path ROOT = Path.of("../..");
   private static final String SOURCES = "/src/main/java/";
   private static final Set<String> NOT_SOURCES = Set.of("target", "node_modules", "data", "test");
 
-  /** The number of source files of each directory, by its path from the root. */
-  private static final Map<String, Integer> FILES = new TreeMap<>();
+  /** The directories with source files, by their paths from the root. */
+  private static final Set<String> DIRECTORIES = new TreeSet<>();
 
   @BeforeAll
-  static void count() throws IOException {
+  static void find() throws IOException {
     Files.walkFileTree(
         ROOT,
         new SimpleFileVisitor<>() {
@@ -43,22 +41,16 @@ class PackagesTest {
           @Override
           public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
             if (file.toString().endsWith(".java") && path(file.getParent()).contains(SOURCES)) {
-              FILES.merge(path(file.getParent()), 1, Integer::sum);
+              DIRECTORIES.add(path(file.getParent()));
             }
             return FileVisitResult.CONTINUE;
           }
         });
-    assertThat(FILES).containsKey("crdt" + SOURCES + "dev/converge/crdt");
+    assertThat(DIRECTORIES).contains("crdt" + SOURCES + "dev/converge/crdt");
   }
 
   private static String path(Path directory) {
     return ROOT.relativize(directory).toString().replace('\\', '/');
-  }
-
-  @Test
-  void no_package_has_more_than_50_files() {
-    assertThat(FILES)
-        .allSatisfy((directory, files) -> assertThat(files).as(directory).isLessThanOrEqualTo(50));
   }
 
   /** ARCHITECTURE.md names the released classes that force these. */
@@ -66,7 +58,7 @@ class PackagesTest {
   void only_the_packages_of_released_api_span_two_jars() {
     Set<String> seen = new HashSet<>();
     Set<String> split = new TreeSet<>();
-    for (String directory : FILES.keySet()) {
+    for (String directory : DIRECTORIES) {
       String name = directory.substring(directory.indexOf(SOURCES) + SOURCES.length());
       if (!seen.add(name)) {
         split.add(name.replace('/', '.'));

@@ -4,6 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.edge.protocol.Compression;
+import dev.converge.node.json.Json;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
 class ClientBundleTest {
@@ -22,9 +26,10 @@ class ClientBundleTest {
   }
 
   @Test
-  void theEntryIsAtMost35KilobytesCompressed() {
+  void theEntryIsWithinItsBudgetWhenCompressed() throws IOException {
+    byte[] budget = Files.readAllBytes(Path.of("../../edge/js/budget.json"));
     assertThat(Compression.pack(served("index.js").getBytes(UTF_8)).length)
-        .isLessThanOrEqualTo(35_000);
+        .isLessThanOrEqualTo(Json.read(budget).required("entryBytes").asInt());
   }
 
   @Test
