@@ -1,0 +1,67 @@
+// Assigns the test classes that `mvn verify` leaves out, or runs only in part, to the gate and the shards.
+// A pattern matches the end of MODULE/PACKAGE/CLASS, such as cluster-node/server/node/cli/DeployTest; * matches anything.
+// The pattern @region matches the classes that use a TestRegion.
+
+/** The gate's integration tests: the stored data of each release, and a few end-to-end tests from each shard's area. */
+export const GATE = `
+  ReleasedDataTest ReleasedProgramTest SecondReleaseTest ThirdReleaseTest FourthReleaseTest
+  LifecycleTest TeamSimulationTest DeviceWritesTest NemesisTest JournalKillTest JavaScriptUnitTest
+  StrangerOverHttpTest RegionOverHttpTest StoreOnPostgresqlTest TimersTest CoreClassPathTest`;
+
+/** These start several processes or depend on leases, so no other test JVM runs beside them. */
+export const ALONE = 'multinode-tests/* *ProcessTest @region';
+
+/**
+ * The first matching shard gets a class. The further shard `partitions` repeats all that are tagged `any-partitions`.
+ * @type {Record<string, string>}
+ */
+export const SHARDS = {
+  releases: 'multinode/release/*',
+  postgres: 'multinode/postgres/* DatabaseFailoverTest *OnPostgresqlTest',
+  regions: '@region RegionNemesisTest LocalRegionsProcessTest node/region/* cluster-node/sharding/*',
+  faults: 'multinode-tests/* node/disk/*',
+  cores: 'crdt/* replicated-es/* node/store/* LifecycleTest',
+  devices: `edge/* node/device/* node/sync/* node/files/* cluster-node/access/* Sync* *Device* *UnderRulesTest
+    BrowserClientTest NativeClientTest SiteHubTest TwoPhonesTest LongAbsenceTest`,
+  packages: 'examples/* node/cli/* Console*',
+  services: 'cluster-node/*',
+};
+
+/**
+ * @typedef {object} Soak
+ * @property {string} tests the patterns; the first matching entry gets a class, unless the entry has `method` or `repeats`
+ * @property {number} [pieces] the number of shards with these options, which differ in their seeds
+ * @property {string} [options] for Maven; SEED stands for the shard's random seed
+ * @property {string} [method] the only method to run
+ * @property {boolean} [repeats] whether the entry is for classes without a long form
+ */
+
+const RANDOM = '-Dconverge.seed=SEED';
+const FAILOVERS = { tests: 'FailoverNemesisTest', pieces: 2, options: `${RANDOM} -Dconverge.failovers=900` };
+
+/**
+ * The long forms of -Pfull. The simulations get no seed, because they would then run only that one.
+ * @type {Record<string, Soak>}
+ */
+export const SOAKS = {
+  nemesis: { tests: 'NemesisTest', pieces: 3, options: `${RANDOM} -Dconverge.seeds=2` },
+  'region-nemesis': { tests: 'RegionNemesisTest', options: RANDOM },
+  'failover-one-region': { ...FAILOVERS, method: 'oneRegion*' },
+  'failover-two-regions': { ...FAILOVERS, method: 'twoRegions*' },
+  kills: { tests: 'suite/Kill*', pieces: 4, options: `${RANDOM} -Dconverge.kills=25` },
+  bank: { tests: 'BankTest ClientUnderFaultsTest', options: RANDOM },
+  harness: { tests: 'multinode/harness/* multinode/planted/*' },
+  processes: { tests: 'multinode-tests/*', options: RANDOM },
+  lifecycle: { tests: 'LifecycleTest TeamSimulationTest', pieces: 4, options: `${RANDOM} -Dconverge.seeds=5` },
+  simulations: {
+    tests:
+      'crdt/* replicated-es/engine/* replicated-es/entity/* cluster-node/core/* *HistoriesTest TimersAndReactionsTest',
+  },
+  disks: { tests: 'node/disk/* pekko/journal/* node/backup/* KilledDeviceTest', options: RANDOM },
+  regions: { tests: '@region LocalRegionsProcessTest', options: RANDOM },
+  javascript: { tests: 'BrowserClientTest NativeClientTest SiteHubTest TillsTest', options: RANDOM },
+  devices: { tests: '*Device* Sync* TelemetryOverHttpTest', options: RANDOM },
+  services: { tests: 'cluster-node/*', options: RANDOM },
+  // Some races show only when threads are descheduled at arbitrary points.
+  overload: { tests: 'node/device/* Sync* edge/client/* OrderNumbersTest', repeats: true, options: '-Dtests.forks=6' },
+};
