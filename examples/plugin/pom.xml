@@ -15,7 +15,7 @@
     <dependency>
       <groupId>dev.converge</groupId>
       <artifactId>converge-cluster-node</artifactId>
-      <version>0.4.0-SNAPSHOT</version>
+      <version>0.5.0-SNAPSHOT</version>
       <scope>provided</scope>
     </dependency>
     <dependency>

@@ -14,7 +14,7 @@
       <dependency>
         <groupId>dev.converge</groupId>
         <artifactId>converge-bom</artifactId>
-        <version>0.4.0-SNAPSHOT</version>
+        <version>0.5.0-SNAPSHOT</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
