@@ -314,6 +314,14 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
         }
         break; // the work before it is committed first
       }
+      // A handler that can reply by itself must see only committed events, and follow the earlier
+      // replies. Nor may a later command spoil its batch, because it would then reply again.
+      boolean runsAlone =
+          size > 1 && work instanceof EntityMsg.Run run && ReplyChannels.mayBeIn(run.command());
+      if (runsAlone && i > 0) {
+        state.backlog = new ArrayList<>(batch.subList(i, batch.size()));
+        break;
+      }
       if (minting == null && (work instanceof EntityMsg.Write || work instanceof EntityMsg.Erase)) {
         minting = host.clock().writing();
       }
@@ -324,7 +332,7 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
       }
       if (wanted) {
         state.backlog = new ArrayList<>(batch.subList(i, batch.size()));
-      } else if (commit.isFull()) {
+      } else if (runsAlone || commit.isFull()) {
         state.backlog = new ArrayList<>(batch.subList(i + 1, batch.size()));
         break;
       }
