@@ -552,6 +552,11 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
       if (!rows.isEmpty()) {
         present.memory().deferDropped(taken.firstDropped(), taken.lastDropped());
         present.take(rows);
+        // Before any response, so that its caller finds the entity in the node's status.
+        state.parked = present.memory().parked().count();
+        if (state.unsettled == null) {
+          state.unsettled = present.unsettled();
+        }
       }
       return true;
     } catch (UnreadableException e) {

@@ -645,7 +645,7 @@ public final class EntityRuntime implements EntityHost {
     Map<String, List<String>> late = new TreeMap<>();
     List<EntityHandle> slots = new ArrayList<>(directory.slots.values());
     for (EntityHandle handle : slots) {
-      notSettled += handle.status.unsettled() != null ? 1 : 0;
+      notSettled += handle.inbox.hasRows() || handle.status.unsettled() != null ? 1 : 0;
       if (handle.status.parked() > 0) {
         parked.put(Keys.shown(handle.key), handle.status.parked());
       }
