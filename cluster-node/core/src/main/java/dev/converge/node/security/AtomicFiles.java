@@ -1,5 +1,7 @@
 package dev.converge.node.security;
 
+import dev.converge.edge.platform.DurableFiles;
+import java.io.FileOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -8,7 +10,10 @@ import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
 
-/** Replaces files atomically, so that a node reads either the old or the new content. */
+/**
+ * Replaces files atomically, so that a node reads either the old or the new content. A write that
+ * has returned survives a power failure.
+ */
 public final class AtomicFiles {
   private AtomicFiles() {}
 
@@ -18,18 +23,40 @@ public final class AtomicFiles {
    * @param isSecret whether a new one is for its owner alone
    */
   public static void write(Path file, byte[] content, boolean isSecret) throws IOException {
+    replace(file, content, isSecret, Files.exists(file));
+  }
+
+  /** Works like {@link #write}, but as if the file were new, so its owner does not matter. */
+  public static void writeAsNew(Path file, byte[] content, boolean isSecret) throws IOException {
+    replace(file, content, isSecret, false);
+  }
+
+  private static void replace(Path file, byte[] content, boolean isSecret, boolean keepsReaders)
+      throws IOException {
     Path part = file.resolveSibling(file.getFileName() + ".part");
     Files.deleteIfExists(part);
     boolean isPosix = file.getFileSystem().supportedFileAttributeViews().contains("posix");
-    if (isPosix && (isSecret || Files.exists(file))) {
+    if (isPosix && (isSecret || keepsReaders)) {
       Files.createFile(
           part, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+    } else {
+      Files.createFile(part);
     }
-    Files.write(part, content);
-    if (isPosix && Files.exists(file)) {
-      keepReaders(file, part);
+    try {
+      // Not a channel, which an interrupt would close.
+      try (FileOutputStream out = new FileOutputStream(part.toFile())) {
+        out.write(content);
+        if (isPosix && keepsReaders) {
+          keepReaders(file, part);
+        }
+        out.getFD().sync();
+      }
+      Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
+    } catch (IOException e) {
+      Files.deleteIfExists(part);
+      throw e;
     }
-    Files.move(part, file, StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.ATOMIC_MOVE);
+    DurableFiles.syncName(file);
   }
 
   /**

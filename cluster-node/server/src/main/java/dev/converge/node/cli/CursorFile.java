@@ -2,12 +2,11 @@ package dev.converge.node.cli;
 
 import dev.converge.node.cli.common.CommandFailedException;
 import dev.converge.node.cli.common.TerminalText;
+import dev.converge.node.security.AtomicFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.Objects;
 import java.util.Optional;
 
@@ -31,7 +30,8 @@ final class CursorFile {
       if (exists && (!Files.isRegularFile(file) || Files.size(file) > MAX_BYTES)) {
         throw notACursor(named);
       }
-      Files.delete(temporary(file));
+      Files.delete(
+          Files.createTempFile(Objects.requireNonNull(file.getParent()), ".cursor", ".tmp"));
       return new CursorFile(file);
     } catch (IOException e) {
       throw failure(named, "needs a directory that exists and is writable: " + e);
@@ -55,20 +55,10 @@ final class CursorFile {
   /** Replaces the cursor atomically. After a crash, an empty file would restart the feed. */
   void save(String cursor) throws CommandFailedException {
     try {
-      Path next = temporary(file);
-      try {
-        Files.writeString(next, cursor + "\n", StandardOpenOption.WRITE, StandardOpenOption.SYNC);
-        Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
-      } finally {
-        Files.deleteIfExists(next);
-      }
+      AtomicFiles.writeAsNew(file, (cursor + "\n").getBytes(StandardCharsets.UTF_8), true);
     } catch (IOException e) {
       throw failure(file, "cannot be written, so the last entries will be repeated: " + e);
     }
-  }
-
-  private static Path temporary(Path file) throws IOException {
-    return Files.createTempFile(Objects.requireNonNull(file.getParent()), ".cursor", ".tmp");
   }
 
   private static CommandFailedException notACursor(Path file) {

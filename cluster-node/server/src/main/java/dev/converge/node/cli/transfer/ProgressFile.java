@@ -4,19 +4,16 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Json;
+import dev.converge.node.security.AtomicFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The file that records how far an import has come. It is replaced atomically after each batch, but
- * not flushed: an older copy only makes the import repeat commands, which their keys deduplicate.
- */
+/** The file that records how far an import has come. It is replaced atomically after each batch. */
 record ProgressFile(Path path) {
   static final int VERSION = 1;
 
@@ -84,10 +81,8 @@ record ProgressFile(Path path) {
     if (progress.counts().total() > 0) {
       json.set("rows", progress.counts().json());
     }
-    Path part = Path.of(path + ".part");
     try {
-      Files.write(part, Json.write(json));
-      Files.move(part, path, StandardCopyOption.ATOMIC_MOVE);
+      AtomicFiles.writeAsNew(path, Json.write(json), false);
     } catch (IOException e) {
       throw new TransferException(
           "Cannot write " + path + " (" + e + "). Name a writable file with --progress.", e);

@@ -39,7 +39,10 @@ record RejectsFile(Path path, RowSource source) {
     }
   }
 
-  /** Appends rows, and returns the new length of the file. */
+  /**
+   * Appends rows durably, since the progress file will count them, and returns the new length of
+   * the file.
+   */
   long append(String rows) {
     try {
       boolean isNew = !Files.exists(path) || Files.size(path) == 0;
@@ -47,7 +50,8 @@ record RejectsFile(Path path, RowSource source) {
           path,
           (isNew ? source.rejectsHeader() + rows : rows).getBytes(UTF_8),
           StandardOpenOption.CREATE,
-          StandardOpenOption.APPEND);
+          StandardOpenOption.APPEND,
+          StandardOpenOption.SYNC);
       return Files.size(path);
     } catch (IOException e) {
       throw new TransferException(

@@ -21,6 +21,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.ClosedByInterruptException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -128,6 +129,8 @@ public final class JournalArchive implements AutoCloseable {
       if (!Files.exists(path)) {
         open = FileChannel.open(path, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
         file = open;
+        flushDirectoryOf(folder);
+        flushDirectoryOf(path);
         return open;
       }
     }
@@ -242,8 +245,20 @@ public final class JournalArchive implements AutoCloseable {
         channel.force(true);
       }
       Files.move(anew, old, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+      flushDirectoryOf(old);
     } catch (IOException e) {
       throw new UncheckedIOException("cannot erase from " + old, e);
+    }
+  }
+
+  /** Makes the name of a file or directory durable. */
+  private static void flushDirectoryOf(Path entry) throws ClosedByInterruptException {
+    try (FileChannel directory = FileChannel.open(entry.toAbsolutePath().resolveSibling(""))) {
+      directory.force(true);
+    } catch (ClosedByInterruptException e) {
+      throw e;
+    } catch (IOException e) {
+      // Windows and some file systems cannot flush directories.
     }
   }
 

@@ -21,7 +21,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import jdk.jfr.Recording;
+import jdk.jfr.consumer.RecordingFile;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 class JournalArchiveTest {
@@ -180,5 +184,24 @@ class JournalArchiveTest {
     rotten[whole.length / 2] ^= 1;
     Files.write(file, rotten);
     assertThat(read(file, false)).hasSizeBetween(5, 15);
+  }
+
+  @Test
+  @DisabledOnOs(OS.WINDOWS)
+  void the_directory_is_flushed_for_a_new_file_and_after_an_erasure() throws IOException {
+    Path flushes = folder.resolve("flushes.jfr");
+    try (Recording recording = new Recording();
+        JournalArchive archive = open(1_000_000)) {
+      recording.enable("jdk.FileForce").withoutThreshold();
+      recording.start();
+      archive.append(List.of(row(TWO, 1, "a")));
+      archive.erase(Set.of("a"));
+      recording.dump(flushes);
+    }
+
+    String file = JournalArchive.files(folder).get(0).toString();
+    assertThat(RecordingFile.readAllEvents(flushes))
+        .map(flush -> flush.getString("path"))
+        .containsSubsequence(folder.toString(), file, file + ".new", folder.toString());
   }
 }
