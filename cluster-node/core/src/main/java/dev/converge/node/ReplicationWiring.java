@@ -13,6 +13,7 @@ import dev.converge.pekko.Partitions;
 import dev.converge.pekko.connection.ConnectionSettings;
 import dev.converge.pekko.connection.PeerConnections;
 import dev.converge.pekko.connection.Secret;
+import dev.converge.pekko.entity.command.WaitingLimit;
 import dev.converge.pekko.threads.ThreadScheduler;
 import java.time.Duration;
 import java.util.List;
@@ -99,6 +100,7 @@ record ReplicationWiring(
               partitions,
               types,
               setup.config().entities().askTimeout(),
+              WaitingLimit.of(setup.raw()),
               setup.wallMillis(),
               storage.executor()));
     } catch (IllegalArgumentException e) {

@@ -166,18 +166,18 @@ class EntityActorsTest {
     TestProbe<StatusReply<Long>> probe = cluster.kit.createTestProbe();
     ReplicatedEntityRef<Command> meter = meter(0, "busy");
     CompletableFuture<Boolean> gate = pause("busy");
-    IntStream.range(0, 6_000).forEach(i -> meter.tell(new Add(1, probe.ref())));
+    IntStream.range(0, 9_096).forEach(i -> meter.tell(new Add(1, probe.ref())));
     gate.complete(true);
 
-    assertThat(probe.receiveSeveralMessages(1_000, LIMIT).stream().map(StatusReply::getValue))
-        .isEqualTo(LongStream.rangeClosed(1, 1_000).boxed().toList());
+    assertThat(probe.receiveSeveralMessages(4_096, LIMIT).stream().map(StatusReply::getValue))
+        .isEqualTo(LongStream.rangeClosed(1, 4_096).boxed().toList());
     assertThat(probe.receiveSeveralMessages(5_000, LIMIT))
         .allSatisfy(
             reply ->
                 assertThat(reply.getError())
                     .isInstanceOf(EntityUnavailableException.class)
                     .hasMessageContaining("too many"));
-    assertThat(total(0, "busy")).isEqualTo(1_000);
+    assertThat(total(0, "busy")).isEqualTo(4_096);
   }
 
   @Test

@@ -10,6 +10,7 @@ import dev.converge.pekko.entity.EntityResources;
 import dev.converge.pekko.entity.EntityRuntime;
 import dev.converge.pekko.entity.LocalBatch;
 import dev.converge.pekko.entity.StateReader;
+import dev.converge.pekko.entity.command.WaitingLimit;
 import dev.converge.pekko.entity.repair.EntityMaintenance;
 import dev.converge.pekko.journal.JournalBinding;
 import dev.converge.pekko.journal.JournalDatabase;
@@ -197,10 +198,28 @@ public final class Entities {
       Duration askTimeout,
       LongSupplier wallMillis,
       Executor executor) {
+    return ofRegion(partitions, types, askTimeout, WaitingLimit.DEFAULT, wallMillis, executor);
+  }
+
+  /**
+   * Returns the entities of a worker's region, with a limit on the commands that actors queue for
+   * each.
+   *
+   * <p>For Converge's own modules; not part of the API.
+   */
+  public static Entities ofRegion(
+      Partitions partitions,
+      Collection<? extends EntityType<?, ?, ?>> types,
+      Duration askTimeout,
+      int maxWaiting,
+      LongSupplier wallMillis,
+      Executor executor) {
     Region region = partitions.region().orElseThrow();
     return new Entities(
         types,
-        named -> new RegionEntities(region, partitions, named, askTimeout, wallMillis, executor));
+        named ->
+            new RegionEntities(
+                region, partitions, named, askTimeout, maxWaiting, wallMillis, executor));
   }
 
   /**

@@ -87,7 +87,7 @@ final class RefServices<C, E, S> {
   private final PartitionCalls calls;
 
   /** Declares the services, and registers their handlers. */
-  RefServices(PartitionCalls calls) {
+  RefServices(PartitionCalls calls, int maxWaiting) {
     this.calls = calls;
     run =
         serve(
@@ -175,7 +175,7 @@ final class RefServices<C, E, S> {
             type -> type.relay().groups(),
             type -> ReplyRelay.RESULTS,
             (ref, it) -> it.relay().run(ref, it.commands(), calls.executor()));
-    queues = new CommandQueues<>(calls.executor());
+    queues = new CommandQueues<>(maxWaiting, calls.executor());
   }
 
   private <B, R> Service<Request<B>, R> serve(

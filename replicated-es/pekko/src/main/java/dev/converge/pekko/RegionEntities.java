@@ -41,6 +41,7 @@ final class RegionEntities implements EntityPlacement {
       Partitions partitions,
       Map<String, EntityType<?, ?, ?>> types,
       Duration askTimeout,
+      int maxWaiting,
       LongSupplier wallMillis,
       Executor executor) {
     int count = partitions.layout().count();
@@ -54,7 +55,7 @@ final class RegionEntities implements EntityPlacement {
     this.changes = new RegionChanges(executor);
     this.self = ReplicaId.of(region.name());
     this.clock = new NodeClock(wallMillis);
-    this.refServices = new RefServices<>(calls);
+    this.refServices = new RefServices<>(calls, maxWaiting);
     this.batches = new BatchService(calls);
     RegionView.serve(calls);
     RegionHooks.serve(calls);

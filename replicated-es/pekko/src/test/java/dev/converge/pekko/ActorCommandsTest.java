@@ -3,6 +3,7 @@ package dev.converge.pekko;
 import static dev.converge.pekko.TestCluster.join;
 import static dev.converge.pekko.javadsl.ReplicatedEventSourcing.noReply;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.converge.pekko.TestCluster.Node;
 import dev.converge.pekko.javadsl.CommandHandler;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.junit.jupiter.api.AfterEach;
@@ -88,8 +90,12 @@ class ActorCommandsTest {
   }
 
   private void start(String config) {
+    start(config, TestCluster.SETTINGS);
+  }
+
+  private void start(String config, Entities.Settings settings) {
     cluster = new TestCluster(folder, config);
-    node = cluster.start("n1", type);
+    node = cluster.start("n1", settings, type);
     sum = ReplicatedEventSourcing.entityRefFor(node.system, node.entities, type, "a");
     probe = TestProbe.create(node.system);
   }
@@ -101,7 +107,7 @@ class ActorCommandsTest {
 
   /** Blocks the entity while commands are sent, so that it finds them all waiting. */
   private void whileBusy(Runnable send) {
-    join(node.get(type, "a").get());
+    join(node.get(type, "a").run(new Read(noReply()), RunOptions.DEFAULT.withLimit(LIMIT)));
     CompletableFuture<Boolean> entered = new CompletableFuture<>();
     CompletableFuture<Boolean> gate = new CompletableFuture<>();
     sum.tell(
@@ -150,5 +156,43 @@ class ActorCommandsTest {
     join(node.get(type, "a").get());
 
     assertThat(steps).containsExactly("handled", "handled", "committed", "committed", "saw 2");
+  }
+
+  @Test
+  void a_burst_as_large_as_the_stash_of_pekko_is_applied() {
+    start("");
+    whileBusy(
+        () -> {
+          IntStream.range(0, 4_095).forEach(i -> sum.tell(new Add(1, noReply())));
+          sum.tell(new Read(probe.ref()));
+        });
+
+    probe.expectMessage(LIMIT, "read 4095");
+  }
+
+  @Test
+  void a_command_beyond_the_configured_limit_fails_with_the_name_of_the_setting() {
+    start("converge.entities.max-waiting = 1000");
+    whileBusy(
+        () -> {
+          IntStream.range(0, 1_000).forEach(i -> sum.tell(new Add(1, noReply())));
+          assertThatThrownBy(() -> join(sum.<String>ask(Read::new, LIMIT)))
+              .hasCauseInstanceOf(EntityUnavailableException.class)
+              .hasMessageContainingAll("too many", "sum/a", "converge.entities.max-waiting");
+        });
+  }
+
+  @Test
+  void the_end_of_a_burst_may_wait_longer_than_the_request_timeout() {
+    start("", new Entities.Settings(LIMIT, Duration.ofSeconds(2), 100, 1_000, LIMIT));
+    whileBusy(
+        () -> {
+          IntStream.range(0, 4_000).forEach(i -> sum.tell(new Add(0, noReply())));
+          sum.tell(new Read(probe.ref()));
+          assertThatThrownBy(() -> join(node.get(type, "a").get()))
+              .hasMessageContaining("did not respond");
+        });
+
+    probe.expectMessage(LIMIT, "read 0");
   }
 }

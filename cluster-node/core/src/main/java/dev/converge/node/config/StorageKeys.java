@@ -37,7 +37,8 @@ final class StorageKeys {
             Duration.ofMillis(100),
             Duration.ofMinutes(1),
             "must be a duration from 100ms to 1m");
-    // Only validated here: the entities read it from their actor system's settings.
+    // Only validated here: the entities read these two from their actor system's settings.
+    section.number("max-waiting", 1_000, 1_000_000, "must be an integer from 1000 to 1000000");
     section.duration(
         "hook-timeout",
         Duration.ofMillis(100),

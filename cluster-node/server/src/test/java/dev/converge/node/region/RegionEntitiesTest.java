@@ -138,6 +138,22 @@ class RegionEntitiesTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 2})
+  void aBurstFromAnActorIsAppliedAtAnyHost(int host) {
+    ReplicatedEntityRef<Till.Command> till =
+        region.node(1).entityRefFor(Till.TYPE, region.idAt(host, "burst-" + host));
+    for (int i = 0; i < 4_000; i++) {
+      till.tell(new Till.Pay(1, ReplicatedEventSourcing.noReply()));
+    }
+
+    assertThat(
+            get(
+                till.<List<Long>>ask(
+                    replyTo -> new Till.Count(ReplicatedEventSourcing.noReply(), replyTo), LIMIT)))
+        .containsExactly(4_000L);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
   void anActorGetsItsRepliesInOrderFromAnyHost(int host) {
     ReplicatedEntityRef<Till.Command> till =
         region.node(1).entityRefFor(Till.TYPE, region.idAt(host, "till-" + host));

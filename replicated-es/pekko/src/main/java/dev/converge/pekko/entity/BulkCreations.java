@@ -66,7 +66,7 @@ final class BulkCreations {
       return false;
     }
     ActorState state = new ActorState(directory.bytes);
-    EntityHandle handle = new EntityHandle(key, state);
+    EntityHandle handle = new EntityHandle(key, state, directory.maxWaiting);
     handle.cacheEntry.neverStays();
     if (directory.slots.putIfAbsent(key, handle) != null) {
       return false;

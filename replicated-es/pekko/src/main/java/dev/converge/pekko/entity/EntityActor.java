@@ -68,7 +68,7 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
   private final ActorState state;
   private final EntityAlarms alarms;
   private final Refolder<S, E> refolder;
-  private final PostponedWork postponed = new PostponedWork();
+  private final PostponedWork postponed;
   private final ChangePublisher<S> publisher;
   private final SnapshotSchedule<S, E> snapshots;
 
@@ -105,6 +105,7 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
     this.host = host;
     this.handle = handle;
     this.state = state;
+    this.postponed = new PostponedWork(handle.inbox.capacity);
     this.alarms = new EntityAlarms(key, host);
     state.isWatched = type.escalates();
     this.refolder =

@@ -29,9 +29,6 @@ final class EntityCache {
   /** The most busy entities passed in one search for memory to free. */
   private static final int MAX_BUSY = 100;
 
-  /** The most messages queued for an entity that is leaving memory; further ones are refused. */
-  private static final int MAX_HELD = 1_000;
-
   /**
    * The limits of the live entities of all partitions together.
    *
@@ -146,7 +143,8 @@ final class EntityCache {
     if (size() >= allowedSize() && !evict(order.victim(Integer.MAX_VALUE))) {
       return null;
     }
-    EntityHandle handle = new EntityHandle(key, new ActorState(directory.bytes));
+    EntityHandle handle =
+        new EntityHandle(key, new ActorState(directory.bytes), directory.maxWaiting);
     EntityHandle created = directory.slots.putIfAbsent(key, handle);
     if (created != null) {
       return created; // a bulk write has just taken the slot
@@ -261,7 +259,7 @@ final class EntityCache {
   /** Keeps work for the next actor of a leaving entity; returns false if too much waits. */
   boolean hold(EntityHandle handle, EntityMsg.Work work) {
     List<EntityMsg.Work> held = handle.cacheEntry.held;
-    return held.size() < MAX_HELD && held.add(work);
+    return held.size() < directory.maxWaiting && held.add(work);
   }
 
   /** Forgets an entity whose actor has stopped, and returns the work {@linkplain #hold held}. */

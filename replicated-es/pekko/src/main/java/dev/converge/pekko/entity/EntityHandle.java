@@ -1,7 +1,7 @@
 package dev.converge.pekko.entity;
 
 import dev.converge.crdt.clock.ReplicaId;
-import dev.converge.pekko.EntityUnavailableException;
+import dev.converge.pekko.entity.command.WaitingLimit;
 import dev.converge.pekko.entity.memory.Unsettled;
 import dev.converge.pekko.replication.ReplicaState.Frontier;
 import dev.converge.pekko.wire.LoggedEvent;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class EntityHandle {
   final String key;
-  final Inbox inbox = new Inbox();
+  final Inbox inbox;
   final EntityStatus status;
   final EntityCache.Entry cacheEntry;
   final Wakeups.Entry wakeupEntry = new Wakeups.Entry();
@@ -53,7 +53,8 @@ final class EntityHandle {
   private final AtomicReference<@Nullable Consumer<EntityMsg>> actor = new AtomicReference<>();
 
   /** Creates the handle of an entity whose actor will receive {@code state} when it starts. */
-  EntityHandle(String key, ActorState state) {
+  EntityHandle(String key, ActorState state, int maxWaiting) {
+    this.inbox = new Inbox(maxWaiting);
     this.key = key;
     this.status = state;
     this.cacheEntry = new EntityCache.Entry(state);
@@ -90,10 +91,7 @@ final class EntityHandle {
         pending.remove(response);
         return false;
       }
-      case FULL ->
-          response.completeExceptionally(
-              new EntityUnavailableException(
-                  "too many concurrent requests for this entity; retry later", null));
+      case FULL -> response.completeExceptionally(WaitingLimit.exceeded(key));
       case YES -> wake();
     }
     response.whenComplete((value, error) -> pending.remove(response));

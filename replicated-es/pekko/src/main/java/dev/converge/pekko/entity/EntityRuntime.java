@@ -13,6 +13,7 @@ import dev.converge.pekko.EntityErasedException;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.Erasure;
+import dev.converge.pekko.entity.command.WaitingLimit;
 import dev.converge.pekko.entity.memory.EntityMemory;
 import dev.converge.pekko.entity.memory.UnreadableException;
 import dev.converge.pekko.entity.storage.EntityErrors;
@@ -129,6 +130,7 @@ public final class EntityRuntime implements EntityHost {
     this.oldEvents = shared.oldEvents;
     this.directory =
         new Registry.Directory(
+            WaitingLimit.of(system.settings().config()),
             partition.isWhole()
                 ? "the node is stopping"
                 : partition + " is closing on this node; retry, or use another node");
@@ -295,6 +297,13 @@ public final class EntityRuntime implements EntityHost {
         directory.turnAway(work);
       }
     }
+  }
+
+  /** Estimates how many requests wait for an entity. */
+  int waiting(String key) {
+    int inTransit = directory.inFlight.count(key);
+    EntityHandle handle = directory.slots.get(key);
+    return Math.min(directory.maxWaiting, inTransit + (handle == null ? 0 : handle.pending.size()));
   }
 
   /** Works like {@link #give}, but does not keep a new entity in memory. */

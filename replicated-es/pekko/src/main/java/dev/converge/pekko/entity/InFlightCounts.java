@@ -29,6 +29,10 @@ final class InFlightCounts {
   }
 
   boolean any(String key) {
-    return counts.get(stripe(key)) != 0;
+    return count(key) != 0;
+  }
+
+  int count(String key) {
+    return counts.get(stripe(key));
   }
 }

@@ -12,15 +12,15 @@ import java.util.concurrent.atomic.AtomicInteger;
  * together afterwards, and shares the next commit: a busy entity runs many commands in one
  * transaction, and an idle one responds at once.
  *
- * <p>One thread adds work, one adds rows, and another takes them. At most {@value #CAPACITY} work
+ * <p>One thread adds work, one adds rows, and another takes them. At most {@link #capacity} work
  * items wait, and {@link CommittedRows} bounds the rows.
  */
 public final class Inbox {
-  /** The most work items that may wait; further ones are refused. */
-  static final int CAPACITY = 1_000;
-
   /** The most that share one commit. */
-  private static final int BATCH = 200;
+  static final int BATCH = 200;
+
+  /** The most work items that may wait; further ones are refused. */
+  final int capacity;
 
   final CommittedRows rows = new CommittedRows();
 
@@ -28,6 +28,10 @@ public final class Inbox {
   private final AtomicInteger waiting = new AtomicInteger();
   private final AtomicBoolean isNotified = new AtomicBoolean();
   private volatile boolean closed;
+
+  Inbox(int capacity) {
+    this.capacity = capacity;
+  }
 
   /** The result of adding work. */
   enum Added {
@@ -43,7 +47,7 @@ public final class Inbox {
     if (closed) {
       return Added.CLOSED;
     }
-    if (waiting.incrementAndGet() > CAPACITY) {
+    if (waiting.incrementAndGet() > capacity) {
       waiting.decrementAndGet();
       return Added.FULL;
     }

@@ -25,6 +25,7 @@ import dev.converge.pekko.entity.command.CommandGuard;
 import dev.converge.pekko.entity.command.CommandRequest;
 import dev.converge.pekko.entity.command.Guardable;
 import dev.converge.pekko.entity.command.LiveEntity;
+import dev.converge.pekko.entity.command.OrderedRef;
 import dev.converge.pekko.entity.storage.HistoryFold.Position;
 import dev.converge.pekko.entity.storage.HistoryFold.Wanted;
 import dev.converge.pekko.journal.MissingData;
@@ -55,7 +56,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A reference to the local replica of an entity. It waits for the requested consistency level. */
-public final class LocalRef<C, E, S> implements Guardable<C, E, S>, BulkRef<C, E, S> {
+public final class LocalRef<C, E, S>
+    implements Guardable<C, E, S>, BulkRef<C, E, S>, OrderedRef<C> {
   private final EntityRuntime runtime;
   private final PartitionId partition;
   private final EntityType<C, E, S> type;
@@ -129,6 +131,20 @@ public final class LocalRef<C, E, S> implements Guardable<C, E, S>, BulkRef<C, E
     return write(
         options,
         (request, response) -> new EntityMsg.Run(command, request, response, new AtomicBoolean()));
+  }
+
+  /**
+   * Allows one request timeout for each batch of waiting work, as a worker does for its groups. The
+   * commands of a burst may need a commit each, and its end must not expire in the inbox.
+   */
+  @Override
+  public CompletionStage<?> runInOrder(C command) {
+    int batches = 1 + runtime.waiting(key) / Inbox.BATCH;
+    return batches == 1
+        ? run(command)
+        : run(
+            command,
+            RunOptions.DEFAULT.withLimit(runtime.settings().askTimeout().multipliedBy(batches)));
   }
 
   @Override

@@ -16,12 +16,16 @@ import java.util.function.Supplier;
  * the deferred events had not arrived yet. Confined to the actor.
  */
 final class PostponedWork {
-  private static final int CAPACITY = 1_000;
+  private final int capacity;
 
   private List<EntityMsg.Work> waiting = new ArrayList<>(0);
 
   /** The last journal position that each must see; later rows must not delay it for ever. */
   private Map<EntityMsg.Work, Long> horizons = Map.of();
+
+  PostponedWork(int capacity) {
+    this.capacity = capacity;
+  }
 
   /**
    * Returns the work that may be done now, and keeps the rest.
@@ -66,10 +70,10 @@ final class PostponedWork {
   }
 
   private void postpone(EntityMsg.Work work, EntityMemory<?, ?> memory) {
-    if (waiting.size() >= CAPACITY) {
+    if (waiting.size() >= capacity) {
       forgetCompleted();
     }
-    if (waiting.size() >= CAPACITY) {
+    if (waiting.size() >= capacity) {
       work.response()
           .completeExceptionally(
               new EntityUnavailableException(

@@ -3,6 +3,7 @@ package dev.converge.pekko.entity;
 import dev.converge.pekko.EntityDamagedException;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.IncompatibleDataException;
+import dev.converge.pekko.entity.command.WaitingLimit;
 import dev.converge.pekko.replication.ReplicaState.Frontier;
 import dev.converge.pekko.threads.BatchingExecutor;
 import dev.converge.pekko.threads.Scheduler;
@@ -139,7 +140,11 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
     private final String stopMessage;
 
     /** Creates an empty directory; {@code stopMessage} is the error for work during a stop. */
-    Directory(String stopMessage) {
+    /** See {@link WaitingLimit}. */
+    final int maxWaiting;
+
+    Directory(int maxWaiting, String stopMessage) {
+      this.maxWaiting = maxWaiting;
       this.stopMessage = stopMessage;
     }
 
@@ -267,7 +272,7 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
     if (cache.hold(handle, work)) {
       directory.inFlight.sent(key);
     } else {
-      refuse(work, "too many concurrent requests for this entity; retry later");
+      work.response().completeExceptionally(WaitingLimit.exceeded(key));
     }
   }
 

@@ -16,6 +16,7 @@ import dev.converge.pekko.WriteLevelNotReachedException;
 import dev.converge.pekko.entity.command.BulkRef;
 import dev.converge.pekko.entity.command.CommandGuard;
 import dev.converge.pekko.entity.command.Guardable;
+import dev.converge.pekko.entity.command.OrderedRef;
 import dev.converge.pekko.threads.Failures;
 import java.time.Duration;
 import java.util.List;
@@ -30,7 +31,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A reference that finds the entity's partition for each call, and so outlasts its reopening. */
-public final class RoutedRef<C, E, S> implements Guardable<C, E, S>, BulkRef<C, E, S> {
+public final class RoutedRef<C, E, S>
+    implements Guardable<C, E, S>, BulkRef<C, E, S>, OrderedRef<C> {
   private final EntityRoute route;
   private final EntityType<C, E, S> type;
   private final String id;
@@ -83,6 +85,11 @@ public final class RoutedRef<C, E, S> implements Guardable<C, E, S>, BulkRef<C, 
   @Override
   public CompletionStage<EntityAnswer<S>> run(C command, RunOptions options) {
     return call(ref -> ref.run(command, options));
+  }
+
+  @Override
+  public CompletionStage<?> runInOrder(C command) {
+    return call(ref -> OrderedRef.run(ref, command).thenApply(response -> true));
   }
 
   @Override

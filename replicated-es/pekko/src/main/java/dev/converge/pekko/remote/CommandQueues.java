@@ -1,6 +1,6 @@
 package dev.converge.pekko.remote;
 
-import dev.converge.pekko.EntityUnavailableException;
+import dev.converge.pekko.entity.command.WaitingLimit;
 import dev.converge.pekko.threads.Failures;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -23,12 +23,10 @@ import org.jspecify.annotations.Nullable;
  * <p>For Converge's own modules; not part of the API.
  */
 public final class CommandQueues<C> {
-  /** The limits of an entity's own inbox. */
-  static final int CAPACITY = 1_000;
-
   private static final int GROUP = 200;
 
   private final Executor executor;
+  private final int capacity;
 
   /** Has an entry for each entity with a group in flight. Guarded by this. */
   private final Map<String, Queue<Queued<C>>> waiting = new HashMap<>();
@@ -46,7 +44,8 @@ public final class CommandQueues<C> {
   }
 
   /** Creates empty queues; {@code executor} sends the groups that had to wait. */
-  public CommandQueues(Executor executor) {
+  public CommandQueues(int capacity, Executor executor) {
+    this.capacity = capacity;
     this.executor = executor;
   }
 
@@ -62,13 +61,11 @@ public final class CommandQueues<C> {
       Queue<Queued<C>> queue = waiting.get(key);
       if (queue == null) {
         waiting.put(key, new ArrayDeque<>(0));
-      } else if (queue.size() < CAPACITY) {
+      } else if (queue.size() < capacity) {
         queue.add(queued);
         return queued.done();
       } else {
-        return CompletableFuture.failedFuture(
-            new EntityUnavailableException(
-                "too many concurrent requests for this entity; retry later", null));
+        return CompletableFuture.failedFuture(WaitingLimit.exceeded(key));
       }
     }
     send(key, List.of(queued), send);

@@ -6,6 +6,7 @@ import dev.converge.crdt.clock.VersionVector;
 import dev.converge.pekko.Board;
 import dev.converge.pekko.entity.command.CommandRequest;
 import dev.converge.pekko.entity.command.HistoryNode;
+import dev.converge.pekko.entity.command.WaitingLimit;
 import dev.converge.pekko.entity.memory.EntityMemory;
 import dev.converge.pekko.entity.memory.FoldLimits;
 import dev.converge.pekko.replication.ReplicaState.Frontier;
@@ -26,7 +27,7 @@ class DeferredEventsTest {
   private static final Board.Command COMMAND = new Board.Command("a", List.of("t"));
 
   private final AtomicLong wall = new AtomicLong(1_000);
-  private final PostponedWork postponed = new PostponedWork();
+  private final PostponedWork postponed = new PostponedWork(WaitingLimit.DEFAULT);
   private final EntityMsg.Work write =
       new EntityMsg.Run(
           COMMAND, CommandRequest.PLAIN, new CompletableFuture<>(), new AtomicBoolean());

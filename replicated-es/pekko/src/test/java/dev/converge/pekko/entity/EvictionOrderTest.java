@@ -6,6 +6,7 @@ import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.pekko.entity.command.WaitingLimit;
 import dev.converge.pekko.wire.EventRecord;
 import dev.converge.pekko.wire.LoggedEvent;
 import java.util.concurrent.atomic.AtomicLong;
@@ -18,7 +19,8 @@ class EvictionOrderTest {
   private final EvictionOrder order = new EvictionOrder(new int[1_024]);
 
   private EntityHandle add(String id, ReplicaId origin, int events) {
-    EntityHandle entity = new EntityHandle("note/" + id, new ActorState(new AtomicLong()));
+    EntityHandle entity =
+        new EntityHandle("note/" + id, new ActorState(new AtomicLong()), WaitingLimit.DEFAULT);
     order.add(entity);
     for (int i = 1; i <= events; i++) {
       EventRecord event =

@@ -12,6 +12,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 
 class InboxTest {
+  private static final int CAPACITY = 1_000;
+
   private static EntityMsg.Run command(int number) {
     return new EntityMsg.Run(
         number, CommandRequest.PLAIN, new CompletableFuture<>(), new AtomicBoolean());
@@ -19,7 +21,7 @@ class InboxTest {
 
   @Test
   void work_is_taken_in_order_and_told_once() {
-    Inbox inbox = new Inbox();
+    Inbox inbox = new Inbox(CAPACITY);
     for (int i = 0; i < 5; i++) {
       assertThat(inbox.add(command(i))).isEqualTo(Inbox.Added.YES);
       assertThat(inbox.mustNotify()).isEqualTo(i == 0);
@@ -34,8 +36,8 @@ class InboxTest {
 
   @Test
   void a_full_inbox_refuses_and_has_room_again_after_a_take() {
-    Inbox inbox = new Inbox();
-    for (int i = 0; i < Inbox.CAPACITY; i++) {
+    Inbox inbox = new Inbox(CAPACITY);
+    for (int i = 0; i < CAPACITY; i++) {
       assertThat(inbox.add(command(i))).isEqualTo(Inbox.Added.YES);
     }
     assertThat(inbox.add(command(-1))).isEqualTo(Inbox.Added.FULL);
@@ -49,7 +51,7 @@ class InboxTest {
   @Test
   void what_is_added_while_it_is_closed_is_taken_or_given_back_and_never_both() throws Exception {
     for (int round = 0; round < 2_000; round++) {
-      Inbox inbox = new Inbox();
+      Inbox inbox = new Inbox(CAPACITY);
       AtomicReference<Inbox.Added> added = new AtomicReference<>();
       Thread adding = new Thread(() -> added.set(inbox.add(command(1))));
       adding.start();
@@ -64,7 +66,7 @@ class InboxTest {
 
   @Test
   void nothing_is_forgotten_when_one_thread_adds_while_another_takes() throws Exception {
-    Inbox inbox = new Inbox();
+    Inbox inbox = new Inbox(CAPACITY);
     int all = 100_000;
     AtomicInteger told = new AtomicInteger();
     Thread adding =

@@ -6,6 +6,7 @@ import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.pekko.entity.command.WaitingLimit;
 import dev.converge.pekko.wire.EventRecord;
 import dev.converge.pekko.wire.LoggedEvent;
 import java.util.ArrayDeque;
@@ -27,7 +28,7 @@ class WakeupsTest {
     List<EntityHandle> all = new ArrayList<>();
     for (int i = 0; i < count; i++) {
       states.add(new ActorState(new AtomicLong()));
-      all.add(new EntityHandle("notes|" + i, states.get(states.size() - 1)));
+      all.add(new EntityHandle("notes|" + i, states.get(states.size() - 1), WaitingLimit.DEFAULT));
       all.get(i).started(actors.getRef()::tell);
     }
     return all;
