@@ -35,4 +35,12 @@ public interface CommandAuthor<S> {
   default Optional<CommandUser> user() {
     return Optional.empty();
   }
+
+  /**
+   * Returns how many of the entity's events this node has parked, because they need newer code. The
+   * handler's state lacks them. Always 0 on devices and in test kits.
+   */
+  default long parkedEventCount() {
+    return 0;
+  }
 }

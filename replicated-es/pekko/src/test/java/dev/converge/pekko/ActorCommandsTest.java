@@ -50,7 +50,7 @@ class ActorCommandsTest {
   private ReplicatedEntityRef<Command> sum;
   private TestProbe<String> probe;
 
-  private final class Sum extends ReplicatedEventSourcedBehavior<Command, Added, Long> {
+  private class Sum extends ReplicatedEventSourcedBehavior<Command, Added, Long> {
     Sum(PersistenceId id) {
       super(id);
     }
@@ -63,7 +63,9 @@ class ActorCommandsTest {
     @Override
     protected CommandHandler<Command, Added, Long> commandHandler() {
       return (state, command) -> {
-        if (command instanceof Add add) {
+        if (parkedEventCount() > 0) {
+          return Effect().refuse(parkedEventCount() + " parked");
+        } else if (command instanceof Add add) {
           steps.add("handled");
           return Effect()
               .persist(new Added(add.by()))
@@ -194,5 +196,27 @@ class ActorCommandsTest {
         });
 
     probe.expectMessage(LIMIT, "read 0");
+  }
+
+  @Test
+  void a_handler_on_a_node_with_old_code_detects_parked_events() {
+    start("");
+    EntityType<Command, Added, Long> newer =
+        ReplicatedEventSourcing.entityType(
+            "sum",
+            id ->
+                new Sum(id) {
+                  @Override
+                  public int schemaVersion() {
+                    return 2;
+                  }
+                });
+    Node upgraded = cluster.start("n2", newer);
+    assertThat(join(sum.<String>ask(Read::new, LIMIT))).isEqualTo("read 0");
+    join(upgraded.get(newer, "a").run(new Add(1, noReply())));
+    cluster.settle();
+
+    assertThatThrownBy(() -> join(sum.<String>ask(Read::new, LIMIT)))
+        .hasRootCauseMessage("1 parked");
   }
 }

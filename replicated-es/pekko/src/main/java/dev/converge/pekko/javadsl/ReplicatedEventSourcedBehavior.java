@@ -30,6 +30,8 @@ public abstract class ReplicatedEventSourcedBehavior<C, E, S> extends Replicated
   private volatile @Nullable CommandHandler<C, E, S> commands;
   private volatile @Nullable EventHandler<S, E> events;
 
+  private long parked;
+
   /** Creates an instance. Nodes create many for one entity, so this must have no side effects. */
   protected ReplicatedEventSourcedBehavior(PersistenceId persistenceId) {
     this.persistenceId = persistenceId;
@@ -45,6 +47,14 @@ public abstract class ReplicatedEventSourcedBehavior<C, E, S> extends Replicated
 
   /** Returns the event handler; see {@link #newEventHandlerBuilder}. */
   protected abstract EventHandler<S, E> eventHandler();
+
+  /**
+   * Returns {@link CommandAuthor#parkedEventCount} for the current command. Call it only from the
+   * command handler: it differs between replicas, so the event handler must not depend on it.
+   */
+  protected final long parkedEventCount() {
+    return parked;
+  }
 
   /** Returns the factories of effects. */
   protected final EffectFactories<E, S> Effect() {
@@ -70,6 +80,7 @@ public abstract class ReplicatedEventSourcedBehavior<C, E, S> extends Replicated
   @Override
   @SuppressWarnings("unchecked") // the author is for the same state type
   public final dev.converge.pekko.Effect<E> onCommand(S state, C command, CommandAuthor<S> author) {
+    parked = author.parkedEventCount();
     EffectBuilder<E, S> effect = handle(state, command);
     if (author instanceof SideEffects<?> executed) {
       ((SideEffects<S>) executed).afterCommit(after -> effect.runSideEffects(after, persistenceId));

@@ -156,7 +156,7 @@ public final class CommandDecider<C, E, S> {
       @Nullable AuthorView<S, E> author,
       @Nullable CausalContext seen,
       CommandGuard.@Nullable Check<S> check) {
-    return new RequestAuthor<>(request) {
+    return new RequestAuthor<>(live, request) {
       @Override
       public S state() {
         S state = stateSeenBy(author, seen);

@@ -9,9 +9,11 @@ import org.jspecify.annotations.Nullable;
 /** The author of a request, as the command handler sees it. Subclasses supply the seen state. */
 abstract class RequestAuthor<S> implements CommandAuthor<S>, SideEffects<S> {
   private final CommandRequest request;
+  private final long parked;
   private @Nullable Consumer<S> sideEffects;
 
-  RequestAuthor(CommandRequest request) {
+  RequestAuthor(LiveEntity<?, ?, S> live, CommandRequest request) {
+    this.parked = live.memory().parked().count();
     this.request = request;
   }
 
@@ -23,6 +25,11 @@ abstract class RequestAuthor<S> implements CommandAuthor<S>, SideEffects<S> {
   @Override
   public Optional<CommandUser> user() {
     return request.user();
+  }
+
+  @Override
+  public long parkedEventCount() {
+    return parked;
   }
 
   @Override

@@ -70,7 +70,7 @@ final class StaleContexts<C, E, S> {
 
   /** Returns the author of a stale command, whose state is no longer known. */
   RequestAuthor<S> authorOf(CommandRequest request) {
-    return new RequestAuthor<>(request) {
+    return new RequestAuthor<>(live, request) {
       @Override
       public S state() {
         throw stale();
