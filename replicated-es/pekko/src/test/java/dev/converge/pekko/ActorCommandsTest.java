@@ -5,6 +5,8 @@ import static dev.converge.pekko.javadsl.ReplicatedEventSourcing.noReply;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.converge.engine.conflict.ConflictResolver;
+import dev.converge.engine.conflict.Resolvers;
 import dev.converge.pekko.TestCluster.Node;
 import dev.converge.pekko.javadsl.CommandHandler;
 import dev.converge.pekko.javadsl.EventHandler;
@@ -218,5 +220,31 @@ class ActorCommandsTest {
 
     assertThatThrownBy(() -> join(sum.<String>ask(Read::new, LIMIT)))
         .hasRootCauseMessage("1 parked");
+  }
+
+  @Test
+  void one_conflict_key_for_all_events_reports_concurrency_alike_on_every_replica() {
+    EntityType<Command, Added, Long> keyed =
+        ReplicatedEventSourcing.entityType(
+            "sum",
+            id ->
+                new Sum(id) {
+                  @Override
+                  public ConflictResolver<Long, Added> conflicts() {
+                    return Resolvers.lastWriterWins(event -> "all");
+                  }
+
+                  @Override
+                  protected EventHandler<Long, Added> eventHandler() {
+                    return (state, added, context) ->
+                        state + (context.concurrentWith().isEmpty() ? 1 : 100);
+                  }
+                });
+    cluster = new TestCluster(folder);
+    List<Node> nodes = List.of(cluster.start("n1", keyed), cluster.start("n2", keyed));
+    nodes.forEach(each -> join(each.get(keyed, "a").run(new Add(1, noReply()))));
+    cluster.settle();
+
+    assertThat(nodes).map(each -> Deploys.state(each, keyed)).containsOnly(101L);
   }
 }

@@ -108,6 +108,9 @@ public final class EventContext {
    * Returns the earlier, concurrent events that share a conflict key with this one, in dot order.
    * Unmodifiable. Costs O(rivals) at the first call.
    *
+   * <p>It is always empty for an event without conflict keys. To detect any concurrency, give all
+   * events one key, as with {@code Resolvers.lastWriterWins(event -> "all")}.
+   *
    * @throws IllegalStateException if called after {@link EntityModel#apply} has returned
    */
   public List<Dot> concurrentWith() {
