@@ -28,9 +28,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>{@code
  * BoundedCounter seats = BoundedCounter.empty();
- * seats = seats.merge(seats.increment(phone, 10));
- * seats = seats.merge(seats.transfer(phone, laptop, 4));
- * seats = seats.merge(seats.decrement(laptop, 3));
+ * seats = seats.withIncrement(phone, 10);
+ * seats = seats.withTransfer(phone, laptop, 4);
+ * seats = seats.withDecrement(laptop, 3);
  * BigInteger left = seats.value();                        // 7
  * BigInteger atLaptop = seats.rights(laptop);             // 1
  * boolean enough = seats.rights(laptop).intValueExact() >= 2;   // false: decrement would throw
@@ -51,11 +51,12 @@ import org.jspecify.annotations.Nullable;
  * <p>A bounded counter cannot be nested in an {@link ORMap}, because a removal that observed an
  * increment but not a concurrent decrement would leave a negative value.
  *
- * <p>Immutable and thread-safe. Mutators return deltas. With {@code r} replicas and {@code t} pairs
- * of replicas that have made transfers, an increment costs O(log r); merges and all other
- * operations cost O(r + t). Values have arbitrary precision. See Balegas et al., <em>Extending
- * Eventually Consistent Cloud Databases for Enforcing Numeric Invariants</em> (2015), section IV;
- * O'Neil, <em>The Escrow Transactional Method</em> (1986).
+ * <p>Immutable and thread-safe. The {@code with} methods return the whole value, and mutators
+ * return deltas. With {@code r} replicas and {@code t} pairs of replicas that have made transfers,
+ * an increment costs O(log r); merges and all other operations cost O(r + t). Values have arbitrary
+ * precision. See Balegas et al., <em>Extending Eventually Consistent Cloud Databases for Enforcing
+ * Numeric Invariants</em> (2015), section IV; O'Neil, <em>The Escrow Transactional Method</em>
+ * (1986).
  */
 public final class BoundedCounter implements Crdt<BoundedCounter> {
   private static final BoundedCounter EMPTY =
@@ -155,6 +156,11 @@ public final class BoundedCounter implements Crdt<BoundedCounter> {
     return increment(replica, BigInteger.valueOf(by));
   }
 
+  /** Returns the whole counter after {@link #increment(ReplicaId, long)}. */
+  public BoundedCounter withIncrement(ReplicaId replica, long by) {
+    return merge(increment(replica, by));
+  }
+
   /**
    * Returns the delta that adds {@code by} and grants {@code replica} that many rights.
    *
@@ -163,6 +169,11 @@ public final class BoundedCounter implements Crdt<BoundedCounter> {
   public BoundedCounter increment(ReplicaId replica, BigInteger by) {
     GCounter increment = givenBy(replica).increment(replica, by);
     return new BoundedCounter(PersistentMap.of(replica, increment), GCounter.empty());
+  }
+
+  /** Returns the whole counter after {@link #increment(ReplicaId, BigInteger)}. */
+  public BoundedCounter withIncrement(ReplicaId replica, BigInteger by) {
+    return merge(increment(replica, by));
   }
 
   /**
@@ -174,6 +185,11 @@ public final class BoundedCounter implements Crdt<BoundedCounter> {
    */
   public BoundedCounter decrement(ReplicaId replica, long by) {
     return decrement(replica, BigInteger.valueOf(by));
+  }
+
+  /** Returns the whole counter after {@link #decrement(ReplicaId, long)}. */
+  public BoundedCounter withDecrement(ReplicaId replica, long by) {
+    return merge(decrement(replica, by));
   }
 
   /**
@@ -189,6 +205,11 @@ public final class BoundedCounter implements Crdt<BoundedCounter> {
     return new BoundedCounter(evidence.given, evidence.taken.merge(taken.increment(replica, by)));
   }
 
+  /** Returns the whole counter after {@link #decrement(ReplicaId, BigInteger)}. */
+  public BoundedCounter withDecrement(ReplicaId replica, BigInteger by) {
+    return merge(decrement(replica, by));
+  }
+
   /**
    * Returns the delta that transfers {@code amount} rights from one replica to another. The caller
    * must be the writer for {@code from}.
@@ -199,6 +220,11 @@ public final class BoundedCounter implements Crdt<BoundedCounter> {
    */
   public BoundedCounter transfer(ReplicaId from, ReplicaId to, long amount) {
     return transfer(from, to, BigInteger.valueOf(amount));
+  }
+
+  /** Returns the whole counter after {@link #transfer(ReplicaId, ReplicaId, long)}. */
+  public BoundedCounter withTransfer(ReplicaId from, ReplicaId to, long amount) {
+    return merge(transfer(from, to, amount));
   }
 
   /**
@@ -215,6 +241,11 @@ public final class BoundedCounter implements Crdt<BoundedCounter> {
     BoundedCounter evidence = evidence(from);
     GCounter row = givenBy(from).merge(givenBy(from).increment(to, amount));
     return new BoundedCounter(evidence.given.put(from, row), evidence.taken);
+  }
+
+  /** Returns the whole counter after {@link #transfer(ReplicaId, ReplicaId, BigInteger)}. */
+  public BoundedCounter withTransfer(ReplicaId from, ReplicaId to, BigInteger amount) {
+    return merge(transfer(from, to, amount));
   }
 
   private void requireRights(ReplicaId replica, BigInteger wanted) {

@@ -20,13 +20,13 @@ import java.util.Map;
  * ORMap<String, CausalGCounter> hits = ORMap.empty(CausalGCounter.type());
  * ORMap<String, CausalGCounter> late = hits.update("/home", c -> c.increment(phone, 5));
  * hits = hits.merge(late);
- * hits = hits.merge(hits.remove("/home"));
- * hits = hits.merge(hits.update("/home", c -> c.increment(phone, 1)));
+ * hits = hits.without("/home");
+ * hits = hits.withUpdate("/home", c -> c.withIncrement(phone, 1));
  * hits = hits.merge(late);                                // still 1
  * }</pre>
  *
- * <p>Immutable and thread-safe. Mutators return deltas. With {@code r} writers, all operations cost
- * O(r). Values have arbitrary precision.
+ * <p>Immutable and thread-safe. The {@code with} methods return the whole value, and mutators
+ * return deltas. With {@code r} writers, all operations cost O(r). Values have arbitrary precision.
  */
 public final class CausalGCounter extends CausalValue<CausalGCounter, DotFun<BigInteger>> {
   private static final CausalType<CausalGCounter> TYPE =
@@ -70,13 +70,23 @@ public final class CausalGCounter extends CausalValue<CausalGCounter, DotFun<Big
     return increment(replica, BigInteger.valueOf(by));
   }
 
+  /** Returns the whole counter after {@link #increment(ReplicaId, long)}. */
+  public CausalGCounter withIncrement(ReplicaId replica, long by) {
+    return merge(increment(replica, by));
+  }
+
   /**
    * Returns the delta that adds {@code by}, on behalf of {@code replica}.
    *
    * @throws IllegalArgumentException if {@code by} is not positive
    */
   public CausalGCounter increment(ReplicaId replica, BigInteger by) {
-    return with(Contributions.add(causal, replica, Contributions.positive(by)));
+    return delta(Contributions.add(causal, replica, Contributions.positive(by)));
+  }
+
+  /** Returns the whole counter after {@link #increment(ReplicaId, BigInteger)}. */
+  public CausalGCounter withIncrement(ReplicaId replica, BigInteger by) {
+    return merge(increment(replica, by));
   }
 
   /** Returns the sum of all increments. */

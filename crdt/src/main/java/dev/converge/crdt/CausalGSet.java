@@ -11,12 +11,12 @@ import dev.converge.crdt.causal.DotSet;
  *
  * <pre>{@code
  * ORMap<String, CausalGSet<String>> readers = ORMap.empty(CausalGSet.type());
- * readers = readers.merge(readers.update("page-1", s -> s.add(phone, "ann")));
- * readers = readers.merge(readers.remove("page-1"));
+ * readers = readers.withUpdate("page-1", s -> s.with(phone, "ann"));
+ * readers = readers.without("page-1");
  * }</pre>
  *
- * <p>For a standalone set, {@link GSet} is smaller. Immutable and thread-safe. Mutators return
- * deltas.
+ * <p>For a standalone set, {@link GSet} is smaller. Immutable and thread-safe. The {@code with}
+ * methods return the whole value, and mutators return deltas.
  *
  * @param <E> the element type, which must be immutable and implement {@code equals} and {@code
  *     hashCode}

@@ -21,12 +21,12 @@ import java.util.Optional;
  * <pre>{@code
  * ORMap<String, CausalLWWRegister<String>> names = ORMap.empty(CausalLWWRegister.type());
  * HybridTimestamp time = new HybridTimestamp(1_000, 0);
- * names = names.merge(names.update("user-1", r -> r.set(phone, time, "Ann")));
+ * names = names.withUpdate("user-1", r -> r.withValue(phone, time, "Ann"));
  * String name = names.get("user-1").flatMap(CausalLWWRegister::value).orElse("?");   // Ann
  * }</pre>
  *
- * <p>Immutable and thread-safe. Mutators return deltas. With {@code w} concurrent writes, all
- * operations cost O(w).
+ * <p>Immutable and thread-safe. The {@code with} methods return the whole value, and mutators
+ * return deltas. With {@code w} concurrent writes, all operations cost O(w).
  *
  * @param <T> the value type, which must be immutable and implement {@code equals} by value
  */
@@ -65,7 +65,12 @@ public final class CausalLWWRegister<T>
   public CausalLWWRegister<T> set(ReplicaId replica, HybridTimestamp time, T value) {
     Dot dot = causal.next(replica);
     Timestamped<T> write = new Timestamped<>(time, value);
-    return with(Causal.delta(DotFun.of(dot, write), Writes.overwritten(store(), dot, write)));
+    return delta(Causal.delta(DotFun.of(dot, write), Writes.overwritten(store(), dot, write)));
+  }
+
+  /** Returns the whole register after {@link #set}. */
+  public CausalLWWRegister<T> withValue(ReplicaId replica, HybridTimestamp time, T value) {
+    return merge(set(replica, time, value));
   }
 
   /** Returns the value of the last write; empty if there is none. */

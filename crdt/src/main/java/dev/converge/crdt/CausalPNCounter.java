@@ -17,13 +17,13 @@ import java.math.BigInteger;
  *
  * <pre>{@code
  * ORMap<String, CausalPNCounter> stock = ORMap.empty(CausalPNCounter.type());
- * stock = stock.merge(stock.update("pen", c -> c.increment(phone, 5)));
- * stock = stock.merge(stock.update("pen", c -> c.decrement(laptop, 2)));
+ * stock = stock.withUpdate("pen", c -> c.withIncrement(phone, 5));
+ * stock = stock.withUpdate("pen", c -> c.withDecrement(laptop, 2));
  * BigInteger pens = stock.get("pen").orElseThrow().value();     // 3
  * }</pre>
  *
- * <p>Immutable and thread-safe. Mutators return deltas. With {@code r} writers, all operations cost
- * O(r). Values have arbitrary precision.
+ * <p>Immutable and thread-safe. The {@code with} methods return the whole value, and mutators
+ * return deltas. With {@code r} writers, all operations cost O(r). Values have arbitrary precision.
  */
 public final class CausalPNCounter extends CausalValue<CausalPNCounter, DotFun<BigInteger>> {
   private static final CausalType<CausalPNCounter> TYPE =
@@ -63,13 +63,23 @@ public final class CausalPNCounter extends CausalValue<CausalPNCounter, DotFun<B
     return increment(replica, BigInteger.valueOf(by));
   }
 
+  /** Returns the whole counter after {@link #increment(ReplicaId, long)}. */
+  public CausalPNCounter withIncrement(ReplicaId replica, long by) {
+    return merge(increment(replica, by));
+  }
+
   /**
    * Returns the delta that adds {@code by}, on behalf of {@code replica}.
    *
    * @throws IllegalArgumentException if {@code by} is not positive
    */
   public CausalPNCounter increment(ReplicaId replica, BigInteger by) {
-    return with(Contributions.add(causal, replica, Contributions.positive(by)));
+    return delta(Contributions.add(causal, replica, Contributions.positive(by)));
+  }
+
+  /** Returns the whole counter after {@link #increment(ReplicaId, BigInteger)}. */
+  public CausalPNCounter withIncrement(ReplicaId replica, BigInteger by) {
+    return merge(increment(replica, by));
   }
 
   /**
@@ -81,13 +91,23 @@ public final class CausalPNCounter extends CausalValue<CausalPNCounter, DotFun<B
     return decrement(replica, BigInteger.valueOf(by));
   }
 
+  /** Returns the whole counter after {@link #decrement(ReplicaId, long)}. */
+  public CausalPNCounter withDecrement(ReplicaId replica, long by) {
+    return merge(decrement(replica, by));
+  }
+
   /**
    * Returns the delta that subtracts {@code by}, on behalf of {@code replica}.
    *
    * @throws IllegalArgumentException if {@code by} is not positive
    */
   public CausalPNCounter decrement(ReplicaId replica, BigInteger by) {
-    return with(Contributions.add(causal, replica, Contributions.positive(by).negate()));
+    return delta(Contributions.add(causal, replica, Contributions.positive(by).negate()));
+  }
+
+  /** Returns the whole counter after {@link #decrement(ReplicaId, BigInteger)}. */
+  public CausalPNCounter withDecrement(ReplicaId replica, BigInteger by) {
+    return merge(decrement(replica, by));
   }
 
   /** Returns the sum of all increments minus the sum of all decrements. */

@@ -22,10 +22,13 @@ abstract class CausalValue<V extends CausalValue<V, S>, S extends DotStore>
   abstract V wrap(Causal<S> state);
 
   /** Returns the result of a mutator. */
-  final V with(Causal<S> delta) {
-    V result = wrap(delta);
-    ChainCheck.mutated(this, result);
-    return result;
+  final V delta(Causal<S> delta) {
+    return Deltas.mutated(self(), wrap(delta));
+  }
+
+  @SuppressWarnings("unchecked") // V is the class of this.
+  private V self() {
+    return (V) this;
   }
 
   final S store() {
@@ -53,20 +56,19 @@ abstract class CausalValue<V extends CausalValue<V, S>, S extends DotStore>
    * Until that merge, the delta keeps a reference to that instance.
    */
   @Override
-  @SuppressWarnings("unchecked") // V is the class of this.
   public final V merge(V other) {
     Causal<S> merged = causal.merge(other.causal);
-    if (merged == causal) {
-      return (V) this;
-    }
-    V result = wrap(merged);
-    ChainCheck.merged(this, other, result);
-    return result;
+    return Deltas.merged(self(), other, merged == causal ? self() : wrap(merged));
   }
 
   /** Returns the delta that removes all observed content. O(n). */
   public final V clear() {
-    return with(causal.removal());
+    return delta(causal.removal());
+  }
+
+  /** Returns the whole value after {@link #clear}. */
+  public final V withoutContent() {
+    return merge(clear());
   }
 
   /** Compares type and state, including the causal context. */

@@ -14,17 +14,17 @@ import dev.converge.crdt.clock.ReplicaId;
  *
  * <pre>{@code
  * DisableWinsFlag sharing = DisableWinsFlag.empty();
- * sharing = sharing.merge(sharing.enable(phone));
- * DisableWinsFlag off = sharing.merge(sharing.disable(phone));
- * DisableWinsFlag again = sharing.merge(sharing.enable(laptop));
+ * sharing = sharing.withEnabled(phone);
+ * DisableWinsFlag off = sharing.withDisabled(phone);
+ * DisableWinsFlag again = sharing.withEnabled(laptop);
  * boolean on = off.merge(again).isEnabled();              // false
  * }</pre>
  *
- * <p>Immutable and thread-safe. Mutators return deltas (see {@link
- * dev.converge.crdt.algebra.Crdt}). With {@code w} concurrent writes, all operations cost O(w). The
- * flag can be nested in an {@link ORMap}: removing its key removes all observed writes, and an
- * {@code enable} that is concurrent with the removal survives. See Almeida, Shoker, Baquero,
- * <em>Delta State Replicated Data Types</em> (2018), section 7.
+ * <p>Immutable and thread-safe. The {@code with} methods return the whole value, and mutators
+ * return deltas (see {@link dev.converge.crdt.algebra.Crdt}). With {@code w} concurrent writes, all
+ * operations cost O(w). The flag can be nested in an {@link ORMap}: removing its key removes all
+ * observed writes, and an {@code enable} that is concurrent with the removal survives. See Almeida,
+ * Shoker, Baquero, <em>Delta State Replicated Data Types</em> (2018), section 7.
  */
 public final class DisableWinsFlag extends CausalValue<DisableWinsFlag, DotFun<Boolean>> {
   private static final CausalType<DisableWinsFlag> TYPE =
@@ -51,7 +51,7 @@ public final class DisableWinsFlag extends CausalValue<DisableWinsFlag, DotFun<B
   }
 
   private DisableWinsFlag write(ReplicaId replica, boolean on) {
-    return with(Causal.delta(DotFun.of(causal.next(replica), on), dotsIn(store())));
+    return delta(Causal.delta(DotFun.of(causal.next(replica), on), dotsIn(store())));
   }
 
   /** Returns the delta that enables the flag, on behalf of {@code replica}. */
@@ -59,9 +59,19 @@ public final class DisableWinsFlag extends CausalValue<DisableWinsFlag, DotFun<B
     return write(replica, true);
   }
 
+  /** Returns the whole flag after {@link #enable}. */
+  public DisableWinsFlag withEnabled(ReplicaId replica) {
+    return merge(enable(replica));
+  }
+
   /** Returns the delta that disables the flag, on behalf of {@code replica}. */
   public DisableWinsFlag disable(ReplicaId replica) {
     return write(replica, false);
+  }
+
+  /** Returns the whole flag after {@link #disable}. */
+  public DisableWinsFlag withDisabled(ReplicaId replica) {
+    return merge(disable(replica));
   }
 
   /** Returns whether the flag was enabled and no concurrent or later write disabled it. */

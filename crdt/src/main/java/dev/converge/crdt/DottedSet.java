@@ -32,7 +32,12 @@ abstract class DottedSet<E, V extends DottedSet<E, V>> extends CausalValue<V, Do
    */
   public final V add(ReplicaId replica, E element) {
     Dot dot = causal.next(replica);
-    return with(Causal.put(causal, element, DotSet.of(dot), dot));
+    return delta(Causal.put(causal, element, DotSet.of(dot), dot));
+  }
+
+  /** Returns the whole set after {@link #add}. */
+  public final V with(ReplicaId replica, E element) {
+    return merge(add(replica, element));
   }
 
   /**
@@ -49,7 +54,12 @@ abstract class DottedSet<E, V extends DottedSet<E, V>> extends CausalValue<V, Do
         replaced.addAll(dotsOf(element));
       }
     }
-    return with(Causal.delta(DotMap.of(added), replaced));
+    return delta(Causal.delta(DotMap.of(added), replaced));
+  }
+
+  /** Returns the whole set after {@link #addAll}. */
+  public final V withAll(ReplicaId replica, Collection<? extends E> elements) {
+    return merge(addAll(replica, elements));
   }
 
   /** Returns whether {@code element} is in the set. O(log n). */

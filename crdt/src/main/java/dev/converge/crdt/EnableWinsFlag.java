@@ -14,15 +14,16 @@ import dev.converge.crdt.clock.ReplicaId;
  *
  * <pre>{@code
  * EnableWinsFlag flag = EnableWinsFlag.empty();
- * flag = flag.merge(flag.enable(phone));
- * EnableWinsFlag off = flag.merge(flag.disable());
- * EnableWinsFlag again = flag.merge(flag.enable(laptop));
+ * flag = flag.withEnabled(phone);
+ * EnableWinsFlag off = flag.withDisabled();
+ * EnableWinsFlag again = flag.withEnabled(laptop);
  * boolean on = off.merge(again).isEnabled();              // true
  * }</pre>
  *
- * <p>Immutable and thread-safe. Mutators return deltas (see {@link
- * dev.converge.crdt.algebra.Crdt}). With {@code w} concurrent writes, all operations cost O(w). See
- * Almeida, Shoker, Baquero, <em>Delta State Replicated Data Types</em> (2018), section 7.
+ * <p>Immutable and thread-safe. The {@code with} methods return the whole value, and mutators
+ * return deltas (see {@link dev.converge.crdt.algebra.Crdt}). With {@code w} concurrent writes, all
+ * operations cost O(w). See Almeida, Shoker, Baquero, <em>Delta State Replicated Data Types</em>
+ * (2018), section 7.
  */
 public final class EnableWinsFlag extends CausalValue<EnableWinsFlag, DotSet> {
   private static final CausalType<EnableWinsFlag> TYPE =
@@ -49,12 +50,22 @@ public final class EnableWinsFlag extends CausalValue<EnableWinsFlag, DotSet> {
 
   /** Returns the delta that enables the flag, on behalf of {@code replica}. */
   public EnableWinsFlag enable(ReplicaId replica) {
-    return with(Causal.delta(DotSet.of(causal.next(replica)), dotsIn(store())));
+    return delta(Causal.delta(DotSet.of(causal.next(replica)), dotsIn(store())));
+  }
+
+  /** Returns the whole flag after {@link #enable}. */
+  public EnableWinsFlag withEnabled(ReplicaId replica) {
+    return merge(enable(replica));
   }
 
   /** Returns the delta that disables the flag by removing all observed enables. */
   public EnableWinsFlag disable() {
     return clear();
+  }
+
+  /** Returns the whole flag after {@link #disable}. */
+  public EnableWinsFlag withDisabled() {
+    return merge(disable());
   }
 
   /** Returns whether the flag is enabled. */

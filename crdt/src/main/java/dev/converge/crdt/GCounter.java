@@ -15,17 +15,18 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>{@code
  * GCounter visits = GCounter.empty();
- * GCounter onPhone = visits.merge(visits.increment(phone, 2));
- * GCounter onLaptop = visits.merge(visits.increment(laptop, 3));
+ * GCounter onPhone = visits.withIncrement(phone, 2);
+ * GCounter onLaptop = visits.withIncrement(laptop, 3);
  * BigInteger all = onPhone.merge(onLaptop).value();       // 5
  * }</pre>
  *
- * <p>Immutable and thread-safe. Mutators return deltas (see {@link Crdt}). With {@code r} replicas,
- * an increment and the merge of its delta cost O(log r), and reading the value costs O(r). Values
- * have arbitrary precision. Each replica id must have a single writer that increments sequentially:
- * if two increments are derived from the same state under the same id, only the larger takes
- * effect. See Shapiro et al., <em>A Comprehensive Study of Convergent and Commutative Replicated
- * Data Types</em> (2011), specification 6.
+ * <p>Immutable and thread-safe. The {@code with} methods return the whole value, and mutators
+ * return deltas (see {@link Crdt}). With {@code r} replicas, an increment and the merge of its
+ * delta cost O(log r), and reading the value costs O(r). Values have arbitrary precision. Each
+ * replica id must have a single writer that increments sequentially: if two increments are derived
+ * from the same state under the same id, only the larger takes effect. See Shapiro et al., <em>A
+ * Comprehensive Study of Convergent and Commutative Replicated Data Types</em> (2011),
+ * specification 6.
  */
 public final class GCounter implements Crdt<GCounter> {
   private static final GCounter EMPTY = new GCounter(PersistentMap.empty());
@@ -66,6 +67,11 @@ public final class GCounter implements Crdt<GCounter> {
     return increment(replica, BigInteger.valueOf(by));
   }
 
+  /** Returns the whole counter after {@link #increment(ReplicaId, long)}. */
+  public GCounter withIncrement(ReplicaId replica, long by) {
+    return merge(increment(replica, by));
+  }
+
   /**
    * Returns the delta that adds {@code by}, on behalf of {@code replica}.
    *
@@ -74,6 +80,11 @@ public final class GCounter implements Crdt<GCounter> {
   public GCounter increment(ReplicaId replica, BigInteger by) {
     BigInteger count = count(replica).add(Contributions.positive(by));
     return new GCounter(PersistentMap.of(replica, count));
+  }
+
+  /** Returns the whole counter after {@link #increment(ReplicaId, BigInteger)}. */
+  public GCounter withIncrement(ReplicaId replica, BigInteger by) {
+    return merge(increment(replica, by));
   }
 
   /** Returns the sum of all increments. */

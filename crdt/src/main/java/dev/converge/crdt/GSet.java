@@ -19,9 +19,10 @@ import org.jspecify.annotations.Nullable;
  * boolean known = seen.contains("message-1");             // true
  * }</pre>
  *
- * <p>Immutable and thread-safe. Mutators return deltas (see {@link Crdt}). Adds, lookups and delta
- * merges cost O(delta · log n). See Shapiro et al., <em>A Comprehensive Study of Convergent and
- * Commutative Replicated Data Types</em> (2011), specification 11.
+ * <p>Immutable and thread-safe. The {@code with} methods return the whole value, and mutators
+ * return deltas (see {@link Crdt}). Adds, lookups and delta merges cost O(delta · log n). See
+ * Shapiro et al., <em>A Comprehensive Study of Convergent and Commutative Replicated Data
+ * Types</em> (2011), specification 11.
  *
  * @param <E> the element type, which must be immutable and implement {@code equals} and {@code
  *     hashCode}
@@ -48,12 +49,22 @@ public final class GSet<E> implements Crdt<GSet<E>>, Iterable<E> {
 
   /** Returns the delta that adds {@code element}. */
   public GSet<E> add(E element) {
-    return new GSet<>(PersistentSet.<E>empty().add(element));
+    return Deltas.mutated(this, new GSet<>(PersistentSet.<E>empty().add(element)));
+  }
+
+  /** Returns the whole set after {@link #add}. */
+  public GSet<E> with(E element) {
+    return merge(add(element));
   }
 
   /** Returns the delta that adds these elements. */
   public GSet<E> addAll(Collection<? extends E> added) {
-    return of(added);
+    return Deltas.mutated(this, new GSet<E>(PersistentSet.copyOf(added)));
+  }
+
+  /** Returns the whole set after {@link #addAll}. */
+  public GSet<E> withAll(Collection<? extends E> added) {
+    return merge(addAll(added));
   }
 
   /** Returns whether {@code element} is in the set. O(log n). */
@@ -104,7 +115,7 @@ public final class GSet<E> implements Crdt<GSet<E>>, Iterable<E> {
   @Override
   public GSet<E> merge(GSet<E> other) {
     PersistentSet<E> union = elements.union(other.elements);
-    return union == elements ? this : new GSet<>(union);
+    return Deltas.merged(this, other, union == elements ? this : new GSet<>(union));
   }
 
   /** Compares the elements. */

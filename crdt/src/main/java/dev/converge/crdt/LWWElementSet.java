@@ -19,11 +19,9 @@ import dev.converge.crdt.clock.ReplicaId;
  *
  * <pre>{@code
  * LWWElementSet<String> online = LWWElementSet.empty();
- * online = online.merge(online.add(phone, new HybridTimestamp(1_000, 0), "ann"));
- * LWWElementSet<String> left = online.merge(
- *     online.remove(phone, new HybridTimestamp(2_000, 0), "ann"));
- * LWWElementSet<String> back = online.merge(
- *     online.add(laptop, new HybridTimestamp(2_001, 0), "ann"));
+ * online = online.with(phone, new HybridTimestamp(1_000, 0), "ann");
+ * LWWElementSet<String> left = online.without(phone, new HybridTimestamp(2_000, 0), "ann");
+ * LWWElementSet<String> back = online.with(laptop, new HybridTimestamp(2_001, 0), "ann");
  * boolean in = left.merge(back).contains("ann");          // true
  * }</pre>
  *
@@ -35,10 +33,11 @@ import dev.converge.crdt.clock.ReplicaId;
  * writers must also have their clocks observe the timestamps that they merge; otherwise a write
  * that is older than a forgotten removal becomes visible.
  *
- * <p>Immutable and thread-safe. Mutators return deltas (see {@link
- * dev.converge.crdt.algebra.Crdt}). Adds, removals, lookups and delta merges cost O(delta · log n).
- * See Shapiro et al., <em>A Comprehensive Study of Convergent and Commutative Replicated Data
- * Types</em> (2011), section 3.3.3; Kulkarni et al. (2014) for hybrid timestamps.
+ * <p>Immutable and thread-safe. The {@code with} methods return the whole value, and mutators
+ * return deltas (see {@link dev.converge.crdt.algebra.Crdt}). Adds, removals, lookups and delta
+ * merges cost O(delta · log n). See Shapiro et al., <em>A Comprehensive Study of Convergent and
+ * Commutative Replicated Data Types</em> (2011), section 3.3.3; Kulkarni et al. (2014) for hybrid
+ * timestamps.
  *
  * @param <E> the element type, which must be immutable and implement {@code equals} and {@code
  *     hashCode}
@@ -99,7 +98,7 @@ public final class LWWElementSet<E> extends RecordedSet<E, Timestamped<Boolean>,
   private LWWElementSet<E> write(ReplicaId replica, HybridTimestamp time, E element, boolean add) {
     Dot dot = causal.next(replica);
     Timestamped<Boolean> write = new Timestamped<>(time, add);
-    return with(
+    return delta(
         Causal.put(
             causal,
             element,
@@ -117,11 +116,21 @@ public final class LWWElementSet<E> extends RecordedSet<E, Timestamped<Boolean>,
     return write(replica, time, element, true);
   }
 
+  /** Returns the whole set after {@link #add}. */
+  public LWWElementSet<E> with(ReplicaId replica, HybridTimestamp time, E element) {
+    return merge(add(replica, time, element));
+  }
+
   /**
    * Returns the delta that removes {@code element} at {@code time}, on behalf of {@code replica}.
    * The removal wins over all older adds, even if the element is currently absent. O(log n).
    */
   public LWWElementSet<E> remove(ReplicaId replica, HybridTimestamp time, E element) {
     return write(replica, time, element, false);
+  }
+
+  /** Returns the whole set after {@link #remove}. */
+  public LWWElementSet<E> without(ReplicaId replica, HybridTimestamp time, E element) {
+    return merge(remove(replica, time, element));
   }
 }

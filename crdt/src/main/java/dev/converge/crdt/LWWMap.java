@@ -26,19 +26,17 @@ import java.util.stream.StreamSupport;
  *
  * <pre>{@code
  * LWWMap<String, String> settings = LWWMap.empty();
- * settings = settings.merge(
- *     settings.put(phone, new HybridTimestamp(1_000, 0), "theme", "dark"));
- * settings = settings.merge(
- *     settings.put(laptop, new HybridTimestamp(1_001, 0), "theme", "light"));
+ * settings = settings.with(phone, new HybridTimestamp(1_000, 0), "theme", "dark");
+ * settings = settings.with(laptop, new HybridTimestamp(1_001, 0), "theme", "light");
  * String theme = settings.get("theme").orElse("none");    // light
- * settings = settings.merge(settings.remove("theme"));
+ * settings = settings.without("theme");
  * }</pre>
  *
- * <p>Immutable and thread-safe. Mutators return deltas (see {@link
- * dev.converge.crdt.algebra.Crdt}). Puts, removals, lookups and delta merges cost O(delta · log n).
- * Concurrent writes to a key are retained, hidden, until the next write or removal; {@link
- * CausalLWWRegister} explains why. See Almeida, Shoker, Baquero, <em>Delta State Replicated Data
- * Types</em> (2018), section 7; Kulkarni et al. (2014) for hybrid timestamps.
+ * <p>Immutable and thread-safe. The {@code with} methods return the whole value, and mutators
+ * return deltas (see {@link dev.converge.crdt.algebra.Crdt}). Puts, removals, lookups and delta
+ * merges cost O(delta · log n). Concurrent writes to a key are retained, hidden, until the next
+ * write or removal; {@link CausalLWWRegister} explains why. See Almeida, Shoker, Baquero, <em>Delta
+ * State Replicated Data Types</em> (2018), section 7; Kulkarni et al. (2014) for hybrid timestamps.
  *
  * @param <K> the key type, which must be immutable and implement {@code equals} and {@code
  *     hashCode}
@@ -81,7 +79,7 @@ public final class LWWMap<K, T> extends CausalValue<LWWMap<K, T>, DotMap<K, DotF
   public LWWMap<K, T> put(ReplicaId replica, HybridTimestamp time, K key, T value) {
     Dot dot = causal.next(replica);
     Timestamped<T> write = new Timestamped<>(time, value);
-    return with(
+    return delta(
         Causal.put(
             causal,
             key,
@@ -90,12 +88,22 @@ public final class LWWMap<K, T> extends CausalValue<LWWMap<K, T>, DotMap<K, DotF
             Writes.overwritten(store().get(key), dot, write)));
   }
 
+  /** Returns the whole map after {@link #put}. */
+  public LWWMap<K, T> with(ReplicaId replica, HybridTimestamp time, K key, T value) {
+    return merge(put(replica, time, key, value));
+  }
+
   /**
    * Returns the delta that removes the observed writes to {@code key}. The delta is empty if the
    * key is absent. O(log n).
    */
   public LWWMap<K, T> remove(K key) {
-    return with(Causal.remove(causal, key));
+    return delta(Causal.remove(causal, key));
+  }
+
+  /** Returns the whole map after {@link #remove}. */
+  public LWWMap<K, T> without(K key) {
+    return merge(remove(key));
   }
 
   /** Returns the value last written under {@code key}; empty if the key is absent. O(log n). */

@@ -18,16 +18,17 @@ import org.jspecify.annotations.Nullable;
  * <pre>{@code
  * HybridLogicalClock clock = HybridLogicalClock.START.tick(nowMillis);
  * LWWRegister<String> title = LWWRegister.empty();
- * title = title.merge(title.set(phone, clock.last(), "Draft"));
+ * title = title.withValue(phone, clock.last(), "Draft");
  *
  * clock = clock.observe(title.time().orElseThrow()).tick(nowMillis);
- * title = title.merge(title.set(laptop, clock.last(), "Final"));
+ * title = title.withValue(laptop, clock.last(), "Final");
  * String shown = title.value().orElse("(untitled)");      // Final
  * }</pre>
  *
- * <p>Immutable and thread-safe. Mutators return deltas (see {@link Crdt}). All operations are O(1).
- * See Shapiro et al., <em>A Comprehensive Study of Convergent and Commutative Replicated Data
- * Types</em> (2011), specification 8; Kulkarni et al. (2014) for hybrid timestamps.
+ * <p>Immutable and thread-safe. The {@code with} methods return the whole value, and mutators
+ * return deltas (see {@link Crdt}). All operations are O(1). See Shapiro et al., <em>A
+ * Comprehensive Study of Convergent and Commutative Replicated Data Types</em> (2011),
+ * specification 8; Kulkarni et al. (2014) for hybrid timestamps.
  *
  * @param <T> the value type, which must be immutable and implement {@code equals} by value
  */
@@ -67,6 +68,11 @@ public final class LWWRegister<T> implements Crdt<LWWRegister<T>> {
    */
   public LWWRegister<T> set(ReplicaId replica, HybridTimestamp time, T value) {
     return of(replica, time, value);
+  }
+
+  /** Returns the whole register after {@link #set}. */
+  public LWWRegister<T> withValue(ReplicaId replica, HybridTimestamp time, T value) {
+    return merge(set(replica, time, value));
   }
 
   /** Returns the value of the last write; empty if there is none. */

@@ -22,19 +22,20 @@ import java.util.TreeMap;
  *
  * <pre>{@code
  * MVRegister<String> name = MVRegister.empty();
- * MVRegister<String> onPhone = name.merge(name.set(phone, "Ann"));
- * MVRegister<String> onLaptop = name.merge(name.set(laptop, "Anne"));
+ * MVRegister<String> onPhone = name.withValue(phone, "Ann");
+ * MVRegister<String> onLaptop = name.withValue(laptop, "Anne");
  *
  * MVRegister<String> both = onPhone.merge(onLaptop);            // siblings: Anne, Ann
- * both = both.merge(both.set(phone, "Anne"));                   // resolved, everywhere
+ * both = both.withValue(phone, "Anne");                   // resolved, everywhere
  * }</pre>
  *
- * <p>Immutable and thread-safe. Mutators return deltas (see {@link
- * dev.converge.crdt.algebra.Crdt}). With {@code w} siblings, all operations cost O(w), and {@code
- * w} is at most the number of replicas. The register can be nested in an {@link ORMap}. See
- * DeCandia et al., <em>Dynamo</em> (2007), section 4.4; Shapiro et al., <em>A Comprehensive Study
- * of Convergent and Commutative Replicated Data Types</em> (2011), specification 10; Almeida,
- * Shoker, Baquero, <em>Delta State Replicated Data Types</em> (2018), section 7.
+ * <p>Immutable and thread-safe. The {@code with} methods return the whole value, and mutators
+ * return deltas (see {@link dev.converge.crdt.algebra.Crdt}). With {@code w} siblings, all
+ * operations cost O(w), and {@code w} is at most the number of replicas. The register can be nested
+ * in an {@link ORMap}. See DeCandia et al., <em>Dynamo</em> (2007), section 4.4; Shapiro et al.,
+ * <em>A Comprehensive Study of Convergent and Commutative Replicated Data Types</em> (2011),
+ * specification 10; Almeida, Shoker, Baquero, <em>Delta State Replicated Data Types</em> (2018),
+ * section 7.
  *
  * @param <T> the value type, which must be immutable and implement {@code equals} by value
  */
@@ -70,7 +71,12 @@ public final class MVRegister<T> extends CausalValue<MVRegister<T>, DotFun<T>> {
    */
   public MVRegister<T> set(ReplicaId replica, T value) {
     DotFun<T> write = DotFun.of(causal.next(replica), Objects.requireNonNull(value, "value"));
-    return with(Causal.delta(write, dotsIn(store())));
+    return delta(Causal.delta(write, dotsIn(store())));
+  }
+
+  /** Returns the whole register after {@link #set}. */
+  public MVRegister<T> withValue(ReplicaId replica, T value) {
+    return merge(set(replica, value));
   }
 
   /**

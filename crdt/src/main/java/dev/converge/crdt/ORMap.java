@@ -25,14 +25,15 @@ import java.util.stream.StreamSupport;
  *
  * <pre>{@code
  * ORMap<String, ORSet<String>> carts = ORMap.empty(ORSet.type());
- * carts = carts.merge(carts.update("cart-17", cart -> cart.add(replica, "milk")));
- * carts = carts.merge(carts.remove("cart-17"));
+ * carts = carts.withUpdate("cart-17", cart -> cart.with(replica, "milk"));
+ * carts = carts.without("cart-17");
  * }</pre>
  *
  * <p>To store values of different types, use an {@code ORMap<K, Variant>}; see {@link Variant}.
  *
- * <p>Immutable and thread-safe. Mutators return deltas. See Almeida, Shoker, Baquero, <em>Delta
- * State Replicated Data Types</em> (2018), section 7.
+ * <p>Immutable and thread-safe. The {@code with} methods return the whole value, and mutators
+ * return deltas. See Almeida, Shoker, Baquero, <em>Delta State Replicated Data Types</em> (2018),
+ * section 7.
  *
  * @param <K> the key type, which must be immutable and implement {@code equals} and {@code
  *     hashCode}
@@ -80,13 +81,21 @@ public final class ORMap<K, V extends CausalCrdt<V>>
    * mutation}.
    *
    * @param mutation receives the current value, or the empty value if the key is absent, and
-   *     returns a delta. To combine several changes, derive each delta from the value merged with
-   *     the previous deltas: {@code v -> { var d = v.add(r, 1); return d.merge(v.merge(d).add(r,
-   *     2)); }}
+   *     returns a delta. To make several changes, use {@link #withUpdate}
    */
   public ORMap<K, V> update(K key, UnaryOperator<V> mutation) {
-    V delta = mutation.apply(valueOf(key));
-    return with(Causal.nested(causal, key, delta.causal()));
+    V delta = Deltas.nested(valueOf(key), mutation);
+    return delta(Causal.nested(causal, key, delta.causal()));
+  }
+
+  /**
+   * Returns the whole map after {@link #update}.
+   *
+   * @param change receives the current or empty value, and returns the new one; see {@link
+   *     Deltas#of}
+   */
+  public ORMap<K, V> withUpdate(K key, UnaryOperator<V> change) {
+    return merge(update(key, value -> Deltas.of(value, change)));
   }
 
   /**
@@ -94,7 +103,12 @@ public final class ORMap<K, V extends CausalCrdt<V>>
    * key is absent. O(size of the value · log n).
    */
   public ORMap<K, V> remove(K key) {
-    return with(Causal.remove(causal, key));
+    return delta(Causal.remove(causal, key));
+  }
+
+  /** Returns the whole map after {@link #remove}. */
+  public ORMap<K, V> without(K key) {
+    return merge(remove(key));
   }
 
   /** Returns whether {@code key} is present. O(log n). */

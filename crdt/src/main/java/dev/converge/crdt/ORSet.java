@@ -18,15 +18,16 @@ import java.util.List;
  *
  * <pre>{@code
  * ORSet<String> tags = ORSet.empty();
- * tags = tags.merge(tags.add(phone, "new"));
- * ORSet<String> removed = tags.merge(tags.remove("new"));
- * ORSet<String> addedAgain = tags.merge(tags.add(laptop, "new"));
+ * tags = tags.with(phone, "new");
+ * ORSet<String> removed = tags.without("new");
+ * ORSet<String> addedAgain = tags.with(laptop, "new");
  * boolean in = removed.merge(addedAgain).contains("new"); // true
  * }</pre>
  *
- * <p>Immutable and thread-safe. Mutators return deltas (see {@link
- * dev.converge.crdt.algebra.Crdt}). See Bieniusa et al., <em>An Optimized Conflict-free Replicated
- * Set</em> (2012); Almeida, Shoker, Baquero, <em>Delta State Replicated Data Types</em> (2018).
+ * <p>Immutable and thread-safe. The {@code with} methods return the whole value, and mutators
+ * return deltas (see {@link dev.converge.crdt.algebra.Crdt}). See Bieniusa et al., <em>An Optimized
+ * Conflict-free Replicated Set</em> (2012); Almeida, Shoker, Baquero, <em>Delta State Replicated
+ * Data Types</em> (2018).
  *
  * @param <E> the element type, which must be immutable and implement {@code equals} and {@code
  *     hashCode}
@@ -60,7 +61,12 @@ public final class ORSet<E> extends DottedSet<E, ORSet<E>> {
    * element is absent. O(log n).
    */
   public ORSet<E> remove(E element) {
-    return with(Causal.remove(causal, element));
+    return delta(Causal.remove(causal, element));
+  }
+
+  /** Returns the whole set after {@link #remove}. */
+  public ORSet<E> without(E element) {
+    return merge(remove(element));
   }
 
   /** Returns a single delta that removes all of {@code elements}. O(elements · log n). */
@@ -69,6 +75,11 @@ public final class ORSet<E> extends DottedSet<E, ORSet<E>> {
     for (E element : elements) {
       dots.addAll(dotsOf(element));
     }
-    return with(Causal.delta(DotMap.none(), dots));
+    return delta(Causal.delta(DotMap.none(), dots));
+  }
+
+  /** Returns the whole set after {@link #removeAll}. */
+  public ORSet<E> withoutAll(Collection<? extends E> elements) {
+    return merge(removeAll(elements));
   }
 }

@@ -14,10 +14,10 @@ import java.math.BigInteger;
  * BigInteger sum = votes.merge(up).merge(down).value();   // 2
  * }</pre>
  *
- * <p>Immutable and thread-safe. Mutators return deltas (see {@link Crdt}). The costs are those of
- * {@link GCounter}, and each replica id must likewise have a single writer. See Shapiro et al.,
- * <em>A Comprehensive Study of Convergent and Commutative Replicated Data Types</em> (2011),
- * specification 7.
+ * <p>Immutable and thread-safe. The {@code with} methods return the whole value, and mutators
+ * return deltas (see {@link Crdt}). The costs are those of {@link GCounter}, and each replica id
+ * must likewise have a single writer. See Shapiro et al., <em>A Comprehensive Study of Convergent
+ * and Commutative Replicated Data Types</em> (2011), specification 7.
  *
  * @param increments the total increments of each replica
  * @param decrements the total decrements of each replica
@@ -39,6 +39,11 @@ public record PNCounter(GCounter increments, GCounter decrements) implements Crd
     return new PNCounter(increments.increment(replica, by), GCounter.empty());
   }
 
+  /** Returns the whole counter after {@link #increment(ReplicaId, long)}. */
+  public PNCounter withIncrement(ReplicaId replica, long by) {
+    return merge(increment(replica, by));
+  }
+
   /**
    * Returns the delta that adds {@code by}, on behalf of {@code replica}.
    *
@@ -46,6 +51,11 @@ public record PNCounter(GCounter increments, GCounter decrements) implements Crd
    */
   public PNCounter increment(ReplicaId replica, BigInteger by) {
     return new PNCounter(increments.increment(replica, by), GCounter.empty());
+  }
+
+  /** Returns the whole counter after {@link #increment(ReplicaId, BigInteger)}. */
+  public PNCounter withIncrement(ReplicaId replica, BigInteger by) {
+    return merge(increment(replica, by));
   }
 
   /**
@@ -57,6 +67,11 @@ public record PNCounter(GCounter increments, GCounter decrements) implements Crd
     return new PNCounter(GCounter.empty(), decrements.increment(replica, by));
   }
 
+  /** Returns the whole counter after {@link #decrement(ReplicaId, long)}. */
+  public PNCounter withDecrement(ReplicaId replica, long by) {
+    return merge(decrement(replica, by));
+  }
+
   /**
    * Returns the delta that subtracts {@code by}, on behalf of {@code replica}.
    *
@@ -64,6 +79,11 @@ public record PNCounter(GCounter increments, GCounter decrements) implements Crd
    */
   public PNCounter decrement(ReplicaId replica, BigInteger by) {
     return new PNCounter(GCounter.empty(), decrements.increment(replica, by));
+  }
+
+  /** Returns the whole counter after {@link #decrement(ReplicaId, BigInteger)}. */
+  public PNCounter withDecrement(ReplicaId replica, BigInteger by) {
+    return merge(decrement(replica, by));
   }
 
   /** Returns the sum of all increments minus the sum of all decrements. */

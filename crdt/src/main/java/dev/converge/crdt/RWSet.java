@@ -18,9 +18,9 @@ import dev.converge.crdt.clock.ReplicaId;
  *
  * <pre>{@code
  * RWSet<String> admins = RWSet.empty();
- * admins = admins.merge(admins.add(phone, "ann"));
- * RWSet<String> removed = admins.merge(admins.remove(phone, "ann"));
- * RWSet<String> added = admins.merge(admins.add(laptop, "ann"));
+ * admins = admins.with(phone, "ann");
+ * RWSet<String> removed = admins.without(phone, "ann");
+ * RWSet<String> added = admins.with(laptop, "ann");
  * boolean in = removed.merge(added).contains("ann");      // false
  * }</pre>
  *
@@ -31,11 +31,12 @@ import dev.converge.crdt.clock.ReplicaId;
  * so without {@code forget} it grows with every distinct element removed. See {@code forget} for
  * its precondition.
  *
- * <p>Immutable and thread-safe. Mutators return deltas (see {@link
- * dev.converge.crdt.algebra.Crdt}). Adds, removals, lookups and delta merges cost O(delta · log n).
- * See Bieniusa et al., <em>An Optimized Conflict-free Replicated Set</em> (2012); Almeida, Shoker,
- * Baquero, <em>Delta State Replicated Data Types</em> (2018), section 7; Baquero, Almeida, Shoker,
- * <em>Pure Operation-Based Replicated Data Types</em> (2017) for causal stability.
+ * <p>Immutable and thread-safe. The {@code with} methods return the whole value, and mutators
+ * return deltas (see {@link dev.converge.crdt.algebra.Crdt}). Adds, removals, lookups and delta
+ * merges cost O(delta · log n). See Bieniusa et al., <em>An Optimized Conflict-free Replicated
+ * Set</em> (2012); Almeida, Shoker, Baquero, <em>Delta State Replicated Data Types</em> (2018),
+ * section 7; Baquero, Almeida, Shoker, <em>Pure Operation-Based Replicated Data Types</em> (2017)
+ * for causal stability.
  *
  * @param <E> the element type, which must be immutable and implement {@code equals} and {@code
  *     hashCode}
@@ -80,7 +81,7 @@ public final class RWSet<E> extends RecordedSet<E, Boolean, RWSet<E>> {
 
   private RWSet<E> write(ReplicaId replica, E element, boolean add) {
     Dot dot = causal.next(replica);
-    return with(Causal.put(causal, element, DotFun.of(dot, add), dot));
+    return delta(Causal.put(causal, element, DotFun.of(dot, add), dot));
   }
 
   /**
@@ -91,11 +92,21 @@ public final class RWSet<E> extends RecordedSet<E, Boolean, RWSet<E>> {
     return write(replica, element, true);
   }
 
+  /** Returns the whole set after {@link #add}. */
+  public RWSet<E> with(ReplicaId replica, E element) {
+    return merge(add(replica, element));
+  }
+
   /**
    * Returns the delta that removes {@code element}, on behalf of {@code replica}. The removal wins
    * over all adds that have not observed it, even if the element is currently absent. O(log n).
    */
   public RWSet<E> remove(ReplicaId replica, E element) {
     return write(replica, element, false);
+  }
+
+  /** Returns the whole set after {@link #remove}. */
+  public RWSet<E> without(ReplicaId replica, E element) {
+    return merge(remove(replica, element));
   }
 }

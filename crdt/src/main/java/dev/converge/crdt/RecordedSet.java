@@ -55,7 +55,12 @@ abstract class RecordedSet<E, W, V extends RecordedSet<E, W, V>>
         e.getValue().forEachDot(forgotten::add);
       }
     }
-    return with(Causal.delta(DotMap.none(), forgotten));
+    return delta(Causal.delta(DotMap.none(), forgotten));
+  }
+
+  /** Returns the whole set after {@link #forget}. */
+  public final V withoutRemovalRecords(CausalContext stable) {
+    return merge(forget(stable));
   }
 
   /**

@@ -29,12 +29,13 @@ import java.util.function.UnaryOperator;
  *
  * <pre>{@code
  * ORMap<String, Variant> data = ORMap.empty(Variant.type());
- * data = data.merge(data.update("hits",
- *     v -> v.update(replica, CausalPNCounter.type(), c -> c.increment(replica, 5))));
+ * data = data.withUpdate("hits",
+ *     v -> v.withUpdate(replica, CausalPNCounter.type(), c -> c.withIncrement(replica, 5)));
  * }</pre>
  *
- * <p>Immutable and thread-safe. Mutators return deltas. With {@code t} types and {@code m} markers
- * (one per type, or more after concurrent creation), the variant's own operations cost O(t + m).
+ * <p>Immutable and thread-safe. The {@code with} methods return the whole value, and mutators
+ * return deltas. With {@code t} types and {@code m} markers (one per type, or more after concurrent
+ * creation), the variant's own operations cost O(t + m).
  */
 public final class Variant extends CausalValue<Variant, DotMap<String, DotStore>> {
   /** The key under which the type markers are stored. It is reserved and cannot be a type name. */
@@ -105,13 +106,24 @@ public final class Variant extends CausalValue<Variant, DotMap<String, DotStore>
       ReplicaId replica, CausalType<V> type, UnaryOperator<V> mutation) {
     if (isMarked(type.name())) {
       // Without a mark to merge, the delta keeps what it comes to.
-      V change = mutation.apply(type.at(causal, type.name()));
-      return with(Causal.nested(causal, type.name(), change.causal()));
+      V change = Deltas.nested(type.at(causal, type.name()), mutation);
+      return delta(Causal.nested(causal, type.name(), change.causal()));
     }
     Variant mark = mark(replica, type);
     Variant marked = merge(mark);
-    V delta = mutation.apply(type.at(marked.causal, type.name()));
-    return mark.merge(with(Causal.nested(marked.causal, type.name(), delta.causal())));
+    V delta = Deltas.nested(type.at(marked.causal, type.name()), mutation);
+    return mark.merge(delta(Causal.nested(marked.causal, type.name(), delta.causal())));
+  }
+
+  /**
+   * Returns the whole variant after {@link #update}.
+   *
+   * @param change receives the current or empty value, and returns the new one; see {@link
+   *     Deltas#of}
+   */
+  public <V extends CausalCrdt<V>> Variant withUpdate(
+      ReplicaId replica, CausalType<V> type, UnaryOperator<V> change) {
+    return merge(update(replica, type, value -> Deltas.of(value, change)));
   }
 
   /**
@@ -120,7 +132,12 @@ public final class Variant extends CausalValue<Variant, DotMap<String, DotStore>
   public Variant mark(ReplicaId replica, CausalType<?> type) {
     Shapes.require(!type.name().equals(MARKS), () -> "the type name " + MARKS + " is reserved");
     DotStore mark = DotFun.of(causal.next(replica), type.name());
-    return with(Causal.delta(DotMap.of(MARKS, mark), List.of()));
+    return delta(Causal.delta(DotMap.of(MARKS, mark), List.of()));
+  }
+
+  /** Returns the whole variant after {@link #mark}. */
+  public Variant withMark(ReplicaId replica, CausalType<?> type) {
+    return merge(mark(replica, type));
   }
 
   /** Returns the delta that removes the observed value and markers of {@code type}. */
@@ -137,7 +154,12 @@ public final class Variant extends CausalValue<Variant, DotMap<String, DotStore>
     if (value != null) {
       value.forEachDot(dots::add);
     }
-    return with(Causal.delta(DotMap.none(), dots));
+    return delta(Causal.delta(DotMap.none(), dots));
+  }
+
+  /** Returns the whole variant after {@link #remove}. */
+  public Variant without(CausalType<?> type) {
+    return merge(remove(type));
   }
 
   /**

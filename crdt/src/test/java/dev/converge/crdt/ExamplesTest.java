@@ -46,8 +46,8 @@ class ExamplesTest {
   @Test
   void gCounter() {
     GCounter visits = GCounter.empty();
-    GCounter onPhone = visits.merge(visits.increment(phone, 2));
-    GCounter onLaptop = visits.merge(visits.increment(laptop, 3));
+    GCounter onPhone = visits.withIncrement(phone, 2);
+    GCounter onLaptop = visits.withIncrement(laptop, 3);
     BigInteger all = onPhone.merge(onLaptop).value(); // 5
     assertThat(all).isEqualTo(5);
   }
@@ -64,9 +64,9 @@ class ExamplesTest {
   @Test
   void boundedCounter() {
     BoundedCounter seats = BoundedCounter.empty();
-    seats = seats.merge(seats.increment(phone, 10));
-    seats = seats.merge(seats.transfer(phone, laptop, 4));
-    seats = seats.merge(seats.decrement(laptop, 3));
+    seats = seats.withIncrement(phone, 10);
+    seats = seats.withTransfer(phone, laptop, 4);
+    seats = seats.withDecrement(laptop, 3);
     BigInteger left = seats.value(); // 7
     BigInteger atLaptop = seats.rights(laptop); // 1
     boolean enough = seats.rights(laptop).intValueExact() >= 2; // false: decrement would throw
@@ -87,9 +87,9 @@ class ExamplesTest {
   @Test
   void orSet() {
     ORSet<String> tags = ORSet.empty();
-    tags = tags.merge(tags.add(phone, "new"));
-    ORSet<String> removed = tags.merge(tags.remove("new"));
-    ORSet<String> addedAgain = tags.merge(tags.add(laptop, "new"));
+    tags = tags.with(phone, "new");
+    ORSet<String> removed = tags.without("new");
+    ORSet<String> addedAgain = tags.with(laptop, "new");
     boolean in = removed.merge(addedAgain).contains("new"); // true
     assertThat(in).isTrue();
   }
@@ -97,9 +97,9 @@ class ExamplesTest {
   @Test
   void rwSet() {
     RWSet<String> admins = RWSet.empty();
-    admins = admins.merge(admins.add(phone, "ann"));
-    RWSet<String> removed = admins.merge(admins.remove(phone, "ann"));
-    RWSet<String> added = admins.merge(admins.add(laptop, "ann"));
+    admins = admins.with(phone, "ann");
+    RWSet<String> removed = admins.without(phone, "ann");
+    RWSet<String> added = admins.with(laptop, "ann");
     boolean in = removed.merge(added).contains("ann"); // false
     assertThat(in).isFalse();
   }
@@ -107,8 +107,8 @@ class ExamplesTest {
   @Test
   void forgetting() {
     RWSet<String> mine = RWSet.empty();
-    mine = mine.merge(mine.remove(phone, "ann"));
-    RWSet<String> fromLaptop = mine.merge(mine.remove(laptop, "bob"));
+    mine = mine.without(phone, "ann");
+    RWSet<String> fromLaptop = mine.without(laptop, "bob");
     RWSet<String> fromTablet = mine;
     mine = mine.merge(fromLaptop).merge(fromTablet);
     VersionVector stable =
@@ -120,11 +120,9 @@ class ExamplesTest {
   @Test
   void lwwElementSet() {
     LWWElementSet<String> online = LWWElementSet.empty();
-    online = online.merge(online.add(phone, new HybridTimestamp(1_000, 0), "ann"));
-    LWWElementSet<String> left =
-        online.merge(online.remove(phone, new HybridTimestamp(2_000, 0), "ann"));
-    LWWElementSet<String> back =
-        online.merge(online.add(laptop, new HybridTimestamp(2_001, 0), "ann"));
+    online = online.with(phone, new HybridTimestamp(1_000, 0), "ann");
+    LWWElementSet<String> left = online.without(phone, new HybridTimestamp(2_000, 0), "ann");
+    LWWElementSet<String> back = online.with(laptop, new HybridTimestamp(2_001, 0), "ann");
     boolean in = left.merge(back).contains("ann"); // true
     assertThat(in).isTrue();
   }
@@ -133,10 +131,10 @@ class ExamplesTest {
   void lwwRegister() {
     HybridLogicalClock clock = HybridLogicalClock.START.tick(nowMillis);
     LWWRegister<String> title = LWWRegister.empty();
-    title = title.merge(title.set(phone, clock.last(), "Draft"));
+    title = title.withValue(phone, clock.last(), "Draft");
 
     clock = clock.observe(title.time().orElseThrow()).tick(nowMillis);
-    title = title.merge(title.set(laptop, clock.last(), "Final"));
+    title = title.withValue(laptop, clock.last(), "Final");
     String shown = title.value().orElse("(untitled)"); // Final
     assertThat(shown).isEqualTo("Final");
   }
@@ -144,11 +142,11 @@ class ExamplesTest {
   @Test
   void mvRegister() {
     MVRegister<String> name = MVRegister.empty();
-    MVRegister<String> onPhone = name.merge(name.set(phone, "Ann"));
-    MVRegister<String> onLaptop = name.merge(name.set(laptop, "Anne"));
+    MVRegister<String> onPhone = name.withValue(phone, "Ann");
+    MVRegister<String> onLaptop = name.withValue(laptop, "Anne");
 
     MVRegister<String> both = onPhone.merge(onLaptop); // siblings: Anne, Ann
-    both = both.merge(both.set(phone, "Anne")); // resolved, everywhere
+    both = both.withValue(phone, "Anne"); // resolved, everywhere
     assertThat(onLaptop.merge(onPhone).values()).containsExactly("Anne", "Ann");
     assertThat(both.merge(onLaptop).values()).containsExactly("Anne");
   }
@@ -156,9 +154,9 @@ class ExamplesTest {
   @Test
   void enableWinsFlag() {
     EnableWinsFlag flag = EnableWinsFlag.empty();
-    flag = flag.merge(flag.enable(phone));
-    EnableWinsFlag off = flag.merge(flag.disable());
-    EnableWinsFlag again = flag.merge(flag.enable(laptop));
+    flag = flag.withEnabled(phone);
+    EnableWinsFlag off = flag.withDisabled();
+    EnableWinsFlag again = flag.withEnabled(laptop);
     boolean on = off.merge(again).isEnabled(); // true
     assertThat(on).isTrue();
   }
@@ -166,9 +164,9 @@ class ExamplesTest {
   @Test
   void disableWinsFlag() {
     DisableWinsFlag sharing = DisableWinsFlag.empty();
-    sharing = sharing.merge(sharing.enable(phone));
-    DisableWinsFlag off = sharing.merge(sharing.disable(phone));
-    DisableWinsFlag again = sharing.merge(sharing.enable(laptop));
+    sharing = sharing.withEnabled(phone);
+    DisableWinsFlag off = sharing.withDisabled(phone);
+    DisableWinsFlag again = sharing.withEnabled(laptop);
     boolean on = off.merge(again).isEnabled(); // false
     assertThat(on).isFalse();
   }
@@ -176,11 +174,10 @@ class ExamplesTest {
   @Test
   void lwwMap() {
     LWWMap<String, String> settings = LWWMap.empty();
-    settings = settings.merge(settings.put(phone, new HybridTimestamp(1_000, 0), "theme", "dark"));
-    settings =
-        settings.merge(settings.put(laptop, new HybridTimestamp(1_001, 0), "theme", "light"));
+    settings = settings.with(phone, new HybridTimestamp(1_000, 0), "theme", "dark");
+    settings = settings.with(laptop, new HybridTimestamp(1_001, 0), "theme", "light");
     String theme = settings.get("theme").orElse("none"); // light
-    settings = settings.merge(settings.remove("theme"));
+    settings = settings.without("theme");
     assertThat(theme).isEqualTo("light");
     assertThat(settings.isEmpty()).isTrue();
   }
@@ -188,8 +185,8 @@ class ExamplesTest {
   @Test
   void orMap() {
     ORMap<String, ORSet<String>> carts = ORMap.empty(ORSet.type());
-    carts = carts.merge(carts.update("cart-17", cart -> cart.add(replica, "milk")));
-    carts = carts.merge(carts.remove("cart-17"));
+    carts = carts.withUpdate("cart-17", cart -> cart.with(replica, "milk"));
+    carts = carts.without("cart-17");
     assertThat(carts.isEmpty()).isTrue();
   }
 
@@ -197,10 +194,9 @@ class ExamplesTest {
   void variant() {
     ORMap<String, Variant> data = ORMap.empty(Variant.type());
     data =
-        data.merge(
-            data.update(
-                "hits",
-                v -> v.update(replica, CausalPNCounter.type(), c -> c.increment(replica, 5))));
+        data.withUpdate(
+            "hits",
+            v -> v.withUpdate(replica, CausalPNCounter.type(), c -> c.withIncrement(replica, 5)));
     assertThat(data.get("hits").orElseThrow().shown()).contains("pncounter");
   }
 
@@ -209,8 +205,8 @@ class ExamplesTest {
     ORMap<String, CausalGCounter> hits = ORMap.empty(CausalGCounter.type());
     ORMap<String, CausalGCounter> late = hits.update("/home", c -> c.increment(phone, 5));
     hits = hits.merge(late);
-    hits = hits.merge(hits.remove("/home"));
-    hits = hits.merge(hits.update("/home", c -> c.increment(phone, 1)));
+    hits = hits.without("/home");
+    hits = hits.withUpdate("/home", c -> c.withIncrement(phone, 1));
     hits = hits.merge(late); // still 1
     assertThat(hits.get("/home").orElseThrow().value()).isEqualTo(1);
   }
@@ -218,8 +214,8 @@ class ExamplesTest {
   @Test
   void causalPNCounter() {
     ORMap<String, CausalPNCounter> stock = ORMap.empty(CausalPNCounter.type());
-    stock = stock.merge(stock.update("pen", c -> c.increment(phone, 5)));
-    stock = stock.merge(stock.update("pen", c -> c.decrement(laptop, 2)));
+    stock = stock.withUpdate("pen", c -> c.withIncrement(phone, 5));
+    stock = stock.withUpdate("pen", c -> c.withDecrement(laptop, 2));
     BigInteger pens = stock.get("pen").orElseThrow().value(); // 3
     assertThat(pens).isEqualTo(3);
   }
@@ -227,8 +223,8 @@ class ExamplesTest {
   @Test
   void causalGSet() {
     ORMap<String, CausalGSet<String>> readers = ORMap.empty(CausalGSet.type());
-    readers = readers.merge(readers.update("page-1", s -> s.add(phone, "ann")));
-    readers = readers.merge(readers.remove("page-1"));
+    readers = readers.withUpdate("page-1", s -> s.with(phone, "ann"));
+    readers = readers.without("page-1");
     assertThat(readers.isEmpty()).isTrue();
   }
 
@@ -236,7 +232,7 @@ class ExamplesTest {
   void causalLwwRegister() {
     ORMap<String, CausalLWWRegister<String>> names = ORMap.empty(CausalLWWRegister.type());
     HybridTimestamp time = new HybridTimestamp(1_000, 0);
-    names = names.merge(names.update("user-1", r -> r.set(phone, time, "Ann")));
+    names = names.withUpdate("user-1", r -> r.withValue(phone, time, "Ann"));
     String name = names.get("user-1").flatMap(CausalLWWRegister::value).orElse("?"); // Ann
     assertThat(name).isEqualTo("Ann");
   }

@@ -27,39 +27,42 @@ class ReadmeTest {
     ReplicaId laptop = ReplicaId.of("laptop");
 
     ORSet<String> onPhone = ORSet.empty();
-    onPhone = onPhone.merge(onPhone.add(phone, "milk"));
+    onPhone = onPhone.with(phone, "milk");
     ORSet<String> onLaptop = onPhone;
 
     // Concurrently, the phone removes milk, and the laptop adds milk and bread.
-    onPhone = onPhone.merge(onPhone.remove("milk"));
-    onLaptop = onLaptop.merge(onLaptop.add(laptop, "milk"));
-    ORSet<String> delta = onLaptop.add(laptop, "bread");
-    onLaptop = onLaptop.merge(delta);
+    onPhone = onPhone.without("milk");
+    onLaptop = onLaptop.with(laptop, "milk").with(laptop, "bread");
 
     // Merge in any order, any number of times: both replicas hold milk and bread.
     onPhone = onPhone.merge(onLaptop);
-    onLaptop = onLaptop.merge(delta).merge(onPhone);
+    onLaptop = onLaptop.merge(onPhone);
 
     assertThat(onPhone.elements()).containsExactlyInAnyOrder("milk", "bread");
     assertThat(onLaptop).isEqualTo(onPhone);
+
+    ORSet<String> delta = Deltas.of(onPhone, set -> set.without("milk").with(phone, "tea"));
+    onPhone = onPhone.merge(delta);
+    onLaptop = onLaptop.merge(delta); // both hold bread and tea
+
+    assertThat(onLaptop).containsExactlyInAnyOrder("bread", "tea").isEqualTo(onPhone);
   }
 
   @Test
   void mapsNest() {
     ReplicaId phone = PHONE;
     ORMap<String, ORSet<String>> carts = ORMap.empty(ORSet.type());
-    carts = carts.merge(carts.update("cart-17", cart -> cart.add(phone, "milk")));
-    carts = carts.merge(carts.remove("cart-17"));
+    carts = carts.withUpdate("cart-17", cart -> cart.with(phone, "milk"));
+    carts = carts.without("cart-17");
 
     ORMap<String, Variant> mixed = ORMap.empty(Variant.type());
     mixed =
-        mixed.merge(
-            mixed.update(
-                "hits", v -> v.update(phone, CausalPNCounter.type(), c -> c.increment(phone, 5))));
+        mixed.withUpdate(
+            "hits",
+            v -> v.withUpdate(phone, CausalPNCounter.type(), c -> c.withIncrement(phone, 5)));
     mixed =
-        mixed.merge(
-            mixed.update(
-                "tags", v -> v.update(phone, ORSet.<String>type(), s -> s.add(phone, "new"))));
+        mixed.withUpdate(
+            "tags", v -> v.withUpdate(phone, ORSet.<String>type(), s -> s.with(phone, "new")));
 
     assertThat(carts.isEmpty()).isTrue();
     assertThat(mixed.keys()).containsExactlyInAnyOrder("hits", "tags");
@@ -78,7 +81,7 @@ class ReadmeTest {
     text = typing.value(); // keep locally
 
     Anchor cursor = text.anchor(5, Anchor.Side.BEFORE); // after "Hello"
-    text = text.merge(text.insert(laptop, 0, "> "));
+    text = text.withInserted(laptop, 0, "> ");
     int at = text.indexOf(cursor).orElseThrow(); // 7
 
     assertThat(at).isEqualTo(7);
@@ -114,6 +117,6 @@ class ReadmeTest {
       found++;
       assertThat(test).contains(blocks.group(1).replaceAll("\\s+", ""));
     }
-    assertThat(found).isEqualTo(4);
+    assertThat(found).isEqualTo(5);
   }
 }

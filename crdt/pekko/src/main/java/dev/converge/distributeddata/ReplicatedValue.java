@@ -1,5 +1,6 @@
 package dev.converge.distributeddata;
 
+import dev.converge.crdt.Deltas;
 import dev.converge.crdt.algebra.Crdt;
 import dev.converge.crdt.binary.CrdtCodec;
 import dev.converge.crdt.clock.ReplicaId;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Adapts a {@code converge-crdt} value to the Replicator of Pekko Distributed Data. Nodes exchange
- * the deltas returned by mutators, and occasionally the full state.
+ * the deltas of updates, and occasionally the full state.
  *
  * <pre>{@code
  * Key<ReplicatedValue<ORSet<String>>> tags = ReplicatedValue.key("tags");
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * var none = ReplicatedValue.of(ORSet.<String>empty(), Codecs.orSet(Codecs.string()));
  * replicator.tell(
  *     new Replicator.Update<>(
- *         tags, none, Replicator.writeLocal(), now -> now.update(set -> set.add(self, "new"))),
+ *         tags, none, Replicator.writeLocal(), now -> now.update(set -> set.with(self, "new"))),
  *     ActorRef.noSender());
  * }</pre>
  *
@@ -91,10 +92,11 @@ public final class ReplicatedValue<V extends Crdt<V>>
   /**
    * Returns a copy with a mutation applied.
    *
-   * @param mutator receives the current value and returns a delta; called once
+   * @param mutator receives the current value and returns the new value or a delta; called once
+   * @throws IllegalStateException if a change would be lost; see {@link Deltas#of}
    */
   public ReplicatedValue<V> update(UnaryOperator<V> mutator) {
-    V change = mutator.apply(value);
+    V change = Deltas.of(value, mutator);
     return new ReplicatedValue<>(
         value.merge(change), codec, delta == null ? change : delta.merge(change));
   }

@@ -71,6 +71,15 @@ class ReplicatedValueSerializerTest {
         .isEqualTo(serialization.serialize(changed.resetDelta()).get());
   }
 
+  @Test
+  void a_chain_of_operations_is_sent_as_one_delta() {
+    ReplicatedValue<ORSet<String>> changed =
+        tags().update(set -> set.without("red").with(N1, "blue"));
+    ReplicatedValue<ORSet<String>> delta = changed.deltaData().orElseThrow();
+    assertThat(delta.value()).containsExactly("blue");
+    assertThat(tags().mergeDeltaData(delta).value()).containsExactlyInAnyOrder("green", "blue");
+  }
+
   /** Every type that Codecs can make is found by its name. */
   @Test
   void all_codecs_are_known_by_name() {

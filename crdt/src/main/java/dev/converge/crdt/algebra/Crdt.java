@@ -16,8 +16,10 @@ package dev.converge.crdt.algebra;
  * <p>Replicas that have merged the same values are therefore equal, even if the values were
  * reordered, batched or duplicated.
  *
- * <p>A <em>mutator</em> never modifies its receiver. It returns a <em>delta</em>: a small value of
- * the same type that applies the operation when it is merged.
+ * <p>No operation modifies its receiver. Those whose names start with {@code with} return the whole
+ * new value, and can be chained. A <em>mutator</em>, such as {@code add} or {@code increment},
+ * instead returns a <em>delta</em>: a small value of the same type that applies the operation when
+ * it is merged.
  *
  * <pre>{@code
  * GCounter delta = counter.increment(replica, 5);

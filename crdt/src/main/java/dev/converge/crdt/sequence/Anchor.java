@@ -17,7 +17,7 @@ import java.util.Optional;
  * <pre>{@code
  * Text text = Text.empty().insert(phone, 0, "hello");
  * Anchor cursor = text.anchor(5, Anchor.Side.BEFORE);
- * text = text.merge(text.insert(laptop, 0, "> "));
+ * text = text.withInserted(laptop, 0, "> ");
  * int at = text.indexOf(cursor).orElseThrow(); // 7
  * }</pre>
  *

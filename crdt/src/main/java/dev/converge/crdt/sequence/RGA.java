@@ -1,5 +1,6 @@
 package dev.converge.crdt.sequence;
 
+import dev.converge.crdt.Deltas;
 import dev.converge.crdt.algebra.Crdt;
 import dev.converge.crdt.binary.CrdtCodec;
 import dev.converge.crdt.binary.ElementCodec;
@@ -42,15 +43,15 @@ import org.jspecify.annotations.Nullable;
  * state, so merging remains a join.
  *
  * <p><b>Cost.</b> With {@code n} runs, reading, inserting, deleting and merging a delta of {@code
- * d} runs cost O(d · log n) in time and allocation. Immutable and thread-safe. Mutators return
- * deltas (see {@link Crdt}). For many consecutive edits, use a {@linkplain #edit session}, which
- * edits in place.
+ * d} runs cost O(d · log n) in time and allocation. Immutable and thread-safe. The {@code with}
+ * methods return the whole value, and mutators return deltas (see {@link Crdt}). For many
+ * consecutive edits, use a {@linkplain #edit session}, which edits in place.
  *
  * <pre>{@code
  * RGA<String> list = RGA.empty();
- * list = list.merge(list.insertAll(phone, 0, List.of("milk", "eggs")));
- * RGA<String> onLaptop = list.merge(list.insert(laptop, 1, "bread"));
- * list = list.merge(list.delete(0, 1));
+ * list = list.withAllInserted(phone, 0, List.of("milk", "eggs"));
+ * RGA<String> onLaptop = list.withInserted(laptop, 1, "bread");
+ * list = list.withDeleted(0, 1);
  * List<String> both = list.merge(onLaptop).elements(); // [bread, eggs]
  * }</pre>
  *
@@ -99,6 +100,11 @@ public final class RGA<E> implements Crdt<RGA<E>>, Iterable<E> {
     return insertAll(replica, index, List.of(element));
   }
 
+  /** Returns the whole list after {@link #insert}. */
+  public RGA<E> withInserted(ReplicaId replica, int index, E element) {
+    return merge(insert(replica, index, element));
+  }
+
   /**
    * Returns the delta that inserts {@code elements} consecutively at {@code index}. O(log n + m)
    * for {@code m} elements.
@@ -107,8 +113,15 @@ public final class RGA<E> implements Crdt<RGA<E>>, Iterable<E> {
    */
   public RGA<E> insertAll(ReplicaId replica, int index, Collection<? extends E> elements) {
     Object[] content = contentOf(elements);
-    return new RGA<>(
-        Sequences.insert(state, State.EMPTY_LIST, replica, index, content.length, content));
+    return Deltas.mutated(
+        this,
+        new RGA<>(
+            Sequences.insert(state, State.EMPTY_LIST, replica, index, content.length, content)));
+  }
+
+  /** Returns the whole list after {@link #insertAll}. */
+  public RGA<E> withAllInserted(ReplicaId replica, int index, Collection<? extends E> elements) {
+    return merge(insertAll(replica, index, elements));
   }
 
   static Object[] contentOf(Collection<?> elements) {
@@ -127,7 +140,12 @@ public final class RGA<E> implements Crdt<RGA<E>>, Iterable<E> {
    * @throws IndexOutOfBoundsException if the range is out of bounds
    */
   public RGA<E> delete(int index, int count) {
-    return new RGA<>(Sequences.delete(state, State.EMPTY_LIST, index, count));
+    return Deltas.mutated(this, new RGA<>(Sequences.delete(state, State.EMPTY_LIST, index, count)));
+  }
+
+  /** Returns the whole list after {@link #delete}. */
+  public RGA<E> withDeleted(int index, int count) {
+    return merge(delete(index, count));
   }
 
   /** Returns a session that edits on behalf of {@code replica}, starting from this list. O(1). */
@@ -264,7 +282,8 @@ public final class RGA<E> implements Crdt<RGA<E>>, Iterable<E> {
   @Override
   public RGA<E> merge(RGA<E> other) {
     State merged = state.merge(other.state);
-    return merged == state ? this : merged == other.state ? other : new RGA<>(merged);
+    return Deltas.merged(
+        this, other, merged == state ? this : merged == other.state ? other : new RGA<>(merged));
   }
 
   /** Compares elements, deletions and pending deltas, which determine the visible content. O(n). */

@@ -1,5 +1,6 @@
 package dev.converge.crdt.sequence;
 
+import dev.converge.crdt.Deltas;
 import dev.converge.crdt.algebra.Crdt;
 import dev.converge.crdt.binary.CrdtCodec;
 import dev.converge.crdt.clock.ReplicaId;
@@ -17,12 +18,12 @@ import org.jspecify.annotations.Nullable;
  * rejected.
  *
  * <p>See {@link RGA} for ordering, tombstones, pending deltas and costs. Immutable and thread-safe.
- * Mutators return deltas (see {@link Crdt}). For many edits or merges, use a {@linkplain #edit
- * session}.
+ * The {@code with} methods return the whole value, and mutators return deltas (see {@link Crdt}).
+ * For many edits or merges, use a {@linkplain #edit session}.
  *
  * <pre>{@code
  * Text text = Text.empty();
- * text = text.merge(text.insert(phone, 0, "hello"));
+ * text = text.withInserted(phone, 0, "hello");
  *
  * TextSession session = text.edit(phone);
  * session.insert(5, ", world");
@@ -70,9 +71,16 @@ public final class Text implements Crdt<Text> {
    * @throws IllegalArgumentException if {@code inserted} contains an unpaired surrogate
    */
   public Text insert(ReplicaId replica, int index, String inserted) {
-    return new Text(
-        Sequences.insert(
-            state, State.EMPTY_TEXT, replica, index, checkedLength(inserted), inserted));
+    return Deltas.mutated(
+        this,
+        new Text(
+            Sequences.insert(
+                state, State.EMPTY_TEXT, replica, index, checkedLength(inserted), inserted)));
+  }
+
+  /** Returns the whole text after {@link #insert}. */
+  public Text withInserted(ReplicaId replica, int index, String inserted) {
+    return merge(insert(replica, index, inserted));
   }
 
   /**
@@ -82,7 +90,12 @@ public final class Text implements Crdt<Text> {
    * @throws IndexOutOfBoundsException if the range is out of bounds
    */
   public Text delete(int index, int count) {
-    return new Text(Sequences.delete(state, State.EMPTY_TEXT, index, count));
+    return Deltas.mutated(this, new Text(Sequences.delete(state, State.EMPTY_TEXT, index, count)));
+  }
+
+  /** Returns the whole text after {@link #delete}. */
+  public Text withDeleted(int index, int count) {
+    return merge(delete(index, count));
   }
 
   /** Returns a session that edits on behalf of {@code replica}, starting from this text. O(1). */
@@ -169,7 +182,8 @@ public final class Text implements Crdt<Text> {
   @Override
   public Text merge(Text other) {
     State merged = state.merge(other.state);
-    return merged == state ? this : merged == other.state ? other : new Text(merged);
+    return Deltas.merged(
+        this, other, merged == state ? this : merged == other.state ? other : new Text(merged));
   }
 
   /** Compares elements, deletions and pending deltas, which determine the visible content. O(n). */

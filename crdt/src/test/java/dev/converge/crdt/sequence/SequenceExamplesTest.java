@@ -14,9 +14,9 @@ class SequenceExamplesTest {
   @Test
   void aListThatTwoEdit() {
     RGA<String> list = RGA.empty();
-    list = list.merge(list.insertAll(phone, 0, List.of("milk", "eggs")));
-    RGA<String> onLaptop = list.merge(list.insert(laptop, 1, "bread"));
-    list = list.merge(list.delete(0, 1));
+    list = list.withAllInserted(phone, 0, List.of("milk", "eggs"));
+    RGA<String> onLaptop = list.withInserted(laptop, 1, "bread");
+    list = list.withDeleted(0, 1);
     List<String> both = list.merge(onLaptop).elements(); // [bread, eggs]
     assertThat(both).containsExactly("bread", "eggs");
   }
@@ -47,7 +47,7 @@ class SequenceExamplesTest {
   void aCursor() {
     Text text = Text.empty().insert(phone, 0, "hello");
     Anchor cursor = text.anchor(5, Anchor.Side.BEFORE);
-    text = text.merge(text.insert(laptop, 0, "> "));
+    text = text.withInserted(laptop, 0, "> ");
     int at = text.indexOf(cursor).orElseThrow(); // 7
     assertThat(at).isEqualTo(7);
   }

@@ -190,7 +190,7 @@ class TextTest {
   void theExampleOfTheJavadoc() {
     ReplicaId phone = ReplicaId.of("phone");
     Text text = Text.empty();
-    text = text.merge(text.insert(phone, 0, "hello"));
+    text = text.withInserted(phone, 0, "hello");
 
     TextSession session = text.edit(phone);
     session.insert(5, ", world");

@@ -42,10 +42,10 @@ public final class DistributedDataExample {
       ActorSystem one = systems.get(0);
       ActorSystem two = systems.get(1);
       systems.forEach(system -> Cluster.get(system).join(Cluster.get(one).selfAddress()));
-      update(one, online -> online.add(ReplicatedValue.self(one), "ada"));
-      update(two, online -> online.add(ReplicatedValue.self(two), "grace"));
+      update(one, online -> online.with(ReplicatedValue.self(one), "ada"));
+      update(two, online -> online.with(ReplicatedValue.self(two), "grace"));
       boolean good = expect(systems, Set.of("ada", "grace"), out);
-      update(two, online -> online.remove("ada"));
+      update(two, online -> online.without("ada"));
       return good && expect(systems, Set.of("grace"), out);
     } finally {
       systems.forEach(ActorSystem::terminate);
@@ -68,11 +68,11 @@ public final class DistributedDataExample {
         "online", ConfigFactory.parseString(settings).withFallback(ConfigFactory.load()));
   }
 
-  /** Applies a mutator locally. The Replicator propagates the resulting delta. */
-  private static void update(ActorSystem system, UnaryOperator<ORSet<String>> mutator) {
+  /** Applies a change locally. The Replicator propagates the resulting delta. */
+  private static void update(ActorSystem system, UnaryOperator<ORSet<String>> change) {
     Replicator.Update<ReplicatedValue<ORSet<String>>> update =
         new Replicator.Update<>(
-            ONLINE, NOBODY, Replicator.writeLocal(), online -> online.update(mutator));
+            ONLINE, NOBODY, Replicator.writeLocal(), online -> online.update(change));
     Patterns.ask(DistributedData.get(system).replicator(), update, LIMIT)
         .toCompletableFuture()
         .join();
