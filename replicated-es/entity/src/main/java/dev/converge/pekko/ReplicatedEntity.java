@@ -97,6 +97,16 @@ public abstract class ReplicatedEntity<C, E, S> {
   }
 
   /**
+   * Returns whether the command handler itself may use an actor reference, future or callback in a
+   * command. If so, which is the default, each command that has one gets its own commit. Return
+   * false if only side effects such as {@code thenReply} use them: all commands then share commits,
+   * which makes a busy entity many times faster, but the handler sees uncommitted events.
+   */
+  public boolean mayReplyFromHandler() {
+    return true;
+  }
+
+  /**
    * Returns the schema version of the events that this code writes and reads, starting at 1.
    * Increase it when older code could not read the new events; nodes with older code then park
    * those events until they are upgraded. The type's {@linkplain EntityType#withUpcaster upcasters}

@@ -49,12 +49,18 @@ class ActorCommandsTest {
   @TempDir Path folder;
   private TestCluster cluster;
   private Node node;
+  private boolean mayReply = true;
   private ReplicatedEntityRef<Command> sum;
   private TestProbe<String> probe;
 
   private class Sum extends ReplicatedEventSourcedBehavior<Command, Added, Long> {
     Sum(PersistenceId id) {
       super(id);
+    }
+
+    @Override
+    public boolean mayReplyFromHandler() {
+      return mayReply && super.mayReplyFromHandler();
     }
 
     @Override
@@ -160,6 +166,16 @@ class ActorCommandsTest {
     join(node.get(type, "a").get());
 
     assertThat(steps).containsExactly("handled", "handled", "committed", "committed", "saw 2");
+  }
+
+  @Test
+  void an_entity_that_replies_only_from_effects_shares_commits_among_actors() {
+    mayReply = false;
+    start("");
+    tellTogether(new Add(1, probe.ref()), new Add(1, probe.ref()));
+
+    assertThat(probe.receiveSeveralMessages(2, LIMIT)).containsExactly("added 1", "added 2");
+    assertThat(steps).containsExactly("handled", "handled", "committed", "committed");
   }
 
   @Test

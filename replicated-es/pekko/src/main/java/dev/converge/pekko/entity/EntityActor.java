@@ -61,6 +61,7 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
 
   private final EntityKind<C, E, S> kind;
   private final ReplicatedEntity<C, E, S> entity;
+  private final boolean mayReplyFromHandler;
   private final String id;
   private final String key;
   private final EntityHost host;
@@ -100,6 +101,7 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
       EntityType<C, E, S> type, String id, EntityHost host, EntityHandle handle, ActorState state) {
     this.entity = type.factory().apply(id);
     this.kind = EntityKind.of(type, entity);
+    this.mayReplyFromHandler = entity.mayReplyFromHandler();
     this.id = id;
     this.key = type.key(id);
     this.host = host;
@@ -318,7 +320,10 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
       // A handler that can reply by itself must see only committed events, and follow the earlier
       // replies. Nor may a later command spoil its batch, because it would then reply again.
       boolean runsAlone =
-          size > 1 && work instanceof EntityMsg.Run run && ReplyChannels.mayBeIn(run.command());
+          size > 1
+              && mayReplyFromHandler
+              && work instanceof EntityMsg.Run run
+              && ReplyChannels.mayBeIn(run.command());
       if (runsAlone && i > 0) {
         state.backlog = new ArrayList<>(batch.subList(i, batch.size()));
         break;
