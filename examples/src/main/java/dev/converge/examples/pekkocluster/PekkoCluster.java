@@ -85,7 +85,7 @@ public final class PekkoCluster implements ExampleMain {
     node.store()
         .update(
             Key.of("visits", StoreType.PNCOUNTER),
-            (counter, writer) -> counter.increment(writer.replica(), 1),
+            (counter, writer) -> counter.withIncrement(writer.replica(), 1),
             Consistency.LOCAL);
   }
 

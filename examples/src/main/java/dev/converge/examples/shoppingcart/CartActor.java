@@ -60,9 +60,9 @@ final class CartActor {
 
   private Behavior<Command> onCommand(Command command) {
     if (command instanceof AddItem add) {
-      update((set, writer) -> set.add(writer.replica(), Element.of(add.item())), add.replyTo());
+      update((set, writer) -> set.with(writer.replica(), Element.of(add.item())), add.replyTo());
     } else if (command instanceof RemoveItem remove) {
-      update((set, writer) -> set.remove(Element.of(remove.item())), remove.replyTo());
+      update((set, writer) -> set.without(Element.of(remove.item())), remove.replyTo());
     } else if (command instanceof GetItems get) {
       adapter.askGet(
           replyTo -> new Get<>(key, Replicator.readLocal(), replyTo),

@@ -6,8 +6,10 @@ import static dev.converge.examples.actors.TwoNodes.join;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.converge.crdt.CausalGSet;
 import dev.converge.crdt.CausalPNCounter;
 import dev.converge.crdt.ORSet;
+import dev.converge.crdt.causal.CausalCrdt;
 import dev.converge.node.ConvergeNode;
 import dev.converge.node.replicator.Keys;
 import dev.converge.node.replicator.Replicator;
@@ -111,7 +113,7 @@ class StoreActorsTest {
         (counter, writer) -> counter.increment(writer.replica(), 1).increment(writer.replica(), 1);
     assertThat(ask(0, new Update<>(key, Replicator.writeLocal(), replyTo(), chained)))
         .isInstanceOfSatisfying(
-            ModifyFailure.class, it -> assertThat(it.errorMessage()).contains("inOrder"));
+            ModifyFailure.class, it -> assertThat(it.errorMessage()).contains("chained", "'with'"));
     assertThat(
             ask(
                 0,
@@ -126,6 +128,51 @@ class StoreActorsTest {
     assertThat(count(1, key, Replicator.readLocal())).isEqualTo(4);
   }
 
+  private <V extends CausalCrdt<V>> Object update(Key<V> key, Mutation<V> modify) {
+    return ask(0, new Update<>(key, new WriteAll(LIMIT), replyTo(), modify));
+  }
+
+  @Test
+  void aChainOfOperationsReachesAllNodesAndAWriteToAnotherValueFails() {
+    Key<ORSet<Element>> key = Keys.orSet("swapped");
+    update(key, (set, writer) -> set.with(writer.replica(), Element.of("milk")));
+    Mutation<ORSet<Element>> swap =
+        (set, writer) -> set.without(Element.of("milk")).with(writer.replica(), Element.of("tea"));
+
+    assertThat(update(key, swap)).isEqualTo(new UpdateSuccess<>(key));
+    assertThat(update(key, (set, w) -> ORSet.<Element>empty().add(w.replica(), Element.of("c"))))
+        .isInstanceOf(ModifyFailure.class);
+    GetSuccess<?> read = (GetSuccess<?>) ask(1, new Get<>(key, Replicator.readLocal(), replyTo()));
+    assertThat(read.get(key)).containsExactly(Element.of("tea"));
+  }
+
+  @Test
+  void repeatingAnElementOfAGrowOnlySetOrTheStateOfAFlagIsNoChange() {
+    Mutation<CausalGSet<Element>> addA = (set, w) -> set.add(w.replica(), Element.of("a"));
+    notifiesOnlyOfChanges(StoreType.GSET, addA, (set, w) -> set.add(w.replica(), Element.of("b")));
+    notifiesOnlyOfChanges(
+        StoreType.GSET, addA, (set, w) -> set.clear().merge(set.add(w.replica(), Element.of("b"))));
+    notifiesOnlyOfChanges(StoreType.EWFLAG, (f, w) -> f.enable(w.replica()), (f, w) -> f.disable());
+    notifiesOnlyOfChanges(
+        StoreType.DWFLAG, (f, w) -> f.enable(w.replica()), (f, w) -> f.disable(w.replica()));
+  }
+
+  private <V extends CausalCrdt<V>> void notifiesOnlyOfChanges(
+      StoreType<V> type, Mutation<V> repeated, Mutation<V> change) {
+    Key<V> key = Key.of("repeated", type);
+    TestProbe<SubscribeResponse<V>> subscriber = cluster.kit.createTestProbe();
+    cluster.node(0).replicator().tell(new Subscribe<>(key, subscriber.ref()));
+    update(key, repeated);
+    V first = ((Changed<?>) subscriber.receiveMessage()).get(key);
+
+    update(key, repeated);
+    update(key, change);
+
+    V second = ((Changed<?>) subscriber.receiveMessage()).get(key);
+    assertThat(type.json(second)).isNotEqualTo(type.json(first));
+    ask(0, new Delete<>(key, new WriteAll(LIMIT), replyTo()));
+  }
+
   @Test
   void aKeyIsUpdatedReadDeletedAndUsedAgain() {
     ConvergeNode node = cluster.node(0);
@@ -137,7 +184,7 @@ class StoreActorsTest {
                 hits,
                 Replicator.writeLocal(),
                 replyTo,
-                (counter, writer) -> counter.increment(writer.replica(), 1)));
+                (counter, writer) -> counter.withIncrement(writer.replica(), 1)));
     node.replicator().tell(new Get<>(hits, Replicator.readLocal(), replyTo()));
 
     probe.expectMessage(new UpdateSuccess<>(hits));

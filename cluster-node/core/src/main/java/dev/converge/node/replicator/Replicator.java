@@ -16,7 +16,7 @@ import org.apache.pekko.actor.typed.Behavior;
  *
  * <pre>{@code
  * node.replicator().tell(new Update<>(Keys.pnCounter("hits"), Replicator.writeLocal(), replyTo,
- *     (counter, writer) -> counter.increment(writer.replica(), 1)));
+ *     (counter, writer) -> counter.withIncrement(writer.replica(), 1)));
  * }</pre>
  *
  * <p>Each request gets one response, also if it fails. The writes of one sender to a key are
@@ -90,7 +90,7 @@ public final class Replicator {
 
   /**
    * Returns a function for an {@link Update} that makes two changes. The second sees the first,
-   * which it would not if their mutators were chained. Nest calls for more.
+   * whether that returns the new value or a delta. Nest calls for more.
    */
   public static <V extends CausalCrdt<V>> Mutation<V> inOrder(
       Mutation<V> first, Mutation<V> second) {
@@ -116,8 +116,7 @@ public final class Replicator {
   /**
    * A request to change a value. A key that does not exist starts with its type's empty value.
    *
-   * @param modify returns the delta of the change, as the mutators of Converge's CRDTs do. They
-   *     cannot be chained; see {@link #inOrder}
+   * @param modify returns the new value or a delta; see {@link Mutation}
    */
   public record Update<V extends CausalCrdt<V>>(
       Key<V> key,

@@ -1,5 +1,8 @@
 package dev.converge.node.replicator;
 
+import dev.converge.crdt.CausalGSet;
+import dev.converge.crdt.DisableWinsFlag;
+import dev.converge.crdt.EnableWinsFlag;
 import dev.converge.crdt.causal.CausalCrdt;
 import dev.converge.node.replicator.Replicator.Changed;
 import dev.converge.node.replicator.Replicator.Command;
@@ -106,6 +109,34 @@ final class ReplicatorActor {
     }
   }
 
+  /**
+   * Returns whether a write has only repeated an element of a grow-only set or the state of a flag,
+   * which in Pekko is no change. The store must still make it, so that it survives a concurrent
+   * deletion.
+   */
+  @SuppressWarnings("unchecked") // the elements are only compared
+  private static boolean isRepeated(@Nullable Object before, Object after) {
+    if (before instanceof CausalGSet<?> set) {
+      return hasSameElements((CausalGSet<Object>) set, (CausalGSet<Object>) after);
+    }
+    if (before instanceof EnableWinsFlag flag) {
+      return flag.isEnabled() == ((EnableWinsFlag) after).isEnabled();
+    }
+    return before instanceof DisableWinsFlag flag
+        && flag.isEnabled() == ((DisableWinsFlag) after).isEnabled();
+  }
+
+  /** Compares in O(changes · log n), since successive states share their structure. */
+  private static <E> boolean hasSameElements(CausalGSet<E> one, CausalGSet<E> other) {
+    boolean[] isSame = {one.size() == other.size()};
+    if (isSame[0]) {
+      one.causal()
+          .store()
+          .forEachChangedKey(other.causal().store(), e -> isSame[0] &= one.contains(e));
+    }
+    return isSame[0];
+  }
+
   /** One subscriber's subscription to one key. */
   final class Follower<V extends CausalCrdt<V>> {
     private final Key<V> key;
@@ -113,8 +144,8 @@ final class ReplicatorActor {
     private DistributedData.@Nullable Subscription subscription;
     private volatile boolean isClosed;
 
-    /** Whether the subscriber's last message had a value. Written by the store's listener. */
-    private volatile boolean hasValue;
+    /** The key's last value; null if it had none. Written by the store's listener. */
+    private volatile @Nullable V last;
 
     private Follower(Key<V> key, ActorRef<SubscribeResponse<V>> subscriber) {
       this.key = key;
@@ -147,11 +178,13 @@ final class ReplicatorActor {
               .filter(entry -> entry.type().equals(key.type().name()))
               .flatMap(entry -> entry.get(key.type()));
       if (value.isPresent()) {
-        subscriber.tell(new Changed<>(key, value.get()));
-      } else if (hasValue) {
+        if (!isRepeated(last, value.get())) {
+          subscriber.tell(new Changed<>(key, value.get()));
+        }
+      } else if (last != null) {
         subscriber.tell(new Deleted<>(key));
       }
-      hasValue = value.isPresent();
+      last = value.orElse(null);
     }
 
     private void close() {

@@ -1,7 +1,7 @@
 package dev.converge.node.replicator;
 
-import dev.converge.crdt.ChainCheck;
 import dev.converge.crdt.causal.CausalCrdt;
+import dev.converge.crdt.causal.DotConflictException;
 import dev.converge.engine.fold.UserCode;
 import dev.converge.node.replicator.Replicator.Delete;
 import dev.converge.node.replicator.Replicator.DeleteFailure;
@@ -32,9 +32,9 @@ import dev.converge.node.store.NoRightsException;
 import dev.converge.node.store.QuorumNotReachedException;
 import dev.converge.node.store.StoreLimitException;
 import dev.converge.node.store.Takeover;
+import dev.converge.node.store.bucket.CheckedUpdate;
 import dev.converge.pekko.threads.Failures;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -79,20 +79,20 @@ final class StoreRequests {
     write(
         key,
         update.writeConsistency(),
-        () -> store.update(key, marking(update.modify()), levelOf(update.writeConsistency())),
+        () -> store.update(key, marking(key, update.modify()), levelOf(update.writeConsistency())),
         (value, error) ->
             update.replyTo().tell(error == null ? new UpdateSuccess<>(key) : failed(key, error)));
   }
 
-  private static <V> Mutation<V> marking(Mutation<V> modify) {
+  private static <V extends CausalCrdt<V>> Mutation<V> marking(Key<V> key, Mutation<V> modify) {
     if (modify instanceof Takeover) {
       return modify; // the store recognizes it by its class
     }
     return (value, writer) -> {
       try {
-        return Objects.requireNonNull(
-            ChainCheck.run(() -> modify.apply(value, writer)),
-            "the function of an Update must return a delta, not null");
+        // The store checks too, but its refusal would look like a failure of the database.
+        return CheckedUpdate.deltaOf(
+            key.name(), value, writer.replica(), it -> modify.apply(it, writer));
       } catch (Throwable e) {
         UserCode.rethrowIfFatal(e);
         throw new ModifyException(e);
@@ -105,6 +105,7 @@ final class StoreRequests {
       return new ModifyFailure<>(key, modify.thrown.toString(), modify.thrown);
     }
     if (error instanceof KeyTypeMismatchException
+        || error instanceof DotConflictException
         || error instanceof StoreLimitException
         || error instanceof NoRightsException) {
       return new ModifyFailure<>(key, String.valueOf(error.getMessage()), error);

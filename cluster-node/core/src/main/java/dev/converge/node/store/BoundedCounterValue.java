@@ -1,5 +1,6 @@
 package dev.converge.node.store;
 
+import dev.converge.crdt.Deltas;
 import dev.converge.crdt.causal.Causal;
 import dev.converge.crdt.causal.CausalCrdt;
 import dev.converge.crdt.causal.CausalType;
@@ -33,8 +34,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A deletion removes the rows that it has observed. As with any counter in the store, a
  * concurrent update survives with its writer's entire row.
  *
- * <p>Immutable and thread-safe. Mutators return deltas. With {@code r} rows, of which {@code t}
- * pairs have made transfers, all operations take O(r + t · log t). Values are exact beyond 64 bits.
+ * <p>Immutable and thread-safe. The {@code with} methods return the whole value, and mutators
+ * return deltas. With {@code r} rows, of which {@code t} pairs have made transfers, all operations
+ * take O(r + t · log t). Values are exact beyond 64 bits.
  */
 public final class BoundedCounterValue implements CausalCrdt<BoundedCounterValue> {
   private static final CausalType<BoundedCounterValue> TYPE =
@@ -71,7 +73,7 @@ public final class BoundedCounterValue implements CausalCrdt<BoundedCounterValue
   @Override
   public BoundedCounterValue merge(BoundedCounterValue other) {
     Causal<DotFun<RightsRow>> merged = causal.merge(other.causal);
-    return merged == causal ? this : new BoundedCounterValue(merged);
+    return Deltas.merged(this, other, merged == causal ? this : new BoundedCounterValue(merged));
   }
 
   // Reading
@@ -147,7 +149,9 @@ public final class BoundedCounterValue implements CausalCrdt<BoundedCounterValue
     if (hasAllUpdatesOf(replica)) {
       row = row.receiving(ledger().receivable(replica));
     }
-    return new BoundedCounterValue(Causal.delta(DotFun.of(next, change.of(row)), next, replaced));
+    return Deltas.mutated(
+        this,
+        new BoundedCounterValue(Causal.delta(DotFun.of(next, change.of(row)), next, replaced)));
   }
 
   private static void requirePositive(BigInteger by) {
@@ -174,6 +178,11 @@ public final class BoundedCounterValue implements CausalCrdt<BoundedCounterValue
     return write(replica, row -> row.adding(by));
   }
 
+  /** Returns the whole counter after {@link #increment}. */
+  public BoundedCounterValue withIncrement(ReplicaId replica, BigInteger by) {
+    return merge(increment(replica, by));
+  }
+
   /**
    * Returns the delta that subtracts {@code by}, using the rights of {@code replica}.
    *
@@ -183,6 +192,11 @@ public final class BoundedCounterValue implements CausalCrdt<BoundedCounterValue
   public BoundedCounterValue decrement(ReplicaId replica, BigInteger by) {
     requireRights(replica, by);
     return write(replica, row -> row.taking(by));
+  }
+
+  /** Returns the whole counter after {@link #decrement}. */
+  public BoundedCounterValue withDecrement(ReplicaId replica, BigInteger by) {
+    return merge(decrement(replica, by));
   }
 
   /**
@@ -199,6 +213,11 @@ public final class BoundedCounterValue implements CausalCrdt<BoundedCounterValue
     }
     requireRights(from, by);
     return write(from, row -> row.giving(to, by));
+  }
+
+  /** Returns the whole counter after {@link #transfer}. */
+  public BoundedCounterValue withTransfer(ReplicaId from, ReplicaId to, BigInteger by) {
+    return merge(transfer(from, to, by));
   }
 
   /**

@@ -29,7 +29,7 @@ import java.util.function.IntConsumer;
  *
  * <pre>{@code
  * Key<CausalPNCounter> hits = Key.of("hits", StoreType.PNCOUNTER);
- * data.update(hits, (counter, writer) -> counter.increment(writer.replica(), 1), Consistency.LOCAL);
+ * data.update(hits, (counter, w) -> counter.withIncrement(w.replica(), 1), Consistency.LOCAL);
  * }</pre>
  */
 public interface DistributedData {
@@ -37,7 +37,7 @@ public interface DistributedData {
    * Updates the value of a key, creating the key if it does not exist. Takes O(log n) in addition
    * to the cost of the mutation.
    *
-   * @param mutation returns the delta of the change; see {@link Mutation}
+   * @param mutation returns the new value or a delta; see {@link Mutation}
    * @return the value on this node after the update. Fails with {@link KeyTypeMismatchException} or
    *     {@link StoreLimitException} if nothing was changed, with {@link QuorumNotReachedException}
    *     if the write was applied locally but too few nodes acknowledged it, and with any exception

@@ -11,6 +11,7 @@ import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.node.store.bucket.Buckets;
+import dev.converge.node.store.bucket.CheckedUpdate;
 import dev.converge.node.store.bucket.Digest;
 import dev.converge.node.store.bucket.DotRuns;
 import dev.converge.node.store.bucket.Page;
@@ -266,7 +267,7 @@ public final class LocalBucket {
       if (was != null) {
         NestedValues.requireType(Optional.of(present), key.name(), key.type());
       }
-      Edit<V> edit = new Edit<>(mutation, writer);
+      Edit<V> edit = new Edit<>(key.name(), mutation, writer);
       Variant change = present.update(writer.replica(), key.type().causal(), edit);
       ORMap<String, Variant> delta =
           Buckets.TYPE.restoreUnchecked(
@@ -295,18 +296,21 @@ public final class LocalBucket {
 
   /** Applies a mutation, and notes whether it only deletes from a list or a text. */
   private static final class Edit<V extends CausalCrdt<V>> implements UnaryOperator<V> {
+    private final String key;
     private final Mutation<V> mutation;
     private final Writer writer;
     private boolean isDeletion;
 
-    Edit(Mutation<V> mutation, Writer writer) {
+    Edit(String key, Mutation<V> mutation, Writer writer) {
+      this.key = key;
       this.mutation = mutation;
       this.writer = writer;
     }
 
     @Override
     public V apply(V value) {
-      V change = mutation.apply(value, writer);
+      V change =
+          CheckedUpdate.deltaOf(key, value, writer.replica(), it -> mutation.apply(it, writer));
       isDeletion = change instanceof SequenceValue<?, ?> edit && edit.isDeletion();
       return change;
     }
@@ -340,7 +344,7 @@ public final class LocalBucket {
             dot -> {
               long own = Digest.of(dot.replica(), dot.sequence());
               if (store.contains(dot)) {
-                hash += own;
+                hash += seen.contains(dot) ? 0 : own;
               } else if (seen.contains(dot)) {
                 hash -= own;
               }

@@ -9,8 +9,14 @@ package dev.converge.node.store;
 @FunctionalInterface
 public interface Mutation<V> {
   /**
-   * Returns the delta of the operation, not the new value. Do not chain mutators: the second would
-   * work on the first one's delta.
+   * Returns the new value, such as {@code set.without(a).with(writer.replica(), b)}, or the delta
+   * of a mutator. Either way, only the change is stored and sent.
+   *
+   * <p>Returning {@code value} itself changes nothing, but costs O(n).
+   *
+   * <p>Derive the result from {@code value}, on the calling thread. The update fails with an {@link
+   * IllegalStateException} and changes nothing if a part of it would be lost, as when mutators are
+   * chained; see {@link dev.converge.crdt.Deltas#of}.
    *
    * @param value the current value; the type's empty value if the key does not exist
    * @param writer the replica id and clock to write with

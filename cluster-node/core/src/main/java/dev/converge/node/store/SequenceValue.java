@@ -1,5 +1,6 @@
 package dev.converge.node.store;
 
+import dev.converge.crdt.Deltas;
 import dev.converge.crdt.algebra.Crdt;
 import dev.converge.crdt.binary.Codecs;
 import dev.converge.crdt.causal.Causal;
@@ -40,9 +41,9 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Element ids</b> include the writer's name and process run, so a node that has lost its
  * state never reuses an id.
  *
- * <p>Immutable and thread-safe. Mutators return deltas. The join of the parts is cached in their
- * root and reused by later states, so an edit or a read takes O(parts + new parts · log n), and
- * reading the entire content takes O(n).
+ * <p>Immutable and thread-safe. The {@code with} methods return the whole value, and mutators
+ * return deltas. The join of the parts is cached in their root and reused by later states, so an
+ * edit or a read takes O(parts + new parts · log n), and reading the entire content takes O(n).
  *
  * @param <S> the CRDT of a generation
  * @param <C> the content: a {@code String}, or a {@code List} of JSON values
@@ -62,20 +63,33 @@ public final class SequenceValue<S extends Crdt<S>, C> implements CausalCrdt<Seq
   /** True for a delta that only deletes. */
   private final boolean isDeletion;
 
+  /**
+   * True for a state of the store. Only these share the cache in their roots, because the edits in
+   * any other value may never be committed.
+   */
+  private final boolean isStored;
+
+  /** The last joins of this value or of one that it includes, by root. Replaced, never modified. */
+  private volatile Map<Dot, SequencePart.Memory<S>> joins = Map.of();
+
   private record Generation<S>(Dot root, S value) {}
 
   private SequenceValue(
-      SequenceKind<S, C> kind, Causal<DotFun<SequencePart<S>>> causal, boolean isDeletion) {
+      SequenceKind<S, C> kind,
+      Causal<DotFun<SequencePart<S>>> causal,
+      boolean isDeletion,
+      boolean isStored) {
     this.kind = kind;
     this.causal = causal;
     this.isDeletion = isDeletion;
+    this.isStored = isStored;
   }
 
   static <S extends Crdt<S>, C> CausalType<SequenceValue<S, C>> type(SequenceKind<S, C> kind) {
     return CausalType.of(
         kind.name,
         DotFun.<SequencePart<S>>none(),
-        causal -> new SequenceValue<>(kind, causal, false),
+        causal -> new SequenceValue<>(kind, causal, false, true),
         store -> check(kind, store));
   }
 
@@ -96,9 +110,12 @@ public final class SequenceValue<S extends Crdt<S>, C> implements CausalCrdt<Seq
   @Override
   public SequenceValue<S, C> merge(SequenceValue<S, C> other) {
     Causal<DotFun<SequencePart<S>>> merged = causal.merge(other.causal);
-    return merged == causal
-        ? this
-        : new SequenceValue<>(kind, merged, isDeletion && other.isDeletion);
+    SequenceValue<S, C> result = this;
+    if (merged != causal) {
+      result = new SequenceValue<>(kind, merged, isDeletion && other.isDeletion, false);
+      result.joins = joins.isEmpty() ? other.joins : joins;
+    }
+    return Deltas.merged(this, other, result);
   }
 
   /**
@@ -116,7 +133,7 @@ public final class SequenceValue<S extends Crdt<S>, C> implements CausalCrdt<Seq
   }
 
   private SequenceValue<S, C> asDeletion() {
-    return new SequenceValue<>(kind, causal, true);
+    return new SequenceValue<>(kind, causal, true, false);
   }
 
   // Reading
@@ -138,12 +155,16 @@ public final class SequenceValue<S extends Crdt<S>, C> implements CausalCrdt<Seq
       parts.computeIfAbsent(e.getValue().generation(e.getKey()), root -> new ArrayList<>()).add(e);
     }
     List<Generation<S>> generations = new ArrayList<>(1);
+    Map<Dot, SequencePart.Memory<S>> latest = new HashMap<>(2);
     parts.forEach(
         (root, own) -> {
           if (!isRemoved(root)) {
-            generations.add(new Generation<>(root, joined(store.get(root), own)));
+            SequencePart.Memory<S> join = joined(root, own);
+            latest.put(root, join);
+            generations.add(new Generation<>(root, join.value()));
           }
         });
+    joins = latest;
     return generations;
   }
 
@@ -151,10 +172,15 @@ public final class SequenceValue<S extends Crdt<S>, C> implements CausalCrdt<Seq
    * Returns the join of the parts. SUBTLE: while its root exists a generation only grows, because a
    * part is removed only when another includes it. A cached join therefore stays valid.
    */
-  private S joined(@Nullable SequencePart<S> root, List<Map.Entry<Dot, SequencePart<S>>> parts) {
-    SequencePart.Memory<S> known = root == null ? null : root.memory();
+  private SequencePart.Memory<S> joined(
+      Dot generation, List<Map.Entry<Dot, SequencePart<S>>> parts) {
+    SequencePart<S> root = isStored ? causal.store().get(generation) : null;
+    SequencePart.Memory<S> known = joins.get(generation);
+    if (known == null && root != null) {
+      known = root.memory();
+    }
     if (known != null && known.store() == causal.store()) {
-      return known.value();
+      return known;
     }
     List<Map.Entry<Dot, SequencePart<S>>> more = new ArrayList<>();
     for (Map.Entry<Dot, SequencePart<S>> part : parts) {
@@ -168,10 +194,11 @@ public final class SequenceValue<S extends Crdt<S>, C> implements CausalCrdt<Seq
     for (Map.Entry<Dot, SequencePart<S>> part : more) {
       value = value.merge(part.getValue().delta());
     }
+    SequencePart.Memory<S> join = new SequencePart.Memory<>(causal.store(), value);
     if (root != null) {
-      root.remember(new SequencePart.Memory<>(causal.store(), value));
+      root.remember(join);
     }
-    return value;
+    return join;
   }
 
   /** Returns the entire text or list. O(n). */
@@ -236,6 +263,11 @@ public final class SequenceValue<S extends Crdt<S>, C> implements CausalCrdt<Seq
         writer, List.of(new Generation<>(causal.next(writer.replica()), delta)), Edit.BEGIN);
   }
 
+  /** Returns the whole sequence after {@link #insert}. */
+  public SequenceValue<S, C> withInserted(Writer writer, int index, C content) {
+    return merge(insert(writer, index, content));
+  }
+
   /**
    * Returns the delta that deletes {@code count} elements or code points, starting at {@code
    * index}. Elements that are concurrently inserted into that range are not deleted.
@@ -267,6 +299,11 @@ public final class SequenceValue<S extends Crdt<S>, C> implements CausalCrdt<Seq
     return delta(writer, deltas, Edit.DELETE);
   }
 
+  /** Returns the whole sequence after {@link #delete}. */
+  public SequenceValue<S, C> withDeleted(Writer writer, int index, int count) {
+    return merge(delete(writer, index, count));
+  }
+
   private enum Edit {
     /** The first one, which makes the root. */
     BEGIN,
@@ -288,8 +325,10 @@ public final class SequenceValue<S extends Crdt<S>, C> implements CausalCrdt<Seq
         written.put(new Dot(replica, next++), withEarlier(replica, change, part, replaced));
       }
     }
-    return new SequenceValue<>(
-        kind, Causal.delta(DotFun.of(written), replaced), edit == Edit.DELETE);
+    return Deltas.mutated(
+        this,
+        new SequenceValue<>(
+            kind, Causal.delta(DotFun.of(written), replaced), edit == Edit.DELETE, false));
   }
 
   /**

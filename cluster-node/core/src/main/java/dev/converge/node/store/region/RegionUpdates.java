@@ -12,6 +12,7 @@ import dev.converge.node.store.StoreType;
 import dev.converge.node.store.StoreWire;
 import dev.converge.node.store.Writer;
 import dev.converge.node.store.bucket.Buckets;
+import dev.converge.node.store.bucket.CheckedUpdate;
 import dev.converge.node.store.bucket.Digest;
 import dev.converge.pekko.region.CallException;
 import dev.converge.pekko.region.Region;
@@ -182,7 +183,9 @@ final class RegionUpdates {
     }
     Writer writer = new Writer(ReplicaId.of(settings.region()), settings.clock(), copy.runStart());
     V value = StoreWire.decode(key, copy.value());
-    V delta = mutation.apply(value, writer);
+    V delta =
+        CheckedUpdate.deltaOf(
+            key.name(), value, writer.replica(), it -> mutation.apply(it, writer));
     V after = value.merge(delta);
     boolean isDeletion = delta instanceof SequenceValue<?, ?> edit && edit.isDeletion();
     byte[] bytes = StoreWire.encode(key, delta);
