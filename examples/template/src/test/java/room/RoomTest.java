@@ -22,7 +22,7 @@ class RoomTest {
 
   @Test
   void theLargerGroupKeepsItsHourAgainstALaterBooking() {
-    var kit = EntityTestKit.of(new Room(), "a", "b");
+    var kit = EntityTestKit.of(Room.TYPE, "a", "b");
     kit.at("a").run(new Room.Booked("10:00", "bob", 5));
     kit.at("b").run(new Room.Booked("10:00", "ada", 2));
     kit.deliverAll().assertConverged();

@@ -13,8 +13,8 @@ import java.util.Map;
  * @param damaged the entities that are unavailable until they are repaired, each with its error
  * @param parked the entities in memory that have events of a newer schema version than this node
  *     supports, each with the number of such events
- * @param differing the entities whose state differs from a peer's at equal versions, each with the
- *     evidence; any entry needs an operator's attention
+ * @param differing the entities whose state differs from a peer's at equal versions, or may differ
+ *     because of their type's code, each with the evidence; any entry needs an operator's attention
  * @param cameTooLate the entities in memory that received events ordered before events that were
  *     already final, each with those events; this means that a replica violated its watermark
  * @param hooksWaiting the number of local events that are waiting for finality or for their hook

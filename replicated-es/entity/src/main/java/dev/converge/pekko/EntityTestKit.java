@@ -1,13 +1,19 @@
 package dev.converge.pekko;
 
+import dev.converge.crdt.platform.Backports;
+import dev.converge.engine.fold.EntityModel;
 import dev.converge.engine.testkit.CommandOutcome;
 import dev.converge.engine.testkit.ReplicatedEntityTestKit;
+import dev.converge.pekko.codec.Cbor;
+import dev.converge.pekko.value.Copies;
+import dev.converge.pekko.value.GuardedModel;
+import java.util.function.UnaryOperator;
 
 /**
  * Creates a {@link ReplicatedEntityTestKit} directly from a {@link ReplicatedEntity} or its type.
  *
  * <pre>{@code
- * var kit = EntityTestKit.of(new Room(), "a", "b");
+ * var kit = EntityTestKit.of(EntityType.of("room", Room::new).withStates(), "a", "b");
  * kit.at("a").run(new Booked("10:00", "ada", 2));
  * kit.deliverAll().assertConverged();
  * }</pre>
@@ -21,27 +27,50 @@ public final class EntityTestKit {
    */
   public static <C, E, S> ReplicatedEntityTestKit<S, E, C> of(
       ReplicatedEntity<C, E, S> entity, String... replicas) {
-    return ReplicatedEntityTestKit.create(
-        entity.model(),
-        (state, command) -> outcome(entity.onCommand(state, command, () -> state)),
-        replicas);
+    return create(entity, entity.model(), event -> event, replicas);
   }
 
   /**
    * Works like {@link #of(ReplicatedEntity, String...)} for the entity {@code example} of a type,
-   * with the type's {@linkplain EntityType#timer timers} and revision.
+   * with the type's {@linkplain EntityType#timer timers} and revision. Events and states also pass
+   * through the type's codecs, so a command fails if a node would refuse its event or could not
+   * store its state.
    */
   public static <C, E, S> ReplicatedEntityTestKit<S, E, C> of(
       EntityType<C, E, S> type, String... replicas) {
-    ReplicatedEntityTestKit<S, E, C> kit = of(type.factory().apply("example"), replicas);
+    ReplicatedEntity<C, E, S> entity = type.factory().apply("example");
+    EventCodec<E> events = type.events();
+    StateCodec<S> states = type.states();
+    ReplicatedEntityTestKit<S, E, C> kit =
+        create(
+            entity,
+            states == null
+                ? entity.model()
+                : GuardedModel.observing(entity.model(), StoredStates.current(states)::encode),
+            event -> Cbor.verified(events, event, events.decode(events.encode(event))),
+            replicas);
     kit.all().forEach(replica -> replica.revision(type.revision()));
     type.timers().forEach(timer -> kit.timerPerItem(timer.name(), timer.due(), timer.command()));
     return kit;
   }
 
-  private static <E> CommandOutcome<E> outcome(Effect<E> effect) {
+  private static <C, E, S> ReplicatedEntityTestKit<S, E, C> create(
+      ReplicatedEntity<C, E, S> entity,
+      EntityModel<S, E> model,
+      UnaryOperator<E> stored,
+      String... replicas) {
+    return ReplicatedEntityTestKit.create(
+        model,
+        (state, command) -> {
+          S own = Copies.of(state);
+          return outcome(entity.onCommand(own, command, () -> own), stored);
+        },
+        replicas);
+  }
+
+  private static <E> CommandOutcome<E> outcome(Effect<E> effect, UnaryOperator<E> stored) {
     if (effect instanceof Effect.Persist<E> persist) {
-      return CommandOutcome.persist(persist.events());
+      return CommandOutcome.persist(Backports.listOf(persist.events().stream().map(stored)));
     }
     return effect instanceof Effect.Refuse<E> refusal
         ? CommandOutcome.refuse(refusal.reason())

@@ -49,8 +49,9 @@ public interface EventCodec<E> {
   }
 
   /**
-   * Returns a CBOR codec that uses Jackson. {@code type} must be a record, a sealed interface of
-   * records, or a class with Jackson annotations. Subtypes are identified by name, so only
+   * Returns a CBOR codec that uses Jackson. {@code type} may be a record, a class with a default
+   * constructor or one that takes its fields, or a type that is sealed or has
+   * {@code @JsonSubTypes}. Private fields are stored too. Subtypes are identified by name, so only
    * permitted or listed subtypes can be deserialized.
    *
    * @throws IllegalArgumentException if {@code type} would read class names from the serialized

@@ -4,6 +4,7 @@ import dev.converge.engine.conflict.ConflictResolver;
 import dev.converge.engine.conflict.Resolvers;
 import dev.converge.engine.fold.EntityModel;
 import dev.converge.engine.fold.EventContext;
+import dev.converge.pekko.value.GuardedModel;
 
 /**
  * An active-active, event-sourced entity: every node accepts writes for it. Commands are validated
@@ -11,8 +12,10 @@ import dev.converge.engine.fold.EventContext;
  * order, so replicas with the same events have the same state.
  *
  * <p>An instance serves one replica of one entity and is called by one thread at a time. {@link
- * #onEvent} and the resolver run again when an event arrives late, so they must be pure: they must
- * not use a clock, randomness or I/O, or modify their arguments. States must be immutable.
+ * #onEvent} and the resolver run again when an event arrives late, so they must be deterministic:
+ * they must not use a clock, randomness or I/O. {@link #onEvent} may modify its state and return
+ * it, because handlers and callers get copies of all that is mutable. Immutable states save these
+ * copies. A resolver must not modify its arguments.
  *
  * @param <C> the command type
  * @param <E> the event type
@@ -61,7 +64,10 @@ public abstract class ReplicatedEntity<C, E, S> {
         "the entity type does not restore states; override ReplicatedEntity.onRestore");
   }
 
-  /** Returns the state after {@code event}. Must be a pure function. */
+  /**
+   * Returns the state after {@code event}. Must be deterministic, and have no effect outside the
+   * state.
+   */
   public abstract S onEvent(S state, E event, EventContext context);
 
   /** Returns the resolver for conflicting concurrent events. By default, no events conflict. */
@@ -129,31 +135,33 @@ public abstract class ReplicatedEntity<C, E, S> {
    * tests that run without actors.
    */
   public final EntityModel<S, E> model() {
-    return new EntityModel<>() {
-      @Override
-      public S emptyState() {
-        return ReplicatedEntity.this.emptyState();
-      }
+    return GuardedModel.of(
+        getClass(),
+        new EntityModel<S, E>() {
+          @Override
+          public S emptyState() {
+            return ReplicatedEntity.this.emptyState();
+          }
 
-      @Override
-      public S apply(S state, E event, EventContext context) {
-        return onEvent(state, event, context);
-      }
+          @Override
+          public S apply(S state, E event, EventContext context) {
+            return onEvent(state, event, context);
+          }
 
-      @Override
-      public ConflictResolver<S, E> conflicts() {
-        return ReplicatedEntity.this.conflicts();
-      }
+          @Override
+          public ConflictResolver<S, E> conflicts() {
+            return ReplicatedEntity.this.conflicts();
+          }
 
-      @Override
-      public long rememberRequestsMillis() {
-        return ReplicatedEntity.this.rememberRequestsMillis();
-      }
+          @Override
+          public long rememberRequestsMillis() {
+            return ReplicatedEntity.this.rememberRequestsMillis();
+          }
 
-      @Override
-      public boolean commutes() {
-        return ReplicatedEntity.this.commutes();
-      }
-    };
+          @Override
+          public boolean commutes() {
+            return ReplicatedEntity.this.commutes();
+          }
+        });
   }
 }

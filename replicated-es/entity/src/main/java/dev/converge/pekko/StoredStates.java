@@ -8,7 +8,9 @@ import dev.converge.pekko.wire.TypeGraph;
 import dev.converge.pekko.wire.WireException;
 import java.util.Arrays;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * The ways to read a stored state: {@linkplain #current as the deployed code wrote it}, {@linkplain
@@ -71,6 +73,33 @@ public final class StoredStates {
                 : plain.decode(bytes, version));
   }
 
+  /**
+   * Returns a codec that works like {@code reader}, but first reports the names of the private
+   * fields that a snapshot may lack.
+   */
+  public static <S> StateCodec<S> checkingPrivateFields(
+      StateCodec<S> codec, StateCodec<S> reader, Consumer<String> lacking) {
+    if (!(RevisedStates.plain(codec) instanceof CborStateCodec<S> cbor)
+        || cbor.privateFields().isEmpty()) {
+      return reader;
+    }
+    return reading(
+        codec,
+        (bytes, version) -> {
+          if (cbor.mayLackPrivateFields(bytes)) {
+            lacking.accept(privateFields(cbor));
+          }
+          return reader.decode(bytes, version);
+        });
+  }
+
+  private static String privateFields(CborStates<?> codec) {
+    return codec.privateFields().stream()
+        .map(field -> field.getDeclaringClass().getSimpleName() + "." + field.getName())
+        .sorted()
+        .collect(Collectors.joining(", "));
+  }
+
   /** Returns the oldest revision whose states are known to be readable without trying. */
   public static int oldestMigrated(StateCodec<?> codec) {
     return codec instanceof RevisedStates<?> revised ? revised.oldestMigrated() : codec.version();
@@ -104,7 +133,7 @@ public final class StoredStates {
     StateCodec<?> states = type.states();
     if (states != null) {
       return RevisedStates.plain(states) instanceof CborStateCodec<?> cbor
-          ? cbor.fingerprint()
+          ? cbor.fingerprint() + privateFields(cbor)
           : "";
     }
     try {

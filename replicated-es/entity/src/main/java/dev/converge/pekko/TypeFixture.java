@@ -4,8 +4,10 @@ import dev.converge.engine.event.ReplicatedEvent;
 import dev.converge.engine.fold.FoldException;
 import dev.converge.engine.fold.Folded;
 import dev.converge.engine.fold.NaiveFold;
+import dev.converge.pekko.codec.Cbor;
 import dev.converge.pekko.codec.FixtureFile;
 import dev.converge.pekko.codec.FixtureFile.Step;
+import dev.converge.pekko.value.Differences;
 import dev.converge.pekko.wire.WireException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -162,6 +164,7 @@ public final class TypeFixture {
   private static <E> byte[] stored(EventCodec<E> codec, E event) {
     byte[] bytes = codec.encode(event);
     requireEqual(event, codec.decode(bytes));
+    var unused = Cbor.verified(codec, event, codec.decode(bytes));
     return bytes;
   }
 
@@ -176,7 +179,8 @@ public final class TypeFixture {
   }
 
   private static void requireEqual(Object written, Object read) {
-    if (!written.equals(read)) {
+    if (!written.equals(read)
+        && Differences.find(Differences.Mode.REPEATED, written, read) != null) {
       throw new AssertionError(
           written
               + " is decoded as "

@@ -182,6 +182,8 @@ final class PartitionEntities implements EntityPlacement {
                   partition.nodeName(entityAtPeer),
                   evidence.replace(" " + peer + " ", " " + partition.nodeName(peer) + " "));
             });
+    care.forEachFinding(
+        (finding, entity) -> differing.merge(entity, finding, (one, other) -> one + ". " + other));
     return new EntitiesStatus(
         status.live(),
         status.maxLive(),

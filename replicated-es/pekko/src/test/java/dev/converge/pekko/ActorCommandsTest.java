@@ -5,8 +5,6 @@ import static dev.converge.pekko.javadsl.ReplicatedEventSourcing.noReply;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.converge.engine.conflict.ConflictResolver;
-import dev.converge.engine.conflict.Resolvers;
 import dev.converge.pekko.TestCluster.Node;
 import dev.converge.pekko.javadsl.CommandHandler;
 import dev.converge.pekko.javadsl.EventHandler;
@@ -239,28 +237,22 @@ class ActorCommandsTest {
   }
 
   @Test
-  void one_conflict_key_for_all_events_reports_concurrency_alike_on_every_replica() {
-    EntityType<Command, Added, Long> keyed =
+  void concurrency_is_reported_without_a_resolver_and_alike_on_every_replica() {
+    EntityType<Command, Added, Long> type =
         ReplicatedEventSourcing.entityType(
             "sum",
             id ->
                 new Sum(id) {
                   @Override
-                  public ConflictResolver<Long, Added> conflicts() {
-                    return Resolvers.lastWriterWins(event -> "all");
-                  }
-
-                  @Override
                   protected EventHandler<Long, Added> eventHandler() {
-                    return (state, added, context) ->
-                        state + (context.concurrentWith().isEmpty() ? 1 : 100);
+                    return (state, added, context) -> state + (context.concurrent() ? 100 : 1);
                   }
                 });
     cluster = new TestCluster(folder);
-    List<Node> nodes = List.of(cluster.start("n1", keyed), cluster.start("n2", keyed));
-    nodes.forEach(each -> join(each.get(keyed, "a").run(new Add(1, noReply()))));
+    List<Node> nodes = List.of(cluster.start("n1", type), cluster.start("n2", type));
+    nodes.forEach(each -> join(each.get(type, "a").run(new Add(1, noReply()))));
     cluster.settle();
 
-    assertThat(nodes).map(each -> Deploys.state(each, keyed)).containsOnly(101L);
+    assertThat(nodes).map(each -> Deploys.state(each, type)).containsOnly(101L);
   }
 }

@@ -32,6 +32,7 @@ import dev.converge.pekko.SessionToken;
 import dev.converge.pekko.StateCodec;
 import dev.converge.pekko.StoredStates;
 import dev.converge.pekko.snapshot.SnapshotCodec;
+import dev.converge.pekko.value.Copies;
 import dev.converge.pekko.wire.LoggedEvent;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -220,9 +221,9 @@ final class EntityReplay<C, E, S> {
           item.seen().isEmpty() ? SessionToken.EMPTY : SessionToken.parse(item.seen());
       Effect<E> effect =
           entity.onCommand(
-              fold.state(),
+              Copies.of(fold.state()),
               DeviceCommands.parse(type, item.withCommand(BatchPart.unwrapped(item.command()))),
-              () -> authorsState(seen.positions(), write.earlier()));
+              () -> Copies.of(authorsState(seen.positions(), write.earlier())));
       if (effect instanceof Effect.Persist<E> persist) {
         return outcome(persist.events());
       }

@@ -17,6 +17,7 @@ import dev.converge.pekko.PreconditionFailedException;
 import dev.converge.pekko.ReplicatedEntity;
 import dev.converge.pekko.RunOptions;
 import dev.converge.pekko.threads.Failures;
+import dev.converge.pekko.value.Copies;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -88,7 +89,8 @@ record ItemFiring<C, E, S>(
 
   private List<E> events(S state, C command) {
     try {
-      return entity.onCommand(state, command, () -> state) instanceof Effect.Persist<E> persist
+      S own = Copies.of(state);
+      return entity.onCommand(own, command, () -> own) instanceof Effect.Persist<E> persist
           ? persist.events()
           : List.of();
     } catch (IllegalArgumentException e) {

@@ -65,24 +65,25 @@ final class Caller<S, E> {
    * Asks the handler for the state after {@code effect}, the effect of an event.
    *
    * @param context made anew for each call
+   * @param isOwn whether {@code before} is a {@link #copy} that nothing else refers to
    */
-  S apply(S before, E effect, Supplier<EventContext> context) {
+  S apply(S before, E effect, Supplier<EventContext> context, boolean isOwn) {
     if (!options.checked()) {
-      return applyOnce(before, effect, context.get());
+      return applyOnce(before, effect, context.get(), isOwn);
     }
     int stateWas = before.hashCode();
     int effectWas = effect.hashCode();
     EventContext first = context.get();
     Dot event = first.dot();
-    S after = applyOnce(before, effect, first);
-    S again = applyOnce(before, effect, context.get());
+    S after = applyOnce(before, effect, first, false);
+    S again = applyOnce(before, effect, context.get(), false);
     if (before.hashCode() != stateWas) {
       throw impure(event, "modified its input state", "it is now " + before);
     }
     if (effect.hashCode() != effectWas) {
       throw impure(event, "modified its input event", "it is now " + effect);
     }
-    if (!after.equals(again)) {
+    if (!CopyingModel.areEqual(model, after, again)) {
       boolean looksAlike = after.toString().equals(again.toString());
       throw impure(
           event,
@@ -90,21 +91,36 @@ final class Caller<S, E> {
           after
               + " and "
               + again
-              + (looksAlike
-                  ? "; if these should be equal, implement equals by value for the state"
-                  : ""));
+              + (model instanceof CopyingModel<S, E> copying
+                  ? "; they differ in " + copying.difference(after, again)
+                  : looksAlike
+                      ? "; if these should be equal, implement equals by value for the state"
+                      : ""));
     }
     return after;
+  }
+
+  S copy(S state) {
+    return CopyingModel.copy(model, state);
+  }
+
+  /** Returns whether one state can stand for the other; {@code equals} may compare only an id. */
+  boolean areInterchangeable(S one, S other) {
+    return one.equals(other)
+        && !(model instanceof CopyingModel<S, E> copying && copying.difference(one, other) != null);
   }
 
   private FoldException impure(Dot event, String did, String evidence) {
     return FoldException.impure(options, event, handlerName(), did, evidence);
   }
 
-  private S applyOnce(S before, E effect, EventContext context) {
+  private S applyOnce(S before, E effect, EventContext context, boolean isOwn) {
     try {
       return Objects.requireNonNull(
-          model.apply(before, effect, context), "the event handler returned null");
+          isOwn && model instanceof CopyingModel<S, E> copying
+              ? copying.applyInPlace(before, effect, context)
+              : model.apply(before, effect, context),
+          "the event handler returned null");
     } catch (Throwable e) {
       UserCode.rethrowIfFatal(e);
       throw FoldException.threw(options, context.dot(), handlerName(), e);

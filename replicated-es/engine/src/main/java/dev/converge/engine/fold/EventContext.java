@@ -9,6 +9,7 @@ import dev.converge.engine.event.OriginId;
 import dev.converge.engine.event.ReplicatedEvent;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +23,7 @@ public final class EventContext {
   private final ReplicatedEvent<?> event;
   private final Decision<?> decision;
   private final UnaryOperator<Dot> counted;
+  private final BooleanSupplier concurrent;
   private @Nullable Supplier<List<Dot>> rivals;
   private @Nullable List<Dot> concurrentWith;
 
@@ -29,7 +31,9 @@ public final class EventContext {
       ReplicatedEvent<?> event,
       Decision<?> decision,
       UnaryOperator<Dot> counted,
-      Supplier<List<Dot>> rivals) {
+      Supplier<List<Dot>> rivals,
+      BooleanSupplier concurrent) {
+    this.concurrent = concurrent;
     this.event = event;
     this.decision = decision;
     this.counted = counted;
@@ -43,8 +47,18 @@ public final class EventContext {
    */
   public static EventContext of(
       ReplicatedEvent<?> event, Decision<?> decision, List<Dot> concurrentWith) {
+    return of(event, decision, concurrentWith, !concurrentWith.isEmpty());
+  }
+
+  /** Creates a context for testing an event handler, with the value of {@link #concurrent}. */
+  public static EventContext of(
+      ReplicatedEvent<?> event,
+      Decision<?> decision,
+      List<Dot> concurrentWith,
+      boolean concurrent) {
     List<Dot> dots = List.copyOf(concurrentWith);
-    return new EventContext(event, decision, UnaryOperator.identity(), () -> dots);
+    return new EventContext(
+        event, decision, UnaryOperator.identity(), () -> dots, () -> concurrent);
   }
 
   /** Returns the event's unique dot within the entity. */
@@ -108,8 +122,8 @@ public final class EventContext {
    * Returns the earlier, concurrent events that share a conflict key with this one, in dot order.
    * Unmodifiable. Costs O(rivals) at the first call.
    *
-   * <p>It is always empty for an event without conflict keys. To detect any concurrency, give all
-   * events one key, as with {@code Resolvers.lastWriterWins(event -> "all")}.
+   * <p>It is always empty for an event without conflict keys. To detect any concurrency, use {@link
+   * #concurrent}.
    *
    * @throws IllegalStateException if called after {@link EntityModel#apply} has returned
    */
@@ -118,6 +132,27 @@ public final class EventContext {
       concurrentWith = requireValid().get();
     }
     return concurrentWith;
+  }
+
+  /**
+   * Returns whether this event follows one that its author had not seen, whatever their conflict
+   * keys. Discarded events and duplicates of requests count too. O(log n).
+   *
+   * @throws IllegalStateException if the model {@linkplain EntityModel#commutes commutes}, or if
+   *     called after {@link EntityModel#apply} has returned
+   */
+  public boolean concurrent() {
+    requireValid();
+    return concurrent.getAsBoolean();
+  }
+
+  /** All events of a context precede its event, so counting them finds whether others do too. */
+  static boolean isConcurrent(EntityModel<?, ?> model, ReplicatedEvent<?> event, long preceding) {
+    if (model.commutes()) {
+      throw new IllegalStateException(
+          "concurrent() depends on the order of events, so the entity's commutes() must return false");
+    }
+    return preceding > event.context().size();
   }
 
   private Supplier<List<Dot>> requireValid() {

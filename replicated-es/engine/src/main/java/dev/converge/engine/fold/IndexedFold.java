@@ -80,7 +80,7 @@ public final class IndexedFold<S, E> {
     origins.remember(start.numbered());
     this.resolutions = new Resolutions<>(conflicts, byDot::get);
     start.conflicts().forEach(resolutions::hold);
-    this.judge = new Judge<>(user, conflicts, resolutions, repeated);
+    this.judge = new Judge<>(user, conflicts, resolutions, repeated, this::isConcurrent);
     this.released = new Released<>(start);
     this.tail =
         new Tail<>(start.state(), released.kept(), model.commutes(), conflicts, resolutions, judge);
@@ -329,6 +329,10 @@ public final class IndexedFold<S, E> {
 
   private boolean wasFinal(ReplicatedEvent<E> event) {
     return event.time().compareTo(finalTime) <= 0 || released.vector().contains(event.dot());
+  }
+
+  private boolean isConcurrent(Entry<S, E> entry) {
+    return EventContext.isConcurrent(model, entry.event, released.size() + tail.position(entry));
   }
 
   private Folded<E> folded(Entry<S, E> entry) {

@@ -6,6 +6,7 @@ import dev.converge.engine.event.ReplicatedEvent;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /** Decides the outcome of one entry and applies it: the step that a fold repeats. */
 final class Judge<S, E> {
@@ -14,6 +15,8 @@ final class Judge<S, E> {
   private final Resolutions<S, E> resolutions;
   private final DuplicateEvents repeated;
   private final boolean readsState;
+  private final Predicate<Entry<S, E>> isConcurrent;
+  private boolean readsConcurrency;
   private long applied;
   private long judged;
 
@@ -21,7 +24,9 @@ final class Judge<S, E> {
       Caller<S, E> user,
       ConflictIndex<S, E> conflicts,
       Resolutions<S, E> resolutions,
-      DuplicateEvents repeated) {
+      DuplicateEvents repeated,
+      Predicate<Entry<S, E>> isConcurrent) {
+    this.isConcurrent = isConcurrent;
     this.user = user;
     this.conflicts = conflicts;
     this.resolutions = resolutions;
@@ -121,7 +126,12 @@ final class Judge<S, E> {
                 entry.seeing(),
                 entry.decision(),
                 repeated.countedBy(entry.event),
-                () -> allRivals(entry)));
+                () -> allRivals(entry),
+                () -> {
+                  readsConcurrency = true;
+                  return isConcurrent.test(entry);
+                }),
+        true);
   }
 
   private List<Dot> allRivals(Entry<S, E> entry) {
@@ -142,5 +152,17 @@ final class Judge<S, E> {
   /** Calls of the resolver so far. */
   long judged() {
     return judged;
+  }
+
+  Caller<S, E> user() {
+    return user;
+  }
+
+  /**
+   * Returns whether the handler has called {@link EventContext#concurrent}, which a late event
+   * changes for all later ones.
+   */
+  boolean readsConcurrency() {
+    return readsConcurrency;
   }
 }

@@ -91,7 +91,14 @@ public final class NaiveFold<S, E> {
           user.apply(
               state,
               effect.get(),
-              () -> new EventContext(event, decision, counted, () -> concurrentWith));
+              () ->
+                  new EventContext(
+                      event,
+                      decision,
+                      counted,
+                      () -> concurrentWith,
+                      () -> EventContext.isConcurrent(model, written, history.size())),
+              false);
     }
     history.add(new Folded<>(written, decision, concurrentWith, first, false));
   }

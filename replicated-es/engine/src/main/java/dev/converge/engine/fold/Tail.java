@@ -23,7 +23,7 @@ final class Tail<S, E> {
   private S base;
 
   /** The state after the first {@link #settled} entries; not valid while that is negative. */
-  private S state;
+  private RunningState<S, E> state;
 
   private int settled;
 
@@ -46,7 +46,7 @@ final class Tail<S, E> {
       Resolutions<S, E> resolutions,
       Judge<S, E> judge) {
     this.base = base;
-    this.state = base;
+    this.state = new RunningState<>(judge, base);
     this.unindexed.addAll(kept);
     this.commutes = commutes;
     this.conflicts = conflicts;
@@ -78,8 +78,8 @@ final class Tail<S, E> {
         judge.index(entry);
         isIndexed = true;
       }
-      judge.judge(entry, state);
-      state = judge.apply(entry, state);
+      state.judge(entry);
+      state.apply(entry);
     } catch (FoldException e) {
       if (!isIndexed) {
         unindexed.add(entry);
@@ -92,7 +92,7 @@ final class Tail<S, E> {
     conflicts.settled();
     int at = settled++;
     if (IntermediateStates.isDue(lastCheckpoint, at, settled)) {
-      checkpoints.add(entry, state);
+      checkpoints.add(entry, state.keep());
       lastCheckpoint = at;
       checkpoints.thin(timeline::position, settled);
     }
@@ -154,8 +154,8 @@ final class Tail<S, E> {
     }
     settled = -1;
     for (Entry<S, E> entry : toJudge) {
-      judge.judge(entry, state);
-      state = judge.apply(entry, state);
+      state.judge(entry);
+      state.apply(entry);
     }
     toJudge.forEach(entry -> entry.toJudge = false);
     toJudge.clear();
@@ -165,7 +165,7 @@ final class Tail<S, E> {
     int at = timeline.size() - 1;
     if (last.checkpoint == null
         && IntermediateStates.isDue(before == null ? -1 : timeline.position(before), at, at + 1)) {
-      checkpoints.add(last, state);
+      checkpoints.add(last, state.keep());
     }
   }
 
@@ -188,7 +188,7 @@ final class Tail<S, E> {
   /** Folds again from {@code first} until the end, or until nothing can differ any more. */
   private void refold(Entry<S, E> first) {
     int start = timeline.position(first);
-    S now;
+    RunningState<S, E> now;
     int last;
     Entry<S, E> checkpoint = checkpoints.before(first);
     last = checkpoint == null ? -1 : timeline.position(checkpoint);
@@ -196,9 +196,9 @@ final class Tail<S, E> {
       now = state;
     } else {
       refolds++;
-      now = checkpoint == null ? base : Objects.requireNonNull(checkpoint.checkpoint);
+      now = from(checkpoint);
       for (int i = last + 1; i < start; i++) {
-        now = judge.apply(timeline.get(i), now);
+        now.apply(timeline.get(i));
       }
     }
     settled = -1;
@@ -206,9 +206,9 @@ final class Tail<S, E> {
       Entry<S, E> entry = timeline.get(i);
       try {
         if (judge.mayDiffer(entry)) {
-          judge.judge(entry, now);
+          now.judge(entry);
         }
-        now = judge.apply(entry, now);
+        now.apply(entry);
       } catch (FoldException e) {
         // The next attempt starts here. What is folded before this place stays.
         judgeLater(entry);
@@ -220,15 +220,15 @@ final class Tail<S, E> {
       }
       if (entry.checkpoint != null) {
         last = i;
-        if (entry.checkpoint.equals(now)) {
-          if (skipFrom(entry)) {
+        if (judge.user().areInterchangeable(entry.checkpoint, now.keep())) {
+          if (!judge.readsConcurrency() && skipFrom(entry)) {
             return;
           }
         } else {
-          entry.checkpoint = now;
+          entry.checkpoint = now.keep();
         }
       } else if (IntermediateStates.isDue(last, i, timeline.size())) {
-        checkpoints.add(entry, now);
+        checkpoints.add(entry, now.keep());
         last = i;
       }
     }
@@ -284,15 +284,20 @@ final class Tail<S, E> {
 
   private S stateAfter(int count) {
     if (count == timeline.size()) {
-      return state;
+      return state.keep();
     }
     Entry<S, E> last = timeline.get(count - 1);
     Entry<S, E> checkpoint = last.checkpoint == null ? checkpoints.before(last) : last;
-    S now = checkpoint == null ? base : Objects.requireNonNull(checkpoint.checkpoint);
+    RunningState<S, E> now = from(checkpoint);
     for (int i = checkpoint == null ? 0 : timeline.position(checkpoint) + 1; i < count; i++) {
-      now = judge.apply(timeline.get(i), now);
+      now.apply(timeline.get(i));
     }
-    return now;
+    return now.keep();
+  }
+
+  private RunningState<S, E> from(@Nullable Entry<S, E> checkpoint) {
+    return new RunningState<>(
+        judge, checkpoint == null ? base : Objects.requireNonNull(checkpoint.checkpoint));
   }
 
   /** Returns the number of leading entries that are folded: all, unless the last fold failed. */
@@ -321,7 +326,7 @@ final class Tail<S, E> {
   /** Returns the state after all entries. */
   S state() {
     requireFolded();
-    return state;
+    return state.keep();
   }
 
   int size() {
@@ -335,5 +340,9 @@ final class Tail<S, E> {
   FoldCounters counters() {
     return new FoldCounters(
         judge.applied(), judge.judged(), refolds, earlyStops, checkpoints.size());
+  }
+
+  int position(Entry<S, E> entry) {
+    return timeline.position(entry);
   }
 }

@@ -6,6 +6,7 @@ import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.event.ReplicatedEvent;
+import dev.converge.engine.fold.CopyingModel;
 import dev.converge.engine.fold.EntityModel;
 import dev.converge.engine.fold.Folded;
 import dev.converge.engine.fold.NaiveFold;
@@ -287,13 +288,13 @@ public final class ReplicatedEntityTestKit<S, E, C> {
       require(
           replica.waiting() == 0 && replica.vector().equals(first.vector()),
           "some replicas are missing events: " + all());
-      requireEqual("the states", first.name(), first.state(), replica.name(), replica.state());
+      requireState(first, replica.name(), replica.state());
       requireEqual("the histories", first.name(), decided(first), replica.name(), decided(replica));
       requireEqual(
           "the conflicts", first.name(), first.conflicts(), replica.name(), replica.conflicts());
     }
     NaiveFold.Result<S, E> specified = NaiveFold.fold(model, first.storedEvents());
-    requireEqual("the states", first.name(), first.state(), "a new replica", specified.state());
+    requireState(first, "a new replica", specified.state());
   }
 
   /** Returns the history without finality, which replicas may learn at different times. */
@@ -308,6 +309,12 @@ public final class ReplicatedEntityTestKit<S, E, C> {
                         one.concurrentWith(),
                         one.duplicateOf(),
                         false)));
+  }
+
+  private void requireState(TestReplica<S, E, C> replica, String other, S state) {
+    if (!CopyingModel.areEqual(model, replica.state(), state)) {
+      requireEqual("the states", replica.name(), replica.state(), other, state);
+    }
   }
 
   private static void requireEqual(

@@ -12,6 +12,7 @@ import dev.converge.engine.conflict.Escalation;
 import dev.converge.engine.event.EventFields;
 import dev.converge.engine.event.OriginId;
 import dev.converge.engine.event.ReplicatedEvent;
+import dev.converge.engine.fold.CopyingModel;
 import dev.converge.engine.fold.EntityModel;
 import dev.converge.engine.fold.FoldOptions;
 import dev.converge.engine.fold.FoldRules;
@@ -217,7 +218,7 @@ public final class TestReplica<S, E, C> {
 
   /** Returns the state after all of this replica's events. */
   public S state() {
-    return replica.state();
+    return CopyingModel.copy(model, replica.state());
   }
 
   /**

@@ -18,6 +18,7 @@ import com.fasterxml.jackson.databind.introspect.Annotated;
 import com.fasterxml.jackson.databind.introspect.JacksonAnnotationIntrospector;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
+import dev.converge.pekko.value.Differences;
 import dev.converge.pekko.wire.ReplyRefs;
 import dev.converge.pekko.wire.TypeGraph;
 import dev.converge.pekko.wire.WireException;
@@ -52,6 +53,9 @@ public abstract class Cbor<E> {
   private final ObjectMapper mapper;
   private final JavaType type;
 
+  /** With {@link PrivateFields}; the same as {@link #mapper} if the classes have none. */
+  private final ObjectMapper complete;
+
   // Created on first use, since they load over 100 classes, and a device has built-in types that
   // it may never use. Both are immutable, so it does not matter if two threads create them.
   private volatile @Nullable ObjectReader reader;
@@ -66,12 +70,16 @@ public abstract class Cbor<E> {
     this.type = type;
     this.graph = graph;
     this.mapper = graph.mapper();
+    this.complete =
+        graph.privateFields().isEmpty()
+            ? mapper
+            : graph.with(PrivateFields.addedTo(MAPPER), type).mapper();
   }
 
   private ObjectReader reader() {
     ObjectReader known = reader;
     if (known == null) {
-      known = mapper.readerFor(type).withHandler(new SkippedProperties());
+      known = complete.readerFor(type).withHandler(new SkippedProperties());
       reader = known;
     }
     return known;
@@ -96,12 +104,49 @@ public abstract class Cbor<E> {
   }
 
   public byte[] encode(E event) {
-    return encode(writer(), event);
+    return encode(writerFor(event), event);
   }
 
   /** Encodes a command, and adds its actor references to {@code addresses}. */
   public byte[] encodeExporting(E command, List<ReplyRefs.Address> addresses) {
-    return encode(writer().withAttribute(ReplyRefs.ATTRIBUTE, addresses), command);
+    return encode(writerFor(command).withAttribute(ReplyRefs.ATTRIBUTE, addresses), command);
+  }
+
+  private ObjectWriter writerFor(E event) {
+    return complete == mapper || survives(event) ? writer() : complete.writerFor(type);
+  }
+
+  private boolean survives(E event) {
+    try {
+      return difference(event, decode(encode(writer(), event))) == null;
+    } catch (WireException needsPrivateFields) {
+      return false;
+    }
+  }
+
+  private @Nullable String difference(E event, E decoded) {
+    if (Differences.find(Differences.Mode.EVENT, event, decoded) == null) {
+      return null;
+    }
+    var unused =
+        encode(writer(), decoded); // its getters may fill caches, as those of the original did
+    return Differences.find(Differences.Mode.EVENT, event, decoded);
+  }
+
+  /**
+   * Returns a decoded event if it has all the information of its original. A custom codec decides
+   * for itself what that is.
+   *
+   * @throws WireException otherwise, with the class, the field and the remedy
+   */
+  @SuppressWarnings("unchecked") // the codec is that of the event
+  public static <E> E verified(Object codec, E event, E decoded) {
+    String difference =
+        codec instanceof Cbor<?> cbor ? ((Cbor<E>) cbor).difference(event, decoded) : null;
+    if (difference != null) {
+      throw PrivateFields.loss("an event of class " + event.getClass().getName(), difference);
+    }
+    return decoded;
   }
 
   private byte[] encode(ObjectWriter with, E event) {
@@ -128,7 +173,16 @@ public abstract class Cbor<E> {
 
   private E decode(ObjectReader with, byte[] bytes, Consumer<String> skipped) {
     try {
-      E event = with.withAttribute(SKIPPED, skipped).readValue(bytes);
+      ObjectReader reporting = with.withAttribute(SKIPPED, skipped);
+      E event =
+          PrivateFields.read(
+              bytes,
+              reporting,
+              () ->
+                  mapper
+                      .readerFor(type)
+                      .withHandler(new SkippedProperties())
+                      .with(reporting.getAttributes()));
       if (event == null) {
         throw new WireException("null is not a valid " + name(), null);
       }

@@ -12,9 +12,12 @@ import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
+import dev.converge.pekko.value.Differences;
 import dev.converge.pekko.wire.TypeGraph;
 import dev.converge.pekko.wire.WireException;
 import java.io.IOException;
+import java.lang.reflect.Field;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -23,7 +26,9 @@ import java.util.OptionalDouble;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * States as CBOR, in two encodings that one reader reads. Hashes use the sorted one, so that equal
@@ -54,22 +59,33 @@ public abstract class CborStates<S> {
   /** The property under which a migration sees a state that is not a JSON object. */
   private static final String VALUE = "value";
 
+  private static final int TAG_BYTES = 5;
+
   private final JavaType type;
   private final TypeGraph graph;
   private final ObjectMapper sorted;
   private final ObjectMapper inOrder;
 
+  /** The codec with {@link PrivateFields}; null if the classes have none, or this is that codec. */
+  private final @Nullable CborStates<S> withPrivate;
+
   /** Omits empty optionals, which tells them from components that are null. */
   private final ObjectMapper withoutAbsent;
 
   public CborStates(JavaType type) {
+    this(type, MAPPER, IN_ORDER);
+  }
+
+  private CborStates(JavaType type, ObjectMapper sorting, ObjectMapper keepingOrder) {
     this.type = type;
-    this.graph = new TypeGraph(MAPPER, type);
+    this.graph = new TypeGraph(sorting, type);
+    this.withPrivate =
+        sorting == MAPPER && !graph.privateFields().isEmpty() ? withPrivateFields(type) : null;
     this.sorted =
         graph.hasUnorderedKeys()
             ? graph.mapper().copy().disable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS)
             : graph.mapper();
-    this.inOrder = new TypeGraph(IN_ORDER, type).mapper();
+    this.inOrder = new TypeGraph(keepingOrder, type).mapper();
     this.withoutAbsent = inOrder.copy();
     for (Class<?> optional :
         Arrays.asList(
@@ -82,17 +98,42 @@ public abstract class CborStates<S> {
     }
   }
 
-  public byte[] encode(S state) {
-    return graph.declaresInsertionOrder() ? write(inOrder, state) : canonical(state);
+  private static <S> CborStates<S> withPrivateFields(JavaType type) {
+    return new CborStates<>(
+        type, PrivateFields.addedTo(MAPPER), PrivateFields.addedTo(IN_ORDER)) {};
   }
 
+  /** Returns the codec with private fields if only that one can store the state. */
+  private CborStates<S> codecFor(S state) {
+    return withPrivate == null || survives(state) || !withPrivate.survives(state)
+        ? this
+        : withPrivate;
+  }
+
+  private boolean survives(S state) {
+    try {
+      var unused = verified(state);
+      return true;
+    } catch (WireException e) {
+      return false;
+    }
+  }
+
+  public byte[] encode(S state) {
+    CborStates<S> codec = codecFor(state);
+    return codec.graph.declaresInsertionOrder()
+        ? write(codec.inOrder, state)
+        : codec.canonical(state);
+  }
+
+  /** Omits private fields, because they may be caches that each replica fills differently. */
   public byte[] canonical(S state) {
     byte[] bytes = write(sorted, state);
     return graph.hasUnorderedKeys() ? StateTrees.withSortedKeys(bytes) : bytes;
   }
 
   public byte[] encodeInOrder(S state) {
-    return write(inOrder, state);
+    return write(codecFor(state).inOrder, state);
   }
 
   public String fingerprint() {
@@ -105,17 +146,40 @@ public abstract class CborStates<S> {
    * @throws WireException if reading it back would give another state
    */
   public byte[] encodeVerified(S state) {
+    if (withPrivate == null) {
+      return verified(state);
+    }
+    byte[] bytes = (survives(state) ? this : withPrivate).verified(state);
+    return ByteBuffer.allocate(TAG_BYTES + bytes.length).put(tag()).put(bytes).array();
+  }
+
+  /** Returns the CBOR tag that says which private fields were checked. Earlier versions skip it. */
+  private byte[] tag() {
+    int names = privateFields().stream().mapToInt(field -> field.getName().hashCode()).sum();
+    return ByteBuffer.allocate(TAG_BYTES)
+        .put((byte) 0xda)
+        .putInt((1 << 30) | (names & ((1 << 30) - 1)))
+        .array();
+  }
+
+  /** Returns the fields without a getter that a state may need. */
+  public Set<Field> privateFields() {
+    return (withPrivate == null ? this : withPrivate).graph.privateFields();
+  }
+
+  /** Returns whether a snapshot was written without regard to the present private fields. */
+  public boolean mayLackPrivateFields(byte[] snapshot) {
+    return withPrivate != null && !Arrays.equals(tag(), Arrays.copyOf(snapshot, TAG_BYTES));
+  }
+
+  private byte[] verified(S state) {
     byte[] bytes = write(inOrder, state);
     S back = decode(bytes);
     byte[] again = write(inOrder, back);
+    String difference = Differences.find(Differences.Mode.STATE, state, back);
     // A component declared as HashSet or HashMap has no order to keep.
-    if (!same(bytes, again) && !same(canonical(state), canonical(back))) {
-      throw new WireException(
-          "a state of type "
-              + name()
-              + " changes when it is encoded and decoded; check for a sorted collection"
-              + " with a comparator, or a constructor that modifies its arguments",
-          null);
+    if (difference != null || (!same(bytes, again) && !same(canonical(state), canonical(back)))) {
+      throw PrivateFields.loss("a state of type " + name(), difference == null ? "it" : difference);
     }
     return bytes;
   }
@@ -134,12 +198,16 @@ public abstract class CborStates<S> {
   }
 
   public S decode(byte[] bytes) {
-    return decode(bytes, inOrder.readerFor(type));
+    return decode(bytes, mapper -> mapper.readerFor(type));
   }
 
-  private S decode(byte[] bytes, ObjectReader reader) {
+  private S decode(byte[] bytes, Function<ObjectMapper, ObjectReader> reader) {
     try {
-      S state = reader.readValue(bytes);
+      S state =
+          PrivateFields.read(
+              bytes,
+              reader.apply(withPrivate == null ? inOrder : withPrivate.inOrder),
+              () -> reader.apply(inOrder));
       if (state == null) {
         throw new WireException("null is not a valid state of type " + name(), null);
       }
@@ -153,13 +221,18 @@ public abstract class CborStates<S> {
   /** Decodes a state only if it was written with the components that its classes have now. */
   public S decodeUnchanged(byte[] bytes) {
     S state = decode(bytes);
-    byte[] again = write(inOrder, state);
-    if (!Arrays.equals(bytes, again)
-        && !StateTrees.paths(StateTrees.read(bytes))
-            .equals(StateTrees.paths(StateTrees.read(again)))) {
+    if (!hasComponentsOf(bytes, state)
+        && (withPrivate == null || !withPrivate.hasComponentsOf(bytes, state))) {
       throw new WireException("the stored components differ from those of " + name(), null);
     }
     return state;
+  }
+
+  private boolean hasComponentsOf(byte[] bytes, S state) {
+    byte[] again = write(inOrder, state);
+    return Arrays.equals(bytes, again)
+        || StateTrees.paths(StateTrees.read(bytes))
+            .equals(StateTrees.paths(StateTrees.read(again)));
   }
 
   /** Decodes a state whose classes may have gained components; those come from {@code empty}. */
@@ -174,7 +247,8 @@ public abstract class CborStates<S> {
     S state =
         decode(
             bytes,
-            inOrder.readerFor(type).without(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES));
+            mapper ->
+                mapper.readerFor(type).without(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES));
     return complete(state, StateTrees.read(bytes));
   }
 

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonTypeName;
 import com.fasterxml.jackson.annotation.OptBoolean;
+import com.fasterxml.jackson.databind.AnnotationIntrospector;
 import com.fasterxml.jackson.databind.BeanDescription;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JavaType;
@@ -23,6 +24,9 @@ import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
 import dev.converge.crdt.platform.BeyondApi26;
+import dev.converge.pekko.value.DataFields;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -30,6 +34,7 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -47,9 +52,13 @@ public final class TypeGraph {
   private final List<String> problems = new ArrayList<>();
   private final List<String> computed = new ArrayList<>();
   private final Map<JavaType, BeanDescription> keys = new HashMap<>();
+  private final Set<JavaType> parsedKeys = new HashSet<>();
   private final Set<String> shape = new TreeSet<>();
   private final Set<JavaType> refs = new LinkedHashSet<>();
+  private final Set<Constructor<?>> constructors = new HashSet<>();
+  private final Set<Field> privateFields = new HashSet<>();
   private final boolean isCommand;
+  private boolean hasEmptyClass;
   private boolean needsModules;
   private boolean declaresInsertionOrder;
   private boolean hasUnorderedKeys;
@@ -78,6 +87,11 @@ public final class TypeGraph {
     this.isCommand = isCommand;
     try {
       visit(root);
+      // Jackson would no longer use such a constructor to parse a key.
+      constructors.removeIf(
+          it ->
+              it.getParameterTypes().length == 1
+                  && parsedKeys.stream().anyMatch(key -> key.hasRawClass(it.getDeclaringClass())));
     } catch (IllegalArgumentException conflictingAnnotations) {
       problems.add(String.valueOf(conflictingAnnotations.getMessage()));
     }
@@ -88,10 +102,25 @@ public final class TypeGraph {
    * such types never change.
    */
   public ObjectMapper mapper() {
-    if (subtypes.isEmpty() && !needsModules && keys.isEmpty() && refs.isEmpty()) {
+    if (subtypes.isEmpty()
+        && !needsModules
+        && keys.isEmpty()
+        && refs.isEmpty()
+        && constructors.isEmpty()
+        && privateFields.isEmpty()
+        && !hasEmptyClass) {
       return base;
     }
     ObjectMapper mapper = base.copy();
+    if (hasEmptyClass || !privateFields.isEmpty()) {
+      mapper.disable(SerializationFeature.FAIL_ON_EMPTY_BEANS);
+    }
+    if (!constructors.isEmpty()) {
+      mapper.setAnnotationIntrospector(
+          AnnotationIntrospector.pair(
+              new Constructors(constructors),
+              base.getSerializationConfig().getAnnotationIntrospector()));
+    }
     plainSealed.forEach(type -> mapper.addMixIn(type, Tagged.class));
     mapper.registerSubtypes(subtypes.toArray(new NamedType[0]));
     if (!keys.isEmpty()) {
@@ -111,6 +140,16 @@ public final class TypeGraph {
           .disable(DeserializationFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE);
     }
     return mapper;
+  }
+
+  /** Walks the same root as another mapper would read it. */
+  public TypeGraph with(ObjectMapper other, JavaType root) {
+    return new TypeGraph(other, root, isCommand);
+  }
+
+  /** Returns the fields with data that Jackson does not write by default. */
+  public Set<Field> privateFields() {
+    return privateFields;
   }
 
   /** Returns the message types of the commands' actor references. */
@@ -200,6 +239,7 @@ public final class TypeGraph {
         && !type.isContainerType()
         && !type.isTypeOrSubTypeOf(JsonNode.class)) {
       BeanDescription bean = base.getDeserializationConfig().introspect(type);
+      privateFields.addAll(DataFields.of(type.getRawClass()).hidden());
       if (hasOwnForm(bean)) {
         return;
       }
@@ -219,6 +259,8 @@ public final class TypeGraph {
       BeanDescription bean = base.getSerializationConfig().introspect(key);
       if (MapKeys.needsForm(bean)) {
         keys.put(key, bean);
+      } else {
+        parsedKeys.add(key);
       }
     }
   }
@@ -252,13 +294,13 @@ public final class TypeGraph {
       for (JsonSubTypes.Type each : listed.value()) {
         visit(base.constructType(each.value()));
       }
-    } else if (!permitted(type).isEmpty()) {
+    } else if (!subtypesOf(type).isEmpty()) {
       visitSealed(bean.getType(), info == null);
     } else {
       problems.add(
           "The subtypes of "
               + type.getName()
-              + " are unknown: make it sealed, or annotate it with @JsonTypeInfo(use = NAME) and @JsonSubTypes");
+              + " are unknown: make it sealed, or list them in @JsonSubTypes");
     }
   }
 
@@ -285,9 +327,18 @@ public final class TypeGraph {
   }
 
   private static Stream<Class<?>> leaves(Class<?> type) {
-    return !permitted(type).isEmpty() && !type.isEnum() && Modifier.isAbstract(type.getModifiers())
-        ? permitted(type).stream().flatMap(TypeGraph::leaves)
+    return !subtypesOf(type).isEmpty() && !type.isEnum() && Modifier.isAbstract(type.getModifiers())
+        ? subtypesOf(type).stream().flatMap(TypeGraph::leaves)
         : Stream.of(type);
+  }
+
+  private static List<Class<?>> subtypesOf(Class<?> type) {
+    JsonSubTypes listed = type.getAnnotation(JsonSubTypes.class);
+    return listed == null
+            || type.isAnnotationPresent(JsonTypeInfo.class)
+            || !permitted(type).isEmpty()
+        ? permitted(type)
+        : listOf(Stream.of(listed.value()).<Class<?>>map(JsonSubTypes.Type::value));
   }
 
   @BeyondApi26("on Android no class counts as sealed")
@@ -301,8 +352,15 @@ public final class TypeGraph {
 
   private void visitConcrete(BeanDescription bean) {
     String name = bean.getBeanClass().getName();
+    Optional<Constructor<?>> byNames = Constructors.of(bean);
+    byNames.ifPresent(constructors::add);
+    hasEmptyClass |=
+        !bean.isRecordType()
+            && bean.findProperties().isEmpty()
+            && DataFields.of(bean.getBeanClass()).all().isEmpty();
     boolean hasCreator =
-        bean.getType().isRecordType()
+        byNames.isPresent()
+            || bean.getType().isRecordType()
             || bean.findDefaultConstructor() != null
             || bean.getConstructors().stream()
                 .anyMatch(each -> each.hasAnnotation(JsonCreator.class));
@@ -325,7 +383,7 @@ public final class TypeGraph {
     if (!hasCreator) {
       problems.add(
           name
-              + " cannot be constructed: make it a record, or annotate a constructor with @JsonCreator and its parameters with @JsonProperty");
+              + " cannot be constructed: make it a record, compile it with -parameters, or annotate a constructor with @JsonCreator and its parameters with @JsonProperty");
     }
   }
 }

@@ -100,7 +100,6 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
   private EntityActor(
       EntityType<C, E, S> type, String id, EntityHost host, EntityHandle handle, ActorState state) {
     this.entity = type.factory().apply(id);
-    this.kind = EntityKind.of(type, entity);
     this.mayReplyFromHandler = entity.mayReplyFromHandler();
     this.id = id;
     this.key = type.key(id);
@@ -109,6 +108,8 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
     this.state = state;
     this.postponed = new PostponedWork(handle.inbox.capacity);
     this.alarms = new EntityAlarms(key, host);
+    this.kind =
+        EntityKind.checked(type, entity, host.handlerChecks(type.name()), alarms::mayDiverge);
     state.isWatched = type.escalates();
     this.refolder =
         new Refolder<>(

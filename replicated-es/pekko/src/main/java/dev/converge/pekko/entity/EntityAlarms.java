@@ -48,6 +48,15 @@ final class EntityAlarms {
     return new EntityUnavailableException(message, failure);
   }
 
+  /** Raises the alarm for a cause of divergence, once for the type. Any thread may call this. */
+  void mayDiverge(String cause) {
+    String type = Keys.typeOf(key);
+    String finding = "entity type '" + type + "': " + cause;
+    if (host.handlerChecks(type).add(finding, Keys.shown(key))) {
+      LOG.error("{}. It was first seen in {}", finding, Keys.shown(key));
+    }
+  }
+
   /** Reports whether the entity has conflicts, if that has changed. */
   void reportConflicts(LiveEntity<?, ?, ?> live, boolean isRefolding) {
     try {

@@ -8,6 +8,7 @@ import dev.converge.pekko.replication.HybridClock;
 import dev.converge.pekko.replication.ReplicaState.Frontier;
 import dev.converge.pekko.snapshot.CheckpointStore;
 import dev.converge.pekko.trace.WriteTraces;
+import dev.converge.pekko.value.HandlerChecks;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
@@ -61,6 +62,9 @@ interface EntityHost {
    * @return whether the alarm is new
    */
   boolean failing(String key, @Nullable String why);
+
+  /** Returns the checks that the entities of a type share. */
+  HandlerChecks handlerChecks(String type);
 
   /** Sets whether an entity gets frontier updates immediately rather than periodically. */
   void waitsForFrontier(EntityHandle handle, boolean waits);

@@ -33,6 +33,7 @@ import dev.converge.pekko.snapshot.CheckpointStore;
 import dev.converge.pekko.threads.Backlog;
 import dev.converge.pekko.threads.Scheduler;
 import dev.converge.pekko.trace.WriteTraces;
+import dev.converge.pekko.value.HandlerChecks;
 import dev.converge.pekko.wire.Erased;
 import dev.converge.pekko.wire.EventRecord;
 import dev.converge.pekko.wire.Keys;
@@ -559,6 +560,11 @@ public final class EntityRuntime implements EntityHost {
       return false;
     }
     return directory.failing.size() < MAX_FAILING && directory.failing.put(key, why) == null;
+  }
+
+  @Override
+  public HandlerChecks handlerChecks(String type) {
+    return directory.checks.computeIfAbsent(type, name -> new HandlerChecks());
   }
 
   @Override

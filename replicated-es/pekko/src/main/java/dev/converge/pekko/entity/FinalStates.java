@@ -20,6 +20,7 @@ import dev.converge.pekko.journal.JournalException;
 import dev.converge.pekko.journal.history.StoredSnapshot;
 import dev.converge.pekko.snapshot.CheckpointStore;
 import dev.converge.pekko.snapshot.SnapshotHeader;
+import dev.converge.pekko.value.Copies;
 import dev.converge.pekko.wire.EventRecord;
 import dev.converge.pekko.wire.Keys;
 import dev.converge.pekko.wire.LoggedEvent;
@@ -124,7 +125,7 @@ public final class FinalStates {
     return Optional.of(
         new EntityAnswer<>(
             id,
-            memory.replica().state(),
+            Copies.of(memory.replica().state()),
             version,
             false,
             SessionToken.of(memory.positions().lsnsOf(version)),
@@ -206,7 +207,7 @@ public final class FinalStates {
     EntityMemory<S, ?> memory = load(type, key, prefix);
     return memory.parked().isEmpty()
         ? new Present(
-            memory.replica().state(),
+            Copies.of(memory.replica().state()),
             memory.replica().vector(),
             memory.replica().latestTime(),
             memory.bytes())

@@ -19,6 +19,7 @@ import dev.converge.pekko.entity.memory.EntityMemory;
 import dev.converge.pekko.entity.storage.HistoryFold.Position;
 import dev.converge.pekko.entity.storage.HistoryFold.Wanted;
 import dev.converge.pekko.threads.Failures;
+import dev.converge.pekko.value.Copies;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -150,6 +151,7 @@ final class FinalWrite<C, E, S> {
               it ->
                   new Folded<>(
                       it.event(), it.decision(), it.concurrentWith(), it.duplicateOf(), true))
+          .map(Copies::ofOutcome)
           .ifPresent(events::add);
     }
     return new Found<>(events, after(memory, dots), gone);
@@ -166,7 +168,7 @@ final class FinalWrite<C, E, S> {
         VersionVector place = VersionVector.empty().with(last.replica(), seen.get(last.replica()));
         return new EntityAnswer<>(
             written.id(),
-            fold.stateAfter(last).orElseThrow(),
+            Copies.of(fold.stateAfter(last).orElseThrow()),
             version,
             true,
             SessionToken.of(seen),

@@ -33,6 +33,7 @@ import dev.converge.pekko.journal.ReplicaLog;
 import dev.converge.pekko.partition.PartitionId;
 import dev.converge.pekko.threads.Failures;
 import dev.converge.pekko.trace.WriteTraces;
+import dev.converge.pekko.value.Copies;
 import dev.converge.pekko.wire.EventRecord;
 import dev.converge.pekko.wire.Keys;
 import io.opentelemetry.api.trace.Span;
@@ -434,7 +435,13 @@ public final class LocalRef<C, E, S>
                         () -> old(from, limit, maxBytes, this.<InMemory<E>>typed(live)),
                         runtime.blocking())
                     : CompletableFuture.completedFuture(live.page()))
-        .thenApply(this::typed);
+        .thenApply(page -> copyOf(this.<HistoryPage<E>>typed(page)));
+  }
+
+  private HistoryPage<E> copyOf(HistoryPage<E> page) {
+    List<Folded<E>> events = new ArrayList<>(page.events());
+    events.replaceAll(Copies::ofOutcome);
+    return new HistoryPage<>(events, page.from(), page.total());
   }
 
   /** The in-memory part of a page, and the end of the released history. */
@@ -464,7 +471,7 @@ public final class LocalRef<C, E, S>
     VersionVector version = VersionVector.empty().with(event.replica(), event.sequence());
     Predicate<LiveEntity<?, ?, ?>> isFinal = finality(version);
     return this.<Optional<?>>await(
-            live -> isFinal.test(live) ? live.event(event) : null,
+            live -> isFinal.test(live) ? live.event(event).map(Copies::ofOutcome) : null,
             "event " + event + " did not become final on this node",
             new Deadline(limit))
         .thenApply(this::typed);

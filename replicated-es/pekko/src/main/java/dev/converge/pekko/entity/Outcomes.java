@@ -12,6 +12,7 @@ import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.entity.command.LiveEntity;
 import dev.converge.pekko.entity.storage.HistoryFold.Position;
 import dev.converge.pekko.entity.storage.HistoryFold.Wanted;
+import dev.converge.pekko.value.Copies;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.Map;
@@ -123,9 +124,9 @@ public final class Outcomes {
   private static <E, S> boolean add(
       EntityReplica<S, E> replica, Dot dot, boolean needsStates, WithStates<E, S> into) {
     Optional<Folded<E>> event = replica.eventByDot(dot);
-    event.ifPresent(folded -> into.found().outcomes().put(dot, folded));
+    event.ifPresent(folded -> into.found().outcomes().put(dot, Copies.ofOutcome(folded)));
     if (needsStates) {
-      replica.fold().stateAfter(dot).ifPresent(state -> into.states().put(dot, state));
+      replica.fold().stateAfter(dot).ifPresent(state -> into.states().put(dot, Copies.of(state)));
     }
     return event.isPresent();
   }
@@ -136,7 +137,7 @@ public final class Outcomes {
     try {
       if (!needsStates) {
         Map<Dot, Folded<E>> old = runtime.oldOutcomes(type, key, live.others(), live.gone());
-        live.known().found().outcomes().putAll(old);
+        old.forEach((dot, it) -> live.known().found().outcomes().put(dot, Copies.ofOutcome(it)));
         return live.known();
       }
       return runtime.queryOldEvents(

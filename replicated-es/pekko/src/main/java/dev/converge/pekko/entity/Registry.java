@@ -7,6 +7,7 @@ import dev.converge.pekko.entity.command.WaitingLimit;
 import dev.converge.pekko.replication.ReplicaState.Frontier;
 import dev.converge.pekko.threads.BatchingExecutor;
 import dev.converge.pekko.threads.Scheduler;
+import dev.converge.pekko.value.HandlerChecks;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -107,6 +108,9 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
 
     /** The entities on which their type's code failed last time, with the error. */
     public final Map<String, String> failing = new ConcurrentHashMap<>();
+
+    /** The checks of each type's event handler. */
+    public final Map<String, HandlerChecks> checks = new ConcurrentHashMap<>();
 
     /** The entities that the deployed code cannot rebuild, with the reason. */
     public final Map<String, String> incompatible = new ConcurrentHashMap<>();

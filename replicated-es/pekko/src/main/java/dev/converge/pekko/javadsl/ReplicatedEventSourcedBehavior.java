@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * defines its type and addresses it as an actor.
  *
  * <p>All replicas apply the events in one order, so the event handler need not commute. States must
- * be immutable and not null. Override {@link #conflicts} to resolve concurrent events.
+ * not be null. Override {@link #conflicts} to resolve concurrent events.
  *
  * <p>An {@code ActorRef} in a command is not part of its JSON. For commands from HTTP clients,
  * devices and timers, it is {@link ReplicatedEventSourcing#noReply}.

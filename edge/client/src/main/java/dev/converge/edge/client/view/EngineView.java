@@ -9,6 +9,7 @@ import dev.converge.edge.protocol.Decision;
 import dev.converge.edge.protocol.EntityState;
 import dev.converge.engine.event.EventFields;
 import dev.converge.engine.event.ReplicatedEvent;
+import dev.converge.engine.fold.CopyingModel;
 import dev.converge.engine.fold.EntityModel;
 import dev.converge.engine.fold.FoldCheckpoint;
 import dev.converge.engine.fold.FoldException;
@@ -30,6 +31,7 @@ import dev.converge.pekko.ReplicatedEntity;
 import dev.converge.pekko.SessionToken;
 import dev.converge.pekko.StateCodec;
 import dev.converge.pekko.StoredStates;
+import dev.converge.pekko.codec.Cbor;
 import dev.converge.pekko.wire.WireException;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -176,7 +178,7 @@ public final class EngineView<C, E, S> {
      * @throws CommandRefusedException if the type refuses it
      */
     public List<JsonNode> preview(JsonNode json) {
-      S state = replica.state();
+      S state = CopyingModel.copy(entity.model(), replica.state());
       Effect<E> effect = entity.onCommand(state, command(json), () -> state);
       if (effect instanceof Effect.Refuse<E> refuse) {
         throw new CommandRefusedException(refuse.reason());
@@ -221,7 +223,7 @@ public final class EngineView<C, E, S> {
     }
 
     private Effect<E> decide(C command) {
-      S state = replica.state();
+      S state = CopyingModel.copy(entity.model(), replica.state());
       try {
         return entity.onCommand(state, command, () -> state);
       } catch (IllegalArgumentException e) {
@@ -239,7 +241,7 @@ public final class EngineView<C, E, S> {
         HybridTimestamp time = replica.latestTime().next();
         ReplicatedEvent<E> made =
             replica.mint(
-                codec.decode(bytes),
+                Cbor.verified(codec, event, codec.decode(bytes)),
                 bytes,
                 time,
                 entity.schemaVersion(),

@@ -14,6 +14,7 @@ import dev.converge.pekko.OpenConflict;
 import dev.converge.pekko.StaleContextException;
 import dev.converge.pekko.entity.memory.RefoldNeededException;
 import dev.converge.pekko.replication.ReplicaState;
+import dev.converge.pekko.value.Copies;
 import dev.converge.pekko.wire.ConfiguredEntity;
 import dev.converge.pekko.wire.DeltaEntity;
 import java.util.List;
@@ -110,15 +111,15 @@ public final class CommandDecider<C, E, S> {
     Effect<E> effect;
     try {
       if (restoration != null) {
-        effect = restoration.decide(live.entity(), live.state());
+        effect = restoration.decide(live.entity(), Copies.of(live.state()));
       } else if (author != null && context.isStale()) {
         by = staleContexts.authorOf(request);
         effect = staleContexts.decide(command, author, by);
       } else if (onConflict != null) {
-        effect = onConflict.apply(live.state());
+        effect = onConflict.apply(Copies.of(live.state()));
       } else {
         by = authorOf(request, author, context.seen(), check);
-        effect = live.entity().onCommand(live.state(), command, by);
+        effect = live.entity().onCommand(Copies.of(live.state()), command, by);
       }
     } catch (IllegalArgumentException e) {
       throw new CommandRefusedException(String.valueOf(e.getMessage()));
@@ -159,7 +160,7 @@ public final class CommandDecider<C, E, S> {
     return new RequestAuthor<>(live, request) {
       @Override
       public S state() {
-        S state = stateSeenBy(author, seen);
+        S state = Copies.of(stateSeenBy(author, seen));
         return check == null ? state : check.disclosed(state);
       }
     };

@@ -7,6 +7,7 @@ import dev.converge.engine.conflict.ConflictResolver;
 import dev.converge.engine.conflict.Decision;
 import dev.converge.engine.event.EventFields;
 import dev.converge.engine.event.ReplicatedEvent;
+import dev.converge.engine.fold.CopyingModel;
 import dev.converge.engine.fold.EventContext;
 import dev.converge.engine.replica.EntityReplica;
 import dev.converge.pekko.entity.memory.EntityKind;
@@ -35,8 +36,9 @@ final class ContextProbe {
       if (!resolver.conflictKeys(event).isEmpty() || resolver.resolution(event).isPresent()) {
         return true;
       }
-      S informed = apply(kind, state, event, dot, time, all);
-      if (!informed.equals(apply(kind, state, event, dot, time, own))) {
+      S informed = apply(kind, state, event, dot, time, all, false);
+      if (!CopyingModel.areEqual(
+          kind.model(), informed, apply(kind, state, event, dot, time, own, true))) {
         return true;
       }
       state = informed;
@@ -53,7 +55,8 @@ final class ContextProbe {
       E payload,
       Dot dot,
       HybridTimestamp time,
-      CausalContext context) {
+      CausalContext context,
+      boolean isConcurrent) {
     ReplicatedEvent<E> event =
         ReplicatedEvent.of(
             dot,
@@ -64,6 +67,7 @@ final class ContextProbe {
             EventFields.NONE.withRevision(kind.type().revision()),
             payload,
             kind.schema().encode(payload));
-    return kind.model().apply(state, payload, EventContext.of(event, Decision.apply(), List.of()));
+    return kind.model()
+        .apply(state, payload, EventContext.of(event, Decision.apply(), List.of(), isConcurrent));
   }
 }

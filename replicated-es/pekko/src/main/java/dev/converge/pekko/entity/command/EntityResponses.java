@@ -10,6 +10,7 @@ import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.OpenConflict;
 import dev.converge.pekko.SessionToken;
 import dev.converge.pekko.entity.memory.EntityMemory;
+import dev.converge.pekko.value.Copies;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -32,7 +33,7 @@ public final class EntityResponses {
   static <S> EntityAnswer<S> beforeCommit(LiveEntity<?, ?, S> live) {
     return new EntityAnswer<>(
         live.id(),
-        live.state(),
+        Copies.of(live.state()),
         live.version(),
         false,
         SessionToken.EMPTY,
@@ -81,7 +82,7 @@ public final class EntityResponses {
     VersionVector seen = live.memory().positions().lsnsOf(version);
     return new EntityAnswer<>(
         live.id(),
-        state,
+        Copies.of(state),
         version,
         isFinal,
         SessionToken.of(seen),
@@ -118,7 +119,7 @@ public final class EntityResponses {
               live.kind().type().name(),
               live.id(),
               escalation,
-              live.replica().sides(escalation.id()),
+              live.replica().sides(escalation.id()).stream().map(Copies::ofSide).toList(),
               token));
     }
     return open;

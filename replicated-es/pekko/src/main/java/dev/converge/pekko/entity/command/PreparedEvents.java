@@ -11,6 +11,7 @@ import dev.converge.engine.event.ReplicatedEvent;
 import dev.converge.engine.fold.EventContext;
 import dev.converge.engine.fold.TailNeeded;
 import dev.converge.pekko.CommandTooLateException;
+import dev.converge.pekko.codec.Cbor;
 import dev.converge.pekko.entity.memory.FoldLimits;
 import dev.converge.pekko.entity.memory.RefoldNeed;
 import dev.converge.pekko.entity.memory.RefoldNeededException;
@@ -73,7 +74,8 @@ record PreparedEvents<E>(
     for (int i = 0; i < versions.length; i++) {
       versions[i] = schema.versionOf(events.get(i));
       try {
-        decoded.add(schema.decode(payloads.get(i), versions[i]));
+        E read = schema.decode(payloads.get(i), versions[i]);
+        decoded.add(Cbor.verified(live.kind().type().events(), events.get(i), read));
       } catch (Throwable e) {
         throw live.notStored("decoding", e);
       }
@@ -137,7 +139,9 @@ record PreparedEvents<E>(
           ReplicatedEvent.of(
               dot, at, after, versions[i], name, fields, decoded.get(i), new byte[0]);
       try {
-        EventContext applied = EventContext.of(event, Decision.apply(), List.of());
+        EventContext applied =
+            EventContext.of(
+                event, Decision.apply(), List.of(), !context.vector().covers(live.version()));
         state = live.kind().model().apply(state, event.payload(), applied);
       } catch (Throwable e) {
         throw live.notStored("folding", e);

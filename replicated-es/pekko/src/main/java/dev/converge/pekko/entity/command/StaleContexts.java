@@ -5,6 +5,7 @@ import dev.converge.pekko.Effect;
 import dev.converge.pekko.StaleCommands;
 import dev.converge.pekko.StaleContextException;
 import dev.converge.pekko.entity.memory.RefoldNeededException;
+import dev.converge.pekko.value.Copies;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,10 +57,10 @@ final class StaleContexts<C, E, S> {
     if (handler != null) {
       return handler
           .onStaleCommand(
-              live.state(), command, event -> author.saw(event).orElseThrow(this::stale))
+              Copies.of(live.state()), command, event -> author.saw(event).orElseThrow(this::stale))
           .orElseThrow(this::stale);
     }
-    Effect<E> effect = live.entity().onCommand(live.state(), command, withoutState);
+    Effect<E> effect = live.entity().onCommand(Copies.of(live.state()), command, withoutState);
     if (effect instanceof Effect.Persist<E> persist
         && ContextProbe.matters(
             live.kind(), live.replica(), persist.events(), live.clock().now())) {

@@ -7,6 +7,10 @@ import dev.converge.pekko.StaleCommands;
 import dev.converge.pekko.StateCodec;
 import dev.converge.pekko.StoredStates;
 import dev.converge.pekko.snapshot.SnapshotCodec;
+import dev.converge.pekko.value.GuardedModel;
+import dev.converge.pekko.value.HandlerChecks;
+import dev.converge.pekko.wire.WireException;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,24 +20,60 @@ import org.jspecify.annotations.Nullable;
  * @param snapshotCodec writes snapshots, and reads those that this code could have written; null if
  *     the type stores none
  * @param staleCommands the entity, if it decides commands from beyond the offline horizon
+ * @param findings told why the entity's state may differ from that of other nodes
  */
 public record EntityKind<C, E, S>(
     EntityType<C, E, S> type,
     EntityModel<S, E> model,
     Schema<E> schema,
     @Nullable SnapshotCodec<S, E> snapshotCodec,
-    @Nullable StaleCommands<C, E, S> staleCommands) {
+    @Nullable StaleCommands<C, E, S> staleCommands,
+    Consumer<String> findings) {
   public static <C, E, S> EntityKind<C, E, S> of(
       EntityType<C, E, S> type, ReplicatedEntity<C, E, S> entity) {
+    return of(type, entity, entity.model(), finding -> {});
+  }
+
+  /** Returns the kind of a live entity, whose handler is checked. */
+  public static <C, E, S> EntityKind<C, E, S> checked(
+      EntityType<C, E, S> type,
+      ReplicatedEntity<C, E, S> entity,
+      HandlerChecks checks,
+      Consumer<String> findings) {
+    return of(type, entity, GuardedModel.checking(entity.model(), checks, findings), findings);
+  }
+
+  private static <C, E, S> EntityKind<C, E, S> of(
+      EntityType<C, E, S> type,
+      ReplicatedEntity<C, E, S> entity,
+      EntityModel<S, E> model,
+      Consumer<String> findings) {
     Schema<E> schema = new Schema<>(type, entity.schemaVersion());
     return new EntityKind<>(
         type,
-        entity.model(),
+        model,
         schema,
         type.states() == null
             ? null
-            : new SnapshotCodec<>(schema.complete(), StoredStates.current(type.states())),
-        staleCommandsOf(entity));
+            : new SnapshotCodec<>(schema.complete(), current(type.states())),
+        staleCommandsOf(entity),
+        findings);
+  }
+
+  private static <S> StateCodec<S> current(StateCodec<S> states) {
+    return StoredStates.checkingPrivateFields(
+        states,
+        StoredStates.current(states),
+        fields -> {
+          throw new WireException("the snapshot may lack the private fields " + fields, null);
+        });
+  }
+
+  private void reportLacking(String fields) {
+    findings.accept(
+        ("compacted entities have snapshots that may lack the private fields " + fields)
+            + ", and their events are gone. If these fields are only caches, mark them transient."
+            + " Otherwise correct the states, with 'converge repair --from NODE' if a node still has the events");
   }
 
   @SuppressWarnings("unchecked") // an entity implements it with its own type arguments
@@ -47,6 +87,9 @@ public record EntityKind<C, E, S>(
     StateCodec<S> states = type.states();
     return states == null
         ? null
-        : new SnapshotCodec<>(schema, StoredStates.converting(states, model::emptyState));
+        : new SnapshotCodec<>(
+            schema,
+            StoredStates.checkingPrivateFields(
+                states, StoredStates.converting(states, model::emptyState), this::reportLacking));
   }
 }

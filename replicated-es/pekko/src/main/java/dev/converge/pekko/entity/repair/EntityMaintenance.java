@@ -35,6 +35,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -156,6 +157,11 @@ public final class EntityMaintenance {
     return hooks != null
         && hooks.covers(type)
         && hooks.needs(type, key, SnapshotHeader.read(snapshot.bytes()).covered());
+  }
+
+  /** Calls an action with each finding about a type's code, and the entity that first showed it. */
+  public void forEachFinding(BiConsumer<String, String> action) {
+    runtime.directory().checks.values().forEach(checks -> checks.forEach(action));
   }
 
   /** Returns the status of this node's entities. */

@@ -13,7 +13,7 @@ const CERTIFICATE_WARNING_MILLIS = 7 * 86_400_000;
 const ALARMS = {
   damaged: ['is damaged', 'troubleshooting.html#an-entity-is-damaged'],
   incompatible: ['cannot be rebuilt by the deployed code', 'changing-types.html#an-entity-responds-with-503'],
-  differing: ['has diverged from a peer with the same events', 'troubleshooting.html#replicas-diverge'],
+  differing: ['has different states for the same events', 'troubleshooting.html#replicas-diverge'],
   'too-late': ['received late events ordered before final ones', 'troubleshooting.html#replicas-diverge'],
   parked: ['has events with a newer schema version', 'changing-types.html#events'],
   'journal-growing': ['The journal is growing', 'troubleshooting.html#the-journal-keeps-growing'],

@@ -1,0 +1,64 @@
+package dev.converge.pekko.codec;
+
+import com.fasterxml.jackson.databind.AnnotationIntrospector;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.ObjectReader;
+import com.fasterxml.jackson.databind.PropertyName;
+import com.fasterxml.jackson.databind.exc.InvalidDefinitionException;
+import com.fasterxml.jackson.databind.introspect.Annotated;
+import com.fasterxml.jackson.databind.introspect.NopAnnotationIntrospector;
+import dev.converge.pekko.value.DataFields;
+import dev.converge.pekko.wire.WireException;
+import java.io.IOException;
+import java.lang.reflect.Field;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes Jackson store fields that have no getter. Codecs use this only for a value that would
+ * otherwise lose information, so that all others keep the bytes that earlier versions wrote and
+ * read, and fields that a constructor computes stay out of the journal.
+ */
+final class PrivateFields extends NopAnnotationIntrospector {
+  private static final long serialVersionUID = 1L;
+
+  static ObjectMapper addedTo(ObjectMapper base) {
+    return base.copy()
+        .setAnnotationIntrospector(
+            AnnotationIntrospector.pair(
+                base.getSerializationConfig().getAnnotationIntrospector(), new PrivateFields()));
+  }
+
+  @Override
+  public @Nullable PropertyName findNameForSerialization(Annotated member) {
+    return member.getAnnotated() instanceof Field field
+            && DataFields.of(field.getDeclaringClass()).hidden().contains(field)
+        ? PropertyName.USE_DEFAULT
+        : null;
+  }
+
+  @Override
+  public @Nullable PropertyName findNameForDeserialization(Annotated member) {
+    return findNameForSerialization(member);
+  }
+
+  /** Reads with private fields, unless Jackson cannot handle one, which then was never stored. */
+  @SuppressWarnings("TypeParameterUnusedInFormals") // as ObjectReader.readValue
+  static <T> @Nullable T read(byte[] bytes, ObjectReader with, Supplier<ObjectReader> without)
+      throws IOException {
+    try {
+      return with.readValue(bytes);
+    } catch (InvalidDefinitionException e) {
+      return without.get().readValue(bytes);
+    }
+  }
+
+  static WireException loss(String what, String difference) {
+    return new WireException(
+        (what + " would lose information: " + difference + " is decoded as another value.")
+            + " Declare its exact class or a sealed type instead of Object or a superclass, and check for a"
+            + " sorted collection with a comparator, an object that occurs twice, or a constructor"
+            + " that modifies its arguments. If the field is only a cache, mark it transient",
+        null);
+  }
+}
