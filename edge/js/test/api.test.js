@@ -14,6 +14,7 @@ const RELEASES = join(ROOT, 'multinode-tests/src/test/resources/release');
 
 // The options and results that applications handle. The other types of `types.ts` belong to the protocol machine.
 const INPUTS = 'Command Edit Filter Model Options Query Settings'.split(' ');
+const SQLITE_INPUTS = 'Driver SqliteOptions SyncDatabase'.split(' ');
 const OUTPUTS = 'Events OpenedView Status SyncResult View Write'.split(' ');
 
 /** Lists the entry points, exports and class members of a package. @param {string} folder */
@@ -42,6 +43,10 @@ function typeChecks(folder) {
     `import type * as Old from './package/${exports['./types'].types.replace('.d.ts', '.js')}';`,
     `import type * as New from ${JSON.stringify(join(CURRENT, 'client/types.js'))};`,
     'type Fits<A extends B, B> = A;',
+    ...(exports['./sqlite'] ? SQLITE_INPUTS : []).map((name) => {
+      const [old, current] = ['./package/target', CURRENT].map((root) => JSON.stringify(`${root}/sqlite/types.js`));
+      return `export type Accepts${name} = Fits<import(${old}).${name}, import(${current}).${name}>;`;
+    }),
     ...[...INPUTS, ...OUTPUTS].map((name) => `export type Keys${name} = Fits<keyof Old.${name}, keyof New.${name}>;`),
     // Applications give some of the settings, so new ones break nothing.
     ...INPUTS.map((name) => {
@@ -77,18 +82,20 @@ for (const release of releases) {
     );
   });
 
-  const declarations = join(folder, 'package/target/client/exports.d.ts');
-  // Release 2 exports its types only from `./types`.
-  if (existsSync(declarations))
-    test(`the client's main entry point exports every type of ${release}`, () => {
-      const released = exportedTypes(declarations);
-      const current = exportedTypes(join(CURRENT, 'client/exports.ts'));
-      assert.ok(released.includes('FileRef'));
-      assert.deepEqual(
-        released.filter((name) => !current.includes(name)),
-        [],
-      );
-    });
+  for (const [entry, sample] of Object.entries({ client: 'FileRef', sqlite: 'Driver' })) {
+    const declarations = join(folder, `package/target/${entry}/exports.d.ts`);
+    // Release 2 exports its types only from `./types`, and `./sqlite` is new in release 4.
+    if (existsSync(declarations))
+      test(`the entry point in ${entry}/ exports every type of ${release}`, () => {
+        const released = exportedTypes(declarations);
+        const current = exportedTypes(join(CURRENT, entry, 'exports.ts'));
+        assert.ok(released.includes(sample));
+        assert.deepEqual(
+          released.filter((name) => !current.includes(name)),
+          [],
+        );
+      });
+  }
 
   test(`the client's types have every property of ${release}, and accept its options`, () => {
     writeFileSync(join(folder, 'check.mts'), typeChecks(folder));

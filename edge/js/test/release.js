@@ -7,6 +7,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { launch } from './chromium.js';
 import { eventually } from './node.js';
+import { assertCounted, assertSold, atNode, drain, sell, snapshot, writeAll } from './release-writes.js';
 
 // IndexedDB belongs to an origin, so the page has a fixed one. Its requests are answered from files.
 const ORIGIN = 'http://app.localhost';
@@ -31,50 +32,6 @@ function open(options) {
     async ({ path, given }) => /** @type {EdgeClient} */ (await (await import(path)).EdgeClient.open(given)),
     { path: '/index.js', given: /** @type {object} */ ({ documents: ['profile'], gateways: [node], ...options }) },
   );
-}
-
-/** @param {string} type @param {string} id @param {object} [command] */
-async function atNode(type, id, command) {
-  const post = { method: 'POST', body: JSON.stringify(command), headers: { 'Content-Type': 'application/json' } };
-  return (await (await fetch(`${node}/v1/entities/${type}/${encodeURIComponent(id)}`, command && post)).json()).state;
-}
-
-/** Makes one write of each kind. Runs in the page. @param {EdgeClient} it @param {string} id */
-async function writeAll(it, id) {
-  await it.document('profile', id).edit({ op: 'increment', path: 'visits', value: 1 });
-  await it.entity('counter', id).write({ command: 'increment', by: 2 });
-  await it.text(id).splice(0, 0, 'a😀');
-  await it.list(id).push(it.list(id).view().value.elements.length);
-  await it.value(id).do('pncounter', 'increment', { by: 3 });
-}
-
-/** Waits for the verdicts on all writes, and returns why some were not applied. Runs in the page. @param {EdgeClient} it */
-async function drain(it) {
-  await it.resume();
-  const open = it.queue().filter(({ status }) => status === 'pending' || status === 'sending');
-  const writes = await Promise.all(open.map((write) => it.verdict(write)));
-  await it.sync();
-  return writes.filter(({ status }) => status !== 'applied' && status !== 'safe').map(({ why }) => why);
-}
-
-/** Returns what an application sees of the stored data. Runs in the page. @param {EdgeClient} it */
-function snapshot(it) {
-  const views = ['profile', 'counter', 'text', 'list', 'value'].flatMap((type) => it.query({ type }));
-  const queue = it.queue().filter(({ status }) => status !== 'safe');
-  return {
-    device: it.device,
-    views: views.map(({ type, id, value, pending }) => ({ type, id, value, pending })),
-    queue: queue.map(({ name, type, id, command, status, why = '' }) => ({ name, type, id, command, status, why })),
-  };
-}
-
-/** Asserts that the node has counted `writeAll` exactly this often. @param {string} id @param {number} times */
-async function assertCounted(id, times) {
-  assert.equal((await atNode('profile', id)).fields.visits, times);
-  assert.equal((await atNode('counter', id)).value, 2 * times);
-  assert.equal((await atNode('text', id)).text, 'a😀'.repeat(times));
-  assert.deepEqual((await atNode('list', id)).elements, [...Array(times).keys()]);
-  assert.equal((await atNode('value', id)).value, 3 * times);
 }
 
 /** Creates a profile at the node, and asserts that the client's filter brings it. @param {Awaited<ReturnType<typeof open>>} client @param {string} id */
@@ -150,6 +107,31 @@ async function openCamera(refs) {
   assert.deepEqual((await atNode('profile', 'shots/2')).fields, { shot: 2, photos: [refs[1]] });
 }
 
+/** A third database, with what release 4 added: batches, dependent writes and finality. @type {Options} */
+const SHOP = { name: 'shop', finality: true };
+
+/** Leaves a sale that is final and one that is unsent, and returns the snapshot. */
+async function writeShop() {
+  const client = await open({ ...SHOP, device: 'browser-shop', durability: 'strict' });
+  await client.evaluate((it) => it.want({ type: 'counter', prefix: 'shop/' }));
+  await client.evaluate(sell, 'shop');
+  assert.deepEqual(await client.evaluate(drain), []);
+  await eventually(() => client.evaluate((it) => it.entity('counter', 'shop/orders').view().isFinal), true);
+  await client.evaluate((it) => it.pause());
+  await client.evaluate(sell, 'shop');
+  const shop = await client.evaluate(snapshot);
+  await client.evaluate((it) => it.close());
+  return shop;
+}
+
+/** @param {Json} expected the snapshot of `writeShop` */
+async function openShop(expected) {
+  const client = await open({ ...SHOP, paused: true });
+  assert.deepEqual(await client.evaluate(snapshot), expected);
+  assert.deepEqual(await client.evaluate(drain), []);
+  await assertSold('shop', 2);
+}
+
 /** @type {Record<string, () => Promise<void>>} */
 const steps = {
   async write() {
@@ -158,17 +140,21 @@ const steps = {
     await client.evaluate(writeAll, 'kiosk');
     const kiosk = await client.evaluate(snapshot);
     await client.evaluate((it) => it.close());
-    writeFileSync(snapshotFile, `${JSON.stringify({ ...kiosk, camera: await writeCamera() }, null, 1)}\n`);
+    writeFileSync(
+      snapshotFile,
+      `${JSON.stringify({ ...kiosk, camera: await writeCamera(), shop: await writeShop() }, null, 1)}\n`,
+    );
   },
   async open() {
     const client = await open({ paused: true });
     const found = JSON.stringify(await client.evaluate(snapshot));
-    const { camera, ...kiosk } = JSON.parse(readFileSync(snapshotFile, 'utf8'));
+    const { camera, shop, ...kiosk } = JSON.parse(readFileSync(snapshotFile, 'utf8'));
     assert.deepEqual(JSON.parse(found), kiosk);
     assert.deepEqual(await client.evaluate(drain), []);
     await assertCounted('kiosk', 2);
     await assertArrives(client, 'kiosk/second');
     if (camera) await openCamera(camera); // release 2 has none
+    if (shop) await openShop(shop); // from release 4
   },
   async tour() {
     await tour({ name: 'socket', transport: 'websocket' }, 'socket');

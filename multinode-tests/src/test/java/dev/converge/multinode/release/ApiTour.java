@@ -206,6 +206,9 @@ final class ApiTour {
         .isEqualTo("toured");
     skipAFailingReaction();
     updateStore();
+    if (node.types().stream().anyMatch(it -> it.type().name().equals("seats"))) { // from release 4
+      FourthTour.useApi(node, key);
+    }
   }
 
   private void skipAFailingReaction() throws Exception {
@@ -255,7 +258,7 @@ final class ApiTour {
     return lots.command("bid", "{'amount':" + amount + "}");
   }
 
-  private static <T> T get(CompletionStage<T> stage) throws Exception {
+  static <T> T get(CompletionStage<T> stage) throws Exception {
     return stage.toCompletableFuture().get(1, TimeUnit.MINUTES);
   }
 }

@@ -8,7 +8,10 @@ import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** Runs the steps of {@code edge/js/test/release.js} in Chromium against one node. */
+/**
+ * Runs the steps of {@code edge/js/test/release.js} in Chromium, and those of {@code
+ * release-sqlite.js} in Node.js, against one node.
+ */
 final class BrowserRelease {
   /** The origin of the script's page, which the node must allow. */
   static final String ORIGIN = "http://app.localhost";
@@ -32,11 +35,15 @@ final class BrowserRelease {
                 .anyMatch(entry -> Files.isExecutable(Path.of(entry, "chromium"))));
   }
 
-  /** Has the released client write a database, and stores it with a snapshot of its contents. */
+  /**
+   * Has the released client write its databases, and stores them with snapshots of their contents.
+   */
   void writeFixture() throws Exception {
     Path profile = folder.resolve("profile");
     step("write", releasedClient(), profile, release.file("browser.json"));
     Zip.pack(profile.resolve("Default/IndexedDB"), release.file("browser.zip"));
+    sqliteStep("write");
+    Zip.pack(folder.resolve("sqlite"), release.file("sqlite.zip"));
   }
 
   /** Opens the released database with the current client, and sends its pending writes. */
@@ -44,6 +51,17 @@ final class BrowserRelease {
     Path profile = folder.resolve("profile");
     Zip.unpack(release.file("browser.zip"), profile.resolve("Default"));
     step("open", CURRENT_CLIENT, profile, release.file("browser.json"));
+  }
+
+  /** Does the same with the SQLite databases of a device and a hub. */
+  void openSqliteFixture() throws Exception {
+    Zip.unpack(release.file("sqlite.zip"), folder);
+    sqliteStep("open");
+  }
+
+  private void sqliteStep(String step) throws Exception {
+    String released = releasedClient().resolve("..").toString();
+    run("node", "../edge/js/test/release-sqlite.js", step, node, released, folder + "/sqlite");
   }
 
   /** Runs the released client over both transports. */

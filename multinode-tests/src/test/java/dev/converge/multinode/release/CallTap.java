@@ -38,6 +38,13 @@ public final class CallTap extends SerializerWithStringManifest {
    */
   record Crossing(String caller, boolean isPoll, boolean isInline, WorkerCall call) {}
 
+  /** Forgets the calls of the regions that ran earlier in this JVM. */
+  static void reset() {
+    OPEN.clear();
+    DONE.clear();
+    FAILED.clear();
+  }
+
   /** Returns the answered calls so far, in the order of their responses. */
   static List<Crossing> crossings() {
     return List.copyOf(DONE);

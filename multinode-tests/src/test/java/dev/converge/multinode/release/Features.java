@@ -28,7 +28,7 @@ final class Features {
       converge.indexes.lot.by-price = [price]
       """;
 
-  private static final Instant NEVER = Instant.parse("2200-01-01T00:00:00Z");
+  static final Instant NEVER = Instant.parse("2200-01-01T00:00:00Z");
 
   /** JSON, so that it is recorded and compared like any other response. */
   private static final String ATTACHMENT = "{\"attached\":\"é 😀\"}";
@@ -37,6 +37,7 @@ final class Features {
   private final String key;
   private Instant due = Instant.MIN;
   private String file = "";
+  private List<String> fourthPaths = List.of();
 
   /** Takes the folder that contains the nodes' plugin folder, and the start of all ids. */
   Features(Path folder, String key) {
@@ -46,6 +47,10 @@ final class Features {
 
   static String path(String type, String id) {
     return "/v1/entities/" + type + "/" + URLEncoder.encode(id, UTF_8);
+  }
+
+  static void patch(JsonHttp http, String path, Map<String, Object> fields) {
+    http.post(path, Map.of("command", "patch", "fields", fields)).expectSuccess();
   }
 
   /** Adds a file to a profile, and returns the file's path. */
@@ -64,6 +69,7 @@ final class Features {
   /** Leaves a failing reaction, later ones that have run, a timer that has fired, and a file. */
   void write(JsonHttp node) throws Exception {
     Files.writeString(folder.resolve("outage"), "");
+    fourthPaths = new FourthFeatures(folder, key, node).write();
     bid(node, "held", 7);
     Members.await(
         "the reaction fails", () -> node.get("/v1/hooks").body().toString().contains(key + "held"));
@@ -87,17 +93,19 @@ final class Features {
     for (String lot : List.of("held", "open", "sold")) {
       paths.addAll(List.of(path("lot", key + lot), path("lot", key + lot) + "/history"));
     }
+    paths.addAll(fourthPaths);
     return paths.stream().map(path -> path.substring("/v1/".length())).toList();
   }
 
-  private static String next(JsonHttp node, String path) {
+  static String next(JsonHttp node, String path) {
     return URLEncoder.encode(node.get(path).expectSuccess().body().path("next").asText(), UTF_8);
   }
 
-  /** Sets a timer that is to become due after the nodes have stopped. */
+  /** Sets timers that are to become due after the nodes have stopped. */
   void setTimer(JsonHttp node, Duration delay) {
     due = Instant.now().plus(delay);
     open(node, "due", due);
+    new FourthFeatures(folder, key, node).setTimer(due);
   }
 
   void requireTimerPending() {
@@ -105,7 +113,7 @@ final class Features {
   }
 
   /** Asserts that the pending timer and reaction run once, and that no earlier one is repeated. */
-  void assertResumed(JsonHttp node) throws Exception {
+  void assertResumed(Release release, JsonHttp node) throws Exception {
     // An entity's reactions run in order, so a repetition would come before this one.
     bid(node, "open", 6);
     List<String> expected = List.of(key + "held bid 7", key + "due close", key + "open bid 6");
@@ -114,6 +122,9 @@ final class Features {
     Members.await("the firing is here", () -> closings(node, "due") > 0);
     assertThat(List.of(closings(node, "due"), closings(node, "sold"), closings(node, "open")))
         .containsExactly(1, 1, 0);
+    if (release.hasFourthFeatures()) {
+      new FourthFeatures(folder, key, node).assertResumed();
+    }
   }
 
   private int closings(JsonHttp node, String lot) {

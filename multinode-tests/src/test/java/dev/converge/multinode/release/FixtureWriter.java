@@ -13,8 +13,8 @@ import java.util.List;
 /**
  * Has three nodes of a release write one of everything, cut off from each other for a while, and
  * keeps their databases, two of SQLite and one of PostgreSQL, beside what they answer. Adds a
- * backup and the data of Java devices. Does the same again with four partitions and a browser.
- * Needs {@code pg_dump} and Chromium.
+ * backup, a Kafka offset and the data of Java devices. Does the same again with four partitions and
+ * JavaScript devices. Needs {@code pg_dump} and Chromium.
  */
 final class FixtureWriter {
   private static final List<String> ENTITIES =
@@ -98,17 +98,25 @@ final class FixtureWriter {
   private void write() throws Exception {
     Files.createDirectories(release.file(""));
     members.install(release.program());
-    try (Databases databases = Databases.start(List.of("node-3"), folder)) {
+    try (Databases databases = Databases.start(List.of("node-3"), folder);
+        WebhookReceiver receiver = new WebhookReceiver()) {
+      String settings = Features.SETTINGS + FourthFeatures.settings(release, receiver, folder);
       members.use(3, Members.postgresql(databases.config("node-3")));
-      whileRunning(this::old);
+      whileRunning(settings, this::old);
       if (!isPartitioned) {
         compact("node-1", folder.resolve("node-1").toString());
         compact("node-3", databases.url("node-3"));
       }
       Features features = new Features(folder, KEY);
       whileRunning(
+          settings,
           () -> {
             devices();
+            release.run(
+                folder,
+                KafkaOffsets.class,
+                members.url(1),
+                release.file(KafkaOffsets.FILE).toString());
             everything();
             features.write(members.http(1));
             record(features);
@@ -150,7 +158,7 @@ final class FixtureWriter {
     }
   }
 
-  private void whileRunning(Work work) throws Exception {
+  private void whileRunning(String features, Work work) throws Exception {
     String settings =
         """
         converge.entities { idle-time = 1s, plugins = "%s" }
@@ -158,8 +166,7 @@ final class FixtureWriter {
         converge.partitions.count = %d
         %s
         """
-            .formatted(
-                members.plugins(), BrowserRelease.ORIGIN, isPartitioned ? 4 : 1, Features.SETTINGS);
+            .formatted(members.plugins(), BrowserRelease.ORIGIN, isPartitioned ? 4 : 1, features);
     try (ReleasedNode one = ReleasedNode.start(release, members.config(1), settings);
         ReleasedNode two = ReleasedNode.start(release, members.config(2), settings);
         ReleasedNode three = ReleasedNode.start(release, members.config(3), settings)) {

@@ -52,6 +52,9 @@ final class HttpTour {
     workers.camera(worker, key).assertResumes(http);
     useAccessRules();
     manageADevice();
+    if (workers.release.hasFourthFeatures()) {
+      new FourthTour(workers, worker, key).useHttp();
+    }
   }
 
   private void useStore() {

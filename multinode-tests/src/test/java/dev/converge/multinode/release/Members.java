@@ -50,10 +50,15 @@ final class Members {
   static final int PORTS = 2 * NAMES.size();
 
   private static final Duration LIMIT = Duration.ofMinutes(4);
+  private static final DocumentTypeConfig DELETE_WINS =
+      new DocumentTypeConfig(
+          Resolver.FIELD_MERGE, OnDeleteUpdate.DELETE_WINS, OnCreateCreate.MERGE);
   private static final Map<String, DocumentTypeConfig> DOCUMENTS =
       Map.of(
           "note", documents(Resolver.LAST_WRITER_WINS),
           "profile", documents(Resolver.FIELD_MERGE),
+          "order", DELETE_WINS,
+          "invoice", DELETE_WINS,
           "contract", documents(Resolver.MANUAL));
 
   /** The fixtures get older each day, and their histories are compared from the first event on. */

@@ -43,7 +43,10 @@ public final class MixedRegion {
 
   static void assertResumed(Workers workers) throws Exception {
     for (String key : Workers.KEYS) {
-      new Features(workers.folder, key).assertResumed(workers.http("eu-1"));
+      new Features(workers.folder, key).assertResumed(workers.release, workers.http("eu-1"));
+      if (workers.release.hasFourthFeatures()) {
+        new FourthTour(workers, "eu-1", key).assertOnlyOwnTasksAreListed();
+      }
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.converge.multinode.release;
 
+import static dev.converge.multinode.release.Features.patch;
 import static dev.converge.multinode.release.Features.path;
 
 import dev.converge.multinode.release.CallTap.Crossing;
@@ -61,6 +62,7 @@ public final class RegionFixtureWriter {
       for (String key : Workers.KEYS) {
         write(http, key).forEach(path -> paths.add(path.substring("/v1/".length())));
         workers.camera("eu-1", key).write();
+        new FourthTour(workers, "eu-1", key).write();
       }
       for (Features each : features) {
         each.write(http);
@@ -103,10 +105,6 @@ public final class RegionFixtureWriter {
         counter,
         erased,
         "/v1/entities/job?index=by-due&states=true&prefix=" + key);
-  }
-
-  private static void patch(JsonHttp http, String path, Map<String, Object> fields) {
-    http.post(path, Map.of("command", "patch", "fields", fields)).expectSuccess();
   }
 
   private static void recordCalls(Release release, Path folder) throws Exception {

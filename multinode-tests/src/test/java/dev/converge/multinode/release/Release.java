@@ -21,8 +21,10 @@ final class Release {
 
   static final Release SECOND = new Release("5a07fdc5");
 
-  /** {@code .ci/api} and {@code keep-release} take the last of these for the latest release. */
   static final Release THIRD = new Release("bf356546");
+
+  /** {@code .ci/api} and {@code keep-release} take the last of these for the latest release. */
+  static final Release FOURTH = new Release("64047ab4");
 
   private final Path folder;
   private final Path lib;
@@ -72,6 +74,11 @@ final class Release {
   /** Returns the JavaScript client's npm package. */
   Path client() {
     return lib.resolveSibling("client.tgz");
+  }
+
+  /** Returns whether the fixtures have {@link FourthFeatures}, as they do from release 4 on. */
+  boolean hasFourthFeatures() {
+    return Files.exists(lib.resolveSibling("program/depot/Seats.java"));
   }
 
   /** Returns the release's own jars. */

@@ -7,6 +7,7 @@ import dev.converge.multinode.suite.Databases;
 import dev.converge.node.ConvergeNode;
 import dev.converge.node.backup.BackupContents;
 import dev.converge.node.storage.OfflineRestore;
+import java.io.IOException;
 import java.math.BigDecimal;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,6 +39,7 @@ abstract class ReleasedCluster {
   private final String settings;
   private final List<ConvergeNode> running = new ArrayList<>();
   private @Nullable Databases databases;
+  private WebhookReceiver receiver;
 
   Path shared;
   Members members;
@@ -53,8 +55,10 @@ abstract class ReleasedCluster {
   @BeforeAll
   void start(@TempDir Path shared) throws Exception {
     this.shared = shared;
+    receiver = new WebhookReceiver();
     members = new Members(shared);
     members.configure(settings);
+    members.configure(FourthFeatures.settings(release, receiver, shared));
     members.install(release.program());
     members.returnTo(release);
     databases = members.unpack(release);
@@ -66,15 +70,17 @@ abstract class ReleasedCluster {
   @AfterAll
   void stop() {
     running.forEach(ConvergeNode::stop);
+    receiver.close();
     if (databases != null) {
       databases.close();
     }
   }
 
   /** Configures node 1 of another cluster, without data or peers. */
-  Members alone() {
+  Members alone() throws IOException {
     Members alone = new Members(folder);
     alone.configure(settings);
+    alone.configure(FourthFeatures.settings(release, receiver, folder));
     alone.leaveAlone(1);
     return alone;
   }
@@ -91,7 +97,7 @@ abstract class ReleasedCluster {
 
   private void assertPendingWorkResumes(Members nodes, Path home) throws Exception {
     if (release != Release.SECOND) { // it has no timers or reactions
-      new Features(home, FixtureWriter.KEY).assertResumed(nodes.http(1));
+      new Features(home, FixtureWriter.KEY).assertResumed(release, nodes.http(1));
     }
   }
 

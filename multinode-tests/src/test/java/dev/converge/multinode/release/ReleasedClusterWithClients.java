@@ -22,7 +22,7 @@ abstract class ReleasedClusterWithClients extends ReleasedCluster {
     browser().tour();
   }
 
-  private BrowserRelease browser() {
+  BrowserRelease browser() {
     assumeTrue(BrowserRelease.isAvailable(), "needs Chromium, Node.js and 'npm ci'");
     return new BrowserRelease(release, members.url(1), folder);
   }

@@ -23,7 +23,8 @@ class ReleasedProgramTest {
     return Stream.of(
         Arguments.of(Release.FIRST, "shop.Shop"),
         Arguments.of(Release.SECOND, "depot.Depot"),
-        Arguments.of(Release.THIRD, "depot.Depot"));
+        Arguments.of(Release.THIRD, "depot.Depot"),
+        Arguments.of(Release.FOURTH, "depot.Depot"));
   }
 
   @TempDir Path folder;

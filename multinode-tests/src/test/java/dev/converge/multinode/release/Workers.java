@@ -49,19 +49,28 @@ final class Workers implements AutoCloseable {
       }
       """;
 
+  final Release release;
   final Path folder;
   private final int firstPort = FreePorts.row(3 * NAMES.size() + 1, new Random());
   private final Databases databases;
   private final Issuer issuer;
+  private final WebhookReceiver receiver;
+  private final String features;
   private final List<ConvergeNode> running = new ArrayList<>();
 
   /** Prepares empty regions with a release's plugin. Aborts the test without PostgreSQL. */
   Workers(Release release, Path folder) throws Exception {
+    this.release = release;
     this.folder = folder;
     Path plugins = Files.createDirectories(folder.resolve("plugins"));
     Files.copy(release.program(), plugins.resolve("program.jar"));
     databases = postgresql(folder);
     issuer = new Issuer(firstPort + 3 * NAMES.size());
+    receiver = new WebhookReceiver();
+    features =
+        Features.SETTINGS
+            + FourthFeatures.settings(release, receiver, folder)
+            + (release.hasFourthFeatures() ? FourthTour.SETTINGS : "");
     Dumps.execute(databases.url("regions"), "CREATE DATABASE eu");
     Dumps.execute(databases.url("regions"), "CREATE DATABASE us");
   }
@@ -92,6 +101,7 @@ final class Workers implements AutoCloseable {
       Zip.unpack(release.file(zip), folder);
     }
     Dumps.restore(folder.resolve("eu.sql"), database("eu"));
+    CallTap.reset();
     return start("eu-1", contacts() + CallTap.SETTINGS);
   }
 
@@ -129,8 +139,7 @@ final class Workers implements AutoCloseable {
                 port + 1,
                 port + 2);
     return Files.writeString(
-        folder.resolve(worker + ".conf"),
-        SETTINGS + Features.SETTINGS + issuer.settings() + own + settings);
+        folder.resolve(worker + ".conf"), SETTINGS + features + issuer.settings() + own + settings);
   }
 
   /** Starts a worker in this JVM, and waits until it serves. */
@@ -196,7 +205,8 @@ final class Workers implements AutoCloseable {
   @Override
   public void close() {
     try (databases;
-        issuer) {
+        issuer;
+        receiver) {
       running.stream()
           .map(node -> CompletableFuture.runAsync(node::stop, task -> new Thread(task).start()))
           .toList()

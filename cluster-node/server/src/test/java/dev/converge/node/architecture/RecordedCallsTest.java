@@ -28,31 +28,36 @@ import java.util.HexFormat;
 import java.util.Map;
 import java.util.Set;
 import org.assertj.core.api.SoftAssertions;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Reads the messages that workers of release 3 exchanged with the declarations of their services,
- * and writes them again. A new component in a message's record fails here, without a region.
+ * Reads the messages that workers of each release exchanged with the declarations of their
+ * services, and writes them again. A new component in a message's record fails here, without a
+ * region.
  */
 class RecordedCallsTest {
-  private static final Path RECORDED =
-      Path.of("../../multinode-tests/src/test/resources/release/bf356546/region/calls.jsonl");
+  private static final Path RELEASES = Path.of("../../multinode-tests/src/test/resources/release");
 
-  /** Their formats depend on a worker's entity types; {@code ThirdReleaseRegionTest} calls them. */
+  /** Their formats depend on a worker's entity types; {@code ReleasedRegion} calls them. */
   private static final String PER_WORKER = "entity-.*|feed-(lookup|state)/1|gateway-.*";
 
-  private final Map<String, Service<?, ?>> declared = new HashMap<>();
-  private final Set<String> withHeader = new HashSet<>();
+  /** Its messages are empty, so it has no declaration. */
+  private static final String EMPTY = "leaving/1";
 
-  @Test
-  void the_declared_services_keep_the_bytes_of_release_3() throws Exception {
-    findDeclarations();
+  private static final Map<String, Service<?, ?>> declared = new HashMap<>();
+  private static final Set<String> withHeader = new HashSet<>();
+
+  @ParameterizedTest
+  @ValueSource(strings = {"bf356546", "64047ab4"})
+  void the_declared_services_keep_the_bytes_of_a_release(String release) throws Exception {
     SoftAssertions softly = new SoftAssertions();
-    for (String line : Files.readAllLines(RECORDED)) {
+    for (String line : Files.readAllLines(RELEASES.resolve(release + "/region/calls.jsonl"))) {
       JsonNode call = Json.read(line.getBytes(StandardCharsets.UTF_8));
       Service<?, ?> service = declared.get(call.path("service").asText());
       if (service == null) {
-        softly.assertThat(call.path("service").asText()).matches(PER_WORKER);
+        softly.assertThat(call.path("service").asText()).matches(PER_WORKER + "|" + EMPTY);
       } else {
         softly
             .assertThatCode(
@@ -104,7 +109,8 @@ class RecordedCallsTest {
     }
   }
 
-  private void findDeclarations() throws ReflectiveOperationException {
+  @BeforeAll
+  static void findDeclarations() throws ReflectiveOperationException {
     ClassFileImporter importer =
         new ClassFileImporter()
             .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)

@@ -1,0 +1,11 @@
+package dev.converge.multinode.release;
+
+import org.junit.jupiter.api.Tag;
+
+/** The region of release 4, and a worker of that release. */
+@Tag("integration")
+class FourthReleaseRegionTest extends ReleasedRegion {
+  FourthReleaseRegionTest() {
+    super(Release.FOURTH.part("region"));
+  }
+}
