@@ -84,7 +84,7 @@ class MutableStateTest {
       settle(phone);
       phone.pause();
       shelf.write(ADD);
-      assertThat(shelf.view().value()).isEqualTo(json("{'shown':6}"));
+      assertThat(shelf.view().value()).hasToString("{\"shown\":6}");
       settle(phone);
     }
     assertThat(NODE.get("/v1/entities/shelf/a").body().at("/state/shown").asInt()).isEqualTo(6);

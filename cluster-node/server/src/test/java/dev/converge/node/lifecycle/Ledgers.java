@@ -71,11 +71,17 @@ final class Ledgers {
 
     record Post(int reference, long cents) implements Entry {}
 
-    record Balance(long cents, long points) {}
+    /** Mutable, without {@code equals}, and shared as the empty state. */
+    static final class Balance {
+      static final Balance EMPTY = new Balance();
+
+      public long cents;
+      public long points;
+    }
 
     @Override
     public Balance emptyState() {
-      return new Balance(0, 0);
+      return Balance.EMPTY;
     }
 
     @Override
@@ -86,7 +92,9 @@ final class Ledgers {
     @Override
     public Balance onEvent(Balance state, Entry event, EventContext context) {
       long cents = ((Post) event).cents();
-      return new Balance(state.cents() + cents, state.points() + 2 * cents);
+      state.cents += cents;
+      state.points += 2 * cents;
+      return state;
     }
   }
 

@@ -194,7 +194,7 @@ public final class Differences {
 
   private boolean attempt(@Nullable Object one, @Nullable Object other) {
     field = null;
-    return one instanceof Map.Entry<?, ?> a && other instanceof Map.Entry<?, ?> b
+    return (one instanceof Map.Entry<?, ?> a && other instanceof Map.Entry<?, ?> b)
         ? (same(a.getKey(), b.getKey()) || isKeyAsString(a.getKey(), b.getKey()))
             && same(a.getValue(), b.getValue())
         : same(one, other);
