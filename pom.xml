@@ -85,6 +85,7 @@
     <sqlite.version>3.53.4.0</sqlite.version>
     <java-websocket.version>1.6.0</java-websocket.version>
     <hivemq-client.version>1.4.2</hivemq-client.version>
+    <kafka.version>4.4.0</kafka.version>
     <netty.version>4.2.21.Final</netty.version>
     <hikari.version>5.1.0</hikari.version>
     <postgresql.version>42.7.13</postgresql.version>

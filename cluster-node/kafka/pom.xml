@@ -11,9 +11,6 @@
   <artifactId>converge-kafka</artifactId>
   <name>Converge: Kafka connector</name>
   <description>A Kafka Connect source connector that publishes the change feed as CloudEvents.</description>
-  <properties>
-    <kafka.version>4.4.0</kafka.version>
-  </properties>
   <dependencies>
     <dependency>
       <groupId>dev.converge</groupId>
