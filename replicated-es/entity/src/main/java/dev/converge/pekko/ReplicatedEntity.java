@@ -159,6 +159,11 @@ public abstract class ReplicatedEntity<C, E, S> {
           }
 
           @Override
+          public String toString() {
+            return ReplicatedEntity.this.getClass().getName();
+          }
+
+          @Override
           public boolean commutes() {
             return ReplicatedEntity.this.commutes();
           }

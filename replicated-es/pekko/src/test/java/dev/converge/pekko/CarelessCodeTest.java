@@ -181,6 +181,36 @@ class CarelessCodeTest {
     assertThat(node.entities.status().differing().get("ledger/a")).contains("Counting.count");
   }
 
+  static final class Desk {
+    static final Bean NOBODY = new Bean();
+
+    Bean clerk = NOBODY;
+    int idle;
+  }
+
+  @Test
+  void a_constant_in_a_state_keeps_its_identity_and_its_modification_is_reported() {
+    var type =
+        Deploys.type(
+            "desk",
+            Paid.class,
+            new Desk(),
+            (desk, paid) -> {
+              desk.idle += desk.clerk == Desk.NOBODY ? 1 : 0;
+              if (desk.idle == 3) {
+                desk.clerk.add("modified");
+              }
+              return desk;
+            });
+    Node node = cluster.start("n1", type);
+    pay(node, type, 2);
+    assertThat(state(node, type).idle).isEqualTo(2);
+    assertThat(node.entities.status().differing()).isEmpty();
+    pay(node, type, 1);
+    assertThat(node.entities.status().differing().get("desk/a"))
+        .contains("Bean.words", "static constant");
+  }
+
   record Untyped(Object value) {}
 
   @Test

@@ -14,6 +14,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ListMultimap;
+import java.time.LocalDate;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -21,6 +22,7 @@ import java.util.Collections;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -84,7 +86,10 @@ final class OrdinaryClasses {
           new Way(BOTH, HashSetWithoutEquals::new),
           new Way(BOTH, () -> new StringAsObject("")),
           new Way(EVENTS, () -> new WithComparator(new TreeSet<>(String.CASE_INSENSITIVE_ORDER))),
+          new Way(BOTH, GettersOnly::new),
           new Way(EVENTS, WithAlias::new),
+          new Way(NEITHER, TransientView::new),
+          new Way(EVENTS, AccessOrder::new),
           new Way(EVENTS, TreeSetAsSet::new),
           new Way(NEITHER, () -> new RecordAsObject(new ImmutableRecord(List.of()))),
           new Way(NEITHER, () -> new UndeclaredSubclass(new Shouting())),
@@ -623,6 +628,53 @@ final class OrdinaryClasses {
     @Override
     public Set<String> words() {
       return words;
+    }
+  }
+
+  static final class GettersOnly implements InCollection {
+    private final List<String> words = new ArrayList<>();
+    private LocalDate day = LocalDate.EPOCH;
+
+    public List<String> getWords() {
+      return Collections.unmodifiableList(words);
+    }
+
+    public LocalDate getDay() {
+      return day;
+    }
+
+    @Override
+    public List<String> words() {
+      return words;
+    }
+  }
+
+  static final class TransientView implements InCollection {
+    private final List<String> words = new ArrayList<>();
+    private final transient List<String> view = Collections.unmodifiableList(words);
+
+    @Override
+    public List<String> words() {
+      return words;
+    }
+
+    @Override
+    public List<String> get() {
+      return view;
+    }
+  }
+
+  static final class AccessOrder implements Mutable {
+    public Map<String, Integer> uses = new LinkedHashMap<>(16, 0.75f, true);
+
+    @Override
+    public void add(String word) {
+      uses.put(word, 1);
+    }
+
+    @Override
+    public List<String> get() {
+      return List.copyOf(uses.keySet());
     }
   }
 }

@@ -63,7 +63,7 @@ public final class FoldException extends RuntimeException {
         who + " " + did,
         evidence
             + ". Handlers and resolvers must be deterministic: they must not use clocks,"
-            + " randomness or external state, or modify their input",
+            + " randomness or external state",
         null);
   }
 

@@ -56,7 +56,7 @@ final class PrivateFields extends NopAnnotationIntrospector {
   static WireException loss(String what, String difference) {
     return new WireException(
         (what + " would lose information: " + difference + " is decoded as another value.")
-            + " Declare its exact class or a sealed type instead of Object or a superclass, and check for a"
+            + " Declare its exact class or a sealed type instead of Object, an interface or a superclass, and check for a"
             + " sorted collection with a comparator, an object that occurs twice, or a constructor"
             + " that modifies its arguments. If the field is only a cache, mark it transient",
         null);

@@ -9,8 +9,10 @@ import dev.converge.engine.fold.Judged;
 import java.io.IOException;
 import java.lang.ref.WeakReference;
 import java.lang.reflect.Field;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.IdentityHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +35,10 @@ public final class Copies {
   /** The copy of each mutable object, so that aliases and cycles are kept. */
   private @Nullable IdentityHashMap<Object, Object> copies;
 
+  /** The mutable constants that the copies share, because handlers may compare them with ==. */
+  final List<Object> constants = new ArrayList<>();
+
+  private @Nullable Shape root;
   private int depth;
   private int visited;
   private int foreign;
@@ -159,11 +165,19 @@ public final class Copies {
     if (known != null) {
       return known;
     }
+    Shape shape = Shape.of(value.getClass());
+    if (depth == 0) {
+      root = shape;
+    } else if (shape.kind == Shape.Kind.OBJECT
+        && (shape.hasConstant(value) || (root != null && root.hasConstant(value)))) {
+      constants.add(value);
+      return register(value, value);
+    }
     if (++depth > MAX_DEPTH) {
       throw new IllegalArgumentException("it has more than " + MAX_DEPTH + " levels");
     }
     try {
-      return register(value, create(value, Shape.of(value.getClass())));
+      return register(value, create(value, shape));
     } catch (ReflectiveOperationException | IOException e) {
       throw new IllegalArgumentException(value.getClass().getName() + " cannot be created", e);
     } finally {
@@ -195,8 +209,7 @@ public final class Copies {
     };
   }
 
-  private Object copyFields(Object from, Shape shape, Object to)
-      throws IllegalAccessException, IOException {
+  private Object copyFields(Object from, Shape shape, Object to) throws IllegalAccessException {
     boolean hasCollection = false;
     for (Field field : shape.fields) {
       Object value = Shape.read(field, from);

@@ -5,21 +5,15 @@ import java.lang.reflect.Field;
 import java.util.Arrays;
 import java.util.Calendar;
 import java.util.Collection;
-import java.util.Comparator;
+import java.util.Date;
 import java.util.IdentityHashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.PriorityQueue;
 import java.util.Set;
-import java.util.SortedMap;
-import java.util.SortedSet;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,6 +49,8 @@ public final class Differences {
       if (search.same(one, other)) {
         return null;
       }
+    } catch (IllegalArgumentException e) {
+      return one.getClass().getName() + ", in which " + e.getMessage() + ",";
     } catch (StackOverflowError e) {
       return "a part of " + one.getClass().getName() + " that is nested too deeply to be compared";
     }
@@ -107,6 +103,8 @@ public final class Differences {
       return one.toString().equals(other.toString());
     } else if (mode == Mode.EVENT && one instanceof Calendar a && other instanceof Calendar b) {
       return a.compareTo(b) == 0;
+    } else if (one instanceof Date && other.getClass() == Date.class) {
+      return other.equals(one); // a java.sql.Timestamp, with the precision that its field declares
     }
     return !shape.hasEquals
         && (shape.kind != Shape.Kind.CELL
@@ -135,7 +133,7 @@ public final class Differences {
     Collection<?> right = Shape.contents(other);
     if (right == null
         || left.size() != right.size()
-        || (mode == Mode.STATE && !behaveAlike(one, other))) {
+        || (mode == Mode.STATE && !DecodedCollections.behaveAlike(one, other))) {
       return false;
     }
     Iterator<?> candidates = right.iterator();
@@ -145,22 +143,6 @@ public final class Differences {
       }
     }
     return true;
-  }
-
-  private static boolean behaveAlike(Object one, Object other) {
-    return (one instanceof Set) == (other instanceof Set)
-        && (one instanceof PriorityQueue) == (other instanceof PriorityQueue)
-        && hasComparator(one) == hasComparator(other);
-  }
-
-  private static boolean hasComparator(Object it) {
-    Comparator<?> order =
-        it instanceof SortedMap<?, ?> map
-            ? map.comparator()
-            : it instanceof SortedSet<?> set
-                ? set.comparator()
-                : it instanceof PriorityQueue<?> queue ? queue.comparator() : null;
-    return order != null && !order.getClass().getName().contains("NaturalOrder");
   }
 
   /** Pairs elements by their own equality, and searches only for those that have none. */
@@ -238,28 +220,15 @@ public final class Differences {
     for (Field each : DataFields.of(one.getClass()).all()) {
       field = null;
       if (!each.getDeclaringClass().isInstance(other)
-          || !same(Shape.read(each, one), Shape.read(each, other))
-          || (mode == Mode.STATE && losesSorting(each, one, other))) {
+          || !same(Shape.read(each, one), Shape.read(each, other))) {
         field = field == null ? each : field;
         return false;
       }
     }
-    return true;
-  }
-
-  /**
-   * Finds {@code Map m = new TreeMap()} in a bean, to which its handler would add unsorted entries
-   * after a restart. A handler that builds a new state from its parts also sorts anew.
-   */
-  private static boolean losesSorting(Field field, Object one, Object other) {
-    return isSorted(Shape.read(field, one))
-        && !isSorted(Shape.read(field, other))
-        && Stream.of(one.getClass().getDeclaredConstructors())
-            .anyMatch(it -> it.getParameterTypes().length == 0)
-        && Shape.of(one.getClass()).constructor == null;
-  }
-
-  private static boolean isSorted(@Nullable Object it) {
-    return it instanceof TreeMap || it instanceof TreeSet;
+    field =
+        mode == Mode.REPEATED
+            ? null
+            : DecodedCollections.changedField(one, other, mode == Mode.STATE);
+    return field == null;
   }
 }

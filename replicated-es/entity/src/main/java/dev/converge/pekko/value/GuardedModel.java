@@ -1,11 +1,13 @@
 package dev.converge.pekko.value;
 
+import dev.converge.crdt.platform.Backports;
 import dev.converge.engine.conflict.ConflictResolver;
 import dev.converge.engine.fold.CopyingModel;
 import dev.converge.engine.fold.EntityModel;
 import dev.converge.engine.fold.EventContext;
 import dev.converge.engine.fold.UserCode;
 import java.lang.ref.SoftReference;
+import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -106,7 +108,16 @@ public final class GuardedModel<S, E> implements CopyingModel<S, E> {
       }
       return after;
     }
+    List<Object> constants = Backports.listOf(copies.constants.stream().map(Copies::of));
     S after = plain.apply(state, given, context);
+    String modified = Differences.find(Differences.Mode.REPEATED, constants, copies.constants);
+    if (modified != null) {
+      report.accept(
+          "the event handler modifies "
+              + modified
+              + " of a static constant, which all entities share; give each state an object of its own");
+      return after;
+    }
     // A second call could modify a shared object again.
     if (after != null && !copies.sharesForeignObjects()) {
       Call<S, E> call = new Call<>(before, event, context, copy(after));

@@ -181,7 +181,7 @@ final class JdkCopies {
    *
    * @throws IllegalArgumentException for a view of a part of a map, which hides that map
    */
-  static @Nullable Object viewedBy(Object view) throws IOException {
+  static @Nullable Object viewedBy(Object view) {
     String name = view.getClass().getName();
     if (name.contains("Map$") && LIVE_VIEW.matcher(name).matches()) {
       throw new IllegalArgumentException("a field holds the view " + name);
@@ -197,7 +197,7 @@ final class JdkCopies {
           }
 
           @Override
-          protected @Nullable Object replaceObject(Object part) throws IOException {
+          protected @Nullable Object replaceObject(Object part) {
             if (part.getClass().getName().startsWith("java.util.Collections$Unmodifiable")) {
               return part;
             }
@@ -207,6 +207,8 @@ final class JdkCopies {
           }
         }) {
       out.writeObject(view);
+    } catch (IOException e) {
+      throw new IllegalArgumentException(name + " is not serializable", e);
     }
     return target.get();
   }

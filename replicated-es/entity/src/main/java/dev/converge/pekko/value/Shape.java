@@ -21,7 +21,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** What reflection tells about a class whose instances occur in states or events. Immutable. */
+/** What reflection tells about a class whose instances occur in states or events. Thread-safe. */
 final class Shape {
   enum Kind {
     /** Immutable, or without any effect on a state, as a logger is. */
@@ -87,6 +87,9 @@ final class Shape {
   final boolean isReadOnly;
 
   final boolean hasEquals;
+
+  /** Read on first use, because that can initialize classes. */
+  private volatile @Nullable List<Object> constants;
 
   static Shape of(Class<?> type) {
     Shape known = KNOWN.get(type);
@@ -171,6 +174,35 @@ final class Shape {
         type.getDeclaredConstructor(fields.stream().map(Field::getType).toArray(Class<?>[]::new));
     constructor.setAccessible(true);
     return constructor;
+  }
+
+  /**
+   * Returns whether a static final field of this class, or of one that encloses it, holds an
+   * object.
+   */
+  boolean hasConstant(Object value) {
+    List<Object> known = constants;
+    if (known == null) {
+      known = new ArrayList<>();
+      for (Class<?> at = type; kind == Kind.OBJECT && at != null; at = at.getEnclosingClass()) {
+        for (Field field : at.getDeclaredFields()) {
+          int modifiers = field.getModifiers();
+          if (Modifier.isStatic(modifiers)
+              && Modifier.isFinal(modifiers)
+              && !field.getType().isPrimitive()) {
+            field.setAccessible(true);
+            Optional.ofNullable(read(field, at)).ifPresent(known::add);
+          }
+        }
+      }
+      constants = known;
+    }
+    for (Object constant : known) {
+      if (constant == value) {
+        return true;
+      }
+    }
+    return false;
   }
 
   static @Nullable Object read(Field field, Object holder) {

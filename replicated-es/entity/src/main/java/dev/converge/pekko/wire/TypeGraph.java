@@ -357,7 +357,7 @@ public final class TypeGraph {
     hasEmptyClass |=
         !bean.isRecordType()
             && bean.findProperties().isEmpty()
-            && DataFields.of(bean.getBeanClass()).all().isEmpty();
+            && bean.getClassInfo().getFieldCount() == 0;
     boolean hasCreator =
         byNames.isPresent()
             || bean.getType().isRecordType()
@@ -371,7 +371,7 @@ public final class TypeGraph {
       Annotated member = property.getPrimaryMember();
       if (isCommand && ReplyRefs.isRef(property.getRawPrimaryType())) {
         refs.add(property.getPrimaryType());
-      } else if (property.couldDeserialize()) {
+      } else if (property.couldDeserialize() || property.hasField()) {
         if (!hasOwnForm(member) && !member.hasAnnotation(JsonTypeInfo.class)) {
           visit(property.getPrimaryType());
         }

@@ -254,6 +254,22 @@ class PlainRecordsTest {
     }
   }
 
+  static final class Counted {
+    private int count;
+
+    public int getCount() {
+      return count;
+    }
+  }
+
+  @Test
+  void aGetterWithoutASetterIsNotTakenForAComputedProperty() {
+    var states = EntityType.of("x", () -> new Idle<Cash, Cash, Counted>() {}).withStates().states();
+    Counted counted = new Counted();
+    counted.count = 3;
+    assertThat(states.decode(states.encode(List.of(counted))).get(0).getCount()).isEqualTo(3);
+  }
+
   sealed interface Twins {
     record One() implements Twins {}
 
