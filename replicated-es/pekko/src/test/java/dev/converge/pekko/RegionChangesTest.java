@@ -46,6 +46,7 @@ class RegionChangesTest {
           new HostedElsewhere(),
           Map.of(TYPE.name(), TYPE),
           Duration.ofSeconds(5),
+          1_000,
           () -> 0,
           Runnable::run);
 
