@@ -11,7 +11,6 @@ import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.node.store.bucket.Buckets;
-import dev.converge.node.store.bucket.CheckedUpdate;
 import dev.converge.node.store.bucket.Digest;
 import dev.converge.node.store.bucket.DotRuns;
 import dev.converge.node.store.bucket.Page;

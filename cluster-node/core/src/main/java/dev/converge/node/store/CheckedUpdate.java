@@ -1,4 +1,4 @@
-package dev.converge.node.store.bucket;
+package dev.converge.node.store;
 
 import dev.converge.crdt.Deltas;
 import dev.converge.crdt.causal.CausalCrdt;
