@@ -117,6 +117,9 @@ public final class Copies {
       return true;
     } else if (!shape.isFixed || level > MAX_DEPTH) {
       return false;
+    } else if (!shape.isReadOnly && (level == 0 || shape.references.length == 0)) {
+      // Such an object is usually new, and its first identity hash costs more than its fields.
+      return holdsOnlyShared(value, shape, level + 1);
     }
     int slot = System.identityHashCode(value) & (IMMUTABLE.length() - 1);
     WeakReference<Object> known = IMMUTABLE.get(slot);
@@ -134,14 +137,14 @@ public final class Copies {
 
   private boolean holdsOnlyShared(Object value, Shape shape, int level) {
     if (shape.isReadOnly && value instanceof Map<?, ?> map) {
-      return areShared(map.keySet(), level) && areShared(map.values(), level);
+      return map.isEmpty() || (areShared(map.keySet(), level) && areShared(map.values(), level));
     }
     Collection<?> contents = shape.isReadOnly ? Shape.contents(value) : null;
     if (contents != null) {
       return areShared(contents, level);
     }
-    for (Field field : shape.fields) {
-      if (!field.getType().isPrimitive() && !isShared(Shape.read(field, value), level)) {
+    for (Field field : shape.references) {
+      if (!isShared(Shape.read(field, value), level)) {
         return false;
       }
     }

@@ -60,7 +60,7 @@ public final class Differences {
   }
 
   private boolean same(@Nullable Object one, @Nullable Object other) {
-    if (one == other) {
+    if (one == other || ((one instanceof String || one instanceof Number) && one.equals(other))) {
       return true;
     } else if (one == null || other == null) {
       return isLikeNull(Objects.requireNonNull(one == null ? other : one));

@@ -86,6 +86,9 @@ final class Shape {
   /** Whether it is a container that is known to refuse changes. */
   final boolean isReadOnly;
 
+  /** The fields whose declared types admit something mutable. */
+  final Field[] references;
+
   final boolean hasEquals;
 
   /** Read on first use, because that can initialize classes. */
@@ -117,6 +120,10 @@ final class Shape {
     this.type = type;
     this.kind = found;
     this.constructor = canonical;
+    this.references =
+        fields.stream()
+            .filter(it -> !it.getType().isPrimitive() && it.getType() != String.class)
+            .toArray(Field[]::new);
     this.hasEquals = overrides;
     this.isReadOnly = READ_ONLY.matcher(type.getName()).matches();
     this.isFixed =
