@@ -14,6 +14,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ListMultimap;
+import dev.converge.crdt.GSet;
 import java.time.LocalDate;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -87,6 +88,8 @@ final class OrdinaryClasses {
           new Way(BOTH, () -> new StringAsObject("")),
           new Way(EVENTS, () -> new WithComparator(new TreeSet<>(String.CASE_INSENSITIVE_ORDER))),
           new Way(BOTH, GettersOnly::new),
+          new Way(BOTH, PrivateJson::new),
+          new Way(BOTH, PrivateOwnForm::new),
           new Way(EVENTS, WithAlias::new),
           new Way(NEITHER, TransientView::new),
           new Way(EVENTS, AccessOrder::new),
@@ -94,6 +97,7 @@ final class OrdinaryClasses {
           new Way(NEITHER, () -> new RecordAsObject(new ImmutableRecord(List.of()))),
           new Way(NEITHER, () -> new UndeclaredSubclass(new Shouting())),
           new Way(NEITHER, () -> new GuavaList(ImmutableList.of())),
+          new Way(NEITHER, PrivateCrdt::new),
           new Way(NEITHER, PrivateMultimap::new));
 
   /** The sources of further ways, which need an annotation processor. */
@@ -675,6 +679,49 @@ final class OrdinaryClasses {
     @Override
     public List<String> get() {
       return List.copyOf(uses.keySet());
+    }
+  }
+
+  static final class PrivateJson implements Mutable {
+    private final JsonTree tree = new JsonTree(JsonNodeFactory.instance.arrayNode());
+
+    @Override
+    public void add(String word) {
+      tree.add(word);
+    }
+
+    @Override
+    public List<String> get() {
+      return tree.get();
+    }
+  }
+
+  static final class PrivateOwnForm implements Mutable {
+    private OwnForm form = new OwnForm("");
+
+    @Override
+    public void add(String word) {
+      form = (OwnForm) form.apply(word);
+    }
+
+    @Override
+    public List<String> get() {
+      return form.get();
+    }
+  }
+
+  static final class PrivateCrdt implements Mutable {
+    public String id = "id";
+    private GSet<String> set = GSet.empty();
+
+    @Override
+    public void add(String word) {
+      set = set.merge(set.add(word));
+    }
+
+    @Override
+    public List<String> get() {
+      return set.elements().stream().sorted().toList();
     }
   }
 }

@@ -49,7 +49,7 @@ public final class Copies {
   public static <T> T of(T value) {
     try {
       return new Copies().whole(value);
-    } catch (RuntimeException cannotBeCopied) {
+    } catch (RuntimeException | LinkageError | StackOverflowError cannotBeCopied) {
       return value; // correct unless it is modified, which HandlerChecks reports
     }
   }

@@ -15,6 +15,7 @@ import com.fasterxml.jackson.databind.introspect.AnnotatedClass;
 import com.fasterxml.jackson.databind.introspect.AnnotatedField;
 import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
 import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
+import dev.converge.crdt.platform.Backports;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
@@ -23,16 +24,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * The fields that hold the data of a class: all but those that are transient, or for which an
- * annotation decides what is stored.
+ * The fields that hold the data of a class: all but those that are transient or ignored.
  *
- * @param hidden those that Jackson does not write by default, but can store
- * @param hasOwnForm whether the class chooses its whole encoding
+ * @param unwritten those that Jackson does not write by default
+ * @param hidden the unwritten ones that it can store
+ * @param formatted those whose encoding the class chooses by an annotation
  */
-public record DataFields(List<Field> all, List<Field> hidden, boolean hasOwnForm) {
+public record DataFields(
+    List<Field> all, List<Field> unwritten, List<Field> hidden, List<Field> formatted) {
   private static final ObjectMapper PLAIN = new ObjectMapper();
   private static final Map<Class<?>, DataFields> KNOWN = new ConcurrentHashMap<>();
 
@@ -49,9 +52,11 @@ public record DataFields(List<Field> all, List<Field> hidden, boolean hasOwnForm
     }
     all.removeIf(field -> field.isSynthetic() || Modifier.isTransient(field.getModifiers()));
     try {
-      return all.isEmpty() ? new DataFields(all, List.of(), false) : byAnnotations(type, all);
+      return all.isEmpty()
+          ? new DataFields(all, all, List.of(), List.of())
+          : byAnnotations(type, all);
     } catch (IllegalArgumentException | IllegalStateException unfitForJackson) {
-      return new DataFields(all, List.of(), false);
+      return new DataFields(all, all, List.of(), List.of());
     }
   }
 
@@ -60,6 +65,7 @@ public record DataFields(List<Field> all, List<Field> hidden, boolean hasOwnForm
     BeanDescription reading = PLAIN.getDeserializationConfig().introspect(bean.getType());
     AnnotatedClass annotations = bean.getClassInfo();
     Set<String> written = new HashSet<>();
+    Set<String> formatted = new HashSet<>();
     Set<String> exempt = new HashSet<>();
     JsonIgnoreProperties listed = annotations.getAnnotation(JsonIgnoreProperties.class);
     if (listed != null) {
@@ -68,6 +74,10 @@ public record DataFields(List<Field> all, List<Field> hidden, boolean hasOwnForm
     for (BeanPropertyDefinition property : bean.findProperties()) {
       if (property.couldSerialize()) {
         written.add(property.getInternalName());
+        if (Stream.of(JsonSerialize.class, JsonFormat.class, JsonIgnoreProperties.class)
+            .anyMatch(property.getAccessor()::hasAnnotation)) {
+          formatted.add(property.getInternalName());
+        }
         if (isExempt(property.getAccessor()) || exempt.contains(property.getName())) {
           exempt.add(property.getInternalName());
         }
@@ -80,22 +90,28 @@ public record DataFields(List<Field> all, List<Field> hidden, boolean hasOwnForm
         exempt.add(field.getName());
       }
     }
-    boolean listsProperties = annotations.hasAnnotation(JsonIncludeProperties.class);
     all.removeIf(field -> exempt.contains(field.getName()));
-    boolean hasOwnForm =
-        listsProperties
-            || bean.findJsonValueAccessor() != null
-            || annotations.hasAnnotation(JsonSerialize.class);
-    List<Field> hidden = new ArrayList<>(all);
-    hidden.removeIf(
-        field ->
-            hasOwnForm
-                || bean.isRecordType()
-                || bean.findAnyGetter() != null
-                || written.contains(field.getName())
-                || field.getGenericType() == Object.class // usually a lock
-                || !isStorable(PLAIN.constructType(field.getGenericType())));
-    return new DataFields(all, hidden, hasOwnForm);
+    if (bean.findJsonValueAccessor() != null
+        || annotations.hasAnnotation(JsonSerialize.class)
+        || annotations.hasAnnotation(JsonIncludeProperties.class)) {
+      return new DataFields(all, List.of(), List.of(), all);
+    }
+    List<Field> unwritten = select(all, it -> !written.contains(it.getName()));
+    // A private field of type Object is usually a lock.
+    List<Field> hidden =
+        bean.isRecordType() || bean.findAnyGetter() != null
+            ? List.of()
+            : select(
+                unwritten,
+                it ->
+                    it.getGenericType() != Object.class
+                        && isStorable(PLAIN.constructType(it.getGenericType())));
+    return new DataFields(
+        all, unwritten, hidden, select(all, it -> formatted.contains(it.getName())));
+  }
+
+  private static List<Field> select(List<Field> fields, Predicate<Field> which) {
+    return Backports.listOf(fields.stream().filter(which));
   }
 
   private static boolean isExempt(AnnotatedMember member) {
@@ -103,13 +119,8 @@ public record DataFields(List<Field> all, List<Field> hidden, boolean hasOwnForm
     return (property != null && property.access() == JsonProperty.Access.WRITE_ONLY)
         || member.getRawType().isAnnotationPresent(JsonIgnoreType.class)
         || member.getRawType().getName().startsWith("org.apache.pekko.actor.")
-        || Stream.of(
-                JsonIgnore.class,
-                JsonIgnoreProperties.class,
-                JsonSerialize.class,
-                JsonFormat.class,
-                JsonBackReference.class)
-            .anyMatch(member::hasAnnotation);
+        || member.hasAnnotation(JsonIgnore.class)
+        || member.hasAnnotation(JsonBackReference.class);
   }
 
   /** Tells data from loggers, locks, functions and services. */

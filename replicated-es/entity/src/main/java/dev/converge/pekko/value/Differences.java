@@ -1,5 +1,6 @@
 package dev.converge.pekko.value;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
 import java.lang.reflect.Field;
 import java.util.Arrays;
@@ -38,7 +39,14 @@ public final class Differences {
   /** The innermost field that contains the difference. */
   private @Nullable Field field;
 
+  /**
+   * Whether the present part is known to have been written, so that its own encoding can be
+   * trusted.
+   */
+  private boolean wasWritten;
+
   private Differences(Mode mode) {
+    this.wasWritten = mode != Mode.REPEATED;
     this.mode = mode;
   }
 
@@ -67,7 +75,9 @@ public final class Differences {
     }
     Shape shape = Shape.of(one.getClass());
     if (shape.kind == Shape.Kind.JSON) {
-      return mode != Mode.REPEATED || one.equals(other);
+      return wasWritten
+          || (other instanceof JsonNode tree
+              && ((JsonNode) one).equals(Differences::compareLeaves, tree));
     } else if (shape.kind == Shape.Kind.ARRAY) {
       return sameArray(one, other);
     } else if (shape.kind == Shape.Kind.CONTAINER
@@ -94,12 +104,14 @@ public final class Differences {
 
   private boolean sameOpaque(Object one, Object other, Shape shape) {
     if (one.equals(other)
-        || (mode != Mode.REPEATED && shape.type.getName().startsWith("dev.converge."))) {
+        || (wasWritten
+            && shape.type == other.getClass()
+            && shape.type.getName().startsWith("dev.converge."))) {
       return true;
     } else if (one instanceof Number a && other instanceof Number b) {
       // Under Object, CBOR keeps the value of a number, but not its class.
       return (mode == Mode.EVENT || shape.type == other.getClass()) && sameNumber(a, b);
-    } else if (one instanceof CharSequence && other instanceof CharSequence) {
+    } else if (one instanceof CharSequence || shape.type.getName().endsWith("SummaryStatistics")) {
       return one.toString().equals(other.toString());
     } else if (mode == Mode.EVENT && one instanceof Calendar a && other instanceof Calendar b) {
       return a.compareTo(b) == 0;
@@ -109,6 +121,13 @@ public final class Differences {
     return !shape.hasEquals
         && (shape.kind != Shape.Kind.CELL
             || Arrays.equals(JdkCopies.serialized(one), JdkCopies.serialized(other)));
+  }
+
+  private static int compareLeaves(JsonNode one, JsonNode other) {
+    boolean areNumbers = one.isNumber() && other.isNumber();
+    return one.equals(other) || (areNumbers && sameNumber(one.numberValue(), other.numberValue()))
+        ? 0
+        : 1;
   }
 
   private static boolean sameNumber(Number one, Number other) {
@@ -193,8 +212,6 @@ public final class Differences {
         && !shape.fields.isEmpty()
         && shape.constructor == null) {
       return one.equals(other); // Guava's multimaps and tables have only transient fields
-    } else if (data.hasOwnForm() && mode != Mode.REPEATED) {
-      return true;
     } else if (shape.type != other.getClass()
         && !(shape.type.isAnonymousClass() && shape.type.getSuperclass() == other.getClass())) {
       return false;
@@ -217,10 +234,19 @@ public final class Differences {
   }
 
   private boolean sameFields(Object one, Object other) {
-    for (Field each : DataFields.of(one.getClass()).all()) {
+    DataFields data = DataFields.of(one.getClass());
+    boolean wasHolderWritten = wasWritten;
+    for (Field each : data.all()) {
+      if (wasHolderWritten && data.formatted().contains(each)) {
+        continue;
+      }
       field = null;
-      if (!each.getDeclaringClass().isInstance(other)
-          || !same(Shape.read(each, one), Shape.read(each, other))) {
+      wasWritten = wasHolderWritten && !data.unwritten().contains(each);
+      boolean isSame =
+          each.getDeclaringClass().isInstance(other)
+              && same(Shape.read(each, one), Shape.read(each, other));
+      wasWritten = wasHolderWritten;
+      if (!isSame) {
         field = field == null ? each : field;
         return false;
       }

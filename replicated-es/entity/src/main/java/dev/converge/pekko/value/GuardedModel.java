@@ -98,7 +98,7 @@ public final class GuardedModel<S, E> implements CopyingModel<S, E> {
     try {
       before = copies.whole(state);
       given = copies.whole(event);
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | LinkageError | StackOverflowError e) {
       S after = plain.apply(state, Copies.of(event), context);
       if (after == state) {
         report.accept(
