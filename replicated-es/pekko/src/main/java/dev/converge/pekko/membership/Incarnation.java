@@ -121,6 +121,8 @@ final class Incarnation {
       refuseReads(JOINING, true);
     } else if (stored.isPresent() && found.compareTo(DiskCheck.Finding.OLDER) >= 0) {
       refuseReads(BEHIND, false);
+    } else if (!formerLogs.isEmpty()) {
+      refuseReads(JOINING, true);
     }
     new RequestHandlers(context, peers, () -> member).register();
     context.run(
@@ -386,8 +388,10 @@ final class Incarnation {
       return;
     }
     publish(now);
-    if (refusal == null) {
+    if (refusal == null || (now != null && now.isWriting())) {
       disk.writes();
+    }
+    if (refusal == null) {
       staysUnlessSucceeded();
       serveReads();
     }

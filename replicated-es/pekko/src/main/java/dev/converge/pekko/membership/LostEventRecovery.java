@@ -91,6 +91,16 @@ final class LostEventRecovery {
     return formerLogs.isEmpty();
   }
 
+  /** Describes how far the recovery has come. */
+  String progress() {
+    return formerLogs.size() + " journals remain";
+  }
+
+  /** Describes the writes that cannot be recovered. */
+  List<String> alarms() {
+    return List.of();
+  }
+
   private void nextFormerLog() {
     ReplicaLog formerLog = formerLogs.peek();
     if (formerLog == null) {

@@ -205,6 +205,7 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener {
       return;
     }
     recovery.settle(frontiers.now().stable());
+    listener.changed();
   }
 
   /** Advances the {@link Succession}; returns whether it has ended this incarnation. */
@@ -635,11 +636,22 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener {
   }
 
   List<String> notes() {
-    return notes;
+    List<String> all = new ArrayList<>(notes);
+    all.addAll(recovery.alarms());
+    return all;
+  }
+
+  /** Returns whether the own log may grow, if only by recovered events. */
+  boolean isWriting() {
+    return accepts;
   }
 
   /** Returns the reason why writes are refused; null if they are accepted. */
   @Nullable String refusesWrites() {
+    if (accepts && !recovery.isDone()) {
+      return "this replica is recovering the writes of its former incarnation: "
+          + recovery.progress();
+    }
     String waits =
         awaitsSuccessor()
             ? "this replica's log may have lost its end, so it is continuing as a new incarnation"
