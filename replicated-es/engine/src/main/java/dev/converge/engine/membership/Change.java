@@ -11,14 +11,29 @@ import org.jspecify.annotations.Nullable;
  *
  * @param admission the replica to admit, if any
  * @param retired the replicas to retire
+ * @param suspended the members to {@linkplain Roster suspend}
  * @param force whether the remaining members decide even without a majority.
  *     <strong>Unsafe:</strong> if the excluded members decide another change meanwhile, two sets
  *     continue separately, and what was final in one need not be in the other
  */
 public record Change(
-    @Nullable Admission admission, NavigableSet<ReplicaId> retired, boolean force) {
+    @Nullable Admission admission,
+    NavigableSet<ReplicaId> retired,
+    NavigableSet<ReplicaId> suspended,
+    boolean force) {
   public Change {
     retired = Sets.of(retired);
+    suspended = Sets.of(suspended);
+  }
+
+  /** Creates a change that suspends no member. */
+  public Change(@Nullable Admission admission, NavigableSet<ReplicaId> retired, boolean force) {
+    this(admission, retired, Sets.NONE, force);
+  }
+
+  /** Returns a change that closes the logs of members, which keep their votes. */
+  public static Change suspend(Collection<ReplicaId> members) {
+    return new Change(null, Sets.NONE, Sets.of(members), false);
   }
 
   /** Returns a change that admits a replica. */
@@ -55,6 +70,6 @@ public record Change(
    * #force}.
    */
   public Change forced() {
-    return new Change(admission, retired, true);
+    return new Change(admission, retired, suspended, true);
   }
 }

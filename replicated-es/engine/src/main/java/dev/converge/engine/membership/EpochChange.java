@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param epoch the new epoch
  * @param admission the replica that joins, or null
- * @param retired the replicas that are permanently removed
+ * @param retired the replicas that are permanently removed. An id that was not a member is the
+ *     internal mark of a suspension
  * @param base the LSN of each origin that the accepting members had stored. A member must reach
  *     these positions before it takes part in the next decision. For a retired replica, the
  *     position is its <em>cut-off</em>, at which its log ends

@@ -31,6 +31,10 @@ import java.util.TreeSet;
  *       where it was then: whom it let in before, is known by then.
  * </ol>
  *
+ * <p>A {@linkplain Roster suspended} member is gone for finality, and its confirmations count
+ * towards no majority. It still counts for stability, and its successor takes that place without a
+ * gap. Nothing is final or stable at a successor that is not admitted yet.
+ *
  * <table>
  * <caption>Transitions</caption>
  * <tr><th>a replica is</th><th>on</th><th>becomes</th></tr>
@@ -39,7 +43,7 @@ import java.util.TreeSet;
  * <tr><td>counted</td><td>began, retires it, log is there up to the cut-off</td><td>gone</td></tr>
  * <tr><td>counted</td><td>began, retires it, log is not there</td><td>leaving</td></tr>
  * <tr><td>leaving</td><td>received, up to the cut-off</td><td>gone</td></tr>
- * <tr><td>this one</td><td>began, retires it</td><td>over: nothing more becomes final or stable
+ * <tr><td>this one</td><td>began, closes its log</td><td>over: nothing more becomes final or stable
  *   here, as what lies past the cut-off would seem to</td></tr>
  * </table>
  *
@@ -58,10 +62,11 @@ public final class MemberFrontiers {
   private final StableFrontier stables = new StableFrontier();
   private final Map<ReplicaId, VersionVector> confirmed = new TreeMap<>();
   private final Map<ReplicaId, Early> early = new TreeMap<>();
-  private final Map<ReplicaId, Long> retired = new TreeMap<>();
+
   private final NavigableSet<ReplicaId> known;
   private NavigableSet<ReplicaId> fenced = Sets.NONE;
-  private ReplicaSet set;
+  private Roster roster;
+  private boolean isOver;
   private VersionVector held = VersionVector.empty();
   private VersionVector safe = VersionVector.empty();
 
@@ -73,7 +78,7 @@ public final class MemberFrontiers {
    */
   public MemberFrontiers(ReplicaId self, ReplicaSet first) {
     this.self = self;
-    this.set = first;
+    this.roster = Roster.of(first);
     this.known = new TreeSet<>(first.members());
     for (ReplicaId member : first.members()) {
       finals.join(member, HybridTimestamp.ZERO);
@@ -95,10 +100,11 @@ public final class MemberFrontiers {
    *     it: something after it is final, or was let go of
    */
   public void joined(JoinRecord record) {
-    if (!isOver() && known.add(record.joiner())) {
+    if (known.add(record.joiner()) && !isOver) {
       finals.join(record.joiner(), record.time());
-      stables.join(record.joiner(), record.holds());
-      Long cutOff = retired.get(record.joiner());
+      // A returning member still has to fetch some of its sponsor's rows.
+      stables.join(record.joiner(), record.holds().meet(stables.vector()));
+      Long cutOff = roster.cutOffs().get(record.joiner());
       if (cutOff != null) {
         finals.retire(record.joiner(), cutOff);
       }
@@ -117,7 +123,7 @@ public final class MemberFrontiers {
           "the log of " + replica + " arrived before its join record");
     }
     held = held.with(replica, lsn);
-    if (!isOver()) {
+    if (!isOver) {
       settle();
     }
   }
@@ -127,7 +133,7 @@ public final class MemberFrontiers {
    * are ignored.
    */
   public void promised(ReplicaId replica, Promise promise) {
-    if (isKnown(replica) && !isOver()) {
+    if (isKnown(replica) && !isOver) {
       finals.promised(replica, promise);
     }
   }
@@ -139,10 +145,10 @@ public final class MemberFrontiers {
    * @param epoch the one that it was in
    */
   public void confirmed(ReplicaId from, long epoch, VersionVector holds) {
-    if (!isKnown(from) || isOver()) {
+    if (!isKnown(from) || isOver) {
       return;
     }
-    if (epoch == set.epoch() && set.contains(from)) {
+    if (epoch == roster.set().epoch() && roster.isActive(from)) {
       confirmed.merge(from, holds, VersionVector::merge);
     }
     early.merge(
@@ -159,29 +165,29 @@ public final class MemberFrontiers {
 
   /** See {@link MembershipEffect.Began}. */
   public void began(ReplicaSet next, EpochChange change) {
-    if (isOver()) {
+    if (isOver) {
       return;
     }
-    if (change.retired().contains(self)) {
+    Roster after = roster.after(change);
+    if (after.cutOffs().containsKey(self)) {
       // Nobody waits for what is here past the cut-off, so the others' promises would cover it.
-      retired.put(self, change.cutOff(self));
+      isOver = true;
       return;
     }
-    set = next;
-    fenced = Sets.NONE;
-    confirmed.clear();
-    for (ReplicaId replica : change.retired()) {
-      retired.put(replica, change.cutOff(replica));
-      if (isKnown(replica)) {
-        finals.retire(replica, change.cutOff(replica));
+    Admission admission = change.admission();
+    if (admission != null && roster.seatOf(admission.joiner()) != null) {
+      stables.join(admission.joiner(), stables.vector());
+    }
+    for (ReplicaId member : roster.active().members()) {
+      if (!after.isActive(member) && isKnown(member)) {
+        finals.retire(member, change.base().get(member));
       }
     }
+    roster = after;
+    fenced = Sets.NONE;
+    confirmed.clear();
     safe = safe.merge(change.base());
     settle();
-  }
-
-  private boolean isOver() {
-    return retired.containsKey(self);
   }
 
   private void settle() {
@@ -191,12 +197,14 @@ public final class MemberFrontiers {
     }
     early.entrySet().removeIf(waiting -> countsUp(waiting));
     stables.confirmed(self, held);
-    retired.forEach(
-        (replica, cutOff) -> {
-          if (isKnown(replica) && held.get(replica) >= cutOff) {
-            stables.retire(replica);
-          }
-        });
+    roster
+        .cutOffs()
+        .forEach(
+            (replica, cutOff) -> {
+              if (!roster.set().contains(replica) && held.get(replica) >= cutOff) {
+                stables.retire(replica);
+              }
+            });
   }
 
   /** Counts what may count by now; says whether nothing is left. */
@@ -220,6 +228,7 @@ public final class MemberFrontiers {
    * fenced.
    */
   private VersionVector majorityHas() {
+    ReplicaSet set = roster.set();
     List<VersionVector> rows = new ArrayList<>();
     for (ReplicaId member : set.members()) {
       VersionVector row = member.equals(self) ? held : confirmed.get(member);
@@ -229,7 +238,7 @@ public final class MemberFrontiers {
     }
     VersionVector all = VersionVector.empty();
     int majority = set.majority();
-    if (rows.size() >= majority) {
+    if (rows.size() >= majority && roster.isActive(self)) {
       for (ReplicaId origin : known) {
         long[] lsns = rows.stream().mapToLong(row -> row.get(origin)).sorted().toArray();
         all = all.with(origin, lsns[lsns.length - majority]);
@@ -240,12 +249,12 @@ public final class MemberFrontiers {
 
   /** Returns the time at or before which events are final. */
   public HybridTimestamp finalTime() {
-    return finals.time();
+    return roster.isActive(self) ? finals.time() : HybridTimestamp.ZERO;
   }
 
   /** Returns the positions that every member has: {origin → LSN}. */
   public VersionVector stable() {
-    return stables.vector();
+    return roster.isActive(self) ? stables.vector() : VersionVector.empty();
   }
 
   /** Returns the positions that no retirement can cut off: {origin → LSN}. */
@@ -261,7 +270,8 @@ public final class MemberFrontiers {
   /** Formats the complete state: instances with equal strings behave alike. */
   @Override
   public String toString() {
-    return set
+    return roster
+        + (isOver ? ", over" : "")
         + ", held "
         + held
         + ", final "
@@ -272,8 +282,8 @@ public final class MemberFrontiers {
         + safe
         + ", known "
         + known
-        + ", retired "
-        + retired
+        + ", closed "
+        + roster.cutOffs()
         + ", fenced "
         + fenced
         + ", confirmed "

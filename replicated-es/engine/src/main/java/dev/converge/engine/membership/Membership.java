@@ -23,6 +23,10 @@ import org.jspecify.annotations.Nullable;
  * cut-off, and nothing has to be taken back. A replica that cannot be reached is no obstacle if it
  * is retired together with the others, as long as those who stay are a {@linkplain Quorum quorum}.
  *
+ * <p>A {@linkplain Roster suspension} closes a log in the same way. A suspended member proposes
+ * nothing and adds nothing to a base, but it votes. Its replacement closes no log, so any quorum
+ * decides it.
+ *
  * <table>
  * <caption>Transitions, in epoch e. A message of an epoch before e is answered with what was
  * decided since; at one of a later epoch the node asks for that. A node that is not a member, or
@@ -89,12 +93,12 @@ public final class Membership {
 
   private final Durable durable;
   private final @Nullable Proposal proposal;
-  private final ReplicaSet set;
+  private final Roster roster;
 
-  private Membership(Durable durable, @Nullable Proposal proposal, ReplicaSet set) {
+  private Membership(Durable durable, @Nullable Proposal proposal, Roster roster) {
     this.durable = durable;
     this.proposal = proposal;
-    this.set = set;
+    this.roster = roster;
   }
 
   /** Returns the state of a node that knows the configured set alone, and holds nothing. */
@@ -142,15 +146,35 @@ public final class Membership {
    * @throws IllegalArgumentException if the epochs have a gap
    */
   public static Membership of(Durable durable) {
-    ReplicaSet set = durable.first;
+    Roster roster = Roster.of(durable.first);
     for (EpochChange change : durable.changes) {
-      set = set.after(change);
+      roster = roster.after(change);
     }
-    return new Membership(durable, null, set);
+    return new Membership(durable, null, roster);
   }
 
-  static Membership of(Durable durable, @Nullable Proposal proposal, ReplicaSet set) {
-    return new Membership(durable, proposal, set);
+  static Membership of(Durable durable, @Nullable Proposal proposal, Roster roster) {
+    return new Membership(durable, proposal, roster);
+  }
+
+  /**
+   * Returns the state of a suspended member's next incarnation, which inherits its vote and then
+   * asks to be admitted. This instance must not be used again.
+   *
+   * @param held {origin → LSN} in the database of the successor
+   */
+  public Membership resumingAs(ReplicaId successor, VersionVector held) {
+    return new Membership(
+        new Durable(
+            successor,
+            durable.first,
+            durable.changes,
+            held,
+            durable.promised,
+            durable.vote,
+            durable.fenced),
+        null,
+        roster);
   }
 
   /**
@@ -176,14 +200,45 @@ public final class Membership {
 
   /** Returns the current replica set. */
   public ReplicaSet set() {
-    return set;
+    return roster.set();
+  }
+
+  /** Returns the current replica set with its suspended members. */
+  public Roster roster() {
+    return roster;
+  }
+
+  /** Returns whether this replica is a member that is not suspended. */
+  public boolean isActive() {
+    return roster.isActive(durable.self);
+  }
+
+  /** Returns the replica that must write a joiner's record; null if it was never admitted. */
+  public @Nullable ReplicaId sponsorOf(ReplicaId joiner) {
+    for (int i = durable.changes.size() - 1; i >= 0; i--) {
+      Admission admission = durable.changes.get(i).admission();
+      if (admission != null && admission.joiner().equals(joiner)) {
+        return admission.sponsor();
+      }
+    }
+    return null;
+  }
+
+  /**
+   * Returns whether the log of a joiner's sponsor is closed, and complete in {@code held}. A join
+   * record that is missing then never arrives.
+   */
+  public boolean hasLostSponsor(ReplicaId joiner, VersionVector held) {
+    ReplicaId sponsor = sponsorOf(joiner);
+    return sponsor != null
+        && held.get(sponsor) >= roster.cutOffs().getOrDefault(sponsor, Long.MAX_VALUE);
   }
 
   /** Returns the quorum that can decide the next epoch. */
   public Quorum quorum() {
     List<EpochChange> changes = durable.changes;
     Admission last = changes.isEmpty() ? null : changes.get(changes.size() - 1).admission();
-    return new Quorum(set, last == null ? null : last.joiner());
+    return new Quorum(set(), last == null ? null : last.joiner());
   }
 
   /** Returns the replicas with which this one exchanges nothing. */
@@ -219,14 +274,13 @@ public final class Membership {
    * cut-off of a retired one.
    */
   public boolean mayStore(ReplicaId origin, long lsn) {
-    EpochChange retirement = retirementOf(origin);
     return !durable.fenced.contains(origin)
-        && (retirement == null || lsn <= retirement.cutOff(origin));
+        && lsn <= roster.cutOffs().getOrDefault(origin, Long.MAX_VALUE);
   }
 
   /**
-   * Caps positions, {origin → LSN}, at what can ever arrive: a retired replica's log ends at its
-   * cut-off, even if it had reported later entries.
+   * Caps positions, {origin → LSN}, at what can ever arrive: a closed log ends at its cut-off, even
+   * if it had reported later entries.
    */
   public VersionVector reachable(VersionVector entries) {
     if (durable.changes.isEmpty()) {
@@ -234,10 +288,7 @@ public final class Membership {
     }
     SortedMap<ReplicaId, Long> reachable = new TreeMap<>(entries.entries());
     reachable.replaceAll(
-        (origin, lsn) -> {
-          EpochChange retirement = retirementOf(origin);
-          return retirement == null ? lsn : Long.valueOf(Math.min(lsn, retirement.cutOff(origin)));
-        });
+        (origin, lsn) -> Math.min(lsn, roster.cutOffs().getOrDefault(origin, lsn)));
     reachable.values().removeIf(lsn -> lsn == 0);
     return VersionVector.of(reachable);
   }
@@ -259,7 +310,7 @@ public final class Membership {
           start.retired().contains(origin)
               ? entry.getValue() > start.cutOff(origin)
               // It had joined the former set after the backup.
-              : origin.incarnation() < restorer && !isAdmitted(origin);
+              : origin.incarnation() < restorer && sponsorOf(origin) == null;
       if (isLater) {
         return true;
       }
@@ -280,16 +331,6 @@ public final class Membership {
         return true;
       }
       last = member.name();
-    }
-    return false;
-  }
-
-  private boolean isAdmitted(ReplicaId replica) {
-    for (EpochChange change : durable.changes) {
-      Admission admission = change.admission();
-      if (admission != null && admission.joiner().equals(replica)) {
-        return true;
-      }
     }
     return false;
   }
@@ -316,6 +357,6 @@ public final class Membership {
 
   @Override
   public String toString() {
-    return set + ", " + durable + (proposal == null ? "" : ", coordinates " + proposal);
+    return set() + ", " + durable + (proposal == null ? "" : ", coordinates " + proposal);
   }
 }

@@ -14,7 +14,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.NavigableSet;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** One step of {@link Membership}, on a mutable copy of its state. */
@@ -24,6 +23,7 @@ final class MembershipTurn {
   private final Membership before;
   private final List<MembershipEffect> effects = new ArrayList<>();
   private List<EpochChange> changes;
+  private Roster roster;
   private ReplicaSet set;
   private VersionVector held;
   private Ballot promised;
@@ -37,6 +37,7 @@ final class MembershipTurn {
     this.self = durable.self();
     this.first = durable.first();
     this.changes = durable.changes();
+    this.roster = state.roster();
     this.set = state.set();
     this.held = durable.held();
     this.promised = durable.promised();
@@ -48,7 +49,7 @@ final class MembershipTurn {
   Step<Membership, MembershipEffect> end() {
     Membership.Durable after =
         new Membership.Durable(self, first, changes, held, promised, vote, fenced);
-    return Step.of(Membership.of(after, proposal, set), effects);
+    return Step.of(Membership.of(after, proposal, roster), effects);
   }
 
   void take(MembershipInput input) {
@@ -69,7 +70,7 @@ final class MembershipTurn {
   private void stored(VersionVector more) {
     more.forEach(
         (origin, lsn) -> {
-          if (lsn > held.get(origin) && !before.mayStore(origin, lsn)) {
+          if (before.isActive() && lsn > held.get(origin) && !before.mayStore(origin, lsn)) {
             throw new IllegalArgumentException(
                 "entry " + lsn + " of " + origin + " was stored, but its log is closed at " + held);
           }
@@ -86,16 +87,19 @@ final class MembershipTurn {
     giveUp("another proposal replaced it");
     promised = promised.next(self);
     proposal = Proposal.of(promised, change);
-    fence(change.retired());
-    sendAll(stayers(change), new Prepare(set.epoch(), promised, change.retired()));
+    fence(roster.closedBy(change));
+    prepare(proposal);
     answered(self, new Prepared(set.epoch(), promised, held, vote));
   }
 
   private @Nullable String fault(Change change) {
-    NavigableSet<ReplicaId> stay = stayers(change);
+    NavigableSet<ReplicaId> stay = roster.remaining(change);
     Admission admission = change.admission();
     if (!set.contains(self)) {
       return self + " is not a member";
+    }
+    if (!before.isActive()) {
+      return self + " is suspended; send the request to another node";
     }
     if (!set.isVoter(self)) {
       return self + " has a successor";
@@ -103,20 +107,25 @@ final class MembershipTurn {
     if (!before.hasBase()) {
       return self + " has not yet received all events of epoch " + set.epoch();
     }
-    if (change.retired().contains(self)) {
+    if (!stay.contains(self)) {
       return "a replica cannot retire itself; send the request to another node";
     }
     if (!set.members().containsAll(change.retired())) {
       return "not all of " + change.retired() + " are members: " + set.members();
     }
+    if (!change.suspended().isEmpty()
+        && !(set.voters().containsAll(change.suspended()) && set.isMajority(stay))) {
+      return "suspending " + change.suspended() + " would not leave a majority of " + set.members();
+    }
     if (admission != null
+        && !needsSponsor(admission.joiner())
         && (set.contains(admission.joiner()) || before.retirementOf(admission.joiner()) != null)) {
       return admission.joiner() + " is or was a member; a replica must join with a new incarnation";
     }
     if (admission != null && !stay.contains(admission.sponsor())) {
       return "the sponsor " + admission.sponsor() + " would not be a member after the change";
     }
-    if (!change.force() && !before.quorum().isAmong(stay)) {
+    if (!change.force() && !roster.closedBy(change).isEmpty() && !before.quorum().isAmong(stay)) {
       return "the remaining members "
           + stay
           + " are not a majority of "
@@ -126,8 +135,16 @@ final class MembershipTurn {
     return null;
   }
 
-  private NavigableSet<ReplicaId> stayers(Change change) {
-    return Sets.without(set.members(), change.retired());
+  /** A member may be admitted again if its join record, which only the shell sees, is cut off. */
+  private boolean needsSponsor(ReplicaId joiner) {
+    return roster.isActive(joiner) && before.hasLostSponsor(joiner, held);
+  }
+
+  private void prepare(Proposal open) {
+    NavigableSet<ReplicaId> closed = roster.closedBy(open.change());
+    sendAll(
+        Sets.without(set.members(), Sets.with(closed, open.answers().keySet())),
+        new Prepare(set.epoch(), open.ballot(), closed));
   }
 
   private void fence(NavigableSet<ReplicaId> replicas) {
@@ -139,6 +156,7 @@ final class MembershipTurn {
   }
 
   private void came(ReplicaId from, MembershipMessage message) {
+    ReplicaId voter = roster.seatOf(from);
     if (message instanceof Prepare prepare) {
       if (takesPart(from, prepare.epoch()) && isInTime(from, prepare.ballot())) {
         prepared(from, prepare);
@@ -150,12 +168,12 @@ final class MembershipTurn {
         send(from, new Accepted(set.epoch(), promised));
       }
     } else if (message instanceof Prepared prepared) {
-      if (isForProposal(from, prepared.epoch(), prepared.ballot())) {
-        answered(from, prepared);
+      if (voter != null && isForProposal(prepared.epoch(), prepared.ballot())) {
+        answered(voter, prepared);
       }
     } else if (message instanceof Accepted accepted) {
-      if (isForProposal(from, accepted.epoch(), accepted.ballot())) {
-        voted(from);
+      if (voter != null && isForProposal(accepted.epoch(), accepted.ballot())) {
+        voted(voter);
       }
     } else if (message instanceof Overtaken overtaken) {
       if (overtaken.epoch() == set.epoch() && overtaken.promised().compareTo(promised) > 0) {
@@ -176,7 +194,12 @@ final class MembershipTurn {
     } else if (epoch > set.epoch()) {
       send(from, new InEpoch(set.epoch()));
     }
-    return epoch == set.epoch() && set.isVoter(self) && set.contains(from) && before.hasBase();
+    ReplicaId seat = roster.seatOf(self);
+    return epoch == set.epoch()
+        && seat != null
+        && set.isVoter(seat)
+        && set.contains(from)
+        && (!before.isActive() || before.hasBase());
   }
 
   private boolean isInTime(ReplicaId from, Ballot ballot) {
@@ -187,11 +210,8 @@ final class MembershipTurn {
     return true;
   }
 
-  private boolean isForProposal(ReplicaId from, long epoch, Ballot ballot) {
-    return proposal != null
-        && epoch == set.epoch()
-        && ballot.equals(proposal.ballot())
-        && set.contains(from);
+  private boolean isForProposal(long epoch, Ballot ballot) {
+    return proposal != null && epoch == set.epoch() && ballot.equals(proposal.ballot());
   }
 
   private void prepared(ReplicaId from, Prepare prepare) {
@@ -202,8 +222,12 @@ final class MembershipTurn {
       giveUp("superseded by ballot " + prepare.ballot());
     }
     promised = prepare.ballot();
-    fence(prepare.retired());
-    send(from, new Prepared(set.epoch(), promised, held, vote));
+    if (before.isActive()) {
+      fence(prepare.retired());
+    }
+    // A suspended member may hold rows beyond a cut-off, which must not enter a base.
+    VersionVector offered = before.isActive() ? held : VersionVector.empty();
+    send(from, new Prepared(set.epoch(), promised, offered, vote));
   }
 
   private void answered(ReplicaId from, Prepared answer) {
@@ -211,7 +235,7 @@ final class MembershipTurn {
       return;
     }
     Proposal open = proposal.withAnswer(from, answer);
-    EpochChange value = open.choice(before.quorum());
+    EpochChange value = open.choice(before.quorum(), roster);
     proposal = open;
     if (value != null && promised.equals(open.ballot())) {
       proposal = open.withValue(value);
@@ -227,11 +251,8 @@ final class MembershipTurn {
     }
     proposal = proposal.withVote(from);
     EpochChange value = proposal.value();
-    if (value != null && proposal.isDecided(before.quorum())) {
-      boolean own =
-          value.retired().equals(proposal.change().retired())
-              && Objects.equals(value.admission(), proposal.change().admission());
-      if (own) {
+    if (value != null && proposal.isDecided(before.quorum(), roster)) {
+      if (value.equals(Roster.decision(value.epoch(), proposal.change(), value.base()))) {
         proposal = null;
       }
       NavigableSet<ReplicaId> old = set.members();
@@ -257,7 +278,8 @@ final class MembershipTurn {
 
   private void begin(EpochChange change) {
     giveUp("epoch " + change.epoch() + " began with a different change");
-    set = set.after(change);
+    roster = roster.after(change);
+    set = roster.set();
     List<EpochChange> more = new ArrayList<>(changes);
     more.add(change);
     changes = more;
@@ -287,9 +309,7 @@ final class MembershipTurn {
     }
     EpochChange value = proposal.value();
     if (value == null) {
-      sendAll(
-          Sets.without(stayers(proposal.change()), proposal.answers().keySet()),
-          new Prepare(set.epoch(), proposal.ballot(), proposal.change().retired()));
+      prepare(proposal);
     } else {
       sendAll(
           Sets.without(set.members(), proposal.votes()),

@@ -45,10 +45,8 @@ record Proposal(
   }
 
   /** Returns the change to vote for, or null if too few members have answered. */
-  @Nullable EpochChange choice(Quorum quorum) {
-    ReplicaSet set = quorum.set();
-    boolean allWhoStay =
-        answers.keySet().containsAll(Sets.without(set.members(), change.retired()));
+  @Nullable EpochChange choice(Quorum quorum, Roster roster) {
+    boolean allWhoStay = answers.keySet().containsAll(roster.remaining(change));
     boolean enough = change.force() ? allWhoStay : quorum.isAmong(answers.keySet());
     MembershipMessage.Vote latest = null;
     VersionVector base = VersionVector.empty();
@@ -63,15 +61,13 @@ record Proposal(
       // It may have been decided already.
       return latest.change();
     }
-    return enough && (allWhoStay || change.retired().isEmpty())
-        ? new EpochChange(set.epoch() + 1, change.admission(), change.retired(), base)
+    return enough && (allWhoStay || roster.closedBy(change).isEmpty())
+        ? Roster.decision(roster.set().epoch() + 1, change, base)
         : null;
   }
 
   /** Returns whether the proposal has enough votes. */
-  boolean isDecided(Quorum quorum) {
-    return change.force()
-        ? votes.containsAll(Sets.without(quorum.set().members(), change.retired()))
-        : quorum.isAmong(votes);
+  boolean isDecided(Quorum quorum, Roster roster) {
+    return change.force() ? votes.containsAll(roster.remaining(change)) : quorum.isAmong(votes);
   }
 }

@@ -16,7 +16,8 @@ record Action(long time, Kind kind, long salt) implements Comparable<Action> {
     DESTROY,
     RETIRE,
     FORCE,
-    JOIN
+    JOIN,
+    SUSPEND
   }
 
   @Override

@@ -38,6 +38,10 @@ enum Coverage {
   RETIREMENTS,
   FORCED_RETIREMENTS,
   RETIRED_ALIVE,
+  SUSPENSIONS,
+  RETURNS_IN_PLACE,
+  RETURNS_BY_COPY,
+  SECOND_SPONSORS,
   CARRIED_OVER,
   JOINS,
   REPLACEMENTS,
@@ -61,6 +65,7 @@ enum Coverage {
   DECIDED,
   IN_EPOCH,
   JOIN_ASK,
+  RESUME_ASK,
   SNAPSHOT,
   TOO_LATE;
 
@@ -79,6 +84,7 @@ enum Coverage {
           Map.entry(MembershipMessage.Decided.class, DECIDED),
           Map.entry(MembershipMessage.InEpoch.class, IN_EPOCH),
           Map.entry(Message.JoinAsk.class, JOIN_ASK),
+          Map.entry(Message.ResumeAsk.class, RESUME_ASK),
           Map.entry(Message.Snapshot.class, SNAPSHOT),
           Map.entry(Message.TooLate.class, TOO_LATE));
 

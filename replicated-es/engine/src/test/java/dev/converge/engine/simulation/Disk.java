@@ -37,6 +37,9 @@ final class Disk {
   /** False until the join record is here. */
   boolean isMember;
 
+  /** True for the successor of a suspended member, until it has its join record. */
+  boolean isResuming;
+
   /**
    * The end of the logs of incarnations that were retired, until all of it has come back under this
    * one.

@@ -16,6 +16,7 @@ import dev.converge.engine.membership.MembershipInput;
 import dev.converge.engine.membership.MembershipMessage;
 import dev.converge.engine.membership.ReplicaLifecycle;
 import dev.converge.engine.membership.ReplicaSet;
+import dev.converge.engine.membership.Roster;
 import dev.converge.engine.membership.Step;
 import java.util.Collection;
 import java.util.List;
@@ -59,7 +60,9 @@ final class Epochs {
     this.life =
         ReplicaLifecycle.start(
                 disk.id,
-                disk.isMember ? ReplicaLifecycle.Disk.SURE : ReplicaLifecycle.Disk.EMPTY,
+                disk.isMember && !disk.isResuming
+                    ? ReplicaLifecycle.Disk.SURE
+                    : ReplicaLifecycle.Disk.EMPTY,
                 disk.held(),
                 List.of())
             .state();
@@ -121,6 +124,7 @@ final class Epochs {
       Admission admission = change.admission();
       if (admission != null
           && admission.sponsor().equals(disk.id)
+          && !membership.roster().suspended().contains(disk.id)
           && world.mutation() != Mutation.JOIN_WITHOUT_RECORD
           && disk.joinOf(admission.joiner()) == null) {
         journal.submit(shell, new Journal.Job.Sponsor(change));
@@ -136,7 +140,7 @@ final class Epochs {
     // What it still has to say, a replica says before it goes.
     for (MembershipEffect effect : step.effects()) {
       if (effect instanceof MembershipEffect.Send send) {
-        world.send(node, send.to(), new Message.About(send.message()));
+        world.send(node, send.to(), new Message.About(mutated(send.message())));
       }
     }
     for (MembershipEffect effect : step.effects()) {
@@ -144,6 +148,13 @@ final class Epochs {
         carryOut(effect);
       }
     }
+  }
+
+  private MembershipMessage mutated(MembershipMessage message) {
+    return world.mutation() == Mutation.SUSPENDED_ADDS_TO_BASE
+            && message instanceof MembershipMessage.Prepared it
+        ? new MembershipMessage.Prepared(it.epoch(), it.ballot(), disk.held(), it.vote())
+        : message;
   }
 
   private void carryOut(MembershipEffect effect) {
@@ -155,10 +166,16 @@ final class Epochs {
       world.invariants().began(shell, began.set(), began.change());
       began(began.set(), began.change());
       dropWaiting(began.change().retired());
+      if (world.settings().suspends()) {
+        dropWaiting(membership.roster().cutOffs().keySet());
+      }
       shell.inbox().drain();
       shell.advance();
     } else if (effect instanceof MembershipEffect.Sponsor) {
       sponsor();
+      if (world.settings().suspends() && !world.isCalm() && world.random().nextInt(4) == 0) {
+        shell.later(0, () -> new Faults(world).killSponsor(node));
+      }
     } else if (effect instanceof MembershipEffect.Retired retired) {
       live(new LifecycleInput.Retired(retired.cutOff()));
     } else if (effect instanceof MembershipEffect.GaveUp) {
@@ -250,6 +267,8 @@ final class Epochs {
   /** Returns whether a row may be stored. */
   boolean mayStore(ReplicaId origin, long lsn) {
     return frontiers.isKnown(origin)
+        && (!membership.roster().suspended().contains(disk.id)
+            || world.mutation() == Mutation.SUSPENDED_FINALIZES)
         && !origin.equals(disk.id)
         && (membership.mayStore(origin, lsn)
             || (world.mutation() == Mutation.FENCE_IGNORED
@@ -258,8 +277,7 @@ final class Epochs {
 
   /** Returns whether a row will never be stored here. */
   boolean isBehindCutOff(ReplicaId origin, long lsn) {
-    EpochChange retirement = membership.retirementOf(origin);
-    return retirement != null && lsn > retirement.cutOff(origin);
+    return lsn > membership.roster().cutOffs().getOrDefault(origin, Long.MAX_VALUE);
   }
 
   // What others say
@@ -311,12 +329,13 @@ final class Epochs {
     if (!acceptsWrites()
         || world.now() < quietUntil
         || (membership.isCoordinating() && world.now() < proposedAt + PATIENCE)
-        || journal.isStoring(change.retired())) {
+        || journal.isStoring(membership.roster().closedBy(change))) {
       return false;
     }
-    if (world.mutation() == Mutation.RETIRE_WITHOUT_MAJORITY && !change.retired().isEmpty()) {
-      EpochChange alone =
-          new EpochChange(set().epoch() + 1, change.admission(), change.retired(), disk.held());
+    if ((world.mutation() == Mutation.RETIRE_WITHOUT_MAJORITY && !change.retired().isEmpty())
+        || (world.mutation() == Mutation.SUSPEND_WITHOUT_MAJORITY
+            && !change.suspended().isEmpty())) {
+      EpochChange alone = Roster.decision(set().epoch() + 1, change, disk.held());
       MembershipMessage.Decided decided = new MembershipMessage.Decided(List.of(alone));
       set().members().stream()
           .filter(member -> !member.equals(disk.id))
@@ -331,6 +350,7 @@ final class Epochs {
 
   /** Signals that the join record and a snapshot have come, and are stored. */
   void joined(JoinRecord record) {
+    disk.isResuming = false;
     live(new LifecycleInput.Joined(record));
   }
 

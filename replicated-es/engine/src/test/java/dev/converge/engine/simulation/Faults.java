@@ -2,6 +2,7 @@ package dev.converge.engine.simulation;
 
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.engine.membership.Change;
 import dev.converge.engine.membership.EpochChange;
 import dev.converge.engine.membership.Membership;
 import java.util.ArrayList;
@@ -34,6 +35,7 @@ final class Faults {
       case RETIRE -> retire(random);
       case FORCE -> force(random);
       case JOIN -> join(random);
+      case SUSPEND -> suspend(random);
     }
   }
 
@@ -139,6 +141,44 @@ final class Faults {
     if (living.size() > 2) {
       Node node = living.get(random.nextInt(living.size()));
       world.operator().wishRetired(List.of(node.disk().id));
+    }
+  }
+
+  /** Suspects one or two members, which may be isolated, down or healthy. */
+  private void suspend(SplittableRandom random) {
+    Node absent = any(random);
+    switch (random.nextInt(3)) {
+      case 0 -> {
+        world.network().partition(1 << absent.index(), false);
+        world.later(random.nextInt(300), () -> world.network().heal());
+      }
+      case 1 -> {
+        absent.crash(random.nextBoolean());
+        world.later(random.nextInt(300), absent::start);
+      }
+      default -> {}
+    }
+    Node second = random.nextInt(3) == 0 ? any(random) : absent;
+    Shell proposer = any(random).shell();
+    if (proposer != null) {
+      proposer.epochs().propose(Change.suspend(List.of(absent.disk().id, second.disk().id)));
+    }
+  }
+
+  /** Kills a sponsor before its join record spreads, and has another member suspend it. */
+  void killSponsor(Node sponsor) {
+    Change change = Change.suspend(List.of(sponsor.disk().id));
+    sponsor.crash(world.random().nextBoolean());
+    world.later(400, sponsor::start);
+    for (int delay = 50; delay < 400; delay += 50) {
+      world.later(
+          delay,
+          () -> {
+            Shell proposer = any(world.random()).shell();
+            if (proposer != null) {
+              proposer.epochs().propose(change);
+            }
+          });
     }
   }
 

@@ -9,9 +9,11 @@ import dev.converge.engine.membership.EpochChange;
 import dev.converge.engine.membership.JoinRecord;
 import dev.converge.engine.membership.MemberFrontiers;
 import dev.converge.engine.membership.ReplicaSet;
+import dev.converge.engine.membership.Roster;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,9 +25,19 @@ final class Frontiers {
   private final @Nullable FinalFrontier careless;
   private final Set<ReplicaId> known = new HashSet<>();
 
+  private final ReplicaId self;
+  private final Mutation mutation;
+  private Roster roster;
+
   Frontiers(ReplicaId self, ReplicaSet first, Mutation mutation) {
+    this.self = self;
+    this.mutation = mutation;
+    this.roster = Roster.of(first);
     this.real = new MemberFrontiers(self, first);
-    this.careless = mutation == Mutation.FINAL_WITHOUT_MAJORITY ? new FinalFrontier() : null;
+    this.careless =
+        mutation == Mutation.FINAL_WITHOUT_MAJORITY || mutation == Mutation.SUSPENDED_FINALIZES
+            ? new FinalFrontier()
+            : null;
     if (careless != null) {
       first.members().forEach(member -> careless.join(member, HybridTimestamp.ZERO));
       known.addAll(first.members());
@@ -62,11 +74,17 @@ final class Frontiers {
   }
 
   void began(ReplicaSet set, EpochChange change) {
-    real.began(set, change);
+    roster = roster.after(change);
+    TreeSet<ReplicaId> closed = new TreeSet<>(roster.cutOffs().keySet());
+    real.began(
+        set,
+        mutation == Mutation.SUSPENDED_NOT_AWAITED
+            ? new EpochChange(change.epoch(), change.admission(), closed, change.base())
+            : change);
     if (careless != null) {
-      for (ReplicaId gone : change.retired()) {
+      for (ReplicaId gone : closed) {
         if (known.contains(gone)) {
-          careless.retire(gone, change.cutOff(gone));
+          careless.retire(gone, roster.cutOffs().get(gone));
         }
       }
     }
@@ -77,7 +95,13 @@ final class Frontiers {
   }
 
   HybridTimestamp finalTime() {
-    return careless != null ? careless.time() : real.finalTime();
+    boolean isCareless =
+        mutation == Mutation.FINAL_WITHOUT_MAJORITY || roster.suspended().contains(self);
+    return careless != null && isCareless ? careless.time() : real.finalTime();
+  }
+
+  VersionVector safe() {
+    return real.safe();
   }
 
   VersionVector stable() {

@@ -33,7 +33,9 @@ final class Gossip {
 
   void start() {
     shell.later(world.random().nextInt(40), this::tellSomebody);
-    shell.later(world.random().nextInt(40), this::promise);
+    if (!disk.isResuming) {
+      shell.later(world.random().nextInt(40), this::promise);
+    }
   }
 
   private void promise() {
@@ -58,7 +60,7 @@ final class Gossip {
 
   private List<ReplicaId> members() {
     List<ReplicaId> members = new ArrayList<>(shell.epochs().set().members());
-    members.remove(disk.id);
+    members.removeIf(member -> member.name().equals(disk.id.name()));
     return members;
   }
 
@@ -183,7 +185,7 @@ final class Gossip {
 
   private void told(ReplicaId from, Message.Tell tell) {
     shell.epochs().told(from, tell);
-    if (shell.isOver() || !members().contains(from)) {
+    if (shell.isOver() || shell.epochs().membership().roster().seatOf(from) == null) {
       return;
     }
     tell.promises()

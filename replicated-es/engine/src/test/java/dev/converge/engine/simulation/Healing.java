@@ -45,7 +45,7 @@ final class Healing {
       if (node.isGone() || !node.isInUse()) {
         continue;
       }
-      if (shell == null || !operator.latestSet().contains(node.disk().id)) {
+      if (shell == null || !operator.roster().isActive(node.disk().id)) {
         return node + " is no member";
       }
       String lack = lacks(shell, all, latest);

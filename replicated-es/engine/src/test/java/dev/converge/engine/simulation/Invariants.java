@@ -9,6 +9,7 @@ import dev.converge.engine.event.ReplicatedEvent;
 import dev.converge.engine.fold.Folded;
 import dev.converge.engine.membership.EpochChange;
 import dev.converge.engine.membership.ReplicaSet;
+import dev.converge.engine.membership.Roster;
 import dev.converge.engine.replica.EntityReplica;
 import dev.converge.engine.support.Note;
 import java.util.ArrayList;
@@ -68,6 +69,9 @@ final class Invariants {
         Shell shell = node.shell();
         if (shell != null) {
           bounds(shell);
+          if (world.settings().suspends()) {
+            cutOffs(shell);
+          }
         }
       }
     }
@@ -199,7 +203,7 @@ final class Invariants {
     }
     for (Node node : world.nodes()) {
       require(
-          !set.contains(node.disk().id)
+          world.operator().roster().seatOf(node.disk().id) == null
               || !node.disk().isMember
               || node.disk().held().covers(stable),
           () -> at + " lets go of " + stable + ", and " + node + " has " + node.disk().held());
@@ -230,6 +234,17 @@ final class Invariants {
     require(
         books.isExcused(row) || new OriginNames(world).contains(row),
         () -> row + " was acknowledged, and no disk has it");
+  }
+
+  /** Checks that no row beyond a cut-off is at an active member, or has counted as safe. */
+  private void cutOffs(Shell shell) {
+    Roster roster = world.operator().roster();
+    require(
+        !roster.isActive(shell.disk().id) || !roster.hasTail(shell.disk().held()),
+        () -> shell + " is active with rows beyond a cut-off");
+    require(
+        !roster.hasTail(shell.epochs().frontiers().safe()),
+        () -> shell + " counts rows beyond a cut-off as safe");
   }
 
   /** Checks that memory is bounded. */

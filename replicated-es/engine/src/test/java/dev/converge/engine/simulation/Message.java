@@ -38,6 +38,9 @@ sealed interface Message {
   /** "Let me in", from a new incarnation. */
   record JoinAsk() implements Message {}
 
+  /** The request of a suspended member's successor, which has no tail in this epoch. */
+  record ResumeAsk(long epoch) implements Message {}
+
   /** All that a member has, with the record that lets the joiner in. */
   record Snapshot(JoinRecord record, List<Row> rows, Membership membership) implements Message {}
 

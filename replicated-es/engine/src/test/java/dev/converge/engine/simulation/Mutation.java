@@ -31,5 +31,19 @@ enum Mutation {
   /** A replica that should take nothing more of a log takes it. */
   FENCE_IGNORED,
   /** Rows held by this node count as final, regardless of other nodes. */
-  FINAL_WITHOUT_MAJORITY
+  FINAL_WITHOUT_MAJORITY,
+  /** A minority suspends the other members. */
+  SUSPEND_WITHOUT_MAJORITY,
+  /** A suspended member leaves the frontiers like a retired one. */
+  SUSPENDED_NOT_AWAITED,
+  /** A suspended member continues to finalize. */
+  SUSPENDED_FINALIZES,
+  /** A suspended member reports its rows when it votes. */
+  SUSPENDED_ADDS_TO_BASE,
+  /** A suspended member returns with its journal, whatever that holds. */
+  RETURN_WITH_TAIL,
+  /** A successor takes its first times from its own clock, not from its join record. */
+  RETURN_BEFORE_RECORD,
+  /** A successor whose join record is cut off gets no other sponsor. */
+  NO_SECOND_SPONSOR
 }

@@ -14,10 +14,10 @@ class MutationTest {
   private record Caught(long seed, String message) {}
 
   /** The first seed in which one of these invariants does not hold; others may fail before. */
-  private static Caught caught(Mutation mutation, int seeds, String... messages) {
+  private static Caught caught(Mutation mutation, long offset, int seeds, String... messages) {
     for (long seed = 1; seed <= seeds; seed++) {
       try {
-        Simulation.run(seed, mutation);
+        Simulation.run(offset + seed, mutation);
       } catch (RuntimeException | AssertionError e) {
         String message = String.valueOf(e.getMessage());
         if (Arrays.stream(messages).anyMatch(message::contains)) {
@@ -29,7 +29,7 @@ class MutationTest {
   }
 
   static long firstCaught(Mutation mutation, int seeds) {
-    return caught(mutation, seeds, "").seed();
+    return caught(mutation, 0, seeds, "").seed();
   }
 
   @ParameterizedTest
@@ -53,13 +53,34 @@ class MutationTest {
           FINAL_WITHOUT_MAJORITY  |  600 | what was final changed; were final
           """)
   void eachFaultOfTheProtocolIsCaught(Mutation mutation, int seeds, String messages) {
-    Caught caught = caught(mutation, seeds, messages.split("; "));
+    Caught caught = caught(mutation, 0, seeds, messages.split("; "));
     System.out.println(
         mutation
             + " is caught by seed "
             + caught.seed()
             + ": "
             + caught.message().lines().findFirst().orElse(""));
+    assertThat(caught.seed()).isBetween(1L, (long) seeds);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          FENCE_IGNORED            | 200 | its log is closed; beyond a cut-off
+          SUSPEND_WITHOUT_MAJORITY | 200 | two sets of replicas; beyond a cut-off
+          SUSPENDED_NOT_AWAITED    | 200 | lets go of
+          SUSPENDED_FINALIZES      | 200 | what was final changed; were final
+          SUSPENDED_ADDS_TO_BASE   | 400 | beyond a cut-off
+          RETURN_WITH_TAIL         | 200 | beyond a cut-off; what was final changed
+          RETURN_BEFORE_RECORD     | 400 | before its join record; were final
+          NO_SECOND_SPONSOR        | 600 | not well again
+          NO_CARRY_OVER            | 200 | was acknowledged, and no disk has it
+          """)
+  void eachRuleOfSuspensionIsNeeded(Mutation mutation, int seeds, String messages) {
+    Caught caught = caught(mutation, Settings.SUSPENDING, seeds, messages.split("; "));
+    System.out.println(mutation + " is caught by seed " + caught.seed() + " with suspensions");
     assertThat(caught.seed()).isBetween(1L, (long) seeds);
   }
 }

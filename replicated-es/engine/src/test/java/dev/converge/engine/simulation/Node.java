@@ -2,6 +2,7 @@ package dev.converge.engine.simulation;
 
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.engine.membership.EpochChange;
+import dev.converge.engine.membership.Membership;
 import dev.converge.engine.membership.ReplicaSet;
 import java.util.ArrayList;
 import java.util.List;
@@ -131,6 +132,26 @@ final class Node {
     }
     world.books().cameBack(old, disk.id);
     world.trace().add(world.now(), "comes back", index, after, attic.size());
+    start();
+  }
+
+  /** Continues a suspended member as its next incarnation, with the rows of {@code source}. */
+  void resume(Disk source) {
+    crash(false);
+    Membership membership = Membership.of(disk.membership);
+    Disk next = new Disk(nextIncarnation(), first, true);
+    source.arrivals().forEach(next::store);
+    next.isResuming = true;
+    next.membership = membership.resumingAs(next.id, next.held()).durable();
+    if (world.mutation() != Mutation.NO_CARRY_OVER) {
+      next.attic.addAll(disk.attic);
+      disk.log(disk.id).stream()
+          .filter(row -> row.event() != null && !membership.mayStore(row.origin(), row.lsn()))
+          .forEach(next.attic::add);
+    }
+    world.books().cameBack(disk.id, next.id);
+    world.trace().add(world.now(), "resumes", index, next.attic.size());
+    setDisk(next);
     start();
   }
 

@@ -6,6 +6,7 @@ import dev.converge.engine.membership.Change;
 import dev.converge.engine.membership.EpochChange;
 import dev.converge.engine.membership.Membership;
 import dev.converge.engine.membership.ReplicaSet;
+import dev.converge.engine.membership.Roster;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -22,6 +23,7 @@ final class Operator {
   private final World world;
   private final List<Wish> wishes = new ArrayList<>();
   private ReplicaSet latest;
+  private Roster roster;
   private boolean forcing;
   private long forcedEpoch;
 
@@ -32,7 +34,12 @@ final class Operator {
 
   void start() {
     latest = world.nodes().get(0).disk().membership.first();
+    roster = Roster.of(latest);
     world.later(20, this::again);
+  }
+
+  Roster roster() {
+    return roster;
   }
 
   /** Returns the set of the latest epoch that anybody knows. */
@@ -45,7 +52,7 @@ final class Operator {
     Set<ReplicaId> dead = new TreeSet<>();
     for (ReplicaId member : latest.members()) {
       Node node = world.nodeOf(member);
-      if (node.isGone() || !node.disk().id.equals(member)) {
+      if (node.isGone() || !(node.disk().id.equals(member) || node.disk().isResuming)) {
         dead.add(member);
       }
     }
@@ -158,7 +165,9 @@ final class Operator {
 
   private void liftFences() {
     for (Node node : living()) {
-      if (!node.disk().membership.fenced().isEmpty() || node.disk().membership.vote() != null) {
+      if ((!node.disk().membership.fenced().isEmpty() || node.disk().membership.vote() != null)
+          && roster.isActive(node.disk().id)
+          && !node.disk().isResuming) {
         propose(node, Change.nothing());
         return;
       }
@@ -199,6 +208,10 @@ final class Operator {
   void began(ReplicaSet set, EpochChange change) {
     Set<ReplicaId> dead = dead();
     latest = set;
+    roster = roster.after(change);
+    if (roster.suspended().stream().anyMatch(member -> Roster.suspends(change, member))) {
+      world.count(Coverage.SUSPENSIONS);
+    }
     world.count(Coverage.EPOCHS);
     if (change.admission() != null && !change.retired().isEmpty()) {
       world.count(Coverage.REPLACEMENTS);

@@ -16,12 +16,20 @@ final class Schedule {
   private final SplittableRandom random;
   private final List<Action> actions = new ArrayList<>();
 
-  private Schedule(SplittableRandom random) {
+  private final int duration;
+
+  private Schedule(SplittableRandom random, int duration) {
+    this.duration = duration;
     this.random = random;
   }
 
+  /** Returns a longer fault phase with suspensions, so that members return several times. */
+  static int duration(Settings settings) {
+    return settings.suspends() ? 3 * TURBULENT : TURBULENT;
+  }
+
   static List<Action> of(long seed, Settings settings) {
-    Schedule schedule = new Schedule(new SplittableRandom(seed ^ 0x5C4ED01EL));
+    Schedule schedule = new Schedule(new SplittableRandom(seed ^ 0x5C4ED01EL), duration(settings));
     schedule.fill(settings);
     Collections.sort(schedule.actions);
     return schedule.actions;
@@ -35,7 +43,11 @@ final class Schedule {
     some(Action.Kind.CUT_LINK, random.nextInt(3));
     some(Action.Kind.CLOCK_JUMP, random.nextInt(3));
     some(Action.Kind.JOIN, settings.machines() - settings.replicas());
-    if (random.nextInt(3) > 0) {
+    if (settings.suspends()) {
+      some(Action.Kind.SUSPEND, 2 + random.nextInt(10));
+      some(Action.Kind.COMMAND, random.nextInt(30));
+      some(Action.Kind.CRASH, random.nextInt(8));
+    } else if (random.nextInt(3) > 0) {
       some(Action.Kind.LOSE_DISK, random.nextInt(2));
       some(Action.Kind.DESTROY, random.nextInt(5) / 4);
       some(Action.Kind.RETIRE, random.nextInt(3));
@@ -45,7 +57,7 @@ final class Schedule {
 
   private void some(Action.Kind kind, int times) {
     for (int i = 0; i < times; i++) {
-      actions.add(new Action(random.nextInt(TURBULENT), kind, random.nextLong()));
+      actions.add(new Action(random.nextInt(duration), kind, random.nextLong()));
     }
   }
 }

@@ -17,6 +17,7 @@ import java.util.SplittableRandom;
  * @param aheadCapacity how many rows of a node may wait for the rows before them
  * @param batchSize rows in a batch
  * @param neverConnected whether the first and the third machine cannot reach each other
+ * @param suspends whether members are suspended, instead of retired and replaced
  */
 record Settings(
     int replicas,
@@ -26,7 +27,11 @@ record Settings(
     int aheadCapacity,
     int batchSize,
     boolean neverConnected,
-    Model<List<String>> model) {
+    Model<List<String>> model,
+    boolean suspends) {
+  /** The seeds from here on are those of worlds with suspensions. */
+  static final long SUSPENDING = 1_000_000_000;
+
   static final SyncLimits<Note> ACCEPTED = SyncLimits.events(50);
 
   static Settings of(long seed) {
@@ -34,12 +39,13 @@ record Settings(
     int replicas = 3 + Math.max(0, random.nextInt(7) - 2);
     return new Settings(
         replicas,
-        replicas + random.nextInt(3),
+        seed < SUSPENDING ? replicas + random.nextInt(3) : replicas,
         1 + random.nextInt(2),
         random.nextInt(6),
         random.nextInt(12),
         2 + random.nextInt(8),
-        random.nextInt(4) == 0,
-        Models.append(Models.capricious(random.nextBoolean(), random.nextBoolean())));
+        random.nextInt(4) == 0 && seed < SUSPENDING,
+        Models.append(Models.capricious(random.nextBoolean(), random.nextBoolean())),
+        seed >= SUSPENDING);
   }
 }

@@ -24,6 +24,7 @@ final class Shell {
   private final Epochs epochs;
   private final Joining joining;
   private final CarryBack carryBack;
+  private final Resuming resuming;
   private HybridLogicalClock clock = HybridLogicalClock.START;
   private boolean ended;
 
@@ -38,6 +39,7 @@ final class Shell {
     this.epochs = new Epochs(this, world, node, disk, journal);
     this.joining = new Joining(this, world, node, disk, epochs);
     this.carryBack = new CarryBack(this, world, disk);
+    this.resuming = new Resuming(this, world);
   }
 
   /** Reads the journal and begins. */
@@ -48,6 +50,9 @@ final class Shell {
     joining.start();
     if (disk.isMember) {
       gossip.start();
+      resuming.start();
+    }
+    if (disk.isMember && !disk.isResuming) {
       carryBack.start();
     }
   }
@@ -165,6 +170,8 @@ final class Shell {
       joining.tooLate();
     } else if (!disk.isMember) {
       return;
+    } else if (message instanceof Message.ResumeAsk ask) {
+      resuming.asked(from, ask.epoch());
     } else if (message instanceof Message.About about) {
       epochs.came(from, about.message());
     } else {

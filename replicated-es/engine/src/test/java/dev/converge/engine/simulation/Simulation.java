@@ -51,11 +51,11 @@ final class Simulation {
     for (Action action : actions) {
       world.at(action.time(), () -> faults.carryOut(action));
     }
-    world.at(Schedule.TURBULENT, faults::calm);
+    world.at(Schedule.duration(world.settings()), faults::calm);
     Healing healing = new Healing(world);
-    long look = Schedule.TURBULENT + LOOK;
+    long look = Schedule.duration(world.settings()) + LOOK;
     String lacks = "calm";
-    while (lacks != null && world.nextTime() < Schedule.TURBULENT + PATIENCE) {
+    while (lacks != null && world.nextTime() < Schedule.duration(world.settings()) + PATIENCE) {
       if (world.nextTime() >= look) {
         lacks = healing.lacks();
         look = world.nextTime() + LOOK;

@@ -29,6 +29,9 @@ class SimulationTest {
     Runs runs = new Runs(Mutation.NONE, leftOut());
     long start = System.nanoTime();
     runs.run(first, last);
+    if (only == null) {
+      runs.run(Settings.SUSPENDING + 1, Settings.SUSPENDING + last / 3);
+    }
     System.out.printf("%s; %.1f s%n", runs, (System.nanoTime() - start) / 1e9);
     if (last - first >= ENOUGH) {
       assertThat(runs.missing()).as("what never happened").isEmpty();

@@ -122,7 +122,10 @@ final class World {
               count(Coverage.MESSAGES_LOST);
               return;
             }
-            if (to != null && !to.equals(there.disk().id)) {
+            if (to != null
+                && !to.equals(there.disk().id)
+                && !(there.disk().isResuming
+                    && to.equals(shell.epochs().membership().roster().seatOf(there.disk().id)))) {
               count(Coverage.FOR_ANOTHER_INCARNATION);
               shell.receiveForAnother(sender, message);
               return;

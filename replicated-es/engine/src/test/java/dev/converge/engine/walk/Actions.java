@@ -113,7 +113,7 @@ final class Actions {
     }
     to.append(origin, entry);
     to.stored();
-    if (join != null && !join.joiner().equals(to.id)) {
+    if (join != null && (to.isResuming() || !join.joiner().equals(to.id))) {
       to.call(new Frontiers.Joined(join));
     }
     to.call(new Frontiers.Received(origin, to.log(origin).size()));
@@ -121,7 +121,7 @@ final class Actions {
 
   void deliver(Node to, Flight flight) {
     Flight.Body body = flight.body();
-    if (!flight.receiver().equals(to.id) || to.isJoining()) {
+    if (!to.isAddressedAs(flight.receiver()) || to.isJoining()) {
       return;
     }
     if (body instanceof Flight.Push push) {
@@ -134,7 +134,7 @@ final class Actions {
     } else if (body instanceof Flight.Tell tell) {
       told(to, flight.sender(), tell);
     } else if (body instanceof Flight.About about
-        && (to.life.isActive() || isTakenWhileUnsure(about.message()))) {
+        && (to.life.isActive() || to.isResuming() || isTakenWhileUnsure(about.message()))) {
       about(to, flight.sender(), about.message());
     }
   }

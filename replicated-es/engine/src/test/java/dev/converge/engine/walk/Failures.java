@@ -48,6 +48,24 @@ final class Failures {
     node.carry = fault == Fault.NO_CARRY_OVER ? List.of() : carry;
   }
 
+  /** Continues a suspended member as its next incarnation, with the journal of {@code source}. */
+  void resume(Node node, Node source) {
+    Membership former = node.membership;
+    node.comesBackAfter = former.roster().cutOffs().get(node.id);
+    comeBack(node);
+    node.copyFrom(source);
+    node.membership =
+        fault == Fault.VOTES_FORGOTTEN
+            ? Membership.joining(node.id, former, node.held())
+            : former.resumingAs(node.id, node.held());
+    node.restart();
+  }
+
+  void resumed(Node node, JoinRecord record) {
+    actions.live(node, new LifecycleInput.Joined(record));
+    node.promise = record.start();
+  }
+
   void lostDisk(Node node) {
     ReplicaId same = node.id;
     if (fault == Fault.DOT_REUSED) {

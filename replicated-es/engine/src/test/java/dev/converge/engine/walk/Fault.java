@@ -25,5 +25,9 @@ enum Fault {
   /** An event is applied whether its causes are there or not. */
   NO_CAUSAL_CHECK,
   /** Messages sent before the handshake are accepted after it. */
-  OLD_SESSION_GOES_ON
+  OLD_SESSION_GOES_ON,
+  /** A suspended member returns with its journal, whatever that holds. */
+  RETURN_WITH_TAIL,
+  /** The successor of a suspended member votes like an empty disk, without the earlier votes. */
+  VOTES_FORGOTTEN
 }

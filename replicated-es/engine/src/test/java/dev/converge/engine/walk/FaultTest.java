@@ -96,4 +96,15 @@ class FaultTest {
     assertThat(caught(Fault.NO_CARRY_OVER, Scopes.COME_BACK, A))
         .contains("was acknowledged and is lost");
   }
+
+  @Test
+  void aReturnWithATailIsCaught() {
+    assertThat(caught(Fault.RETURN_WITH_TAIL, Scopes.RESUMPTION, A)).contains("past its cut-off");
+  }
+
+  @Test
+  void aSuccessorThatForgetsItsVotesIsCaught() {
+    assertThat(caught(Fault.VOTES_FORGOTTEN, Scopes.RESUMPTION_OR_RETIREMENT, A))
+        .contains("two sets of replicas");
+  }
 }

@@ -81,7 +81,7 @@ final class Flight {
 
   /** Returns whether its delivery changes nothing, now and ever after. */
   boolean isDead(Node there) {
-    if (!there.id.equals(receiver)) {
+    if (!there.isAddressedAs(receiver)) {
       return true;
     }
     if (!(body instanceof About about) || there.isJoining()) {

@@ -81,20 +81,25 @@ final class Invariants {
    * cut-off.
    */
   private static void cutOffs(Node node) {
-    for (EpochChange change : node.membership.durable().changes()) {
-      for (ReplicaId gone : change.retired()) {
-        boolean stays = node.membership.set().contains(node.id);
-        long has = Math.max(stays ? node.log(gone).size() : 0, node.frontiers.safe.get(gone));
-        require(
-            has <= change.cutOff(gone),
-            () -> node.id + " has " + gone + " up to " + has + ", past its cut-off in " + change);
-      }
-    }
+    node.membership
+        .roster()
+        .cutOffs()
+        .forEach(
+            (gone, cutOff) -> {
+              long has =
+                  Math.max(
+                      node.membership.isActive() ? node.log(gone).size() : 0,
+                      node.frontiers.safe.get(gone));
+              require(
+                  has <= cutOff,
+                  () ->
+                      node.id + " has " + gone + " up to " + has + ", past its cut-off " + cutOff);
+            });
   }
 
   /** Checks that the remaining members have everything that was final before a retirement. */
   private static void isKept(World world, Dot dot) {
-    boolean there = world.latest().membership.retirementOf(dot.replica()) == null;
+    boolean there = !world.latest().membership.roster().cutOffs().containsKey(dot.replica());
     for (Node node : world.nodes) {
       there |= !node.id.equals(dot.replica()) && node.dots().contains(dot);
     }
@@ -153,7 +158,7 @@ final class Invariants {
       require(
           !set.contains(node.id)
               || !set.contains(member.id)
-              || !member.life.isActive()
+              || !(member.life.isActive() || member.isResuming())
               || member.held().covers(stable),
           () -> node.id + " lets go of " + stable + ", and " + member.id + " lacks some of it");
     }
@@ -181,7 +186,7 @@ final class Invariants {
         require(
             entry.time().compareTo(watcher.frontiers.finalTime) > 0
                 || watcher.dots().contains(dot)
-                || latest.membership.retirementOf(dot.replica()) != null,
+                || latest.membership.roster().cutOffs().containsKey(dot.replica()),
             () ->
                 node.id
                     + " has "
@@ -208,13 +213,11 @@ final class Invariants {
     for (Node node : world.nodes) {
       there |= node.carry.stream().anyMatch(entry -> entry.write() == write);
       for (Map.Entry<ReplicaId, List<Entry>> log : node.journal().entrySet()) {
-        EpochChange retirement = latest.membership.retirementOf(log.getKey());
+        Long cutOff = latest.membership.roster().cutOffs().get(log.getKey());
         for (int i = 0; i < log.getValue().size(); i++) {
           there |=
               log.getValue().get(i).write() == write
-                  && (log.getKey().equals(node.id)
-                      || retirement == null
-                      || i < retirement.cutOff(log.getKey()));
+                  && (log.getKey().equals(node.id) || cutOff == null || i < cutOff);
         }
       }
     }

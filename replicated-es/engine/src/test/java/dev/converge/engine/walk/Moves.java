@@ -45,6 +45,7 @@ final class Moves {
         moves.add(name, null, node.slot, (actions, copy) -> actions.failures().comeBack(copy));
       }
       moves.succession(node);
+      moves.resumption(node);
       moves.failures(node);
       for (Node other : world.nodes) {
         if (other != node) {
@@ -106,9 +107,17 @@ final class Moves {
       for (ReplicaId member : node.membership.set().members()) {
         if (!member.equals(node.id) && scope.mayFail(World.slotOf(member))) {
           propose(node, Scope.Event.RETIRE, retirement(node, member));
+          if (node.membership.roster().isActive(member)) {
+            propose(node, Scope.Event.SUSPEND, Change.suspend(List.of(member)));
+          }
         }
       }
       for (Node joiner : world.nodes) {
+        if (joiner.isResuming()
+            && !joiner.membership.isActive()
+            && joiner.membership.set().equals(node.membership.set())) {
+          propose(node, Scope.Event.RESUME, admission(node, joiner.id));
+        }
         if (joiner.isJoining()
             && !node.membership.set().contains(joiner.id)
             && node.membership.retirementOf(joiner.id) == null) {
@@ -125,6 +134,31 @@ final class Moves {
         ReplicaId joiner = admission.joiner();
         Supplier<String> name = () -> node.id + " writes the record that lets " + joiner + " join";
         add(name, null, node.slot, (actions, copy) -> actions.sponsor(copy, change));
+      }
+    }
+  }
+
+  private void resumption(Node node) {
+    if (node.isSuspended() && world.has(Scope.Event.RESUME)) {
+      boolean copies =
+          node.membership.roster().hasTail(node.held()) && fault != Fault.RETURN_WITH_TAIL;
+      for (Node source : world.nodes) {
+        boolean isComplete =
+            source.membership.isActive()
+                && source.held().covers(node.membership.reachable(node.held()));
+        if (copies ? isComplete : source == node) {
+          Supplier<String> name = () -> node.id + " returns with the journal of " + source.id;
+          add(name, null, node.slot, (actions, copy) -> actions.failures().resume(copy, source));
+        }
+      }
+    } else if (node.isResuming()) {
+      JoinRecord record = record(node, node.id);
+      if (record != null && node.membership.isActive() && node.held().covers(record.holds())) {
+        add(
+            () -> node.id + " begins",
+            null,
+            node.slot,
+            (actions, copy) -> actions.failures().resumed(copy, record));
       }
     }
   }

@@ -150,7 +150,21 @@ final class Node {
   }
 
   boolean isJoining() {
-    return life.phase() == ReplicaLifecycle.Phase.JOINING;
+    return life.phase() == ReplicaLifecycle.Phase.JOINING && !isResuming();
+  }
+
+  /** Returns whether it succeeds a suspended member, and lacks its join record. */
+  boolean isResuming() {
+    return life.phase() == ReplicaLifecycle.Phase.JOINING && membership.set().epoch() > 0;
+  }
+
+  boolean isSuspended() {
+    return membership.roster().suspended().contains(id);
+  }
+
+  /** Returns whether it takes the messages for a replica. */
+  boolean isAddressedAs(ReplicaId replica) {
+    return id.equals(replica) || replica.equals(membership.roster().seatOf(id));
   }
 
   /** Returns whether the record that lets a replica join has come. */
@@ -172,6 +186,7 @@ final class Node {
   boolean takes(ReplicaId origin, Entry entry) {
     ReplicatedEvent<Note> event = entry.event();
     return !isJoining()
+        && !isSuspended()
         && life.phase() != ReplicaLifecycle.Phase.OVER
         && (!origin.equals(id) || life.phase() == ReplicaLifecycle.Phase.FETCHING)
         && isKnown(origin)

@@ -24,7 +24,10 @@ final class Scope {
     /** A replica that is checking its disk proposes its successor. */
     SUCCEED,
     /** A successor proposes to retire its predecessor. */
-    CLOSE_LOG
+    CLOSE_LOG,
+    SUSPEND,
+    /** A member proposes to admit the successor of a suspended one. */
+    RESUME
   }
 
   /** A budget of as many times as makes a difference. */

@@ -97,5 +97,31 @@ final class Scopes {
           .with(Event.CLOSE_LOG, 1)
           .whereOneFails();
 
+  static final Scope SUSPENSION =
+      Scope.of("a suspension while a write becomes final")
+          .with(Event.WRITE, 1)
+          .with(Event.PROMISE, 3)
+          .with(Event.TELL, Scope.ANY)
+          .with(Event.SUSPEND, 1)
+          .whereOneFails()
+          .whereOneProposes()
+          .whereEachPromisesOnce();
+
+  static final Scope RESUMPTION =
+      Scope.of("suspended and back")
+          .with(Event.WRITE, 1)
+          .with(Event.TELL, 2)
+          .with(Event.SUSPEND, 1)
+          .with(Event.RESUME, 1)
+          .whereOneFails()
+          .whereOneProposes();
+
+  static final Scope RESUMPTION_OR_RETIREMENT =
+      Scope.of("a suspended member is retired and admitted at once")
+          .with(Event.SUSPEND, 1)
+          .with(Event.RETIRE, 1)
+          .with(Event.RESUME, 1)
+          .whereOneFails();
+
   private Scopes() {}
 }

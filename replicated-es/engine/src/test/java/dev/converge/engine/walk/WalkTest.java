@@ -128,6 +128,19 @@ class WalkTest {
     walk(of(A), FULL ? Scopes.SUCCESSION : Scopes.SUCCESSION.with(Event.WRITE, 1));
   }
 
+  @Test
+  @Tag("integration")
+  void whatIsFinalSurvivesTheSuspensionOfItsAuthor() {
+    assertSomethingIsFinal(walk(FULL ? of(A, C) : of(C), Scopes.SUSPENSION));
+  }
+
+  @Test
+  @Tag("integration")
+  void aSuspendedMemberReturnsWithItsWritesAndVotesOnce() {
+    walk(of(A, C), Scopes.RESUMPTION);
+    walk(of(A), Scopes.RESUMPTION_OR_RETIREMENT);
+  }
+
   private static void assertSomethingIsFinal(long states) {
     assertThat(states).as("states in which something is final").isPositive();
   }

@@ -1,0 +1,132 @@
+package dev.converge.engine.membership;
+
+import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.crdt.clock.VersionVector;
+import java.util.Collections;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A replica set with its suspended members, and the ends of all closed logs. A suspended member
+ * keeps its vote and counts in the size of a majority, but its log is closed like that of a retired
+ * replica. Immutable and thread-safe.
+ */
+public final class Roster {
+  /**
+   * {@link EpochChange} is public API and a stored format, so it cannot get another component. It
+   * lists a suspended member among the retired ones with this bit in its incarnation, which no
+   * member has.
+   */
+  private static final long SUSPENDED = 1L << 62;
+
+  private final ReplicaSet set;
+  private final NavigableSet<ReplicaId> suspended;
+  private final Map<ReplicaId, Long> cutOffs;
+
+  private Roster(ReplicaSet set, NavigableSet<ReplicaId> suspended, Map<ReplicaId, Long> cutOffs) {
+    this.set = set;
+    this.suspended = suspended;
+    this.cutOffs = cutOffs;
+  }
+
+  /** Returns the roster of the configured set. */
+  public static Roster of(ReplicaSet first) {
+    return new Roster(first, Sets.NONE, Map.of());
+  }
+
+  /** Returns the decision that carries out a requested change. */
+  public static EpochChange decision(long epoch, Change change, VersionVector base) {
+    TreeSet<ReplicaId> listed = new TreeSet<>(change.retired());
+    change.suspended().forEach(member -> listed.add(toggled(member)));
+    return new EpochChange(epoch, change.admission(), listed, base);
+  }
+
+  private static ReplicaId toggled(ReplicaId replica) {
+    return new ReplicaId(replica.name(), replica.incarnation() ^ SUSPENDED);
+  }
+
+  /** Returns the roster of the next epoch. O(closed logs). */
+  public Roster after(EpochChange change) {
+    ReplicaSet next = set.after(change);
+    TreeSet<ReplicaId> absent = new TreeSet<>(suspended);
+    Map<ReplicaId, Long> ends = new TreeMap<>(cutOffs);
+    for (ReplicaId listed : change.retired()) {
+      ReplicaId closed =
+          set.contains(listed) || !set.contains(toggled(listed)) ? listed : toggled(listed);
+      ends.putIfAbsent(closed, change.base().get(closed));
+      absent.add(closed);
+    }
+    absent.retainAll(next.members());
+    return new Roster(next, Sets.of(absent), Collections.unmodifiableMap(ends));
+  }
+
+  /** Returns whether a change has suspended this replica. */
+  public static boolean suspends(EpochChange change, ReplicaId replica) {
+    return change.retired().contains(toggled(replica));
+  }
+
+  /** Returns all members, including the suspended ones. */
+  public ReplicaSet set() {
+    return set;
+  }
+
+  /** Returns the members whose logs are closed. */
+  public NavigableSet<ReplicaId> suspended() {
+    return suspended;
+  }
+
+  /** Returns the members whose logs are open. Do not take the size of a majority from this set. */
+  public ReplicaSet active() {
+    return suspended.isEmpty()
+        ? set
+        : new ReplicaSet(set.epoch(), Sets.without(set.members(), suspended));
+  }
+
+  /** Returns whether a replica is a member that is not suspended. */
+  public boolean isActive(ReplicaId replica) {
+    return set.contains(replica) && !suspended.contains(replica);
+  }
+
+  /** Returns the last LSN of each retired or suspended replica. */
+  public Map<ReplicaId, Long> cutOffs() {
+    return cutOffs;
+  }
+
+  /**
+   * Returns the member as which a replica votes: itself, or the suspended member whose database it
+   * has {@linkplain Membership#resumingAs taken over}. Null if it has no vote.
+   */
+  public @Nullable ReplicaId seatOf(ReplicaId replica) {
+    if (set.contains(replica)) {
+      return replica;
+    }
+    ReplicaId former = suspended.lower(replica);
+    return former != null && former.name().equals(replica.name()) && !cutOffs.containsKey(replica)
+        ? former
+        : null;
+  }
+
+  /** Returns whether some of these rows, {origin → LSN}, lie beyond a cut-off. */
+  public boolean hasTail(VersionVector rows) {
+    return rows.entries().entrySet().stream()
+        .anyMatch(end -> end.getValue() > cutOffs.getOrDefault(end.getKey(), Long.MAX_VALUE));
+  }
+
+  /** Returns the open logs that a change would close. */
+  public NavigableSet<ReplicaId> closedBy(Change change) {
+    return Sets.without(Sets.with(change.retired(), change.suspended()), suspended);
+  }
+
+  /** Returns the members whose logs would stay open, all of which must agree to close another. */
+  NavigableSet<ReplicaId> remaining(Change change) {
+    return Sets.without(active().members(), closedBy(change));
+  }
+
+  @Override
+  public String toString() {
+    return set + (suspended.isEmpty() ? "" : ", suspended " + suspended);
+  }
+}
