@@ -204,6 +204,13 @@ groups:
         annotations:
           summary: "A change of the replica set is stalled because too few nodes respond"
           runbook: docs/operations.md#retire-a-node
+      - alert: ConvergeReplicaSuspended
+        expr: converge_replica_suspended > 0
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.replica }} is suspended; compaction waits until it returns or is retired"
+          runbook: docs/node-down.md#if-the-node-does-not-return
       - alert: ConvergeWritesRefused
         expr: converge_replica_accepts_writes == 0
         for: 5m

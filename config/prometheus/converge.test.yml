@@ -198,6 +198,14 @@ tests:
         exp_samples: [ { labels: '{instance="bad"}', value: 1 } ]
   - interval: 1m
     input_series:
+      - { series: 'converge_replica_suspended{instance="bad"}', values: '1x30' }
+      - { series: 'converge_replica_suspended{instance="good"}', values: '0x30' }
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="ConvergeReplicaSuspended",alertstate="firing"})
+        eval_time: 28m
+        exp_samples: [ { labels: '{instance="bad"}', value: 1 } ]
+  - interval: 1m
+    input_series:
       - { series: 'converge_replica_accepts_writes{instance="bad"}', values: '0x30' }
       - { series: 'converge_replica_accepts_writes{instance="good"}', values: '1x30' }
     promql_expr_test:

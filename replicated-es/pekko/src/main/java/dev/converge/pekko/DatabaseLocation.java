@@ -9,6 +9,8 @@ import dev.converge.pekko.journal.FormerSchemas;
 import dev.converge.pekko.journal.JournalException;
 import dev.converge.pekko.journal.JournalGroup;
 import java.io.IOException;
+import java.nio.file.DirectoryNotEmptyException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -35,17 +37,34 @@ interface DatabaseLocation {
   void moveUp(ReplicaId former);
 
   /**
-   * Removes a closed former database from the list, without deleting its data.
+   * Removes a closed former database from the list, without deleting its data. Deletes those that
+   * were removed before.
    *
    * @return what an operator may delete
    */
   String done(ReplicaId former);
+
+  /** Returns the database of the next incarnation, which opening creates. */
+  DatabaseAddress next();
+
+  /** Deletes the next database, which must be closed, if it exists. */
+  void dropNext();
+
+  /** Works like {@link #moveUp}, and makes the closed next database the current one. */
+  void promoteNext(ReplicaId former);
+
+  /** Completes a {@link #promoteNext} that a crash has interrupted. */
+  default void finishPromotion() {}
 
   /**
    * A database file in a directory. Each former incarnation has a subdirectory of {@code attic}.
    */
   record Folder(Path folder, Dialect dialect, boolean flushed) implements DatabaseLocation {
     private static final String NAME = "journal";
+    private static final String DONE = "done-" + NAME;
+
+    /** The name of a next database that is complete. */
+    private static final String READY = "ready-" + NAME;
 
     @Override
     public DatabaseAddress present() {
@@ -126,10 +145,70 @@ interface DatabaseLocation {
     public String done(ReplicaId former) {
       Path directory = place(former);
       try {
-        file(directory, NAME).moveTo(file(directory, "done-" + NAME));
+        file(directory, NAME).moveTo(file(directory, DONE));
+        for (Path other : folders()) {
+          if (!other.equals(directory) && !file(other, NAME).exists()) {
+            deleteFiles(other, DONE);
+          }
+        }
         return directory.toString();
       } catch (IOException e) {
         throw new JournalException("cannot rename the database in " + directory + ": " + e, e);
+      }
+    }
+
+    private Path nextFolder() {
+      return folder.resolve("next-journal");
+    }
+
+    @Override
+    public DatabaseAddress next() {
+      return in(nextFolder());
+    }
+
+    @Override
+    public void dropNext() {
+      if (Files.isDirectory(nextFolder())) {
+        deleteFiles(nextFolder(), "");
+      }
+    }
+
+    /** Deletes the files with a prefix, and the directory unless it has others. */
+    private static void deleteFiles(Path directory, String prefix) {
+      try {
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, prefix + "*")) {
+          for (Path file : files) {
+            Files.delete(file);
+          }
+        }
+        Files.delete(directory);
+      } catch (DirectoryNotEmptyException e) {
+        // An operator has put something there.
+      } catch (IOException e) {
+        throw new JournalException(
+            "cannot delete the unused database in " + directory + "; delete it manually: " + e, e);
+      }
+    }
+
+    @Override
+    public void promoteNext(ReplicaId former) {
+      moveNext(NAME, file(nextFolder(), READY));
+      moveUp(former);
+      finishPromotion();
+    }
+
+    @Override
+    public void finishPromotion() {
+      if (file(nextFolder(), READY).exists() && !file(folder, NAME).exists()) {
+        moveNext(READY, file(folder, NAME));
+      }
+    }
+
+    private void moveNext(String name, DatabaseFile target) {
+      try {
+        file(nextFolder(), name).moveTo(target);
+      } catch (IOException e) {
+        throw new JournalException("cannot move the database in " + nextFolder() + ": " + e, e);
       }
     }
   }
@@ -168,6 +247,30 @@ interface DatabaseLocation {
     @Override
     public String done(ReplicaId former) {
       return "schema " + attic.done(former);
+    }
+
+    @Override
+    public DatabaseAddress next() {
+      if (present.dialect().isFile()) {
+        throw new JournalException(
+            "cannot create a database beside "
+                + present
+                + "; open it by its directory instead of an address",
+            null);
+      }
+      return attic.next();
+    }
+
+    @Override
+    public void dropNext() {
+      if (!present.dialect().isFile()) {
+        attic.dropNext();
+      }
+    }
+
+    @Override
+    public void promoteNext(ReplicaId former) {
+      attic.promoteNext(former);
     }
   }
 }

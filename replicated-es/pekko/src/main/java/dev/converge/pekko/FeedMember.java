@@ -93,7 +93,7 @@ final class FeedMember implements FeedPartition {
         .thenApply(
             status ->
                 status.members().stream()
-                    .filter(member -> !member.reachable())
+                    .filter(member -> !member.reachable() && !member.suspended())
                     .map(ReplicasStatus.Member::replica)
                     .map(this::nodeOf)
                     .toList());

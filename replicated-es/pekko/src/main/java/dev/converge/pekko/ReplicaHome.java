@@ -8,11 +8,15 @@ import dev.converge.pekko.journal.JournalDatabase;
 import dev.converge.pekko.journal.JournalException;
 import dev.converge.pekko.journal.JournalGroup;
 import dev.converge.pekko.journal.ReplicaLog;
+import dev.converge.pekko.membership.Handover;
 import dev.converge.pekko.membership.Replicas;
 import dev.converge.pekko.partition.PartitionLayout;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -26,8 +30,9 @@ import org.slf4j.LoggerFactory;
  * which is a directory next to the database file, or additional schemas in PostgreSQL.
  *
  * <p>If the database's incarnation has ended, opening moves it to the attic and creates an empty
- * one. A database with a successor incarnation stays in place under the new id. After a crash at
- * any point, the next open resumes the operation. Not thread-safe.
+ * one. A database with a successor incarnation stays in place under the new id. A suspended member
+ * may prepare the <em>next</em> database beside its own, which then takes the place of the empty
+ * one. After a crash at any point, the next open resumes the operation. Not thread-safe.
  */
 public final class ReplicaHome implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaHome.class);
@@ -37,6 +42,11 @@ public final class ReplicaHome implements AutoCloseable {
   private final List<JournalDatabase> attics;
   private final LongSupplier newIncarnation;
   private final @Nullable JournalGroup ownGroup;
+
+  /** The journal of a suspended member's successor; guarded by this, like {@link #isClosed}. */
+  private @Nullable JournalDatabase next;
+
+  private boolean isClosed;
 
   private ReplicaHome(
       DatabaseLocation place,
@@ -124,6 +134,7 @@ public final class ReplicaHome implements AutoCloseable {
       boolean ownsGroup) {
     Supplier<JournalDatabase> present =
         () -> JournalDatabase.open(place.present(), place.shown(), name, newIncarnation, group);
+    place.finishPromotion();
     JournalDatabase database = present.get();
     List<JournalDatabase> attics = new ArrayList<>();
     try {
@@ -145,6 +156,12 @@ public final class ReplicaHome implements AutoCloseable {
         database = present.get();
         LOG.info("{} continues as {}, with the same data", former, successor);
       }
+      Handover handover = Handover.dueIn(database).orElse(null);
+      if (handover != null) {
+        handOver(handover, database, place);
+        database = present.get();
+      }
+      place.dropNext();
       for (DatabaseAddress former : place.attics()) {
         attics.add(
             JournalDatabase.open(former, "the database at " + former, name, newIncarnation, group));
@@ -154,6 +171,71 @@ public final class ReplicaHome implements AutoCloseable {
       attics.forEach(JournalDatabase::close);
       database.close();
       throw e;
+    }
+  }
+
+  /**
+   * Gives a suspended member's place to its successor, unless the copy is gone. Closes {@code old}.
+   */
+  private static void handOver(Handover handover, JournalDatabase old, DatabaseLocation place) {
+    ReplicaId successor = handover.successor();
+    Map<String, String> renamed = HookMarks.renamedAfter(old.self());
+    if (!handover.isToCopy()) {
+      old.handOver(successor, handover.states(old), renamed);
+      LOG.info("{} returns as {}, with the same journal", old.self(), successor);
+      return;
+    }
+    try (old;
+        JournalDatabase copy = openNext(place, old, 0)) {
+      if (!copy.self().equals(successor)) {
+        return;
+      }
+      // The progress of hooks and the other named values belong to the node, not to its rows.
+      Map<String, byte[]> states = old.states();
+      states.putAll(handover.states(old));
+      CompletableFuture.allOf(
+              states.entrySet().stream()
+                  .map(
+                      it ->
+                          copy.putState(
+                                  renamed.getOrDefault(it.getKey(), it.getKey()), it.getValue())
+                              .toCompletableFuture())
+                  .toArray(CompletableFuture<?>[]::new))
+          .join();
+    } catch (CompletionException e) {
+      throw new JournalException(
+          "cannot continue " + old.self() + " as " + successor + ": " + e.getMessage(), e);
+    }
+    place.promoteNext(old.self());
+    LOG.info("{} returns as {}, with a copy of a member's journal", old.self(), successor);
+  }
+
+  private static JournalDatabase openNext(
+      DatabaseLocation place, JournalDatabase present, long incarnation) {
+    DatabaseAddress address = place.next();
+    return JournalDatabase.open(
+        address,
+        "the database at " + address,
+        present.self().name(),
+        () -> incarnation,
+        present.group());
+  }
+
+  /** Creates the next database, in place of an earlier one. Blocks. */
+  synchronized ReplicaLog newJournal(ReplicaId successor) {
+    if (isClosed) {
+      throw new JournalException(place.shown() + " is closed", null);
+    }
+    closeNext();
+    place.dropNext();
+    next = openNext(place, database, successor.incarnation());
+    return next;
+  }
+
+  private void closeNext() {
+    if (next != null) {
+      next.close();
+      next = null;
     }
   }
 
@@ -173,7 +255,7 @@ public final class ReplicaHome implements AutoCloseable {
 
   /**
    * Marks a former incarnation as fully recovered. Its database is closed and renamed, and an
-   * operator may then delete it.
+   * operator may then delete it. Those that were recovered earlier are deleted.
    */
   public synchronized void done(ReplicaId former) {
     for (JournalDatabase old : List.copyOf(attics)) {
@@ -192,6 +274,8 @@ public final class ReplicaHome implements AutoCloseable {
   /** Closes all databases. */
   @Override
   public synchronized void close() {
+    isClosed = true;
+    closeNext();
     attics.forEach(JournalDatabase::close);
     database.close();
     if (ownGroup != null) {

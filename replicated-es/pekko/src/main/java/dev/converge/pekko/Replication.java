@@ -6,6 +6,7 @@ import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.event.OriginId;
 import dev.converge.engine.frontier.Promise;
+import dev.converge.pekko.journal.ReplicaLog;
 import dev.converge.pekko.membership.Replicas;
 import dev.converge.pekko.membership.ReplicasHost;
 import dev.converge.pekko.membership.ReplicasSettings;
@@ -281,6 +282,11 @@ public final class Replication implements AutoCloseable {
     @Override
     public long newIncarnation() {
       return home.newIncarnation();
+    }
+
+    @Override
+    public CompletionStage<ReplicaLog> newJournal(ReplicaId successor) {
+      return CompletableFuture.supplyAsync(() -> home.newJournal(successor), blocking);
     }
 
     @Override

@@ -124,7 +124,8 @@ public final class ReplicaSummary {
                 node,
                 member.reachable() || (before != null && before.reachable()),
                 lag,
-                before == null ? member.promiseAgeMillis() : before.promiseAgeMillis()));
+                before == null ? member.promiseAgeMillis() : before.promiseAgeMillis(),
+                member.suspended() || (before != null && before.suspended())));
       }
     }
     return List.copyOf(members.values());

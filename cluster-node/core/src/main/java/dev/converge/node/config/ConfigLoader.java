@@ -280,8 +280,8 @@ public final class ConfigLoader {
     PartitionLayout layout = PartitionSettings.read(partitions);
     TimerSettings.read(converge.section("timers"));
     FileSettings.read(converge.section("files"));
-    boolean retires = !RetirementSettings.read(converge.section("replicas")).isZero();
-    WebhookSettings.read(converge.section("webhooks"), retires || peers.isEmpty());
+    boolean resumes = RetirementSettings.read(converge.section("replicas"));
+    WebhookSettings.read(converge.section("webhooks"), resumes || peers.isEmpty());
     Section store = converge.section("store");
     boolean isStoreDurable = store.flag("durability");
     List<Expiry> storeExpiry = StorageKeys.expiry(store);

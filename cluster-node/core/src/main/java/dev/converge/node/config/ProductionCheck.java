@@ -51,11 +51,13 @@ public final class ProductionCheck {
             region.isPresent() || replicas >= 3,
             "peers to at least three nodes",
             "no majority remains when one node fails"),
-        // Two replicas cannot retire each other.
+        // Two replicas cannot suspend each other.
         new Rule(
-            replicas < 3 || !RetirementSettings.retireAfter(loaded.raw()).isZero(),
-            "replicas.retire-after, for example to 30m",
-            "one dead node stops finality, and with it hooks, the feed and compaction, until an"
+            replicas < 3
+                || !RetirementSettings.suspendAfter(loaded.raw()).isZero()
+                || !RetirementSettings.retireAfter(loaded.raw()).isZero(),
+            "replicas.suspend-after, for example to 10s",
+            "one dead node stops finality, and with it hooks, the feed and final writes, until an"
                 + " operator retires it"),
         new Rule(
             node.tls().isPresent(),

@@ -12,7 +12,8 @@ import java.util.List;
  */
 public final class RetirementSettings {
   private static final String SECTION = "converge.replicas";
-  private static final String KEY = "retire-after";
+  private static final String RETIRE = "retire-after";
+  private static final String SUSPEND = "suspend-after";
   private static final String OFF = "off";
 
   /** Below this, a reconnection or a long garbage collection would retire a healthy node. */
@@ -27,25 +28,38 @@ public final class RetirementSettings {
    * @throws IllegalArgumentException if the value is invalid
    */
   public static Duration retireAfter(Config raw) {
-    Config source = raw.hasPath(SECTION + "." + KEY) ? raw : PekkoManifests.loadConfig();
-    if (!source.hasPath(SECTION + "." + KEY)) {
+    return silence(raw, RETIRE);
+  }
+
+  /** Works like {@link #retireAfter} for the silence after which a member is suspended. */
+  public static Duration suspendAfter(Config raw) {
+    return silence(raw, SUSPEND);
+  }
+
+  private static Duration silence(Config raw, String key) {
+    Config source = raw.hasPath(SECTION + "." + key) ? raw : PekkoManifests.loadConfig();
+    if (!source.hasPath(SECTION + "." + key)) {
       return Duration.ZERO;
     }
     List<Problem> problems = new ArrayList<>();
     Duration silence =
-        read(new Section(source.getObject(SECTION), SECTION, problems, warning -> {}));
+        read(new Section(source.getObject(SECTION), SECTION, problems, warning -> {}), key);
     if (!problems.isEmpty()) {
       throw new IllegalArgumentException(problems.get(0).toString());
     }
     return silence;
   }
 
-  static Duration read(Section section) {
-    String description = "must be off, or a duration from 10s to 365d";
-    boolean isOff = section.text(KEY, text -> true, description, OFF).equals(OFF);
-    Duration silence =
-        isOff ? Duration.ZERO : section.duration(KEY, LEAST, Duration.ofDays(365), description);
+  /** Checks the section, and returns whether finality resumes without an operator. */
+  static boolean read(Section section) {
+    Duration sum = read(section, RETIRE).plus(read(section, SUSPEND));
     section.finish();
-    return silence;
+    return !sum.isZero();
+  }
+
+  private static Duration read(Section section, String key) {
+    String description = "must be off, or a duration from 10s to 365d";
+    boolean isOff = section.text(key, text -> true, description, OFF).equals(OFF);
+    return isOff ? Duration.ZERO : section.duration(key, LEAST, Duration.ofDays(365), description);
   }
 }

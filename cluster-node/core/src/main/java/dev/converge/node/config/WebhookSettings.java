@@ -64,7 +64,7 @@ public record WebhookSettings(
         section.warning(
             name,
             "sends final events, and so stops while any node is unreachable; set"
-                + " converge.replicas.retire-after to limit that wait");
+                + " converge.replicas.suspend-after to limit that wait");
       }
       webhooks.add(webhook);
     }

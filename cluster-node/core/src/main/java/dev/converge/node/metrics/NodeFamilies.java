@@ -16,6 +16,7 @@ import io.prometheus.metrics.model.snapshots.Labels;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.util.Collection;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
@@ -271,9 +272,15 @@ final class NodeFamilies {
         "converge_finality_lag_seconds",
         "Age of the oldest data on this node that is not final; 0 if everything is final.",
         status.finalityLagMillis() / MILLIS);
+    gauge(
+        "converge_replica_return_step",
+        "Step of this node's return: 1 suspended, 2 copying, 3 returning, 4 recovering; otherwise 0.",
+        List.of("suspended", "copying", "returning", "recovering").indexOf(status.phase()) + 1);
+    Map<String, Double> suspended = new LinkedHashMap<>();
     Map<String, Double> ages = new LinkedHashMap<>();
     Map<String, Double> behind = new LinkedHashMap<>();
     for (ReplicasStatus.Member member : status.members()) {
+      suspended.put(member.replica().name(), bit(member.suspended()));
       if (!member.replica().equals(state.self())) {
         // Of two incarnations of one name, which are there for a moment, the newer one.
         String name = member.replica().name();
@@ -283,6 +290,11 @@ final class NodeFamilies {
             name, (double) member.lagRows().values().stream().mapToLong(Long::longValue).sum());
       }
     }
+    gauges(
+        "converge_replica_suspended",
+        "1 if the replica is suspended, so that finality does not wait for it.",
+        "replica",
+        suspended);
     gauges(
         "converge_replica_promise_age_seconds",
         "Age of the replica's latest watermark known to this node; finality depends on it.",

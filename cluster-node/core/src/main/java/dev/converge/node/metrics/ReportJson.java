@@ -167,12 +167,16 @@ final class ReportJson {
             .put("formatHeld", status.forms().isHeld());
     ArrayNode members = json.putArray("members");
     for (ReplicasStatus.Member member : status.members()) {
-      members
-          .addObject()
-          .put("replica", member.replica().toString())
-          .put("reachable", member.reachable())
-          .put("watermarkAge", member.promiseAgeMillis())
-          .set("lag", byReplica(member.lagRows()));
+      ObjectNode shown =
+          members
+              .addObject()
+              .put("replica", member.replica().toString())
+              .put("reachable", member.reachable())
+              .put("watermarkAge", member.promiseAgeMillis())
+              .set("lag", byReplica(member.lagRows()));
+      if (member.suspended()) {
+        shown.put("suspended", true);
+      }
     }
     json.set("heldBackBy", ids(status.heldBackBy()));
     json.set("fenced", ids(status.fenced()));
@@ -206,7 +210,8 @@ final class ReportJson {
         id(json.path("replica")),
         json.path("reachable").asBoolean(),
         readByReplica(json.path("lag"), JsonNode::asLong),
-        json.path("watermarkAge").asLong());
+        json.path("watermarkAge").asLong(),
+        json.path("suspended").asBoolean());
   }
 
   private static <V> ObjectNode first(Map<String, V> values) {

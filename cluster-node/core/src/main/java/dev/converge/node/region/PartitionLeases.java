@@ -40,8 +40,9 @@ import org.jspecify.annotations.Nullable;
  * <p>For Converge's own modules; not part of the API.
  */
 public final class PartitionLeases implements JournalLease, AutoCloseable {
-  /** A partition's lease also covers the schemas of its former incarnations. */
-  private static final Pattern SCHEMA = Pattern.compile(".+_p(\\d+)(_attic_\\d+)?");
+  /** A partition's lease also covers the schemas of its former and next incarnations. */
+  private static final Pattern SCHEMA =
+      Pattern.compile(".+_p(\\d+)(_attic_\\d+|_next_incarnation)?");
 
   private final String worker;
   private final String owner;

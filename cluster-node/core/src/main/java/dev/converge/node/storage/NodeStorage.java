@@ -238,6 +238,7 @@ public final class NodeStorage {
             .withGrace(TimeFactor.from(raw).timeout(ReplicasSettings.DEFAULT.grace()))
             .withOfflineHorizon(offlineHorizon(raw))
             .retiringAfter(RetirementSettings.retireAfter(raw))
+            .suspendingAfter(RetirementSettings.suspendAfter(raw))
             .promisingEvery(config.entities().promiseInterval())
             .flushed(isFlushed(config))
             .onBoot(BootId.read())

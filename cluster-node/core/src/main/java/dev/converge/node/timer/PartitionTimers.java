@@ -72,7 +72,7 @@ final class PartitionTimers {
 
   /** Returns the other members or, until a replica set has formed, the configured peers. */
   private List<String> peers() {
-    ReplicaSet set = partition.replicas().set();
+    ReplicaSet set = partition.replicas().activeSet();
     if (set == null) {
       return List.copyOf(partition.link().peers());
     }

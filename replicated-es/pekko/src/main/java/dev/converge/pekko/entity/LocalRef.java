@@ -200,9 +200,14 @@ public final class LocalRef<C, E, S>
     // The part of the client's token that some node can still have.
     VersionVector seen = sent == null ? null : runtime.parts().replicas().reachable(sent);
     CompletionStage<EntityAnswer<S>> written =
-        (seen == null
+        (sent == null
                 ? write(options, null, span, deadline, message)
-                : here(seen, "the history that the client has seen", deadline)
+                : SessionWait.seen(
+                        runtime,
+                        sent,
+                        "the history that the client has seen",
+                        deadline.left(),
+                        deadline.limit)
                     .thenCompose(here -> write(options, seen, span, deadline, message)))
             .thenApply(this::requireStillWritable);
     return options.level() instanceof WriteLevel.Local

@@ -5,6 +5,8 @@ import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.HistoryGivenUpException;
 import dev.converge.pekko.SessionToken;
 import dev.converge.pekko.partition.PartitionId;
+import dev.converge.pekko.replication.ReplicaState;
+import dev.converge.pekko.threads.Scheduler;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -12,6 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The wait of one partition for rows that a request depends on. */
 public final class SessionWait {
+  private static final Duration TAIL_POLL = Duration.ofMillis(200);
+
   private SessionWait() {}
 
   /**
@@ -26,12 +30,36 @@ public final class SessionWait {
       return CompletableFuture.failedFuture(new HistoryGivenUpException());
     }
     Duration timeout = limit == null ? runtime.settings().askTimeout() : limit;
-    return here(
-        runtime,
-        runtime.parts().replicas().reachable(seen),
-        "the history that the session has seen",
-        timeout,
-        timeout);
+    return seen(runtime, seen, "the history that the session has seen", timeout, timeout);
+  }
+
+  /**
+   * Works like {@link #here} for the rows of a token, which a cut-off may have replaced or removed.
+   */
+  static CompletionStage<Void> seen(
+      EntityRuntime runtime, VersionVector rows, String what, Duration left, Duration limit) {
+    ReplicaState replicas = runtime.parts().replicas();
+    VersionVector reachable = replicas.reachable(rows);
+    if (!replicas.awaitsTail(rows)) {
+      // Recovered events have other positions, which are stored but may not be dispatched yet.
+      return here(
+          runtime,
+          reachable.covers(rows) ? rows : reachable.merge(runtime.log().held()),
+          what,
+          left,
+          limit);
+    }
+    if (left.compareTo(TAIL_POLL) <= 0) {
+      return CompletableFuture.failedFuture(
+          new EntityUnavailableException(
+              what
+                  + " includes writes that only a suspended node has; retry when that node has returned",
+              null));
+    }
+    return CompletableFuture.allOf()
+        .thenComposeAsync(
+            waited -> seen(runtime, rows, what, left.minus(TAIL_POLL), limit),
+            Scheduler.on(runtime.executor()).delayed(TAIL_POLL));
   }
 
   /**

@@ -2,10 +2,12 @@ package dev.converge.pekko.journal;
 
 import dev.converge.pekko.journal.database.FileBackend;
 import dev.converge.pekko.journal.database.SetupException;
+import dev.converge.pekko.journal.history.JournalArchive;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.List;
 
 /**
  * An embedded database file.
@@ -67,12 +69,15 @@ public record DatabaseFile(Dialect dialect, Path folder, String name) {
   }
 
   /**
-   * Moves the closed file within one disk, atomically.
+   * Moves the closed file within one disk, atomically and durably.
    *
    * @throws IOException if that is not possible
    */
   public void moveTo(DatabaseFile target) throws IOException {
     backend().finish(path());
     Files.move(path(), target.path(), StandardCopyOption.ATOMIC_MOVE);
+    for (Path entry : List.of(target.folder, target.path(), path())) {
+      JournalArchive.flushDirectoryOf(entry);
+    }
   }
 }

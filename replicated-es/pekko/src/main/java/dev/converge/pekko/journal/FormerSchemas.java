@@ -11,19 +11,22 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The PostgreSQL schemas with the tables of a replica's former incarnations. They lie beside the
  * present one, {@code public_attic_17} for the tables of incarnation 17 that were in {@code
- * public}. A fully recovered one becomes {@code public_done_17}, and may be dropped. Blocks on the
- * database.
+ * public}. A fully recovered one becomes {@code public_done_17}, and may be dropped. A suspended
+ * member prepares its next tables in {@code public_next_incarnation}. Blocks on the database.
  */
 public final class FormerSchemas {
   static final String FORMER_INFIX = "_attic_";
   private static final String DONE = "_done_";
+  private static final String NEXT = "_next_incarnation";
   static final int LONGEST_NAME = 63;
   private static final String NO_PRIVILEGE = "42501";
 
@@ -132,25 +135,97 @@ public final class FormerSchemas {
   public void move(ReplicaId former) {
     transaction(
         "move the tables of " + former + " to a separate schema",
+        (connection, schema) -> moveAside(connection, schema, former));
+  }
+
+  private String moveAside(Connection connection, String schema, ReplicaId former)
+      throws SQLException {
+    String formerSchema = schema + FORMER_INFIX + former.incarnation();
+    if (formerSchema.getBytes(StandardCharsets.UTF_8).length > LONGEST_NAME) {
+      throw new SQLException("the schema name " + formerSchema + " is too long");
+    }
+    requireOwner(connection, address, schema);
+    execute(connection, "CREATE SCHEMA " + quoted(formerSchema));
+    moveTables(connection, schema, formerSchema);
+    return formerSchema;
+  }
+
+  private void moveTables(Connection connection, String from, String to) throws SQLException {
+    for (String table : JournalSchema.tables(address.backend().types())) {
+      execute(
+          connection,
+          "ALTER TABLE " + quoted(from) + "." + quoted(table) + " SET SCHEMA " + quoted(to));
+    }
+  }
+
+  /** Drops a journal's tables and their schema. Fails rather than drop anything else. */
+  private void drop(Connection connection, String schema) throws SQLException {
+    execute(
+        connection,
+        "DROP TABLE IF EXISTS "
+            + JournalSchema.tables(address.backend().types()).stream()
+                .map(table -> quoted(schema) + "." + quoted(table))
+                .collect(Collectors.joining(", ")));
+    execute(connection, "DROP SCHEMA " + quoted(schema));
+  }
+
+  private static void execute(Connection connection, String sql) throws SQLException {
+    try (Statement statement = connection.createStatement()) {
+      statement.execute(sql);
+    }
+  }
+
+  /**
+   * Creates the schema for the next incarnation's tables if it is missing, and returns its address.
+   */
+  public DatabaseAddress next() {
+    return transaction(
+        "create a schema for the next incarnation",
         (connection, schema) -> {
-          String formerSchema = schema + FORMER_INFIX + former.incarnation();
-          if (formerSchema.getBytes(StandardCharsets.UTF_8).length > LONGEST_NAME) {
-            throw new SQLException("the schema name " + formerSchema + " is too long");
+          String next = nextOf(schema);
+          if (next == null) {
+            throw new SQLException("the schema name " + schema + " is too long");
           }
-          requireOwner(connection, address, schema);
-          try (Statement statement = connection.createStatement()) {
-            statement.execute("CREATE SCHEMA " + quoted(formerSchema));
-            for (String table : JournalSchema.tables(address.backend().types())) {
-              statement.execute(
-                  "ALTER TABLE "
-                      + quoted(schema)
-                      + "."
-                      + quoted(table)
-                      + " SET SCHEMA "
-                      + quoted(formerSchema));
-            }
+          execute(connection, "CREATE SCHEMA IF NOT EXISTS " + quoted(next));
+          return address.inSchema(next);
+        });
+  }
+
+  /** Returns null if PostgreSQL would truncate the name, and so confuse it with another. */
+  private static @Nullable String nextOf(String schema) {
+    return (schema + NEXT).getBytes(StandardCharsets.UTF_8).length > LONGEST_NAME
+        ? null
+        : schema + NEXT;
+  }
+
+  /** Drops the tables of a next incarnation that has not taken over. */
+  public void dropNext() {
+    transaction(
+        "drop the unused schema of the next incarnation",
+        (connection, schema) -> {
+          String next = nextOf(schema);
+          if (next != null && exists(connection, next)) {
+            requireOwner(connection, address, schema);
+            drop(connection, next);
           }
-          return formerSchema;
+          return schema;
+        });
+  }
+
+  /** Works like {@link #move}, and puts the next incarnation's tables in their place. */
+  public void promoteNext(ReplicaId former) {
+    transaction(
+        "replace the tables of " + former,
+        (connection, schema) -> {
+          String formerSchema = moveAside(connection, schema, former);
+          moveTables(connection, schema + NEXT, schema);
+          drop(connection, schema + NEXT);
+          // Any other owner number would look like a takeover, or like lost commits.
+          execute(
+              connection,
+              "UPDATE %s.log_head SET owner = (SELECT owner FROM %s.log_head)"
+                  .formatted(quoted(schema), quoted(formerSchema)));
+          return schema;
         });
   }
 
@@ -162,28 +237,33 @@ public final class FormerSchemas {
   public List<DatabaseAddress> list() {
     return transaction(
         "list the schemas of former incarnations",
-        (connection, schema) -> {
-          String prefix = schema + FORMER_INFIX;
-          TreeMap<Long, DatabaseAddress> found = new TreeMap<>();
-          try (PreparedStatement query =
-              connection.prepareStatement(
-                  "SELECT nspname FROM pg_catalog.pg_namespace WHERE left(nspname, ?) = ?")) {
-            query.setInt(1, prefix.length());
-            query.setString(2, prefix);
-            try (ResultSet rows = query.executeQuery()) {
-              while (rows.next()) {
-                String name = rows.getString(1);
-                FormerIncarnationName.incarnation(name.substring(prefix.length()))
-                    .ifPresent(incarnation -> found.put(incarnation, address.inSchema(name)));
-              }
-            }
-          }
-          return new ArrayList<>(found.values());
-        });
+        (connection, schema) ->
+            numbered(connection, schema + FORMER_INFIX).stream().map(address::inSchema).toList());
+  }
+
+  /** Returns the schemas whose name is a prefix and an incarnation, oldest first. */
+  private static Collection<String> numbered(Connection connection, String prefix)
+      throws SQLException {
+    TreeMap<Long, String> found = new TreeMap<>();
+    try (PreparedStatement query =
+        connection.prepareStatement(
+            "SELECT nspname FROM pg_catalog.pg_namespace WHERE left(nspname, ?) = ?")) {
+      query.setInt(1, prefix.length());
+      query.setString(2, prefix);
+      try (ResultSet rows = query.executeQuery()) {
+        while (rows.next()) {
+          String name = rows.getString(1);
+          FormerIncarnationName.incarnation(name.substring(prefix.length()))
+              .ifPresent(incarnation -> found.put(incarnation, name));
+        }
+      }
+    }
+    return found.values();
   }
 
   /**
-   * Marks an incarnation as fully recovered; its database must be closed.
+   * Marks an incarnation as fully recovered; its database must be closed. Drops those that were
+   * marked before.
    *
    * @return the schema that may be dropped
    * @throws JournalException if that fails; it is retried at the next start
@@ -195,10 +275,11 @@ public final class FormerSchemas {
           String formerSchema = schema + FORMER_INFIX + former.incarnation();
           String name = schema + DONE + former.incarnation();
           requireOwner(connection, address.inSchema(formerSchema), formerSchema);
-          try (Statement statement = connection.createStatement()) {
-            statement.execute(
-                "ALTER SCHEMA " + quoted(formerSchema) + " RENAME TO " + quoted(name));
+          for (String earlier : numbered(connection, schema + DONE)) {
+            drop(connection, earlier);
           }
+          execute(
+              connection, "ALTER SCHEMA " + quoted(formerSchema) + " RENAME TO " + quoted(name));
           return name;
         });
   }

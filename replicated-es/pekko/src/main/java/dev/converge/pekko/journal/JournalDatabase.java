@@ -378,6 +378,11 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
     return read("the value '" + name + "'", () -> reader.value(name));
   }
 
+  /** Returns all named values. */
+  public Map<String, byte[]> states() {
+    return read("the named values", reader::values);
+  }
+
   @Override
   public CompletionStage<Void> putState(String name, byte[] value) {
     CompletableFuture<Void> done = new CompletableFuture<>();

@@ -354,6 +354,19 @@ final class LogReader {
     }
   }
 
+  Map<String, byte[]> values() throws SQLException {
+    Map<String, byte[]> values = new TreeMap<>();
+    try (Connection connection = source.getConnection();
+        PreparedStatement query =
+            connection.prepareStatement("SELECT \"name\", \"content\" FROM \"converge_state\"");
+        ResultSet rows = query.executeQuery()) {
+      while (rows.next()) {
+        values.put(rows.getString(1), rows.getBytes(2));
+      }
+    }
+    return values;
+  }
+
   /** See {@link PersistenceIds#list}. */
   List<String> persistenceIds(String prefix, String after, int limit) throws SQLException {
     try (Connection connection = source.getConnection()) {

@@ -3,6 +3,7 @@ package dev.converge.pekko.membership;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.membership.Admission;
+import dev.converge.engine.membership.Change;
 import dev.converge.engine.membership.EpochChange;
 import dev.converge.engine.membership.JoinRecord;
 import dev.converge.engine.membership.Membership;
@@ -21,7 +22,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -66,7 +66,7 @@ final class Admissions {
     if (membership.retirementOf(joiner) != null) {
       return new Response.TooLate();
     }
-    if (!epochs.isMember()) {
+    if (!epochs.isActive()) {
       return waits("this node is not a member");
     }
     if (epochs.set().contains(joiner)) {
@@ -95,22 +95,27 @@ final class Admissions {
           ? new Response.Admitted(record, MembershipCodec.durable(epochs.membership().durable()))
           : waits("this node has not yet received all data that the sponsor held");
     }
-    ReplicaId sponsor = sponsorOf(joiner);
-    EpochChange end = sponsor == null ? null : epochs.membership().retirementOf(sponsor);
-    if (sponsor != null && end != null && context.log.held().get(sponsor) >= end.cutOff(sponsor)) {
-      return new Response.TooLate();
-    }
-    return waits("the join record of " + sponsor + " has not arrived");
+    return epochs.membership().hasLostSponsor(joiner, context.log.held())
+        ? new Response.TooLate()
+        : waits("the join record of " + epochs.membership().sponsorOf(joiner) + " has not arrived");
   }
 
-  private @Nullable ReplicaId sponsorOf(ReplicaId joiner) {
-    for (EpochChange change : epochs.membership().durable().changes()) {
-      Admission admission = change.admission();
-      if (admission != null && admission.joiner().equals(joiner)) {
-        return admission.sponsor();
-      }
+  /**
+   * Handles the request of a suspended member's successor, which has no tail in {@code epoch}.
+   *
+   * @param applied the rows whose join records are in the summary
+   */
+  void resume(ReplicaId successor, long epoch, VersionVector applied) {
+    ReplicaId seat = epochs.roster().seatOf(successor);
+    if (seat == null || epoch != epochs.set().epoch() || !applied.covers(epochs.base())) {
+      return;
     }
-    return null;
+    if (!seat.equals(successor)) {
+      proposals.resume(Change.replace(seat, successor, context.self()));
+    } else if (summary.recordOf(successor) == null
+        && epochs.membership().hasLostSponsor(successor, applied)) {
+      proposals.resume(Change.admit(successor, context.self()));
+    }
   }
 
   /** Writes the join records that this replica owes, also after a crash. */
@@ -119,6 +124,7 @@ final class Admissions {
       Admission admission = change.admission();
       if (admission != null
           && admission.sponsor().equals(context.self())
+          && epochs.isActive()
           && !Succession.isAlone(admission)
           && summary.recordOf(admission.joiner()) == null
           && writing.add(admission.joiner())) {
@@ -148,10 +154,10 @@ final class Admissions {
         });
   }
 
-  /** Returns a page of the journal for an admitted replica. */
+  /** Returns a page of the journal for an admitted or suspended replica. */
   CompletionStage<byte[]> export(ReplicaId joiner, byte[] request) {
     CompletableFuture<byte[]> response = new CompletableFuture<>();
-    if (!epochs.set().contains(joiner)) {
+    if (epochs.roster().seatOf(joiner) == null) {
       response.completeExceptionally(new MembershipException(joiner + " is not a member"));
       return response;
     }

@@ -5,6 +5,7 @@ import dev.converge.engine.membership.ReplicaSet;
 import dev.converge.pekko.membership.codec.VersionedReader;
 import dev.converge.pekko.membership.codec.VersionedWriter;
 import dev.converge.pekko.wire.WireException;
+import java.time.Duration;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
@@ -12,17 +13,31 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Retires members that have been silent for {@link ReplicasSettings#retireAfter}. The smallest
- * remaining member asks the others, and proposes an ordinary retirement if all have found the same
- * members silent for that long. One broken link therefore retires nobody, and neither does a
- * cluster in which a remaining member lacks the setting.
+ * Suspends or retires members that have been silent for too long. The smallest remaining member
+ * asks the others, and proposes the change if all have found the same members silent for that long.
+ * One broken link therefore removes nobody, and neither does a cluster in which a remaining member
+ * lacks the setting.
  */
 final class AutoRetirement {
-  static final String TOPIC = "silent-members";
+  /** What happens to a silent member. */
+  enum Action {
+    RETIRE("retire", "silent-members"),
+    SUSPEND("suspend", "members-to-suspend");
+
+    private final String verb;
+    final String topic;
+
+    Action(String verb, String topic) {
+      this.verb = verb;
+      this.topic = topic;
+    }
+  }
 
   private static final int FORMAT_VERSION = 1;
   private static final Logger LOG = LoggerFactory.getLogger(AutoRetirement.class);
 
+  private final Action action;
+  private final Duration limit;
   private final MembershipContext context;
   private final Epochs epochs;
   private final Proposals proposals;
@@ -33,30 +48,38 @@ final class AutoRetirement {
   private long quietUntil;
 
   AutoRetirement(
+      Action action,
       MembershipContext context,
       Epochs epochs,
       Proposals proposals,
       Peers peers,
       BooleanSupplier isActive) {
+    this.action = action;
+    this.limit =
+        action == Action.RETIRE ? context.settings.retireAfter() : context.settings.suspendAfter();
     this.context = context;
     this.epochs = epochs;
     this.proposals = proposals;
     this.peers = peers;
     this.isActive = isActive;
-    this.watch = new SilenceWatch(context.settings.retireAfter(), context.settings.patience());
+    this.watch = new SilenceWatch(limit, context.settings.patience());
     this.quietUntil = context.nanos();
   }
 
-  /** Returns the members that this node agrees to retire now. */
+  /** Returns the members that this node agrees to suspend or retire now. */
   Set<ReplicaId> overdue() {
-    if (context.settings.retireAfter().isZero()) {
+    if (limit.isZero()) {
       return Set.of();
     }
     ReplicaSet set = epochs.set();
     Set<ReplicaId> alive = new TreeSet<>();
     Set<ReplicaId> silent = new TreeSet<>();
     for (ReplicaId voter : set.voters()) {
-      if (voter.equals(context.self()) || peers.isAlive(voter)) {
+      if (!epochs.roster().isActive(voter)) {
+        if (action == Action.RETIRE && !peers.isSeatTaken(voter, epochs.roster())) {
+          silent.add(voter);
+        }
+      } else if (voter.equals(context.self()) || isPresent(voter)) {
         alive.add(voter);
       } else {
         silent.add(voter);
@@ -67,14 +90,19 @@ final class AutoRetirement {
     return watch.observe(mayJudge ? silent : Set.of(), context.nanos());
   }
 
-  /** Observes the members and starts a retirement that is due; called periodically. */
+  /** A joiner that is still copying holds finality back like a member that is down. */
+  private boolean isPresent(ReplicaId member) {
+    return peers.isAlive(member) && (action == Action.RETIRE || peers.isOfSameSet(member));
+  }
+
+  /** Observes the members and starts a change that is due; called periodically. */
   void tick() {
     Set<ReplicaId> silent = overdue();
     if (silent.isEmpty() || isProposing || context.nanos() - quietUntil < 0) {
       return;
     }
     ReplicaSet set = epochs.set();
-    TreeSet<ReplicaId> others = new TreeSet<>(set.voters());
+    TreeSet<ReplicaId> others = new TreeSet<>(epochs.roster().active().voters());
     others.removeAll(silent);
     if (!context.self().equals(others.pollFirst())) {
       return;
@@ -83,7 +111,7 @@ final class AutoRetirement {
     Set<ReplicaId> awaited = new TreeSet<>(others);
     for (ReplicaId other : others) {
       context.then(
-          context.link.ask(other.name(), TOPIC, new byte[0], context.settings.patience()),
+          context.link.ask(other.name(), action.topic, new byte[0], context.settings.patience()),
           response -> {
             if (agrees(response, silent) && awaited.remove(other) && awaited.isEmpty()) {
               propose(silent, set);
@@ -107,16 +135,20 @@ final class AutoRetirement {
       return;
     }
     LOG.warn(
-        "retiring {}: unreachable for {} s (converge.replicas.retire-after)",
+        "{} {}: unreachable for {} s (converge.replicas.{}-after)",
+        action == Action.RETIRE ? "retiring" : "suspending",
         silent,
-        context.settings.retireAfter().toSeconds());
+        limit.toSeconds(),
+        action.verb);
     isProposing = true;
     context.then(
-        proposals.retire(silent, false, context.settings.patience()),
+        action == Action.RETIRE
+            ? proposals.retire(silent, false, context.settings.patience())
+            : proposals.suspend(silent),
         next -> isProposing = false,
         error -> {
           isProposing = false;
-          LOG.warn("cannot retire {} yet: {}", silent, error.getMessage());
+          LOG.warn("cannot {} {} yet: {}", action.verb, silent, error.getMessage());
         });
   }
 

@@ -10,6 +10,7 @@ import dev.converge.engine.membership.MembershipEffect;
 import dev.converge.engine.membership.MembershipInput;
 import dev.converge.engine.membership.MembershipMessage;
 import dev.converge.engine.membership.ReplicaSet;
+import dev.converge.engine.membership.Roster;
 import dev.converge.engine.membership.Step;
 import dev.converge.pekko.membership.codec.MembershipCodec;
 import dev.converge.pekko.membership.codec.Message;
@@ -46,8 +47,6 @@ final class Epochs {
 
     void sponsors(EpochChange change);
 
-    void retired(long cutOff);
-
     void gaveUp(Change change, String reason);
 
     void refused(Change change, String reason);
@@ -55,7 +54,7 @@ final class Epochs {
     void diverged(ReplicaId peer, EpochChange here, EpochChange there);
 
     /** Returns whether this replica may take part in decisions. */
-    boolean takesPart();
+    boolean votes();
   }
 
   private final MembershipContext context;
@@ -67,7 +66,6 @@ final class Epochs {
   private final TreeSet<ReplicaId> closing = new TreeSet<>();
 
   private boolean busy;
-  private boolean retired;
 
   /** Starts from the stored state. */
   Epochs(MembershipContext context, Membership.Durable stored, Listener listener) {
@@ -93,8 +91,13 @@ final class Epochs {
     return membership.set();
   }
 
-  boolean isMember() {
-    return set().contains(context.self());
+  Roster roster() {
+    return membership.roster();
+  }
+
+  /** Returns whether this replica is a member that is not suspended. */
+  boolean isActive() {
+    return membership.isActive();
   }
 
   /** Returns whether all inputs have taken effect. */
@@ -111,7 +114,7 @@ final class Epochs {
   }
 
   private void next() {
-    while (!busy && !retired && !waiting.isEmpty() && !context.isOver()) {
+    while (!busy && !waiting.isEmpty() && !context.isOver()) {
       busy = true;
       take(waiting.remove());
     }
@@ -124,7 +127,7 @@ final class Epochs {
   }
 
   private void take(MembershipInput input) {
-    if (requiresParticipation(input) && !listener.takesPart() && !proposesSuccessor(input)) {
+    if (requiresParticipation(input) && !listener.votes() && !proposesSuccessor(input)) {
       done();
       return;
     }
@@ -162,9 +165,9 @@ final class Epochs {
         && propose.change().retired().isEmpty();
   }
 
-  private static Collection<ReplicaId> toClose(MembershipInput input) {
+  private Collection<ReplicaId> toClose(MembershipInput input) {
     if (input instanceof MembershipInput.Propose propose) {
-      return propose.change().retired();
+      return roster().closedBy(propose.change());
     }
     return input instanceof MembershipInput.Came came
             && came.message() instanceof MembershipMessage.Prepare prepare
@@ -235,9 +238,6 @@ final class Epochs {
       listener.began(began.set(), began.change());
     } else if (effect instanceof MembershipEffect.Sponsor sponsor) {
       listener.sponsors(sponsor.change());
-    } else if (effect instanceof MembershipEffect.Retired over) {
-      retired = true;
-      listener.retired(over.cutOff());
     } else if (effect instanceof MembershipEffect.GaveUp gaveUp) {
       listener.gaveUp(gaveUp.change(), gaveUp.reason());
     } else if (effect instanceof MembershipEffect.Refused refused) {
@@ -260,7 +260,19 @@ final class Epochs {
   }
 
   boolean mayStore(ReplicaId origin, long lsn) {
-    return !closing.contains(origin) && membership.mayStore(origin, lsn);
+    return !closing.contains(origin)
+        && membership.mayStore(origin, lsn)
+        && (isActive() || isCatchingUp());
+  }
+
+  /**
+   * Of the replicas outside the active set, only a successor without a tail stores rows. It takes
+   * no part in fences, so no row may be in flight when it learns of a cut-off.
+   */
+  private boolean isCatchingUp() {
+    return !busy
+        && !roster().cutOffs().containsKey(context.self())
+        && !roster().hasTail(context.log.held());
   }
 
   boolean tells(ReplicaId peer) {

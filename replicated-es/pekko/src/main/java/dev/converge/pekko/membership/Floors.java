@@ -90,6 +90,13 @@ final class Floors {
     }
   }
 
+  /** Writes a floor row even if the floor has not risen; see {@code PendingTails}. */
+  void declareRecovered() {
+    if (!busy) {
+      announce(own);
+    }
+  }
+
   /** Returns the history for another member. */
   byte[] history() {
     return history.encode();

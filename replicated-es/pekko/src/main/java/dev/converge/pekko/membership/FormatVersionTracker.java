@@ -83,6 +83,11 @@ final class FormatVersionTracker {
 
   /** Switches to a version if all members read it, and otherwise fails {@code done}. */
   void reach(int version, Collection<ReplicaId> members, CompletableFuture<Void> done) {
+    if (known.among(members, context.self(), own, version).number() < version) {
+      // Callers that wait for a lower version must not fail with this one.
+      done.completeExceptionally(new MembershipException(obstacle(members, version)));
+      return;
+    }
     wanted = Math.max(wanted, version);
     waiting.add(done);
     tick(members);
@@ -93,7 +98,7 @@ final class FormatVersionTracker {
     if (own.written() >= wanted) {
       waiting.forEach(done -> done.complete(null));
     } else if (allowed < wanted) {
-      MembershipException why = new MembershipException(obstacle(members));
+      MembershipException why = new MembershipException(obstacle(members, wanted));
       waiting.forEach(done -> done.completeExceptionally(why));
       wanted = Forms.AUTOMATIC; // a failed request must not end the rollback period later
     } else {
@@ -102,19 +107,19 @@ final class FormatVersionTracker {
     waiting.clear();
   }
 
-  private String obstacle(Collection<ReplicaId> members) {
+  private String obstacle(Collection<ReplicaId> members, int version) {
     List<String> behind = new ArrayList<>();
     for (ReplicaId member : members) {
       Forms forms =
           member.equals(context.self()) ? own : known.reports().getOrDefault(member, Forms.FIRST);
-      if (forms.read() < wanted) {
+      if (forms.read() < version) {
         behind.add(member.name());
       }
     }
     return behind.isEmpty()
         ? "this node is not a member of a cluster yet; retry later"
         : "it needs cluster format version %d, which %s cannot read yet; upgrade every node, and remove converge.upgrade.hold"
-            .formatted(wanted, String.join(", ", behind));
+            .formatted(version, String.join(", ", behind));
   }
 
   /** Recomputes the version for the members and stores any change; called periodically. */

@@ -8,11 +8,13 @@ import dev.converge.engine.membership.JoinRecord;
 import dev.converge.engine.membership.Membership;
 import dev.converge.engine.membership.ReplicaLifecycle;
 import dev.converge.engine.membership.ReplicaSet;
+import dev.converge.engine.membership.Roster;
 import dev.converge.pekko.journal.MissingData;
 import dev.converge.pekko.journal.ReplicaLog;
 import dev.converge.pekko.membership.codec.MembershipCodec;
 import dev.converge.pekko.membership.codec.NodeDescription;
 import dev.converge.pekko.membership.frontier.LogSummary;
+import dev.converge.pekko.membership.frontier.PendingTails;
 import dev.converge.pekko.replication.ReplicaState.Frontier;
 import dev.converge.pekko.wire.LogRow;
 import java.time.Duration;
@@ -56,6 +58,7 @@ final class Incarnation {
   private final DiskCheck disk;
   private final LostLogs losses;
   private final FormatVersionTracker formatVersion;
+  private final SuspensionConsent consent;
   private final List<Runnable> frontierListeners = new CopyOnWriteArrayList<>();
   private LogSummary summary = new LogSummary();
   private @Nullable BootstrapDriver unformed;
@@ -63,6 +66,7 @@ final class Incarnation {
   private volatile @Nullable Member member;
   private volatile Frontier frontier = Frontier.NONE;
   private volatile @Nullable Membership membership;
+  private volatile PendingTails tails = PendingTails.NONE;
   private volatile @Nullable String refusal = "this node is starting";
   private volatile ReplicaLifecycle.Phase phase = ReplicaLifecycle.Phase.JOINING;
   private final CompletableFuture<Boolean> succeeded = new CompletableFuture<>();
@@ -77,6 +81,7 @@ final class Incarnation {
     this.disk = new DiskCheck(context);
     this.losses = new LostLogs(context);
     this.formatVersion = new FormatVersionTracker(context);
+    this.consent = new SuspensionConsent(context, formatVersion);
   }
 
   /**
@@ -108,12 +113,15 @@ final class Incarnation {
     summary.load(log);
     peers.load();
     formatVersion.load();
+    consent.load();
     losses.load(formerLogs);
     DiskCheck.Finding found = disk.check(lost != null && stored.isPresent());
     Optional<HybridTimestamp> formerWatermark = Succession.formerWatermark(log);
     choice = Succession.Choice.in(log).orElse(null);
     boolean isDue = choice != null && choice.isDue();
-    if (found == DiskCheck.Finding.SURE && choice == null) {
+    if (found == DiskCheck.Finding.SURE
+        && choice == null
+        && (stored.isEmpty() || context.settings.suspendAfter().isZero())) {
       succeeded.complete(false);
     }
     boolean joins = stored.isEmpty() && (bootstrap.joining() || !formerLogs.isEmpty());
@@ -151,6 +159,7 @@ final class Incarnation {
       open.take(new Bootstrap.Input.Tick());
     }
     if (member != null) {
+      consent.tick(member.epochs().roster());
       member.tick();
     }
     if (refusal == null || !context.maySucceed) {
@@ -280,6 +289,7 @@ final class Incarnation {
             record,
             choice == null ? null : choice.successor(),
             () -> formatVersion.own().written(),
+            consent,
             formerLogs,
             new Member.Listener() {
               @Override
@@ -308,7 +318,15 @@ final class Incarnation {
 
               @Override
               public void handOver(ReplicaId successor) {
-                Incarnation.this.handOver(successor);
+                end(
+                    "this node is restarting as a new incarnation, because its log may have lost its end");
+                restart(Succession.STATE, new Succession.Choice(successor, true).encode());
+              }
+
+              @Override
+              public void handOver(Handover handover) {
+                end("this node is restarting as a new incarnation, to return after its suspension");
+                restart(Handover.STATE, handover.encode());
               }
             });
     member = now;
@@ -333,16 +351,15 @@ final class Incarnation {
         });
   }
 
-  /** Ends this incarnation; the next start continues the database as the successor. */
-  private void handOver(ReplicaId successor) {
-    end("this node is restarting as a new incarnation, because its log may have lost its end");
+  /** Stores the choice of a successor, which takes over at the next start. */
+  private void restart(String state, byte[] choice) {
     context.then(
-        context.log.putState(Succession.STATE, new Succession.Choice(successor, true).encode()),
+        context.log.putState(state, choice),
         stored -> {
           succeeded.complete(true);
           comeBack();
         },
-        error -> context.later(Duration.ofMillis(500), () -> handOver(successor)));
+        error -> context.later(Duration.ofMillis(500), () -> restart(state, choice)));
   }
 
   private void end(@Nullable String why) {
@@ -432,6 +449,7 @@ final class Incarnation {
     formatVersion.look(members());
     phase = now.lifecycle().phase();
     refusal = now.refusesWrites();
+    tails = now.tails(); // first, so that no reader sees a cut-off without its pending tail
     membership = now.membership();
     Frontier next = now.frontier();
     if (!next.equals(frontier)) {
@@ -508,7 +526,23 @@ final class Incarnation {
 
   VersionVector reachable(VersionVector rows) {
     Membership now = membership;
-    return now == null ? rows : now.reachable(rows);
+    if (now == null) {
+      return rows;
+    }
+    // A replica whose log is closed still serves its own tail.
+    return now.isActive()
+        ? now.reachable(rows)
+        : now.reachable(rows)
+            .merge(rows.meet(context.log.held().with(context.self(), Long.MAX_VALUE)));
+  }
+
+  @Nullable Roster roster() {
+    Membership now = membership;
+    return now == null ? null : now.roster();
+  }
+
+  PendingTails tails() {
+    return tails;
   }
 
   boolean isGivenUp(VersionVector rows) {
@@ -569,6 +603,10 @@ final class Incarnation {
     return formatVersion;
   }
 
+  SuspensionConsent consent() {
+    return consent;
+  }
+
   DiskCheck disk() {
     return disk;
   }
@@ -582,6 +620,9 @@ final class Incarnation {
     if (joining != null) {
       notes.add("joining: " + joining.status());
     }
+    if (member != null) {
+      consent.note(member.epochs().roster()).ifPresent(notes::add);
+    }
     notes.addAll(formatVersion.notes());
     notes.addAll(losses.notes());
     return notes;
@@ -590,8 +631,8 @@ final class Incarnation {
   private final class KnownSet implements Confirmations.Known {
     @Override
     public boolean isMember(ReplicaId replica) {
-      ReplicaSet now = set();
-      return now == null || now.isVoter(replica);
+      Roster now = roster();
+      return now == null || (now.set().isVoter(replica) && now.isActive(replica));
     }
 
     @Override

@@ -7,7 +7,6 @@ import dev.converge.engine.membership.JoinRecord;
 import dev.converge.engine.membership.Membership;
 import dev.converge.pekko.journal.JournalException;
 import dev.converge.pekko.journal.ReplicaLog;
-import dev.converge.pekko.journal.ReplicaLog.ExportPage;
 import dev.converge.pekko.membership.codec.JoinCodec;
 import dev.converge.pekko.membership.codec.JoinCodec.Response;
 import dev.converge.pekko.membership.codec.MembershipCodec;
@@ -19,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,7 +46,7 @@ final class Joining {
   private final Supplier<Map<String, String>> addresses;
   private final List<EpochChange> former;
   private int turn;
-  private boolean importing;
+  private @Nullable JournalCopy copy;
   private String status = "no peer has been contacted yet";
 
   Joining(
@@ -68,11 +68,11 @@ final class Joining {
 
   /** Describes the progress of the join. */
   String status() {
-    return status;
+    return copy == null ? status : copy.progress();
   }
 
   private void again() {
-    importing = false;
+    copy = null;
     context.laterAbout(context.settings.retryInterval().multipliedBy(2), this::ask);
   }
 
@@ -156,17 +156,15 @@ final class Joining {
 
   private void admitted(String peer, Response.Admitted admitted) {
     JoinRecord record = admitted.record();
-    if (!record.joiner().equals(context.self()) || importing) {
+    if (!record.joiner().equals(context.self()) || copy != null) {
       again();
       return;
     }
-    importing = true;
+
     Membership.Durable sponsor = MembershipCodec.durable(admitted.membership());
     LOG.info("{} was admitted by {} and is copying its data", context.self(), peer);
-    context.then(
-        context.log.importBegin(),
-        begun -> nextPage(new Import(peer, record, sponsor), new byte[0]),
-        this::failed);
+    copy = new JournalCopy(context, peer, context.log);
+    context.then(copy.start(), held -> end(new Import(peer, record, sponsor), held), this::failed);
   }
 
   private record Import(String peer, JoinRecord record, Membership.Durable sponsor) {}
@@ -180,33 +178,6 @@ final class Joining {
     status = "copying a member's data failed and will be restarted: " + error.getMessage();
     LOG.warn("{}: {}", context.self(), status);
     again();
-  }
-
-  private void nextPage(Import from, byte[] cursor) {
-    context.then(
-        context.link.ask(from.peer(), JoinCodec.EXPORT, JoinCodec.cursor(cursor), LIMIT),
-        bytes -> {
-          try {
-            take(from, JoinCodec.readPage(bytes));
-          } catch (WireException e) {
-            failed(e);
-          }
-        },
-        this::failed);
-  }
-
-  private void take(Import from, ExportPage page) {
-    status = "copying the data of " + from.peer();
-    context.then(
-        context.log.importPage(page.body()),
-        taken -> {
-          if (page.cursor().length > 0) {
-            nextPage(from, page.cursor());
-          } else {
-            end(from, page.held());
-          }
-        },
-        this::failed);
   }
 
   private void end(Import from, VersionVector held) {

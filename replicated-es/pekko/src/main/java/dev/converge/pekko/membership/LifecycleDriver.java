@@ -7,6 +7,7 @@ import dev.converge.engine.membership.LifecycleEffect;
 import dev.converge.engine.membership.LifecycleInput;
 import dev.converge.engine.membership.ReplicaLifecycle;
 import dev.converge.engine.membership.ReplicaSet;
+import dev.converge.engine.membership.Roster;
 import dev.converge.engine.membership.Step;
 import dev.converge.pekko.wire.LogRow;
 import java.time.Duration;
@@ -116,9 +117,9 @@ final class LifecycleDriver {
     }
   }
 
-  /** Stops waiting for retired replicas and records where their logs end. */
-  void gone(EpochChange change) {
-    change.retired().forEach(gone -> losses.closed(gone, change.cutOff(gone)));
+  /** Stops waiting for retired replicas and records where closed logs end. */
+  void gone(EpochChange change, Roster roster) {
+    roster.cutOffs().forEach(losses::closed);
     TreeSet<ReplicaId> awaited = new TreeSet<>(lifecycle.awaited());
     if (awaited.removeAll(change.retired())
         || lifecycle.phase() == ReplicaLifecycle.Phase.FETCHING) {

@@ -73,6 +73,7 @@ record LinkAdapter(MembershipContext context, Incarnation incarnation) implement
       return;
     }
     incarnation.described(replica, received);
+    incarnation.consent().met(peer);
     incarnation.confirmations().met(replica, held);
     Member member = incarnation.member();
     if (member != null) {
@@ -132,7 +133,8 @@ record LinkAdapter(MembershipContext context, Incarnation incarnation) implement
       unformed.take(new Bootstrap.Input.Pledged(from, pledge.founder()));
     } else if (received instanceof Message.EpochMessage change
         && member != null
-        && change.to().equals(context.self())) {
+        && (change.to().equals(context.self())
+            || change.to().equals(member.epochs().roster().seatOf(context.self())))) {
       member.came(from, change.message());
     }
   }

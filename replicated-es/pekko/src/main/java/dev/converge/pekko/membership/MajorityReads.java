@@ -3,6 +3,7 @@ package dev.converge.pekko.membership;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.membership.ReplicaSet;
+import dev.converge.engine.membership.Roster;
 import dev.converge.pekko.membership.codec.VersionedReader;
 import dev.converge.pekko.membership.codec.VersionedWriter;
 import java.time.Duration;
@@ -25,14 +26,14 @@ final class MajorityReads {
   private static final Duration ROUND = Duration.ofSeconds(1);
 
   private final MembershipContext context;
-  private final Supplier<@Nullable ReplicaSet> set;
+  private final Supplier<@Nullable Roster> roster;
   private List<CompletableFuture<VersionVector>> next = new ArrayList<>();
   private List<CompletableFuture<VersionVector>> current = List.of();
   private boolean asking;
 
-  MajorityReads(MembershipContext context, Supplier<@Nullable ReplicaSet> set) {
+  MajorityReads(MembershipContext context, Supplier<@Nullable Roster> roster) {
     this.context = context;
-    this.set = set;
+    this.roster = roster;
     context.atEnd(
         () -> {
           next.addAll(current);
@@ -59,7 +60,7 @@ final class MajorityReads {
 
   private void ask() {
     next.removeIf(CompletableFuture::isDone);
-    ReplicaSet members = set.get();
+    Roster members = roster.get();
     if (asking || next.isEmpty()) {
       return;
     }
@@ -68,11 +69,13 @@ final class MajorityReads {
       again();
       return;
     }
-    Round round = new Round(members, next);
+    Round round = new Round(members.set(), next);
     current = next;
     next = new ArrayList<>();
-    round.onResponse(context.self(), context.log.held());
-    for (ReplicaId member : members.voters()) {
+    if (members.isActive(context.self())) {
+      round.onResponse(context.self(), context.log.held());
+    }
+    for (ReplicaId member : members.active().voters()) {
       if (!member.equals(context.self())) {
         context.then(
             context.link.ask(member.name(), TOPIC, new byte[0], ROUND),

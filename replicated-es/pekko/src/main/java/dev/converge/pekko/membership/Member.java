@@ -13,10 +13,12 @@ import dev.converge.engine.membership.MembershipInput;
 import dev.converge.engine.membership.MembershipMessage;
 import dev.converge.engine.membership.ReplicaLifecycle;
 import dev.converge.engine.membership.ReplicaSet;
+import dev.converge.engine.membership.Roster;
 import dev.converge.pekko.journal.ReplicaLog;
 import dev.converge.pekko.membership.codec.NodeDescription;
 import dev.converge.pekko.membership.frontier.Frontiers;
 import dev.converge.pekko.membership.frontier.LogSummary;
+import dev.converge.pekko.membership.frontier.PendingTails;
 import dev.converge.pekko.membership.frontier.RelayedWatermarks;
 import dev.converge.pekko.replication.ReplicaState.Frontier;
 import dev.converge.pekko.wire.LogEntry;
@@ -24,6 +26,7 @@ import dev.converge.pekko.wire.LogRow;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -35,7 +38,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** A member of a replica set. It connects the components that drive the engine's state machines. */
-final class Member implements Epochs.Listener, LifecycleDriver.Listener {
+final class Member implements Epochs.Listener, LifecycleDriver.Listener, Resumption.Listener {
   private static final Logger LOG = LoggerFactory.getLogger(Member.class);
 
   /** A listener for changes that concern other components. */
@@ -54,6 +57,9 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener {
 
     /** Signals that the successor takes over this incarnation's database. */
     void handOver(ReplicaId successor);
+
+    /** Signals that this suspended member continues as its successor. */
+    void handOver(Handover handover);
   }
 
   private final MembershipContext context;
@@ -65,6 +71,10 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener {
   private final Frontiers frontiers;
   private final Proposals proposals;
   private final AutoRetirement autoRetirement;
+  private final AutoRetirement autoSuspension;
+  private final Resumption resumption;
+  private final WriteHold hold;
+  private final LogSummary summary;
   private final Admissions admissions;
   private final Succession succession;
   private final WatermarkPublisher watermarks;
@@ -80,9 +90,13 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener {
 
   private HybridTimestamp latest = HybridTimestamp.ZERO;
   private Promise ownWatermark;
+  private PendingTails tails;
   private boolean accepts;
   private boolean over;
   private long agedMillis;
+
+  /** True for the successor of a suspended member, until it has its join record. */
+  private boolean isResuming;
 
   /** True from a start after a machine crash until writes are accepted. */
   private boolean isUnsure;
@@ -115,13 +129,16 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener {
       @Nullable JoinRecord joins,
       @Nullable ReplicaId successor,
       IntSupplier formatVersion,
+      SuspensionConsent consent,
       List<ReplicaLog> formerLogs,
       Listener listener) {
     this.context = context;
     this.peers = peers;
     this.listener = listener;
-    this.joins = joins;
-    this.isUnsure = disk == DiskCheck.Finding.UNSURE;
+    this.summary = summary;
+    this.isResuming = Handover.awaitsAdmission(context.log);
+    this.joins = isResuming ? null : joins;
+    this.isUnsure = disk == DiskCheck.Finding.UNSURE && !isResuming;
     this.disk = disk;
     this.oldCopy =
         disk == DiskCheck.Finding.OLDER || disk == DiskCheck.Finding.LOST
@@ -136,7 +153,7 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener {
     this.lifecycle =
         new LifecycleDriver(
             context,
-            joins != null
+            joins != null || isResuming
                 ? ReplicaLifecycle.Disk.EMPTY
                 : disk == DiskCheck.Finding.SURE
                     ? ReplicaLifecycle.Disk.SURE
@@ -150,7 +167,21 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener {
             epochs,
             replica -> summary.recordOf(replica) != null || stored.first().contains(replica),
             peers::isAlive);
-    this.autoRetirement = new AutoRetirement(context, epochs, proposals, peers, () -> accepts);
+    this.autoRetirement =
+        new AutoRetirement(
+            AutoRetirement.Action.RETIRE, context, epochs, proposals, peers, this::proposes);
+    this.autoSuspension =
+        new AutoRetirement(
+            AutoRetirement.Action.SUSPEND,
+            context,
+            epochs,
+            proposals,
+            peers,
+            () -> proposes() && consent.isGiven(epochs.roster()));
+    this.resumption = new Resumption(context, epochs, summary, peers, this);
+    this.hold =
+        new WriteHold(context, epochs, !isResuming && consent.mayHaveSuspended(epochs.roster()));
+    this.tails = PendingTails.of(epochs.membership(), summary);
     this.succession =
         new Succession(context, epochs, summary, peers::isAlive, formatVersion, successor);
     this.admissions = new Admissions(context, epochs, proposals, summary, peers::isAlive);
@@ -162,9 +193,10 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener {
   }
 
   void start() {
-    EpochChange end = epochs.membership().retirementOf(context.self());
-    if (end != null) {
-      lifecycle.take(new LifecycleInput.Retired(end.cutOff(context.self())));
+    if (isResuming && oldCopy != null) {
+      // The lost commits may include a vote, or this incarnation's first rows.
+      lost(disk == DiskCheck.Finding.LOST);
+      over(LostEventRecovery.AS_RETIRED);
       return;
     }
     if (disk == DiskCheck.Finding.LOST || (oldCopy != null && isAlone())) {
@@ -183,16 +215,21 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener {
 
   /** Runs the periodic work. */
   void tick() {
-    if (!over && isSucceeded()) {
+    if (!epochs.isActive() || isResuming) {
+      succession.withdraw();
+      resume();
+    } else if (!over && isSucceeded()) {
       return;
     }
-    if (accepts) {
-      proposals.tick();
-      admissions.sponsor();
-    } else if (isRetiringAbandoned()) {
+    if (proposes() || isRetiringAbandoned()) {
       proposals.tick();
     }
+    if (accepts) {
+      admissions.sponsor();
+    }
+    autoSuspension.tick();
     autoRetirement.tick();
+    recover();
     ageIfDue();
     refreshWatermark();
     if (isStuck()) {
@@ -206,6 +243,63 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener {
     }
     recovery.settle(frontiers.now().stable());
     listener.changed();
+  }
+
+  /** An admitted successor must be able to suspend a sponsor that fails before its record. */
+  private boolean proposes() {
+    return epochs.isActive() && (accepts || (isResuming && !over));
+  }
+
+  /** Advances the {@link Resumption}. */
+  private void resume() {
+    ReplicaId self = context.self();
+    JoinRecord record = summary.recordOf(self);
+    if (over) {
+      return;
+    }
+    if (epochs.roster().seatOf(self) == null
+        && (!accepts || !epochs.membership().isRetired(self.name()))) {
+      rejoin(); // it serves nothing, or is an outdated copy
+    } else if (isResuming
+        && epochs.isActive()
+        && record != null
+        && applied.covers(record.holds())) {
+      isResuming = false;
+      lifecycle.take(new LifecycleInput.Joined(record));
+    } else {
+      resumption.tick();
+    }
+  }
+
+  @Override
+  public void rejoin() {
+    Long cutOff = epochs.roster().cutOffs().get(context.self());
+    if (!over) {
+      lifecycle.take(new LifecycleInput.Retired(cutOff == null ? 0 : cutOff));
+    }
+  }
+
+  @Override
+  public void handOver(Handover handover) {
+    if (!over) {
+      stop();
+      listener.handOver(handover);
+    }
+  }
+
+  @Override
+  public boolean mayHandOver() {
+    return oldCopy == null || lifecycle.awaited().isEmpty();
+  }
+
+  /** Recovers the tails of former incarnations, and then tells the members. */
+  private void recover() {
+    if (accepts && !hold.isInEffect()) {
+      recovery.start();
+      if (recovery.isDone() && epochs.isActive() && tails.areOwedBy(context.self())) {
+        floors.declareRecovered();
+      }
+    }
   }
 
   /** Advances the {@link Succession}; returns whether it has ended this incarnation. */
@@ -285,7 +379,10 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener {
   /** Advances what depends on the age of events, once per interval of the node's clock. */
   private void ageIfDue() {
     long now = context.clock.wallMillis().getAsLong();
-    if (accepts && Math.abs(now - agedMillis) >= context.settings.floorInterval().toMillis()) {
+    if (accepts
+        && Math.abs(now - agedMillis) >= context.settings.floorInterval().toMillis()
+        && epochs.isActive()
+        && refusesWrites() == null) {
       agedMillis = now;
       floors.tick(frontiers.now().stable());
       frontiers.tick(context.clock.now(), applied);
@@ -321,7 +418,7 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener {
 
   @Override
   public void fenced(Collection<ReplicaId> replicas) {
-    LOG.info("fenced the logs of {}: their retirement has been proposed", replicas);
+    LOG.info("fenced the logs of {}: their suspension or retirement has been proposed", replicas);
     frontiers.fence(replicas);
     context.link.changed();
   }
@@ -329,28 +426,32 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener {
   @Override
   public void began(ReplicaSet set, EpochChange change) {
     LOG.info("epoch {} begins with members {}", set.epoch(), set.members());
+    if (Roster.suspends(change, context.self())) {
+      LOG.warn("{} was suspended, and will return as a new incarnation", context.self());
+      hold.suspended();
+    } else if (change.retired().contains(context.self())) {
+      LOG.warn(
+          "{} was retired: the rows of its own log after {} will be recovered under"
+              + " a new incarnation",
+          context.self(),
+          change.cutOff(context.self()));
+    }
+    tails = PendingTails.of(epochs.membership(), summary);
     frontiers.began(set, change, applied);
     proposals.began();
-    lifecycle.gone(change);
+    lifecycle.gone(change, epochs.roster());
     lifecycle.shareResponses(set);
     context.link.changed();
     settle();
     listener.changed();
+    if (!epochs.isActive() || isResuming) {
+      context.run(this::resume);
+    }
   }
 
   @Override
   public void sponsors(EpochChange change) {
     admissions.sponsor();
-  }
-
-  @Override
-  public void retired(long cutOff) {
-    LOG.warn(
-        "{} was retired: the rows of its own log after {} will be recovered under"
-            + " a new incarnation",
-        context.self(),
-        cutOff);
-    lifecycle.take(new LifecycleInput.Retired(cutOff));
   }
 
   @Override
@@ -384,8 +485,14 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener {
   }
 
   @Override
-  public boolean takesPart() {
-    return lifecycle.isActive() && !over;
+  public boolean votes() {
+    // The vote of a suspended member does not depend on its rows.
+    return !over && (lifecycle.isActive() || isResuming || (!epochs.isActive() && oldCopy == null));
+  }
+
+  /** Returns whether others may rely on this replica's rows. */
+  boolean takesPart() {
+    return lifecycle.isActive() && epochs.isActive() && !over;
   }
 
   @Override
@@ -396,7 +503,7 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener {
     if (yes) {
       isUnsure = false;
       succession.cancel();
-      recovery.start();
+      recover();
       admissions.sponsor();
     }
     listener.changed();
@@ -439,8 +546,14 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener {
       context.clock.observe(newest);
       watermarks.stored(newest);
     }
+    if (marked) {
+      tails = PendingTails.of(epochs.membership(), summary);
+    }
     lifecycle.stored();
     settle();
+    if (marked && isResuming) {
+      resume();
+    }
     if (marked) {
       markRows.store();
       context.link.changed();
@@ -478,6 +591,11 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener {
     if (isOther || over) {
       return;
     }
+    if (isResuming && ownLsn > 0) {
+      LOG.warn("{} has already run; this database is an outdated copy", context.self());
+      over(LostEventRecovery.AS_RETIRED);
+      return;
+    }
     LifecycleInput.PeerHas has =
         new LifecycleInput.PeerHas(
             replica,
@@ -485,7 +603,7 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener {
             sameUpTo,
             // What a node wrote before it joined returns under another incarnation, or never.
             peers.isOfSameSet(replica) || epochs.set().contains(replica)
-                ? held
+                ? epochs.membership().reachable(held)
                 : VersionVector.empty(),
             peerWatermarks.getOrDefault(context.self(), new Promise(0, HybridTimestamp.ZERO)));
     // The cut-off of a log that has lost commits is decided without those who are retired.
@@ -520,6 +638,7 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener {
     if (over) {
       return;
     }
+    hold.reported(from, epoch);
     frontiers.confirmed(from, epoch, held);
     peerWatermarks.forEach(
         (replica, promise) -> {
@@ -614,8 +733,36 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener {
     return proposals;
   }
 
-  AutoRetirement autoRetirement() {
-    return autoRetirement;
+  /** Returns the members that this one agrees to suspend or retire now. */
+  Set<ReplicaId> overdue(AutoRetirement.Action action) {
+    return (action == AutoRetirement.Action.RETIRE ? autoRetirement : autoSuspension).overdue();
+  }
+
+  /** Handles the request of a suspended member's successor. */
+  void askedToResume(ReplicaId successor, long epoch) {
+    if (accepts) {
+      admissions.resume(successor, epoch, applied);
+    }
+  }
+
+  PendingTails tails() {
+    return tails;
+  }
+
+  /** Returns the phase for {@link ReplicasStatus}. */
+  String phase() {
+    if (resumption.isCopying()) {
+      return "copying";
+    }
+    if (epochs.roster().suspended().contains(context.self())) {
+      return "suspended";
+    }
+    if (isResuming) {
+      return "returning";
+    }
+    return accepts && !recovery.isDone()
+        ? "recovering"
+        : lifecycle.phase().name().toLowerCase(Locale.ROOT);
   }
 
   private void stays(LifecycleInput input) {
@@ -638,6 +785,13 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener {
   List<String> notes() {
     List<String> all = new ArrayList<>(notes);
     all.addAll(recovery.alarms());
+    if (!epochs.isActive() && !isResuming) {
+      all.add(
+          "this replica is "
+              + (set().contains(context.self()) ? "suspended" : "retired")
+              + ", and serves only its local data: "
+              + resumption.status());
+    }
     return all;
   }
 
@@ -648,6 +802,12 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener {
 
   /** Returns the reason why writes are refused; null if they are accepted. */
   @Nullable String refusesWrites() {
+    if (isResuming) {
+      return "this replica is returning after a suspension: " + resumption.status();
+    }
+    if (accepts && hold.isInEffect()) {
+      return "this replica is asking its peers whether it is suspended; retry in a few seconds";
+    }
     if (accepts && !recovery.isDone()) {
       return "this replica is recovering the writes of its former incarnation: "
           + recovery.progress();

@@ -68,6 +68,11 @@ final class MembershipContext {
     return log.self();
   }
 
+  /** Returns an id for this replica's successor. */
+  ReplicaId nextIncarnation() {
+    return new ReplicaId(self().name(), Math.max(host.newIncarnation(), self().incarnation() + 1));
+  }
+
   void end() {
     ended = true;
     endings.forEach(Runnable::run);

@@ -5,6 +5,7 @@ import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.frontier.Promise;
 import dev.converge.engine.membership.ReplicaSet;
+import dev.converge.engine.membership.Roster;
 import dev.converge.pekko.membership.codec.NodeDescription;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -106,7 +107,7 @@ final class OperatorView {
     return new ReplicasStatus(
         context.self(),
         member.set().epoch(),
-        member.lifecycle().phase().name().toLowerCase(Locale.ROOT),
+        member.phase(),
         refusal,
         members(member),
         finalTime,
@@ -119,11 +120,22 @@ final class OperatorView {
   }
 
   private List<ReplicasStatus.Member> members(Member member) {
+    Roster roster = member.epochs().roster();
+    ReplicaId ownSeat = roster.seatOf(context.self());
     Map<ReplicaId, VersionVector> rows = new TreeMap<>();
     VersionVector known = VersionVector.empty();
     for (ReplicaId replica : member.set().voters()) {
+      ReplicaId holder =
+          context
+              .link
+              .replicaOf(replica.name())
+              .filter(peer -> replica.equals(roster.seatOf(peer)))
+              .orElse(replica);
       VersionVector held =
-          replica.equals(context.self()) ? context.log.held() : confirmations.heldBy(replica);
+          member
+              .membership()
+              .reachable(
+                  replica.equals(ownSeat) ? context.log.held() : confirmations.heldBy(holder));
       rows.put(replica, held);
       known = known.merge(held);
     }
@@ -140,14 +152,15 @@ final class OperatorView {
               lag.put(origin, missing);
             }
           });
-      boolean isSelf = replica.equals(context.self());
+      boolean isSelf = replica.equals(ownSeat);
       Promise promise = isSelf ? context.log.promise() : promises.get(replica);
       members.add(
           new ReplicasStatus.Member(
               replica,
-              isSelf || peers.isAlive(replica),
+              isSelf || peers.isAlive(replica) || peers.isSeatTaken(replica, roster),
               lag,
-              promise == null ? -1 : Math.max(0, now - promise.time().millis())));
+              promise == null ? -1 : Math.max(0, now - promise.time().millis()),
+              roster.suspended().contains(replica)));
     }
     return members;
   }

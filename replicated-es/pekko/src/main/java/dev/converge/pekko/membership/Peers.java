@@ -1,6 +1,7 @@
 package dev.converge.pekko.membership;
 
 import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.engine.membership.Roster;
 import dev.converge.pekko.membership.codec.Message;
 import dev.converge.pekko.membership.codec.NodeDescription;
 import dev.converge.pekko.membership.codec.VersionedReader;
@@ -151,6 +152,15 @@ final class Peers {
   boolean isAlive(ReplicaId replica) {
     return context.link.isReachable(replica.name())
         && context.link.replicaOf(replica.name()).filter(replica::equals).isPresent();
+  }
+
+  /** Returns whether a member, or the successor that has its vote, is reachable. */
+  boolean isSeatTaken(ReplicaId member, Roster roster) {
+    return context
+        .link
+        .replicaOf(member.name())
+        .filter(peer -> isAlive(peer) && isOfSameSet(peer) && member.equals(roster.seatOf(peer)))
+        .isPresent();
   }
 
   /** Returns whether a reachable peer belongs to a replica set, and so has data to copy. */

@@ -31,6 +31,7 @@ final class Proposals {
     private final boolean force;
     private final @Nullable CompletableFuture<ReplicaSet> done;
     private long until;
+    private Set<ReplicaId> suspended = Set.of();
 
     Request(
         Set<ReplicaId> retired,
@@ -49,6 +50,7 @@ final class Proposals {
       ReplicaSet set = epochs.set();
       return joiner == null
           ? retired.stream().noneMatch(set::contains)
+              && suspended.stream().noneMatch(epochs.roster()::isActive)
           : set.contains(joiner) || epochs.membership().retirementOf(joiner) != null;
     }
 
@@ -56,13 +58,16 @@ final class Proposals {
       TreeSet<ReplicaId> leave = new TreeSet<>(retired);
       leave.retainAll(epochs.set().members());
       leave.addAll(replaced());
-      if (!leave.isEmpty()) {
+      TreeSet<ReplicaId> absent = new TreeSet<>(suspended);
+      absent.retainAll(epochs.roster().active().voters());
+      if (!absent.isEmpty() || leave.stream().anyMatch(epochs.roster()::isActive)) {
         // All remaining members must respond, which a superseded member never does.
         leave.addAll(epochs.set().superseded());
       }
       leave.addAll(stranded(leave));
+      absent.removeAll(leave);
       Admission admission = joiner == null ? null : new Admission(joiner, context.self());
-      return new Change(admission, leave, force);
+      return new Change(admission, leave, absent, force);
     }
   }
 
@@ -73,6 +78,10 @@ final class Proposals {
   private final List<Request> requests = new ArrayList<>();
   private long quietUntil;
   private long proposedAt;
+
+  /** Other requests yield until then, since they may need the returning member for a majority. */
+  private long resumeWantedUntil;
+
   private long lingersSince;
   private boolean lingers;
   private String lastRefusal = "";
@@ -91,6 +100,7 @@ final class Proposals {
     this.epochs = epochs;
     this.hasRecord = hasRecord;
     this.quietUntil = context.nanos();
+    this.resumeWantedUntil = quietUntil;
     context.atEnd(
         () ->
             requests.forEach(
@@ -107,6 +117,33 @@ final class Proposals {
     requests.add(0, new Request(replicas, null, force, done, limit));
     tick();
     return done;
+  }
+
+  /** Requests the suspension of silent members. */
+  CompletionStage<ReplicaSet> suspend(Set<ReplicaId> members) {
+    CompletableFuture<ReplicaSet> done = new CompletableFuture<>();
+    Request request = new Request(Set.of(), null, false, done, context.settings.patience());
+    request.suspended = members;
+    requests.add(0, request);
+    tick();
+    return done;
+  }
+
+  /**
+   * Proposes to admit a suspended member's successor, unless another proposal is under way. The
+   * request is not kept, because the next epoch may cut off rows that the successor holds.
+   */
+  void resume(Change change) {
+    if (epochs.isIdle() && !isWaitingForVotes() && context.nanos() - quietUntil >= 0) {
+      propose(change);
+    } else {
+      resumeWantedUntil = context.nanos() + context.settings.retryInterval().toNanos() * 8;
+    }
+  }
+
+  private boolean isWaitingForVotes() {
+    return epochs.membership().isCoordinating()
+        && context.nanos() - proposedAt < context.settings.patience().toNanos();
   }
 
   /** Registers or renews a new incarnation's join request, which it repeats periodically. */
@@ -147,7 +184,8 @@ final class Proposals {
     for (EpochChange change : epochs.membership().durable().changes()) {
       Admission admission = change.admission();
       if (admission != null
-          && epochs.set().contains(admission.joiner())
+          && epochs.roster().isActive(admission.joiner())
+          && admission.sponsor().equals(epochs.membership().sponsorOf(admission.joiner()))
           && !hasRecord.test(admission.joiner())
           && (leave.contains(admission.sponsor()) || !epochs.set().contains(admission.sponsor()))) {
         stranded.add(admission.joiner());
@@ -201,11 +239,11 @@ final class Proposals {
     expire();
     long now = context.nanos();
     boolean coordinating = epochs.membership().isCoordinating();
-    if (coordinating && now - proposedAt < context.settings.patience().toNanos()) {
+    if (isWaitingForVotes()) {
       epochs.offer(new MembershipInput.Retry());
       return;
     }
-    if (now - quietUntil < 0 || !epochs.isMember()) {
+    if (now - quietUntil < 0 || now - resumeWantedUntil < 0 || !epochs.isActive()) {
       return;
     }
     if (!requests.isEmpty()) {
@@ -226,7 +264,8 @@ final class Proposals {
     ReplicaId self = context.self();
     return set.isVoter(self)
         && set.superseded().stream().anyMatch(member -> member.name().equals(self.name()))
-        && set.voters().stream().allMatch(voter -> voter.equals(self) || isAlive.test(voter))
+        && epochs.roster().active().voters().stream()
+            .allMatch(voter -> voter.equals(self) || isAlive.test(voter))
         && epochs.membership().hasBase();
   }
 
@@ -277,6 +316,10 @@ final class Proposals {
     List<String> open = new ArrayList<>();
     for (Request request : requests) {
       Change change = request.change();
+      if (!change.suspended().isEmpty()) {
+        open.add("suspend " + change.suspended());
+        continue;
+      }
       Admission admission = change.admission();
       open.add(
           (admission == null ? "retire " : "admit " + admission.joiner() + " in place of ")

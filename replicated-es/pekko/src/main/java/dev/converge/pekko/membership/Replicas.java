@@ -5,6 +5,7 @@ import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.membership.Membership;
 import dev.converge.engine.membership.ReplicaLifecycle;
 import dev.converge.engine.membership.ReplicaSet;
+import dev.converge.engine.membership.Roster;
 import dev.converge.pekko.journal.ReplicaLog;
 import dev.converge.pekko.membership.codec.MembershipCodec;
 import dev.converge.pekko.replication.HybridClock;
@@ -43,7 +44,7 @@ public final class Replicas implements ReplicaState {
   private final MajorityReads reads;
   private final FinalityRequests finality;
   private final FinalityRequests urgentFinality;
-  private volatile @Nullable String suspension;
+  private volatile @Nullable String externalRefusal;
 
   /**
    * Creates a node's part in its replica set; {@link #start} begins it.
@@ -66,7 +67,7 @@ public final class Replicas implements ReplicaState {
       Random random) {
     this.context = new MembershipContext(loop, blocking, log, link, clock, host, settings, random);
     this.incarnation = new Incarnation(context, formerLogs);
-    this.reads = new MajorityReads(context, incarnation::set);
+    this.reads = new MajorityReads(context, incarnation::roster);
     this.finality = new FinalityRequests(context, incarnation::member, false);
     this.urgentFinality = new FinalityRequests(context, incarnation::member, true);
   }
@@ -144,17 +145,20 @@ public final class Replicas implements ReplicaState {
   @Override
   public @Nullable String refusesWrites() {
     String refusal = incarnation.refusesWrites();
-    return refusal != null ? refusal : suspension;
+    return refusal != null ? refusal : externalRefusal;
   }
 
-  /** Returns why the membership refuses writes, regardless of a suspension; null if it does not. */
+  /**
+   * Returns why the membership refuses writes, regardless of {@link #suspendWrites}; null if it
+   * does not.
+   */
   public @Nullable String membershipRefusal() {
     return incarnation.refusesWrites();
   }
 
   /** Refuses commands for a reason that lies outside the membership; null ends that. */
   public void suspendWrites(@Nullable String reason) {
-    suspension = reason;
+    externalRefusal = reason;
   }
 
   /** Returns the phase of this incarnation; {@code JOINING} as long as it belongs to no set. */
@@ -233,6 +237,31 @@ public final class Replicas implements ReplicaState {
     return incarnation.set();
   }
 
+  @Override
+  public @Nullable ReplicaSet activeSet() {
+    Roster roster = incarnation.roster();
+    return roster == null ? null : roster.active();
+  }
+
+  /** Returns the members whose logs are closed until they return. */
+  public Set<ReplicaId> suspended() {
+    Roster roster = incarnation.roster();
+    return roster == null ? Set.of() : roster.suspended();
+  }
+
+  /**
+   * Returns whether writes of a suspended member may still return, although the final time has
+   * passed them. Read the final time first.
+   */
+  public boolean hasPendingTail() {
+    return !incarnation.tails().cutOffs().isEmpty();
+  }
+
+  @Override
+  public boolean awaitsTail(VersionVector rows) {
+    return incarnation.tails().includeAny(rows, context.log.held());
+  }
+
   /** Returns the set of epoch 0, which identifies the cluster; null before this node is in one. */
   public @Nullable ReplicaSet firstSet() {
     return incarnation.firstSet();
@@ -266,7 +295,7 @@ public final class Replicas implements ReplicaState {
     // Without a majority this node's own watermark does not count, but the cause is elsewhere.
     List<ReplicaId> down =
         now.members().stream()
-            .filter(member -> !member.reachable())
+            .filter(member -> !member.reachable() && !member.suspended())
             .map(ReplicasStatus.Member::replica)
             .toList();
     return down.isEmpty() ? now.heldBackBy() : down;
@@ -318,7 +347,7 @@ public final class Replicas implements ReplicaState {
     context.runOrFail(
         done,
         () -> {
-          ReplicaSet set = incarnation.set();
+          ReplicaSet set = activeSet();
           if (set == null) {
             done.completeExceptionally(
                 new MembershipException("this node does not belong to a replica set yet"));
@@ -355,6 +384,10 @@ public final class Replicas implements ReplicaState {
             if (now == null) {
               throw new MembershipException(
                   "this node cannot change the replica set now: it is not a member yet; use another node");
+            }
+            if (!now.epochs().isActive()) {
+              throw new MembershipException(
+                  "this node cannot change the replica set: it is suspended or retired; use another node");
             }
             TreeSet<ReplicaId> members = new TreeSet<>(OperatorView.resolve(names, now.set()));
             if (force && !members.contains(context.self())) {

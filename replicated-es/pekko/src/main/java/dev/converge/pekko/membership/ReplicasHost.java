@@ -5,6 +5,7 @@ import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.event.OriginId;
+import dev.converge.pekko.journal.ReplicaLog;
 import dev.converge.pekko.replication.LostWrite;
 import dev.converge.pekko.wire.EventRecord;
 import java.util.List;
@@ -27,6 +28,12 @@ public interface ReplicasHost {
 
   /** Returns an incarnation number that this node's name has never had. */
   long newIncarnation();
+
+  /**
+   * Creates an empty journal for a {@link Handover}, beside the present one and in place of an
+   * earlier such journal.
+   */
+  CompletionStage<ReplicaLog> newJournal(ReplicaId successor);
 
   /** Signals that an import replaced all stored data, so entities must reload. */
   void imported();

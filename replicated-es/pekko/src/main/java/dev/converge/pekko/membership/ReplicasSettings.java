@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param holdsLevel whether to hold back the cluster format version although all replicas read a
  *     newer one. While one replica does so, each can roll back to the previous release
  * @param retireAfter the silence after which a majority retires a member; zero for never
+ * @param suspendAfter the silence after which a majority suspends a member; zero for never
  */
 public record ReplicasSettings(
     Duration grace,
@@ -35,7 +36,8 @@ public record ReplicasSettings(
     boolean flushed,
     @Nullable String address,
     boolean holdsLevel,
-    Duration retireAfter) {
+    Duration retireAfter,
+    Duration suspendAfter) {
   /** Creates settings that neither hold back an upgrade nor retire silent members. */
   public ReplicasSettings(
       Duration grace,
@@ -60,6 +62,36 @@ public record ReplicasSettings(
         flushed,
         address,
         false,
+        Duration.ZERO);
+  }
+
+  /** Creates settings that suspend no member. */
+  public ReplicasSettings(
+      Duration grace,
+      Duration promiseInterval,
+      Duration retryInterval,
+      Duration patience,
+      Duration floorInterval,
+      Duration floorLag,
+      int pageBytes,
+      @Nullable String bootId,
+      boolean flushed,
+      @Nullable String address,
+      boolean holdsLevel,
+      Duration retireAfter) {
+    this(
+        grace,
+        promiseInterval,
+        retryInterval,
+        patience,
+        floorInterval,
+        floorLag,
+        pageBytes,
+        bootId,
+        flushed,
+        address,
+        holdsLevel,
+        retireAfter,
         Duration.ZERO);
   }
 
@@ -95,7 +127,8 @@ public record ReplicasSettings(
         isFlushed,
         hostAndPort,
         holds,
-        retireAfter);
+        retireAfter,
+        suspendAfter);
   }
 
   /** Returns a copy with another {@link #grace}. */
@@ -112,7 +145,8 @@ public record ReplicasSettings(
         flushed,
         address,
         holdsLevel,
-        retireAfter);
+        retireAfter,
+        suspendAfter);
   }
 
   /** Returns a copy with another offline horizon. */
@@ -129,7 +163,8 @@ public record ReplicasSettings(
         flushed,
         address,
         holdsLevel,
-        retireAfter);
+        retireAfter,
+        suspendAfter);
   }
 
   /** Returns a copy that retires members after this much silence; zero for never. */
@@ -146,6 +181,25 @@ public record ReplicasSettings(
         flushed,
         address,
         holdsLevel,
+        silence,
+        suspendAfter);
+  }
+
+  /** Returns a copy that suspends members after this much silence; zero for never. */
+  public ReplicasSettings suspendingAfter(Duration silence) {
+    return new ReplicasSettings(
+        grace,
+        promiseInterval,
+        retryInterval,
+        patience,
+        floorInterval,
+        floorLag,
+        pageBytes,
+        bootId,
+        flushed,
+        address,
+        holdsLevel,
+        retireAfter,
         silence);
   }
 

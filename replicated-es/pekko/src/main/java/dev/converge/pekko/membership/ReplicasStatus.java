@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
  * @param self this replica
  * @param epoch -1 while no set is formed
  * @param phase this replica's phase: {@code unformed}, {@code joining}, {@code checking}, {@code
- *     fetching}, {@code active} or {@code over}
+ *     fetching}, {@code active} or {@code over}; on its way back, {@code suspended}, {@code
+ *     copying}, {@code returning} or {@code recovering}
  * @param refusesWrites why commands are refused; null if they are accepted
  * @param members the members, sorted by id; empty while no set is formed
  * @param finalTime events at or before it are final
@@ -96,11 +97,22 @@ public record ReplicasStatus(
    *     omitted
    * @param promiseAgeMillis the age of its newest known watermark, by the clocks; -1 if none is
    *     known
+   * @param suspended whether its log is closed, so that finality does not wait for it
    */
   public record Member(
-      ReplicaId replica, boolean reachable, Map<ReplicaId, Long> lagRows, long promiseAgeMillis) {
+      ReplicaId replica,
+      boolean reachable,
+      Map<ReplicaId, Long> lagRows,
+      long promiseAgeMillis,
+      boolean suspended) {
     public Member {
       lagRows = Map.copyOf(lagRows);
+    }
+
+    /** Creates the status of a member that is not suspended. */
+    public Member(
+        ReplicaId replica, boolean reachable, Map<ReplicaId, Long> lagRows, long promiseAgeMillis) {
+      this(replica, reachable, lagRows, promiseAgeMillis, false);
     }
   }
 }

@@ -5,6 +5,7 @@ import dev.converge.crdt.clock.VersionVector;
 import dev.converge.pekko.membership.codec.JoinCodec;
 import dev.converge.pekko.membership.codec.JoinCodec.Response;
 import dev.converge.pekko.wire.WireException;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -35,7 +36,10 @@ final class RequestHandlers {
     context.link.onAsk(
         Floors.STATE,
         (from, body) -> ifActive(now -> CompletableFuture.completedFuture(now.stableHistory())));
-    context.link.onAsk(AutoRetirement.TOPIC, (from, body) -> ifActive(RequestHandlers::overdue));
+    for (AutoRetirement.Action action : AutoRetirement.Action.values()) {
+      context.link.onAsk(action.topic, (from, body) -> overdue(action));
+    }
+    context.link.onAsk(Resumption.TOPIC, (from, body) -> ifActive(now -> resume(now, from, body)));
     context.link.onAsk(JoinCodec.JOIN, this::join);
     context.link.onAsk(
         JoinCodec.EXPORT, (from, body) -> ifActive(now -> now.admissions().export(from, body)));
@@ -64,9 +68,15 @@ final class RequestHandlers {
         : held();
   }
 
-  private static CompletionStage<byte[]> overdue(Member member) {
+  private CompletionStage<byte[]> overdue(AutoRetirement.Action action) {
+    Member now = member.get();
     return CompletableFuture.completedFuture(
-        AutoRetirement.encode(member.autoRetirement().overdue()));
+        AutoRetirement.encode(now == null || context.isOver() ? Set.of() : now.overdue(action)));
+  }
+
+  private static CompletionStage<byte[]> resume(Member member, ReplicaId from, byte[] request) {
+    member.askedToResume(from, Resumption.epochOf(request));
+    return CompletableFuture.completedFuture(new byte[0]);
   }
 
   private static CompletionStage<byte[]> requestWatermark(

@@ -286,9 +286,7 @@ final class Succession {
       return;
     }
     isStoring = true;
-    ReplicaId self = context.self();
-    ReplicaId chosen =
-        new ReplicaId(self.name(), Math.max(context.host.newIncarnation(), self.incarnation() + 1));
+    ReplicaId chosen = context.nextIncarnation();
     context.then(
         context.log.putState(STATE, new Choice(chosen, false).encode()),
         stored -> {

@@ -85,6 +85,19 @@ public interface ReplicaState {
   /** Returns the present set of replicas; null while none is formed. */
   @Nullable ReplicaSet set();
 
+  /** Returns the members that are not suspended; null while no set is formed. */
+  default @Nullable ReplicaSet activeSet() {
+    return set();
+  }
+
+  /**
+   * Returns whether some of these rows, {origin → LSN}, are writes of a suspended member that have
+   * not returned yet. Call it after {@link #reachable}, which omits them.
+   */
+  default boolean awaitsTail(VersionVector rows) {
+    return false;
+  }
+
   /**
    * Returns the part of these rows, {origin → LSN}, that can still arrive. Rows held only by a
    * retired replica with a lost disk never do.

@@ -9,6 +9,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -80,6 +81,26 @@ class AutoRetirementTest {
     SimRun.converge(world, faults);
     assertThat(world.node("n3").disk().id).isNotEqualTo(former);
     assertThat(world.books().carried).isPositive();
+  }
+
+  @Test
+  void aRetiredMemberServesFromItsJournalUntilAQuorumCanAdmitIt() {
+    SimFaults faults = form(3);
+    SimDisk disk = world.node("n3").disk();
+    world.node("n3").crash();
+    assertRetiredAfterAFullPeriod("n3");
+    world.node("n2").crash();
+    for (int start = 0; start < 2; start++) {
+      world.node("n3").crash();
+      world.node("n3").start();
+      pass(AFTER);
+      assertThat(process("n3").replicas().isRetired("n3")).isTrue();
+      assertThat(world.node("n3").disk()).isSameAs(disk);
+      process("n3").write("note", "while retired " + start);
+      pass(100);
+    }
+    SimRun.converge(world, faults);
+    assertThat(world.books().carried).isEqualTo(2);
   }
 
   @Test
@@ -168,7 +189,7 @@ class AutoRetirementTest {
     for (long seed = first; seed < first + Long.getLong("converge.seeds", 10); seed++) {
       SimWorld stormy = new SimWorld(seed, SimFault.NONE);
       try {
-        runOutages(stormy);
+        runOutages(stormy, node -> node.retireAfter(Duration.ofSeconds(1)));
       } catch (AssertionError | RuntimeException e) {
         String trace = String.join("\n", stormy.trace());
         throw new AssertionError("with -Dconverge.seed=" + seed + ": " + e + "\n" + trace, e);
@@ -179,10 +200,10 @@ class AutoRetirementTest {
   }
 
   /** Runs crashes, pauses and network partitions with message loss, and without an operator. */
-  private static void runOutages(SimWorld stormy) {
+  static void runOutages(SimWorld stormy, Consumer<SimNode> settings) {
     SimFaults faults = new SimFaults(stormy, false);
     List<SimNode> nodes = faults.inUse();
-    nodes.forEach(node -> node.retireAfter(Duration.ofSeconds(1)));
+    nodes.forEach(settings);
     Random random = stormy.random();
     for (long millis = 0; millis < 25_000; millis += 100) {
       stormy.runUntil(millis);

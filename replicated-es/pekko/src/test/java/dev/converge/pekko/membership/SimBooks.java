@@ -5,6 +5,7 @@ import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.engine.membership.EpochChange;
 import dev.converge.engine.membership.Membership;
 import dev.converge.engine.membership.ReplicaSet;
+import dev.converge.engine.membership.Roster;
 import dev.converge.pekko.membership.codec.MembershipCodec;
 import dev.converge.pekko.wire.EventRecord;
 import dev.converge.pekko.wire.LogEntry;
@@ -41,6 +42,7 @@ final class SimBooks {
   int joins;
   int comebacks;
   int carried;
+  int copies;
   int powerLosses;
 
   /** {successor → predecessor}: the two share one disk. */
@@ -89,6 +91,18 @@ final class SimBooks {
       set = set == null ? null : set.after(change);
     }
     return set;
+  }
+
+  /** Returns the names of the members that the newest set has suspended. */
+  List<String> suspended() {
+    if (first == null) {
+      return List.of();
+    }
+    Roster roster = Roster.of(first);
+    for (EpochChange change : changes.values()) {
+      roster = roster.after(change);
+    }
+    return roster.suspended().stream().map(ReplicaId::name).toList();
   }
 
   @Nullable EpochChange retirementOf(ReplicaId replica) {

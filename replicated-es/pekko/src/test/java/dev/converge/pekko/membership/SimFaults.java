@@ -120,7 +120,7 @@ final class SimFaults {
         knowing += knows(node.disk(), set) ? 1 : 0;
       }
     }
-    if (unsure) {
+    if (unsure || !world.books().suspended().isEmpty()) {
       return false;
     }
     if (knowing != set.members().size()) {

@@ -98,6 +98,7 @@ final class SimLog implements ReplicaLog {
                 }
                 T value = commit.get();
                 disk.committed();
+                world.commits++;
                 return () -> done.complete(value);
               } catch (RuntimeException e) {
                 return () -> done.completeExceptionally(e);

@@ -27,6 +27,8 @@ final class SimNode {
   private boolean unsure;
   private boolean upgraded;
   private Duration retireAfter = Duration.ZERO;
+  private Duration suspendAfter = Duration.ZERO;
+  private @Nullable SimDisk copy;
 
   SimNode(SimWorld world, String name, Set<String> configured) {
     this.world = world;
@@ -67,6 +69,10 @@ final class SimNode {
 
   void start() {
     if (process == null && !gone && world.now() >= downUntil) {
+      if (!disk.states.containsKey(LostEventRecovery.OVER)) {
+        Handover.dueIn(SimLog.attic(world, disk)).ifPresent(this::handOver);
+      }
+      copy = null;
       world.send(disk.id + " starts");
       SimProcess fresh = new SimProcess(world, this, disk, attics);
       process = fresh;
@@ -101,6 +107,35 @@ final class SimNode {
 
   Duration retireAfter() {
     return retireAfter;
+  }
+
+  /** Makes the next process suspend silent members. */
+  void suspendAfter(Duration silence) {
+    suspendAfter = silence;
+  }
+
+  Duration suspendAfter() {
+    return suspendAfter;
+  }
+
+  SimDisk newCopy(ReplicaId successor) {
+    copy = new SimDisk(successor);
+    return copy;
+  }
+
+  /** Does what opening the journal of a suspended member does. */
+  private void handOver(Handover handover) {
+    Map<String, byte[]> states = handover.states(SimLog.attic(world, disk));
+    if (!handover.isToCopy()) {
+      continueAs(handover.successor(), states);
+    } else if (copy != null && copy.id.equals(handover.successor())) {
+      copy.states.putAll(disk.states);
+      copy.states.putAll(states);
+      copy.committed();
+      attics.add(disk);
+      disk = copy;
+      world.books().copies++;
+    }
   }
 
   boolean isUpgraded() {

@@ -72,7 +72,8 @@ final class SimProcess implements ReplicasHost, Scheduler {
                     node.bootId(),
                     false,
                     node.name() + ":1")
-                .retiringAfter(node.retireAfter()),
+                .retiringAfter(node.retireAfter())
+                .suspendingAfter(node.suspendAfter()),
             new Random(world.random().nextLong()));
   }
 
@@ -231,6 +232,12 @@ final class SimProcess implements ReplicasHost, Scheduler {
   @Override
   public long newIncarnation() {
     return node.newIncarnation();
+  }
+
+  @Override
+  public CompletionStage<ReplicaLog> newJournal(ReplicaId successor) {
+    return CompletableFuture.completedFuture(
+        new SimLog(world, node.newCopy(successor), node::crash));
   }
 
   @Override

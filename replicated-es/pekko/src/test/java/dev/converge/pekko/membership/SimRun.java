@@ -85,7 +85,7 @@ record SimRun(long seed, SimFault fault, boolean isAtServers, boolean hasAbsence
     ReplicaSet set = world.books().latest();
     TreeSet<ReplicaId> wanted = new TreeSet<>();
     faults.inUse().forEach(node -> wanted.add(node.disk().id));
-    if (set == null || !set.members().equals(wanted)) {
+    if (set == null || !set.members().equals(wanted) || !world.books().suspended().isEmpty()) {
       return "the set is " + set + ", should be " + wanted + details(faults);
     }
     VersionVector held = VersionVector.empty();
@@ -109,6 +109,9 @@ record SimRun(long seed, SimFault fault, boolean isAtServers, boolean hasAbsence
       }
       if (replicas.refusesWrites() != null) {
         return process + " refuses: " + replicas.refusesWrites();
+      }
+      if (replicas.hasPendingTail()) {
+        return process + " still waits for a tail";
       }
       if (!node.disk().held.equals(held)) {
         return process + " lacks something of " + held + details(faults);

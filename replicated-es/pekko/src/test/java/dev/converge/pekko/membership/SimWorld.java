@@ -31,6 +31,9 @@ final class SimWorld {
   private long number;
   private boolean calm;
 
+  /** The number of commits on all disks. */
+  long commits;
+
   SimWorld(long seed, SimFault fault) {
     this(seed, fault, false);
   }
@@ -103,11 +106,15 @@ final class SimWorld {
     laterNanos(millis * MS, what);
   }
 
+  void step() {
+    Event next = agenda.remove();
+    now = next.at();
+    next.what().run();
+  }
+
   void runUntil(long millis) {
     while (!agenda.isEmpty() && agenda.peek().at() <= millis * MS) {
-      Event next = agenda.remove();
-      now = next.at();
-      next.what().run();
+      step();
     }
     now = millis * MS;
   }

@@ -33,12 +33,18 @@ final class PartitionJson {
     json.put("epoch", status.epoch()).put("phase", status.phase());
     ArrayNode members = json.putArray("members");
     for (ReplicasStatus.Member member : status.members()) {
-      members
-          .addObject()
-          .put("node", id.nodeName(member.replica().name()))
-          .put("id", member.replica().toString())
-          .put("reachable", member.reachable())
-          .put("rowsBehind", member.lagRows().values().stream().mapToLong(Long::longValue).sum());
+      ObjectNode shown =
+          members
+              .addObject()
+              .put("node", id.nodeName(member.replica().name()))
+              .put("id", member.replica().toString())
+              .put("reachable", member.reachable())
+              .put(
+                  "rowsBehind",
+                  member.lagRows().values().stream().mapToLong(Long::longValue).sum());
+      if (member.suspended()) {
+        shown.put("suspended", true);
+      }
     }
     json.put("finalTime", status.finalTime().toString())
         .put("finalityLagMillis", status.finalityLagMillis());

@@ -177,6 +177,9 @@ final class ReplicaRoutes {
               .put("replica", names.display(member.replica()))
               .put("id", member.replica().toString())
               .put("reachable", member.reachable());
+      if (member.suspended()) {
+        shown.put("suspended", true);
+      }
       ObjectNode lag = shown.putObject("lag");
       member.lagRows().entrySet().stream()
           .sorted(Map.Entry.comparingByKey())

@@ -155,6 +155,7 @@ final class StatusRoutes {
         .replicas()
         .filter(set -> set.finalityLagMillis() > FINALITY_ALARM.toMillis())
         .ifPresent(set -> add(alarms, "journal-growing", journalGrowing(set)));
+    state.replicas().ifPresent(set -> addSuspended(alarms, set));
     if (scopes.isAll()) { // The texts of these may name any entity.
       new TreeMap<>(entities.hookFailures())
           .entrySet().stream()
@@ -191,6 +192,20 @@ final class StatusRoutes {
           alarms,
           "disk-low",
           health.disk().orElseThrow() + "; free up space before writes are rejected");
+    }
+  }
+
+  private static void addSuspended(ArrayNode alarms, ReplicasStatus set) {
+    for (ReplicasStatus.Member member : set.members()) {
+      if (member.suspended()) {
+        String name = member.replica().name();
+        long rows = member.lagRows().values().stream().mapToLong(Long::longValue).sum();
+        String state =
+            member.reachable()
+                ? "is returning, " + rows + " rows behind"
+                : "unreachable; compaction waits until you start or retire it";
+        add(alarms, "member-suspended", name + " is suspended and " + state).put("peer", name);
+      }
     }
   }
 

@@ -70,5 +70,5 @@ sealed interface NodeView {
    *
    * @param lag how many rows of all logs it has not confirmed
    */
-  record Replica(String name, boolean reachable, long lag) {}
+  record Replica(String name, boolean reachable, long lag, boolean suspended) {}
 }

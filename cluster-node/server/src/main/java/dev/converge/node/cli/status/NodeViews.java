@@ -89,7 +89,10 @@ final class NodeViews {
       }
       members.add(
           new Replica(
-              member.path("replica").asText("?"), member.path("reachable").asBoolean(), lag));
+              member.path("replica").asText("?"),
+              member.path("reachable").asBoolean(),
+              lag,
+              member.path("suspended").asBoolean()));
     }
     return new Responding(
         a.url(),

@@ -78,7 +78,8 @@ final class PartitionsTable {
               new Replica(
                   member.path("node").asText("?"),
                   member.path("reachable").asBoolean(),
-                  member.path("rowsBehind").asLong())));
+                  member.path("rowsBehind").asLong(),
+                  member.path("suspended").asBoolean())));
     }
     long epoch = partition.path("epoch").asLong(-1);
     return List.of(

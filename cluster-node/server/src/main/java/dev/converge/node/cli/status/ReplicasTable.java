@@ -53,6 +53,9 @@ final class ReplicasTable {
 
   static String shown(Replica replica) {
     List<String> remarks = new ArrayList<>();
+    if (replica.suspended()) {
+      remarks.add("suspended");
+    }
     if (!replica.reachable()) {
       remarks.add("unreachable");
     }

@@ -59,9 +59,9 @@ class StatusTest {
             "active",
             Optional.of("the disk is full"),
             List.of(
-                new Replica("node-1", true, 0),
-                new Replica("node-2~2", false, 12),
-                new Replica("node-3", true, 1)),
+                new Replica("node-1", true, 0, false),
+                new Replica("node-2~2", false, 12, false),
+                new Replica("node-3", true, 1, false)),
             1_540,
             List.of("node-2~2"),
             List.of("retire node-2~2"),

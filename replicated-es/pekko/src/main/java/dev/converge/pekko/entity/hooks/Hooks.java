@@ -27,8 +27,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs the hooks of one {@link HookGroup} for this node's log, for those of the members that it
- * supersedes and, if it is the smallest voter, for those of retired replicas. Nodes exchange their
- * {@link HookLedger}, so that a successor resumes where a replica stopped. Thread-safe.
+ * supersedes and, if it is the smallest voter, for those of retired and suspended replicas. Nodes
+ * exchange their {@link HookLedger}, so that a successor resumes where a replica stopped.
+ * Thread-safe.
  */
 final class Hooks {
   private static final Logger LOG = LoggerFactory.getLogger(Hooks.class);
@@ -118,7 +119,7 @@ final class Hooks {
    * the result is its last report, which may show calls as open that are done.
    */
   CompletionStage<HookProgress> requestProgressOf(ReplicaId origin, String key) {
-    ReplicaSet set = runtime.parts().replicas().set();
+    ReplicaSet set = runtime.parts().replicas().activeSet();
     ReplicaId runner = set == null ? origin : runnerOf(origin, set);
     if (logs.containsKey(origin) || runner.equals(runtime.self())) {
       return CompletableFuture.completedFuture(progressOf(origin, key));
@@ -190,7 +191,7 @@ final class Hooks {
     }
     turn();
     logs().forEach(OriginHooks::saveIfIdle);
-    ReplicaSet set = runtime.parts().replicas().set();
+    ReplicaSet set = runtime.parts().replicas().activeSet();
     if ((++ticks % TICKS_PER_EXCHANGE == 0 || !Objects.equals(set, lastSet))
         && exchanging.compareAndSet(false, true)) {
       lastSet = set;
@@ -255,7 +256,7 @@ final class Hooks {
   }
 
   private byte[] report() {
-    ReplicaSet set = runtime.parts().replicas().set();
+    ReplicaSet set = runtime.parts().replicas().activeSet();
     return CborRecords.write(ledger.report(set != null && set.contains(runtime.self())));
   }
 
@@ -264,7 +265,7 @@ final class Hooks {
       merge(request);
     }
     // A peer takes over a log right after this reply, which must therefore include all its calls.
-    ReplicaSet set = runtime.parts().replicas().set();
+    ReplicaSet set = runtime.parts().replicas().activeSet();
     if (set != null) {
       handOver(set);
     }
@@ -306,7 +307,7 @@ final class Hooks {
 
   private synchronized void takeOver() {
     store();
-    ReplicaSet set = runtime.parts().replicas().set();
+    ReplicaSet set = runtime.parts().replicas().activeSet();
     if (stopped || set == null) {
       return;
     }

@@ -252,7 +252,7 @@ public final class JournalArchive implements AutoCloseable {
   }
 
   /** Makes the name of a file or directory durable. */
-  private static void flushDirectoryOf(Path entry) throws ClosedByInterruptException {
+  public static void flushDirectoryOf(Path entry) throws ClosedByInterruptException {
     try (FileChannel directory = FileChannel.open(entry.toAbsolutePath().resolveSibling(""))) {
       directory.force(true);
     } catch (ClosedByInterruptException e) {

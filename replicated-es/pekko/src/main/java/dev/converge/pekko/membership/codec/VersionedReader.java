@@ -98,7 +98,7 @@ public final class VersionedReader {
     return token == JsonToken.VALUE_TRUE;
   }
 
-  String text() {
+  public String text() {
     String text = textOrNull();
     if (text == null) {
       throw new WireException("expected a string, found null", null);

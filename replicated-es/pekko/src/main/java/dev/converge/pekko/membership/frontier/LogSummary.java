@@ -68,7 +68,7 @@ public final class LogSummary {
   }
 
   /** Returns the join records in arrival order. */
-  List<JoinRecord> joins() {
+  public List<JoinRecord> joins() {
     return joins;
   }
 

@@ -48,6 +48,10 @@ const PHASES = {
   joining: 'operations.html#add-a-node',
   checking: 'operations.html#after-a-machine-crash',
   fetching: 'operations.html#after-a-machine-crash',
+  suspended: 'node-down.html#the-return',
+  copying: 'node-down.html#the-return',
+  returning: 'node-down.html#the-return',
+  recovering: 'node-down.html#the-return',
 };
 
 /** @type {(title: string, detail: string, manual: string) => Finding} */
@@ -71,6 +75,7 @@ function ofAlarm(node, server, { kind, detail, type, id, peer, partition, worker
       detail,
       'partitions.html#when-a-partition-is-unavailable',
     );
+  if (kind === 'member-suspended') return warning(`${node} reports that ${peer} is suspended`, detail, 'node-down.html');
   if (kind === 'disk-low')
     return warning(`The disk of ${server} is almost full`, detail, 'troubleshooting.html#the-disk-is-full');
   const [what, manual] = ALARMS[kind] ?? [kind, 'monitoring.html#logs'];

@@ -35,6 +35,8 @@ function place(position, total) {
 export function conditionOf({ name, status, error, isDenied }, links) {
   if (isDenied) return ['warn', 'no access'];
   if (!status) return error ? ['bad', 'no response'] : ['plain', 'unknown'];
+  const phase = status.replicas?.phase ?? '';
+  if (['suspended', 'copying', 'returning', 'recovering'].includes(phase)) return ['warn', phase];
   if (status.worker && status.notReady) return ['warn', `${status.worker} not ready`];
   if (status.notReady) return [status.notReady in CAUSES ? 'bad' : 'warn', status.notReady.replace('-', ' ')];
   if (status.replicas?.refusesWrites) return ['bad', 'rejects commands'];

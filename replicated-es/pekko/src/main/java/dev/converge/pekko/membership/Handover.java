@@ -1,0 +1,73 @@
+package dev.converge.pekko.membership;
+
+import dev.converge.crdt.clock.HybridTimestamp;
+import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.crdt.clock.VersionVector;
+import dev.converge.engine.membership.Membership;
+import dev.converge.pekko.journal.ReplicaLog;
+import dev.converge.pekko.membership.codec.MembershipCodec;
+import dev.converge.pekko.membership.codec.VersionedReader;
+import dev.converge.pekko.membership.codec.VersionedWriter;
+import dev.converge.pekko.membership.frontier.LogSummary;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * A suspended member's stored decision to continue as its next incarnation. It takes effect when
+ * the journal is next opened, so that the successor inherits the last vote.
+ *
+ * <p>For Converge's own modules; not part of the API.
+ *
+ * @param isToCopy whether the successor has a copy of a member's journal, instead of this one
+ */
+public record Handover(ReplicaId successor, boolean isToCopy) {
+  static final String STATE = "handover";
+  private static final int FORMAT_VERSION = 1;
+
+  /** Returns the handover that is due in a journal. Blocks on the database. */
+  public static Optional<Handover> dueIn(ReplicaLog log) {
+    return in(log)
+        .filter(it -> it.successor.incarnation() > log.self().incarnation())
+        // A command that was in flight may have committed after the decision.
+        .filter(it -> it.isToCopy || !membershipIn(log).roster().hasTail(log.held()));
+  }
+
+  /** Returns whether a journal belongs to a successor that has not begun yet. May block. */
+  static boolean awaitsAdmission(ReplicaLog log) {
+    return log.promise().time().equals(HybridTimestamp.ZERO)
+        && in(log).filter(it -> it.successor.equals(log.self())).isPresent();
+  }
+
+  private static Optional<Handover> in(ReplicaLog log) {
+    return log.state(STATE).map(Handover::decode);
+  }
+
+  private static Membership membershipIn(ReplicaLog log) {
+    return Membership.of(MembershipCodec.durable(log.state(Epochs.STATE).orElseThrow()));
+  }
+
+  /** Returns the named values in which the successor differs from {@code former}. May block. */
+  public Map<String, byte[]> states(ReplicaLog former) {
+    Map<String, byte[]> states = new TreeMap<>(Succession.statesOf(successor, former));
+    Membership membership = membershipIn(former).resumingAs(successor, VersionVector.empty());
+    states.put(Epochs.STATE, MembershipCodec.durable(membership.durable()));
+    states.put(Succession.STATE, new Succession.Choice(successor, false).encode());
+    if (isToCopy) {
+      states.put(Incarnation.MARKS, new LogSummary().encode());
+    }
+    return states;
+  }
+
+  byte[] encode() {
+    return VersionedWriter.write(FORMAT_VERSION, out -> out.replica(successor).flag(isToCopy));
+  }
+
+  static Handover decode(byte[] bytes) {
+    return VersionedReader.read(
+        "the successor of a suspended member",
+        FORMAT_VERSION,
+        bytes,
+        in -> new Handover(in.replica(), in.flag()));
+  }
+}

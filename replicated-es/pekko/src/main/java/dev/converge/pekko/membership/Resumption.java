@@ -1,0 +1,245 @@
+package dev.converge.pekko.membership;
+
+import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.crdt.clock.VersionVector;
+import dev.converge.engine.membership.Roster;
+import dev.converge.pekko.journal.ReplicaLog;
+import dev.converge.pekko.membership.codec.VersionedReader;
+import dev.converge.pekko.membership.codec.VersionedWriter;
+import dev.converge.pekko.membership.frontier.LogSummary;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The way back for a replica whose log is closed; see rule 17 in docs/guarantees.md. Until a quorum
+ * responds, the replica serves as in a network partition. Everything slow comes before the
+ * admission, so that finality does not wait for it. Runs on the loop.
+ *
+ * <table>
+ * <caption>Steps, once a quorum responds</caption>
+ * <tr><th>The replica is</th><th>Step</th></tr>
+ * <tr><td>retired</td><td>ends, and joins with an empty journal</td></tr>
+ * <tr><td>suspended, without a tail</td><td>hands its journal to a successor</td></tr>
+ * <tr><td>suspended or a successor, with a tail</td><td>copies a member's journal for a
+ *     successor</td></tr>
+ * <tr><td>a successor without a tail</td><td>catches up, and asks to be admitted</td></tr>
+ * <tr><td>admitted, but its join record is cut off</td><td>asks for another sponsor</td></tr>
+ * </table>
+ */
+final class Resumption {
+  static final String TOPIC = "resume";
+  private static final int FORMAT_VERSION = 1;
+
+  /** A successor that never gets close under load is admitted all the same. */
+  private static final int MAX_CATCH_UP_ROUNDS = 5;
+
+  private static final Logger LOG = LoggerFactory.getLogger(Resumption.class);
+
+  /** A listener for the end of this incarnation. */
+  interface Listener {
+    /** Ends an incarnation that has no vote any more. */
+    void rejoin();
+
+    void handOver(Handover handover);
+
+    /**
+     * Returns whether the database is known to have all votes, or every member has reported on it.
+     */
+    boolean mayHandOver();
+  }
+
+  private final MembershipContext context;
+  private final Epochs epochs;
+  private final LogSummary summary;
+  private final Listener listener;
+  private final QuorumProbe probe;
+
+  /** The end of the {@link ReturnDelay}; null until a quorum has responded. */
+  private @Nullable Long returnsAt;
+
+  private boolean isCopying;
+  private @Nullable JournalCopy copy;
+  private @Nullable ReplicaId copiedFor;
+  private @Nullable VersionVector goal;
+  private long goalSetAt;
+  private int rounds;
+  private long nextRequestAt;
+  private String status = "waiting for a majority of the members";
+
+  Resumption(
+      MembershipContext context,
+      Epochs epochs,
+      LogSummary summary,
+      Peers peers,
+      Listener listener) {
+    this.context = context;
+    this.epochs = epochs;
+    this.summary = summary;
+    this.listener = listener;
+    this.probe = new QuorumProbe(context, epochs, peers);
+    this.nextRequestAt = context.nanos();
+  }
+
+  /** Takes the next step; call it periodically until the replica is active and has its record. */
+  void tick() {
+    probe.poll(this::advance);
+    advance();
+  }
+
+  private void advance() {
+    Roster roster = epochs.roster();
+    ReplicaId self = context.self();
+    boolean hasTail = roster.hasTail(context.log.held());
+    if (epochs.isActive()) {
+      status = "waiting for its join record from " + epochs.membership().sponsorOf(self);
+      if (summary.recordOf(self) == null
+          && epochs.membership().hasLostSponsor(self, context.log.held())) {
+        requestAdmission();
+      }
+    } else if (!probe.hasQuorum()) {
+      status = "waiting for a majority of the members";
+    } else if (roster.seatOf(self) == null) {
+      listener.rejoin();
+    } else if (!roster.suspended().contains(self) && !hasTail) {
+      catchUp();
+    } else if (!listener.mayHandOver()) {
+      status = "waiting for all members to report on the commits that it may have lost";
+    } else if (!isDelayed()) {
+      if (!hasTail) {
+        listener.handOver(new Handover(context.nextIncarnation(), false));
+      } else if (copiedFor != null) {
+        listener.handOver(new Handover(copiedFor, true));
+      } else if (!isCopying) {
+        beginCopy();
+      }
+    }
+  }
+
+  private boolean isDelayed() {
+    if (returnsAt == null) {
+      List<Long> joins =
+          summary.joins().stream()
+              .filter(join -> join.joiner().name().equals(context.self().name()))
+              .map(join -> join.time().millis())
+              .toList();
+      Duration delay =
+          ReturnDelay.after(joins, context.clock.now().millis(), context.settings.suspendAfter());
+      returnsAt = context.nanos() + delay.toNanos();
+    }
+    Duration left = Duration.ofNanos(returnsAt - context.nanos());
+    if (left.isNegative() || left.isZero() || probe.isNeeded()) {
+      return false;
+    }
+    status = "it was suspended repeatedly, and returns in " + (left.toSeconds() + 1) + " s";
+    return true;
+  }
+
+  private void beginCopy() {
+    // Others may have compacted whatever this replica has confirmed.
+    VersionVector needed = epochs.membership().reachable(context.log.held());
+    NavigableMap<ReplicaId, VersionVector> sources = probe.responding();
+    sources.values().removeIf(held -> !held.covers(needed));
+    status = "waiting for a member whose journal it can copy";
+    if (sources.isEmpty()) {
+      return;
+    }
+    String peer = anyOf(sources.keySet()).name();
+    ReplicaId successor = context.nextIncarnation();
+    LOG.info(
+        "{} has rows that the members lack, and copies the journal of {}", context.self(), peer);
+    isCopying = true;
+    context.then(
+        context.host.newJournal(successor), target -> copy(peer, target, needed), this::copyFailed);
+  }
+
+  private void copy(String peer, ReplicaLog target, VersionVector needed) {
+    copy = new JournalCopy(context, peer, target);
+    context.then(
+        copy.start()
+            .thenCompose(
+                held ->
+                    held.covers(needed)
+                        ? target.importEnd(held, Map.of())
+                        : CompletableFuture.failedFuture(
+                            new MembershipException(
+                                peer + " sent fewer rows than it had reported"))),
+        done -> {
+          copy = null;
+          copiedFor = target.self();
+          advance();
+        },
+        this::copyFailed);
+  }
+
+  private void copyFailed(Throwable error) {
+    copy = null;
+    status = "copying a member's data failed and will be restarted: " + error.getMessage();
+    LOG.warn("{}: {}", context.self(), status);
+    context.later(context.settings.grace(), () -> isCopying = false);
+  }
+
+  private void catchUp() {
+    VersionVector held = context.log.held();
+    VersionVector theirs =
+        epochs
+            .membership()
+            .reachable(probe.responding().values().stream().reduce(held, VersionVector::merge));
+    if (goal == null || held.covers(goal.meet(theirs))) {
+      boolean isClose =
+          held.covers(theirs)
+              || (goal != null
+                  && context.nanos() - goalSetAt < context.settings.retryInterval().toNanos() * 4);
+      rounds = isClose ? MAX_CATCH_UP_ROUNDS : rounds + 1;
+      goal = theirs;
+      goalSetAt = context.nanos();
+    }
+    if (rounds >= MAX_CATCH_UP_ROUNDS) {
+      status = "waiting for its admission";
+      requestAdmission();
+    } else {
+      long missing =
+          theirs.entries().entrySet().stream()
+              .mapToLong(end -> end.getValue() - held.get(end.getKey()))
+              .sum();
+      status = "catching up, " + missing + " rows behind";
+    }
+  }
+
+  private void requestAdmission() {
+    Set<ReplicaId> sponsors = probe.responding().keySet();
+    if (!sponsors.isEmpty() && epochs.isIdle() && context.nanos() - nextRequestAt >= 0) {
+      nextRequestAt = context.nanos() + context.settings.retryInterval().toNanos() * 2;
+      byte[] request =
+          VersionedWriter.write(FORMAT_VERSION, out -> out.number(epochs.set().epoch()));
+      // The decision arrives over the link.
+      context.link.ask(anyOf(sponsors).name(), TOPIC, request, context.settings.patience());
+    }
+  }
+
+  /** Chooses at random, so that one failing member does not stop the return. */
+  private ReplicaId anyOf(Set<ReplicaId> members) {
+    return List.copyOf(members).get(context.random.nextInt(members.size()));
+  }
+
+  /** Returns the epoch in which the sender of a request has no tail. */
+  static long epochOf(byte[] request) {
+    return VersionedReader.read(
+        "a request to resume", FORMAT_VERSION, request, VersionedReader::number);
+  }
+
+  boolean isCopying() {
+    return copy != null;
+  }
+
+  /** Describes the progress of the return. */
+  String status() {
+    return copy == null ? status : copy.progress();
+  }
+}

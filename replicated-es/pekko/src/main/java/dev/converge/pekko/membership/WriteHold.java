@@ -1,0 +1,45 @@
+package dev.converge.pekko.membership;
+
+import dev.converge.crdt.clock.ReplicaId;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Delays the writes of a replica that may be suspended, for at most {@link ReplicasSettings#grace}.
+ * One write would be a tail, and its return would then cost a copy of the whole journal. Runs on
+ * the loop.
+ */
+final class WriteHold {
+  private final MembershipContext context;
+  private final Epochs epochs;
+  private final Set<ReplicaId> inSameEpoch = new TreeSet<>();
+  private long until;
+
+  /** Begins the hold of a starting replica, if its cluster suspends members. */
+  WriteHold(MembershipContext context, Epochs epochs, boolean mayBeSuspended) {
+    this.context = context;
+    this.epochs = epochs;
+    this.until = context.nanos() + (mayBeSuspended ? context.settings.grace().toNanos() : 0);
+    inSameEpoch.add(context.self());
+  }
+
+  /** Ends the hold once a majority knows of no later epoch. */
+  void reported(ReplicaId peer, long epoch) {
+    if (epochs.isActive()
+        && epoch >= 0
+        && epoch <= epochs.set().epoch()
+        && inSameEpoch.add(peer)
+        && epochs.set().isMajority(inSameEpoch)) {
+      until = context.nanos();
+    }
+  }
+
+  /** Begins another hold, for a replica that has just learned of its suspension. */
+  void suspended() {
+    until = context.nanos() + context.settings.grace().toNanos();
+  }
+
+  boolean isInEffect() {
+    return context.nanos() - until < 0 && !epochs.roster().hasTail(context.log.held());
+  }
+}

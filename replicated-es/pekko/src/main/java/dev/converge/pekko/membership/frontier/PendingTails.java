@@ -1,0 +1,54 @@
+package dev.converge.pekko.membership.frontier;
+
+import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.crdt.clock.VersionVector;
+import dev.converge.engine.membership.Membership;
+import dev.converge.engine.membership.Roster;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The suspended replicas whose unreplicated writes may still return. A later incarnation declares
+ * them recovered by its first floor row, which it writes after the last recovered event. Pure.
+ *
+ * @param cutOffs the end of each such log
+ */
+public record PendingTails(Map<ReplicaId, Long> cutOffs) {
+  public static final PendingTails NONE = new PendingTails(Map.of());
+
+  /** Derives the pending tails from the decided changes and the stored floors. */
+  public static PendingTails of(Membership membership, LogSummary summary) {
+    Roster roster = membership.roster();
+    NavigableSet<ReplicaId> declared = new TreeSet<>(summary.floors().keySet());
+    Map<ReplicaId, Long> pending = new TreeMap<>(roster.cutOffs());
+    pending
+        .keySet()
+        .removeIf(
+            closed ->
+                hasSameName(closed, declared.higher(closed))
+                    || !hasSameName(closed, roster.set().members().ceiling(closed))
+                    || membership.durable().changes().stream()
+                        .noneMatch(change -> Roster.suspends(change, closed)));
+    return new PendingTails(pending);
+  }
+
+  private static boolean hasSameName(ReplicaId replica, @Nullable ReplicaId other) {
+    return other != null && other.name().equals(replica.name());
+  }
+
+  /** Returns whether some of these rows are in a pending tail, and not among those {@code held}. */
+  public boolean includeAny(VersionVector rows, VersionVector held) {
+    return !cutOffs.isEmpty()
+        && cutOffs.entrySet().stream()
+            .anyMatch(
+                end -> rows.get(end.getKey()) > Math.max(end.getValue(), held.get(end.getKey())));
+  }
+
+  /** Returns whether a replica has to declare the tail of a former incarnation recovered. */
+  public boolean areOwedBy(ReplicaId replica) {
+    return cutOffs.keySet().stream().anyMatch(closed -> hasSameName(closed, replica));
+  }
+}

@@ -1,0 +1,339 @@
+package dev.converge.pekko.membership;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.crdt.clock.VersionVector;
+import dev.converge.engine.membership.Change;
+import dev.converge.engine.membership.Roster;
+import dev.converge.pekko.wire.Forms;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** {@code converge.replicas.suspend-after} in the membership simulation. */
+class SuspensionTest {
+  private static final Duration AFTER = Duration.ofSeconds(1);
+
+  private SimWorld world;
+  private SimFaults faults;
+  private int writes;
+
+  private static void enable(SimNode node) {
+    node.upgrade();
+    node.suspendAfter(AFTER);
+  }
+
+  private void form(int size) {
+    form(size, SuspensionTest::enable);
+  }
+
+  private void form(int size, Consumer<SimNode> settings) {
+    world = new SimWorld(1, SimFault.NONE);
+    faults = new SimFaults(world, false, size);
+    faults.inUse().forEach(settings);
+    world.calm();
+    faults.inUse().forEach(SimNode::start);
+    pass(1_500);
+    SimRun.converge(world, faults);
+  }
+
+  private long now() {
+    return world.now() / SimWorld.MS;
+  }
+
+  private void pass(long millis) {
+    world.runUntil(now() + millis);
+  }
+
+  private boolean happens(BooleanSupplier condition) {
+    for (long end = now() + 15_000; !condition.getAsBoolean() && now() < end; ) {
+      pass(1);
+    }
+    return condition.getAsBoolean();
+  }
+
+  private void await(String what, BooleanSupplier condition) {
+    assertThat(happens(condition))
+        .as(() -> what + "\n" + String.join("\n", world.trace()))
+        .isTrue();
+  }
+
+  private Replicas replicas(String name) {
+    return world.node(name).process().replicas();
+  }
+
+  private boolean isBack(String name) {
+    return world.node(name).process() != null
+        && replicas(name).refusesWrites() == null
+        && replicas(name).activeSet().contains(world.node(name).disk().id)
+        && world.books().latest().contains(world.node(name).disk().id)
+        && !world.books().suspended().contains(name);
+  }
+
+  /** Writes an event, and returns the token of its session. */
+  private VersionVector write(String name) {
+    int before = world.books().size();
+    world.node(name).process().write("note", "write " + writes++);
+    await("a write at " + name, () -> world.books().size() > before);
+    return world.node(name).disk().held;
+  }
+
+  private boolean finalizes(String name) {
+    long time = world.node(name).wallMillis();
+    write(name);
+    return happens(() -> replicas(name).frontier().finalTime().millis() >= time);
+  }
+
+  private void isolate(String... names) {
+    for (String name : names) {
+      world.nodes().stream()
+          .filter(other -> !List.of(names).contains(other.name()))
+          .forEach(other -> world.cut(world.node(name), other));
+    }
+    await("the suspension", () -> world.books().suspended().equals(List.of(names)));
+    pass(100);
+  }
+
+  @Test
+  void aMemberWithoutATailKeepsItsJournalAndNothingIsStableMeanwhile() {
+    form(3);
+    world.node("n3").crash();
+    assertThat(finalizes("n1")).isTrue();
+    assertThat(world.books().suspended()).containsExactly("n3");
+    assertThat(replicas("n1").frontier().stable()).isEqualTo(world.node("n3").disk().held);
+    assertThat(replicas("n1").isRetired("n3")).isFalse();
+
+    world.node("n3").start();
+    await(
+        "the return",
+        () -> {
+          if (world.node("n3").process() != null) {
+            world.node("n3").process().write("note", "eager " + writes++);
+          }
+          return isBack("n3");
+        });
+    SimRun.converge(world, faults);
+    assertThat(world.books().copies + world.books().comebacks).isZero();
+  }
+
+  @Test
+  void aSessionWaitsUntilItsTailHasReturned() {
+    form(3);
+    isolate("n3");
+    VersionVector token = write("n3");
+    assertThat(finalizes("n1")).isTrue();
+    assertThat(replicas("n1").awaitsTail(token)).isTrue();
+    assertThat(replicas("n3").awaitsTail(token)).isFalse();
+
+    world.heal();
+    await("the tail", () -> !replicas("n1").awaitsTail(token));
+    world.books().check(world.node("n1").disk());
+    assertThat(world.books().copies).isOne();
+    SimRun.converge(world, faults);
+  }
+
+  @Test
+  void retiringASuspendedMemberEndsTheWaitForItsTail() {
+    form(
+        3,
+        node -> {
+          enable(node);
+          node.retireAfter(Duration.ofSeconds(5));
+        });
+    isolate("n3");
+    VersionVector token = write("n3");
+    VersionVector rows = write("n1");
+    await("the retirement", () -> replicas("n1").frontier().stable().covers(rows));
+    assertThat(replicas("n1").awaitsTail(token)).isFalse();
+    world.heal();
+    SimRun.converge(world, faults);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aSuspendedMemberRestoresTheMajority(boolean hasTail) {
+    form(3);
+    isolate("n3");
+    if (hasTail) {
+      write("n3");
+    }
+    world.node("n2").crash();
+    assertThat(finalizes("n1")).isFalse();
+    world.heal();
+    assertThat(finalizes("n1")).isTrue();
+    assertThat(world.books().suspended()).containsExactly("n2");
+    SimRun.converge(world, faults);
+  }
+
+  @Test
+  void anEmptyDiskHasNoVote() {
+    form(3);
+    isolate("n3");
+    world.node("n2").crash();
+    world.node("n3").loseDisk();
+    world.node("n3").start();
+    world.heal();
+    assertThat(finalizes("n1")).isFalse();
+    SimRun.converge(world, faults);
+  }
+
+  @Test
+  void twoOfFiveShareATailAndReplaceTwoOthers() {
+    form(5);
+    isolate("n4", "n5");
+    VersionVector token = write("n4");
+    await("the row at n5", () -> world.node("n5").disk().held.covers(token));
+    world.node("n2").crash();
+    world.node("n3").crash();
+    world.heal();
+    assertThat(finalizes("n1")).isTrue();
+    assertThat(world.books().copies).isEqualTo(2);
+    SimRun.converge(world, faults);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"two members", "no setting", "old release"})
+  void nobodyIsSuspendedWith(String obstacle) {
+    form(
+        obstacle.equals("two members") ? 2 : 3,
+        node -> {
+          if (!node.name().equals("n2") || !obstacle.equals("old release")) {
+            node.upgrade();
+          }
+          if (!node.name().equals("n2") || !obstacle.equals("no setting")) {
+            node.suspendAfter(AFTER);
+          }
+        });
+    world.node("n2").crash();
+    assertThat(finalizes("n1")).isFalse();
+    assertThat(replicas("n1").level()).isLessThan(Forms.RETURNS);
+  }
+
+  @Test
+  void aMemberThatIsMissingAfterARestartOfAllIsSuspended() {
+    form(3);
+    faults.inUse().forEach(SimNode::crash);
+    world.node("n1").start();
+    world.node("n2").start();
+    await("the suspension", () -> world.books().suspended().contains("n3"));
+  }
+
+  @Test
+  void aFlappingMemberWaitsLongerEachTimeUnlessItIsNeeded() {
+    form(3);
+    long took = 0;
+    for (int i = 0; i < 8; i++) {
+      isolate("n3");
+      long healed = now();
+      world.heal();
+      await("return " + i, () -> isBack("n3"));
+      took = now() - healed;
+    }
+    assertThat(took).isGreaterThan(6_400);
+    isolate("n3");
+    world.node("n2").crash();
+    world.heal();
+    pass(3_000);
+    assertThat(isBack("n3")).isTrue();
+  }
+
+  @Test
+  void theDelayEndsAtTenMinutesAndAfterASteadyPeriod() {
+    Duration after = Duration.ofSeconds(10);
+    List<Long> joins = new ArrayList<>();
+    List<Long> delays = new ArrayList<>();
+    long now = 0;
+    for (int i = 0; i < 13; i++) {
+      now += 30_000;
+      Duration delay = ReturnDelay.after(joins, now, after);
+      delays.add(delay.toSeconds());
+      now += delay.toMillis();
+      joins.add(now);
+    }
+    assertThat(delays).startsWith(0L, 1L, 2L, 4L).endsWith(512L, 600L, 600L);
+    assertThat(ReturnDelay.after(joins, now + 120_000, after)).isZero();
+  }
+
+  @Test
+  void storedValuesKeepTheirFormats() {
+    Handover handover = new Handover(new ReplicaId("n3", 2), true);
+    assertThat(Handover.decode(HexFormat.of().parseHex("9f01626e3302f5ff"))).isEqualTo(handover);
+    assertThat(SuspensionConsent.decode(HexFormat.of().parseHex("9f0101626e33ff")))
+        .containsExactly("n3");
+    Change change = Change.suspend(List.of(new ReplicaId("n3", 2)));
+    assertThat(Roster.decision(1, change, VersionVector.empty()).retired())
+        .containsExactly(new ReplicaId("n3", 0x4000_0000_0000_0002L));
+  }
+
+  @ParameterizedTest
+  @Tag("integration")
+  @CsvSource({"n3, true", "n3, false", "n1, true", "n2, true"})
+  void aNodeMayDieAtEveryPointOfAReturn(String victim, boolean hasTail) {
+    boolean isAfterTheReturn = false;
+    for (int commits = 0; !isAfterTheReturn; commits++) {
+      form(3);
+      isolate("n3");
+      if (hasTail) {
+        write("n3");
+        write("n3");
+      }
+      write("n1");
+      pass(300);
+      world.heal();
+      long last = world.commits + commits;
+      while (world.commits < last && replicas("n1").hasPendingTail()) {
+        world.step();
+      }
+      isAfterTheReturn = world.commits < last;
+      world.node(victim).crash();
+      assertThat(finalizes(victim.equals("n1") ? "n2" : "n1"))
+          .as("after %d commits: %s", commits, String.join("\n", world.trace()))
+          .isTrue();
+      SimRun.converge(world, faults);
+      assertThat(world.books().comebacks).as("returns without the vote").isZero();
+    }
+  }
+
+  @ParameterizedTest
+  @Tag("integration")
+  @ValueSource(strings = {"outages", "disks", "servers"})
+  void nothingAcknowledgedOrFinalIsLostThroughRandomFaultsOf(String kind) {
+    int returns = 0;
+    long first = Long.getLong("converge.seed", 1);
+    for (long seed = first; seed < first + Long.getLong("converge.seeds", 10); seed++) {
+      world = new SimWorld(seed, SimFault.NONE, kind.equals("servers"));
+      try {
+        if (kind.equals("outages")) {
+          AutoRetirementTest.runOutages(world, SuspensionTest::enable);
+        } else {
+          faults = new SimFaults(world, true);
+          world.nodes().forEach(SuspensionTest::enable);
+          faults.start();
+          for (int i = 0; i < 3; i++) {
+            pass(4_000);
+            SimNode absent = faults.inUse().get(i);
+            absent.stayDown(3_000);
+            world.later(3_001, absent::start);
+          }
+          pass(5_000);
+          world.calm();
+          SimRun.converge(world, faults);
+        }
+      } catch (AssertionError | RuntimeException e) {
+        throw new AssertionError(
+            "with -Dconverge.seed=" + seed + ": " + e + "\n" + String.join("\n", world.trace()), e);
+      }
+      returns += world.books().copies + world.books().predecessors.size();
+    }
+    assertThat(returns).isPositive();
+  }
+}
