@@ -5,8 +5,11 @@ import dev.converge.node.config.NodeConfig;
 import dev.converge.node.lifecycle.RunningNode;
 import dev.converge.node.lifecycle.StartupException;
 import dev.converge.pekko.threads.Daemon;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,6 +27,7 @@ public final class RestartingNode implements RunningNode, AutoCloseable {
   /** Guarded by this. */
   private ConvergeNode node;
 
+  private final List<Consumer<ConvergeNode>> actions = new ArrayList<>();
   private boolean stopping;
 
   private RestartingNode(NodeSetup setup, ConvergeNode node) {
@@ -63,6 +67,16 @@ public final class RestartingNode implements RunningNode, AutoCloseable {
     return node;
   }
 
+  /**
+   * Runs an action with the current node, and again after each restart. Use it to start what stops
+   * with a node, such as actors, projections and subscriptions. If it throws after a restart, the
+   * node stops and {@link #terminated} fails.
+   */
+  public synchronized void onStart(Consumer<ConvergeNode> action) {
+    action.accept(node);
+    actions.add(action);
+  }
+
   private void watch(ConvergeNode running) {
     running
         .terminated()
@@ -96,7 +110,9 @@ public final class RestartingNode implements RunningNode, AutoCloseable {
       try {
         node = ConvergeNode.startIncarnation(setup);
         watch(node);
-      } catch (StartupException e) {
+        List.copyOf(actions).forEach(action -> action.accept(node));
+      } catch (StartupException | RuntimeException e) {
+        node.stopToRestart();
         terminated.completeExceptionally(e);
       }
     }

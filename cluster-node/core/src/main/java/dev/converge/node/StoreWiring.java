@@ -1,6 +1,7 @@
 package dev.converge.node;
 
 import dev.converge.node.cluster.Channels;
+import dev.converge.node.config.DatabaseConfig;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.storage.NodeStorage;
 import dev.converge.node.store.NodeStore;
@@ -60,6 +61,14 @@ final class StoreWiring {
             NodeStorage.expiry(config));
     lifetime.add("store", store::close);
     store.retiredWhere(members::isRetired);
+    if (config.database().kind() == DatabaseConfig.Kind.POSTGRESQL && database != null) {
+      store
+          .condition()
+          .refuseReadsWhile(
+              () ->
+                  storage.partitions().open().stream()
+                      .anyMatch(it -> it.replicas().isCheckingForLostCommits()));
+    }
     store.olderMembersFrom(
         () ->
             storage.partitions().open().stream()

@@ -202,6 +202,7 @@ public final class ReplicaHome implements AutoCloseable {
                               .toCompletableFuture())
                   .toArray(CompletableFuture<?>[]::new))
           .join();
+      copy.prepareToReplace(old);
     } catch (CompletionException e) {
       throw new JournalException(
           "cannot continue " + old.self() + " as " + successor + ": " + e.getMessage(), e);

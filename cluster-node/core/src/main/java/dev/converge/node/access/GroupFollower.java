@@ -8,6 +8,7 @@ import dev.converge.pekko.EntityType;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.entity.LocalRef;
 import dev.converge.pekko.journal.JournalDatabase;
+import dev.converge.pekko.membership.Handover;
 import dev.converge.pekko.wire.LogRow;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -53,7 +54,8 @@ final class GroupFollower extends JournalFollower<GroupUpdater> {
   @Override
   protected GroupUpdater open() throws SQLException {
     GroupFile file =
-        new GroupFile(directory, journal.self(), rules.hash(), journal::held, journal.group());
+        new GroupFile(
+            directory, Handover.journalIdOf(journal), rules.hash(), journal::held, journal.group());
     notifier.reopened();
     return new GroupUpdater(file, partition(), rules, types, () -> !isClosed(), notifier::changed);
   }

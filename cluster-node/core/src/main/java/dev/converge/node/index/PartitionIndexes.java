@@ -4,6 +4,7 @@ import dev.converge.crdt.clock.VersionVector;
 import dev.converge.node.derived.JournalFollower;
 import dev.converge.node.derived.ManagedFile;
 import dev.converge.pekko.journal.JournalDatabase;
+import dev.converge.pekko.membership.Handover;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -35,7 +36,9 @@ final class PartitionIndexes extends JournalFollower<IndexUpdater> {
   @Override
   protected IndexUpdater open() throws SQLException {
     List<IndexDefinition> all = types.stream().flatMap(type -> type.indexes().stream()).toList();
-    IndexFile file = new IndexFile(directory, journal.self(), journal::held, all, journal.group());
+    IndexFile file =
+        new IndexFile(
+            directory, Handover.journalIdOf(journal), journal::held, all, journal.group());
     try {
       return new IndexUpdater(file, partition(), types, () -> !isClosed());
     } catch (SQLException | RuntimeException e) {

@@ -501,6 +501,7 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
     return Failures.attempt(
         () -> {
           Key.check(key);
+          condition.checkRead();
           int required = required(consistency);
           if (required <= 1) {
             return CompletableFuture.completedFuture(local.entry(key));
@@ -523,6 +524,7 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
     return Failures.attempt(
         () -> {
           Key.check(key);
+          condition.checkRead();
           Set<String> others = new TreeSet<>(session.nodesOf(key));
           others.remove(writer.replica().name());
           others.removeIf(isRetired);
@@ -571,6 +573,7 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
   @Override
   public List<Entry> keys(String prefix, String after, int limit) {
     LocalStore.checkLimit(limit);
+    condition.checkRead();
     return local.keys(prefix, after, limit);
   }
 

@@ -11,6 +11,7 @@ public final class StoreCondition {
   private final Supplier<@Nullable CommitFailure> failure;
   private final boolean isSuspendable;
   private volatile @Nullable String suspension;
+  private volatile BooleanSupplier mayLackCommits = () -> false;
 
   /** Creates a condition; {@code isSuspendable} tells whether writes may need the local disk. */
   public StoreCondition(
@@ -35,6 +36,18 @@ public final class StoreCondition {
   /** Refuses updates for lack of disk space, while removals continue; null ends that. */
   public void suspendWrites(@Nullable String reason) {
     suspension = isSuspendable ? reason : null;
+  }
+
+  /** Refuses reads while the database server may have lost acknowledged commits. */
+  public void refuseReadsWhile(BooleanSupplier isChecking) {
+    mayLackCommits = isChecking;
+  }
+
+  void checkRead() {
+    if (mayLackCommits.getAsBoolean()) {
+      throw new StoreDatabaseException(
+          "the store's database may have lost commits, and is not recovered yet; retry, or use another node");
+    }
   }
 
   /** Throws if an update must be refused, before it changes anything. */

@@ -114,6 +114,7 @@ public final class StoreShare {
             StoreDatabase.in(tables),
             settings.expiry(),
             new Resources(buckets, threads, isHeapFull, opening));
+    store.condition().refuseReadsWhile(() -> partition.replicas().isCheckingForLostCommits());
     store.local().onKeyChange(changes::add);
     sealing = threads.database("the store of " + partition.id(), new CompletableFuture<>());
     isSealStored = run.isSealed();
@@ -238,6 +239,7 @@ public final class StoreShare {
    */
   public <T> CompletionStage<T> committed(T read, IntStream from) {
     requireServing();
+    store.condition().checkRead();
     CompletionStage<Boolean> all = CompletableFuture.completedFuture(true);
     for (int bucket : from.distinct().toArray()) {
       if (!store.local().bucket(bucket).isFullyShared()) {

@@ -72,6 +72,7 @@ public final class ClockedCluster implements AutoCloseable {
   private final AtomicInteger names = new AtomicInteger();
   private Optional<SecondWorkers> regions = Optional.empty();
   private SessionToken acknowledged = SessionToken.EMPTY;
+  private boolean restartsNodes;
 
   private record Storage(Path folder, DatabaseConfig database) {}
 
@@ -110,6 +111,11 @@ public final class ClockedCluster implements AutoCloseable {
   /** Makes each node a region; call it before the first start. */
   void useRegions() {
     regions = Optional.of(new SecondWorkers());
+  }
+
+  /** Starts a node again when its incarnation ends, as the server does. */
+  public void restartEndedNodes() {
+    restartsNodes = true;
   }
 
   public static ObjectNode json(String template, Object... values) {
@@ -193,7 +199,21 @@ public final class ClockedCluster implements AutoCloseable {
         own -> deployment.types().apply(ConvergeNode.builder(own).clock(clock::wallMillis));
     try {
       if (regions.isEmpty()) {
-        running.put(node, builder.apply(config).start());
+        ConvergeNode started = builder.apply(config).start();
+        running.put(node, started);
+        if (restartsNodes) {
+          started
+              .over()
+              .thenRun(
+                  () ->
+                      inThread(
+                          () -> {
+                            started.stop();
+                            if (running.get(node) == started) {
+                              launch(node, config, deployment);
+                            }
+                          }));
+        }
       } else {
         running.put(node, builder.apply(config).settings(regions.get().settings(config)).start());
         regions.get().start(node, config, builder);

@@ -174,6 +174,12 @@ public final class MemberFrontiers {
       isOver = true;
       return;
     }
+    ReplicaId successor = Roster.selfSponsored(change);
+    if (successor != null && known.add(successor)) {
+      // Its predecessor still bounds both frontiers, but no other log will announce it.
+      finals.join(successor, finals.time());
+      stables.join(successor, stables.vector());
+    }
     Admission admission = change.admission();
     if (admission != null && roster.seatOf(admission.joiner()) != null) {
       stables.join(admission.joiner(), stables.vector());

@@ -101,10 +101,12 @@ final class MembershipTurn {
     if (!before.isActive()) {
       return self + " is suspended; send the request to another node";
     }
-    if (!set.isVoter(self)) {
+    // A successor that is retired before it has started leaves the vote with its database.
+    if (!set.isVoter(self)
+        && !(change.force() && change.retired().contains(set.members().higher(self)))) {
       return self + " has a successor";
     }
-    if (!before.hasBase()) {
+    if (!before.hasBase() && !(change.force() && lacksOnlyRowsOf(roster.closedBy(change)))) {
       return self + " has not yet received all events of epoch " + set.epoch();
     }
     if (!stay.contains(self)) {
@@ -133,6 +135,12 @@ final class MembershipTurn {
           + "; the change requires force, which is unsafe if any of the others is still running";
     }
     return null;
+  }
+
+  private boolean lacksOnlyRowsOf(NavigableSet<ReplicaId> origins) {
+    return changes.get(changes.size() - 1).base().entries().entrySet().stream()
+        .allMatch(
+            end -> origins.contains(end.getKey()) || held.get(end.getKey()) >= end.getValue());
   }
 
   /** A member may be admitted again if its join record, which only the shell sees, is cut off. */

@@ -68,6 +68,17 @@ public final class Roster {
     return change.retired().contains(toggled(replica));
   }
 
+  /**
+   * Returns the successor that a change admits with its own predecessor as the sponsor, and that
+   * therefore writes its own join record; null if there is none.
+   */
+  public static @Nullable ReplicaId selfSponsored(EpochChange change) {
+    Admission admission = change.admission();
+    return admission != null && admission.joiner().name().equals(admission.sponsor().name())
+        ? admission.joiner()
+        : null;
+  }
+
   /** Returns all members, including the suspended ones. */
   public ReplicaSet set() {
     return set;

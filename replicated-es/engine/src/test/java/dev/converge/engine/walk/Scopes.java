@@ -110,7 +110,6 @@ final class Scopes {
   static final Scope RESUMPTION =
       Scope.of("suspended and back")
           .with(Event.WRITE, 1)
-          .with(Event.TELL, 2)
           .with(Event.SUSPEND, 1)
           .with(Event.RESUME, 1)
           .whereOneFails()

@@ -137,7 +137,7 @@ class WalkTest {
   @Test
   @Tag("integration")
   void aSuspendedMemberReturnsWithItsWritesAndVotesOnce() {
-    walk(of(A, C), Scopes.RESUMPTION);
+    walk(FULL ? of(A, C) : of(C), Scopes.RESUMPTION.with(Event.TELL, FULL ? 2 : 0));
     walk(of(A), Scopes.RESUMPTION_OR_RETIREMENT);
   }
 

@@ -247,6 +247,16 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
     close();
   }
 
+  /**
+   * Lets this process open this file at the address of {@code other}, to which it will be moved.
+   */
+  public void prepareToReplace(JournalDatabase other) {
+    if (connections.backend().isFile()) {
+      long owner = Math.max(connections.ownership().owner(), other.connections.ownership().owner());
+      group.claims().claimed(other.connections.address(), owner);
+    }
+  }
+
   /** Remembers another replica's id. */
   public void addKnownReplica(ReplicaId id) {
     read("the replicas", () -> replicas.numberOf(connections.writing(), id));

@@ -9,6 +9,7 @@ import dev.converge.engine.membership.JoinRecord;
 import dev.converge.engine.membership.Membership;
 import dev.converge.engine.membership.MembershipInput;
 import dev.converge.engine.membership.MembershipMessage;
+import dev.converge.engine.membership.Roster;
 import dev.converge.pekko.membership.codec.JoinCodec;
 import dev.converge.pekko.membership.codec.JoinCodec.Response;
 import dev.converge.pekko.membership.codec.MembershipCodec;
@@ -125,7 +126,7 @@ final class Admissions {
       if (admission != null
           && admission.sponsor().equals(context.self())
           && epochs.isActive()
-          && !Succession.isAlone(admission)
+          && Roster.selfSponsored(change) == null
           && summary.recordOf(admission.joiner()) == null
           && writing.add(admission.joiner())) {
         write(change, admission.joiner());

@@ -30,6 +30,8 @@ final class DiskCheck {
     UNSURE,
     /** Anything may be missing. */
     OLDER,
+    /** Anything may be missing, even last commits of which no peer or file has evidence. */
+    CRASHED,
     /** Commits are known to be missing. */
     LOST
   }
@@ -69,7 +71,7 @@ final class DiskCheck {
       return isSameSystem(before, now) ? Finding.OLDER : Finding.SURE;
     }
     if (before.startsWith(SERVER)) {
-      return Finding.OLDER;
+      return Finding.CRASHED;
     }
     return now.startsWith(SERVER) || context.settings.flushed() ? Finding.SURE : Finding.UNSURE;
   }

@@ -20,8 +20,9 @@ import java.util.TreeMap;
  * <p>For Converge's own modules; not part of the API.
  *
  * @param isToCopy whether the successor has a copy of a member's journal, instead of this one
+ * @param journalId the successor's {@link #journalIdOf}
  */
-public record Handover(ReplicaId successor, boolean isToCopy) {
+public record Handover(ReplicaId successor, boolean isToCopy, ReplicaId journalId) {
   static final String STATE = "handover";
   private static final int FORMAT_VERSION = 1;
 
@@ -37,6 +38,17 @@ public record Handover(ReplicaId successor, boolean isToCopy) {
   static boolean awaitsAdmission(ReplicaLog log) {
     return log.promise().time().equals(HybridTimestamp.ZERO)
         && in(log).filter(it -> it.successor.equals(log.self())).isPresent();
+  }
+
+  /**
+   * Returns the incarnation since which a journal has only grown. Files that are derived from it
+   * stay valid as long as this id does. Blocks on the database.
+   */
+  public static ReplicaId journalIdOf(ReplicaLog log) {
+    return in(log)
+        .filter(it -> it.successor.equals(log.self()))
+        .map(Handover::journalId)
+        .orElse(log.self());
   }
 
   private static Optional<Handover> in(ReplicaLog log) {
@@ -60,7 +72,8 @@ public record Handover(ReplicaId successor, boolean isToCopy) {
   }
 
   byte[] encode() {
-    return VersionedWriter.write(FORMAT_VERSION, out -> out.replica(successor).flag(isToCopy));
+    return VersionedWriter.write(
+        FORMAT_VERSION, out -> out.replica(successor).flag(isToCopy).replica(journalId));
   }
 
   static Handover decode(byte[] bytes) {
@@ -68,6 +81,6 @@ public record Handover(ReplicaId successor, boolean isToCopy) {
         "the successor of a suspended member",
         FORMAT_VERSION,
         bytes,
-        in -> new Handover(in.replica(), in.flag()));
+        in -> new Handover(in.replica(), in.flag(), in.replica()));
   }
 }

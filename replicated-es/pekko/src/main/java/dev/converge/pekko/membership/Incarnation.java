@@ -288,7 +288,7 @@ final class Incarnation {
             found,
             record,
             choice == null ? null : choice.successor(),
-            () -> formatVersion.own().written(),
+            formatVersion,
             consent,
             formerLogs,
             new Member.Listener() {
@@ -554,6 +554,11 @@ final class Incarnation {
     Membership now = membership;
     // After a loss, devices must resend what is missing instead of discarding it.
     return now != null && now.isRolledBack() && losses.isEmpty();
+  }
+
+  boolean isCheckingForLostCommits() {
+    MissingData missing = context.log.missingData();
+    return missing != null && missing.reason().equals(BEHIND);
   }
 
   long latestLossMillis() {

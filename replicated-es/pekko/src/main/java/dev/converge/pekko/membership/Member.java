@@ -31,7 +31,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.IntSupplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -75,6 +74,7 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener, Resumpt
   private final Resumption resumption;
   private final WriteHold hold;
   private final LogSummary summary;
+  private final ReplicaId journalId;
   private final Admissions admissions;
   private final Succession succession;
   private final WatermarkPublisher watermarks;
@@ -128,7 +128,7 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener, Resumpt
       DiskCheck.Finding disk,
       @Nullable JoinRecord joins,
       @Nullable ReplicaId successor,
-      IntSupplier formatVersion,
+      FormatVersionTracker formatVersion,
       SuspensionConsent consent,
       List<ReplicaLog> formerLogs,
       Listener listener) {
@@ -136,12 +136,13 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener, Resumpt
     this.peers = peers;
     this.listener = listener;
     this.summary = summary;
+    this.journalId = Handover.journalIdOf(context.log);
     this.isResuming = Handover.awaitsAdmission(context.log);
     this.joins = isResuming ? null : joins;
     this.isUnsure = disk == DiskCheck.Finding.UNSURE && !isResuming;
     this.disk = disk;
     this.oldCopy =
-        disk == DiskCheck.Finding.OLDER || disk == DiskCheck.Finding.LOST
+        disk.compareTo(DiskCheck.Finding.OLDER) >= 0
             ? new OldCopy(context, this::stays, () -> over(LostEventRecovery.AS_RETIRED))
             : null;
     this.epochs = new Epochs(context, stored, this);
@@ -199,7 +200,7 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener, Resumpt
       over(LostEventRecovery.AS_RETIRED);
       return;
     }
-    if (disk == DiskCheck.Finding.LOST || (oldCopy != null && isAlone())) {
+    if (disk.compareTo(DiskCheck.Finding.CRASHED) >= 0 || (oldCopy != null && isAlone())) {
       lost(disk == DiskCheck.Finding.LOST);
     }
     lifecycle.start();
@@ -280,10 +281,11 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener, Resumpt
   }
 
   @Override
-  public void handOver(Handover handover) {
+  public void handOver(ReplicaId successor, boolean isToCopy) {
     if (!over) {
       stop();
-      listener.handOver(handover);
+      boolean isIntact = !isToCopy && disk == DiskCheck.Finding.SURE;
+      listener.handOver(new Handover(successor, isToCopy, isIntact ? journalId : successor));
     }
   }
 
@@ -356,12 +358,13 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener, Resumpt
   void abandon(Set<ReplicaId> members) {
     Set<String> names = members.stream().map(ReplicaId::name).collect(Collectors.toSet());
     TreeSet<ReplicaId> remaining = new TreeSet<>(epochs.set().voters());
-    remaining.removeIf(it -> it.equals(context.self()) || names.contains(it.name()));
+    remaining.removeIf(it -> it.name().equals(context.self().name()) || names.contains(it.name()));
     boolean waitsForThem =
         switch (lifecycle.phase()) {
           case CHECKING ->
               lifecycle.awaited().stream().map(ReplicaId::name).allMatch(names::contains);
           case FETCHING -> remaining.isEmpty();
+          case ACTIVE -> needsSuccessor;
           default -> false;
         };
     if (waitsForThem && !over && (remaining.isEmpty() || succession.isSupported())) {

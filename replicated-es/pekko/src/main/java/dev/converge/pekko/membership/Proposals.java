@@ -62,7 +62,9 @@ final class Proposals {
       absent.retainAll(epochs.roster().active().voters());
       if (!absent.isEmpty() || leave.stream().anyMatch(epochs.roster()::isActive)) {
         // All remaining members must respond, which a superseded member never does.
-        leave.addAll(epochs.set().superseded());
+        epochs.set().superseded().stream()
+            .filter(member -> !member.equals(context.self()))
+            .forEach(leave::add);
       }
       leave.addAll(stranded(leave));
       absent.removeAll(leave);

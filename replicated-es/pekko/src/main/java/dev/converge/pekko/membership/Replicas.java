@@ -97,6 +97,11 @@ public final class Replicas implements ReplicaState {
     return incarnation.latestLossMillis();
   }
 
+  /** Returns whether the database server may have lost commits that are not recovered yet. */
+  public boolean isCheckingForLostCommits() {
+    return incarnation.isCheckingForLostCommits();
+  }
+
   /** Records a clean shutdown and stops. Call it after all writers have stopped. */
   public CompletionStage<Void> close() {
     CompletableFuture<Void> closed = new CompletableFuture<>();

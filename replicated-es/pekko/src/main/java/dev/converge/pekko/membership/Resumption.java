@@ -47,7 +47,8 @@ final class Resumption {
     /** Ends an incarnation that has no vote any more. */
     void rejoin();
 
-    void handOver(Handover handover);
+    /** Ends this incarnation with a {@link Handover}. */
+    void handOver(ReplicaId successor, boolean isToCopy);
 
     /**
      * Returns whether the database is known to have all votes, or every member has reported on it.
@@ -113,9 +114,9 @@ final class Resumption {
       status = "waiting for all members to report on the commits that it may have lost";
     } else if (!isDelayed()) {
       if (!hasTail) {
-        listener.handOver(new Handover(context.nextIncarnation(), false));
+        listener.handOver(context.nextIncarnation(), false);
       } else if (copiedFor != null) {
-        listener.handOver(new Handover(copiedFor, true));
+        listener.handOver(copiedFor, true);
       } else if (!isCopying) {
         beginCopy();
       }

@@ -3,18 +3,19 @@ package dev.converge.pekko.membership;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
-import dev.converge.engine.membership.Admission;
 import dev.converge.engine.membership.Change;
 import dev.converge.engine.membership.EpochChange;
 import dev.converge.engine.membership.JoinRecord;
 import dev.converge.engine.membership.Membership;
 import dev.converge.engine.membership.MembershipInput;
 import dev.converge.engine.membership.ReplicaSet;
+import dev.converge.engine.membership.Roster;
 import dev.converge.pekko.journal.ReplicaLog;
 import dev.converge.pekko.membership.codec.MembershipCodec;
 import dev.converge.pekko.membership.codec.VersionedReader;
 import dev.converge.pekko.membership.codec.VersionedWriter;
 import dev.converge.pekko.membership.frontier.LogSummary;
+import dev.converge.pekko.wire.Forms;
 import dev.converge.pekko.wire.WireException;
 import java.time.Duration;
 import java.util.List;
@@ -22,7 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.IntSupplier;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -36,8 +37,8 @@ import org.slf4j.LoggerFactory;
  * docs/guarantees.md.
  *
  * <p>A replica whose database has lost commits takes the same way even if all members respond,
- * because clients may hold the positions that its log would reuse. If it is the only member, the
- * successor writes its own join record. Runs on the loop.
+ * because clients may hold the positions that its log would reuse. If no other member can sponsor
+ * it, the successor writes its own join record. Runs on the loop.
  */
 final class Succession {
   static final String STATE = "successor";
@@ -86,7 +87,7 @@ final class Succession {
   private final Epochs epochs;
   private final LogSummary summary;
   private final Predicate<ReplicaId> isAlive;
-  private final IntSupplier formatVersion;
+  private final FormatVersionTracker formatVersion;
   private @Nullable ReplicaId successor;
   private boolean isStoring;
 
@@ -99,11 +100,6 @@ final class Succession {
   /** The time of the first call of {@link #insist}. */
   private @Nullable Long insistsSince;
 
-  /** Returns whether the only member has admitted its own successor. */
-  static boolean isAlone(Admission admission) {
-    return admission.joiner().name().equals(admission.sponsor().name());
-  }
-
   /** Returns the change by which this replica's predecessor admitted it alone; null if none. */
   static @Nullable EpochChange admittedAlone(Membership.Durable durable) {
     return admittedAlone(durable, durable.self());
@@ -111,8 +107,7 @@ final class Succession {
 
   private static @Nullable EpochChange admittedAlone(Membership.Durable durable, ReplicaId joiner) {
     for (EpochChange change : durable.changes()) {
-      Admission admission = change.admission();
-      if (admission != null && admission.joiner().equals(joiner) && isAlone(admission)) {
+      if (joiner.equals(Roster.selfSponsored(change))) {
         return change;
       }
     }
@@ -143,7 +138,7 @@ final class Succession {
       Epochs epochs,
       LogSummary summary,
       Predicate<ReplicaId> isAlive,
-      IntSupplier formatVersion,
+      FormatVersionTracker formatVersion,
       @Nullable ReplicaId successor) {
     this.context = context;
     this.epochs = epochs;
@@ -155,7 +150,7 @@ final class Succession {
 
   /** Returns whether no member, reachable or not, is known to run a release before 3. */
   boolean isSupported() {
-    return formatVersion.getAsInt() >= CLUSTER_FORMAT_VERSION
+    return formatVersion.own().written() >= CLUSTER_FORMAT_VERSION
         && olderMembers(context, epochs.set()).isEmpty();
   }
 
@@ -220,14 +215,20 @@ final class Succession {
    * Proposes the successor without waiting for a member to be missing; call it periodically.
    *
    * @param mayGiveUp whether the replica may keep its incarnation if no member can sponsor another,
-   *     as when the databases of all have lost commits
+   *     and the cluster format does not let it sponsor itself
    * @return false if it has given up
    */
   boolean insist(boolean mayGiveUp) {
     if (insistsSince == null) {
       insistsSince = context.nanos();
     }
-    boolean isLate = context.nanos() - insistsSince > 2 * context.settings.patience().toNanos();
+    if (successor != null && epochs.membership().retirementOf(successor) != null) {
+      withdraw();
+    }
+    if (hasInsistedFor(1) && !sponsorsItself()) {
+      formatVersion.reach(Forms.RETURNS, epochs.set().members(), new CompletableFuture<>());
+    }
+    boolean isLate = hasInsistedFor(2) && !sponsorsItself();
     if (mayGiveUp && (isLate || !isSupported() || !context.maySucceed)) {
       withdraw();
       if (!isPending()) {
@@ -239,6 +240,17 @@ final class Succession {
       advance(present(), Duration.ZERO);
     }
     return true;
+  }
+
+  private boolean hasInsistedFor(int timeouts) {
+    return insistsSince != null
+        && context.nanos() - insistsSince > timeouts * context.settings.patience().toNanos();
+  }
+
+  /** Members of earlier releases would never accept a log that contains its own join record. */
+  private boolean sponsorsItself() {
+    return epochs.set().voters().size() == 1
+        || (hasInsistedFor(1) && formatVersion.own().written() >= Forms.RETURNS);
   }
 
   private TreeSet<ReplicaId> present() {
@@ -266,7 +278,9 @@ final class Succession {
       return;
     }
     nextAttempt = context.nanos() + context.settings.retryInterval().toNanos() * 4;
-    if (epochs.set().voters().size() == 1) {
+    if (sponsorsItself()) {
+      // Members that have all lost commits must not keep overtaking each other.
+      nextAttempt += context.random.nextLong(context.settings.retryInterval().toNanos() * 4);
       epochs.offer(new MembershipInput.Propose(Change.admit(chosen, context.self())));
       return;
     }

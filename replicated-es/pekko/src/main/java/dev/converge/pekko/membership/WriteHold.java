@@ -23,14 +23,16 @@ final class WriteHold {
     inSameEpoch.add(context.self());
   }
 
-  /** Ends the hold once a majority knows of no later epoch. */
+  /** Ends the hold once all active members know of no later epoch, or shortly after a majority. */
   void reported(ReplicaId peer, long epoch) {
     if (epochs.isActive()
         && epoch >= 0
         && epoch <= epochs.set().epoch()
         && inSameEpoch.add(peer)
         && epochs.set().isMajority(inSameEpoch)) {
-      until = context.nanos();
+      boolean isCertain = inSameEpoch.containsAll(epochs.roster().active().voters());
+      long left = isCertain ? 0 : context.settings.retryInterval().toNanos();
+      until = context.nanos() + Math.min(left, until - context.nanos());
     }
   }
 

@@ -15,6 +15,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Database servers that lose the last commit, over simulated journals and links. */
 class LostLogsTest {
@@ -182,6 +184,64 @@ class LostLogsTest {
   }
 
   @Test
+  void tokensOfLostWritesAreRefusedWhenAllMembersHaveLostCommits() {
+    List<SimNode> nodes = start("a", "b");
+    world.cut(nodes.get(0), nodes.get(1));
+    List<VersionVector> lost = nodes.stream().map(it -> write(it, "of " + it)).toList();
+    for (int i = 0; i < nodes.size(); i++) {
+      failOverBefore(nodes.get(i), lost.get(i));
+    }
+    world.heal();
+    awaitSettled();
+
+    for (SimNode node : nodes) {
+      VersionVector later = write(node, "later at " + node);
+      assertThat(lost).allMatch(replicas(node)::isGivenUp);
+      assertThat(replicas(node).isGivenUp(later)).isFalse();
+      await(() -> awaited(replicas(node).status()).join().finalityLagMillis() == 0);
+    }
+  }
+
+  @Test
+  void aCrashWithANewTimelineIsReportedAlthoughNoPeerHasTheLostWrite() {
+    List<SimNode> nodes = start("a", "b");
+    world.cut(nodes.get(0), nodes.get(1));
+    VersionVector lost = write(nodes.get(0), "lost");
+    failOverBefore(nodes.get(0), lost);
+    world.heal();
+    awaitSettled();
+
+    for (SimNode node : nodes) {
+      assertThat(notes(node)).singleElement().asString().contains("of a may have lost");
+      assertThat(replicas(node).isGivenUp(lost)).isTrue();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aForcedRetirementRestoresWritesIfTheSponsorDiesBeforeItsRecord(boolean restarts) {
+    List<SimNode> nodes = start("a", "b");
+    SimNode a = nodes.get(0);
+    world.calm();
+    failOverBefore(a, write(a, "lost"));
+    a.start();
+    await(() -> !world.books().latest().superseded().isEmpty());
+    nodes.get(1).crash();
+    if (restarts) {
+      a.crash();
+      a.start();
+    }
+    pass(10_000);
+    assertThat(replicas(a).refusesWrites()).isNotNull();
+
+    assertThat(awaited(replicas(a).retire(List.of("b"), true, Duration.ofSeconds(5))))
+        .isCompleted();
+    await(() -> isSettled(a));
+    write(a, "later");
+    assertThat(awaited(replicas(a).status()).join().finalityLagMillis()).isZero();
+  }
+
+  @Test
   void aForcedRetirementEndsTheCheckAndThePeerReturnsWithItsOwnWrites() {
     List<SimNode> nodes = start("a", "b");
     SimNode a = nodes.get(0);
@@ -213,7 +273,11 @@ class LostLogsTest {
 
     ReplicaId former = b.disk().id;
     b.start();
-    await(() -> !b.disk().id.equals(former));
+    await(
+        () -> {
+          b.start();
+          return !b.disk().id.equals(former);
+        });
     awaitSettled();
     assertThat(a.disk().held).isEqualTo(b.disk().held);
     assertThat(a.disk().log(b.disk().id))

@@ -129,6 +129,7 @@ final class SimNode {
     if (!handover.isToCopy()) {
       continueAs(handover.successor(), states);
     } else if (copy != null && copy.id.equals(handover.successor())) {
+      copy.timeline = disk.timeline;
       copy.states.putAll(disk.states);
       copy.states.putAll(states);
       copy.committed();
@@ -238,6 +239,7 @@ final class SimNode {
   private void continueAs(ReplicaId successor, Map<String, byte[]> states) {
     SimDisk next = new SimDisk(successor);
     disk.arrivals.forEach(next::store);
+    next.timeline = disk.timeline;
     next.states.putAll(disk.states);
     next.states.putAll(states);
     next.flush();

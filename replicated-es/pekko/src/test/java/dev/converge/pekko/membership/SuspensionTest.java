@@ -122,7 +122,7 @@ class SuspensionTest {
           return isBack("n3");
         });
     SimRun.converge(world, faults);
-    assertThat(world.books().copies + world.books().comebacks).isZero();
+    assertThat(world.books().copies + world.books().comebacks).as("%s", world.trace()).isZero();
   }
 
   @Test
@@ -265,8 +265,9 @@ class SuspensionTest {
 
   @Test
   void storedValuesKeepTheirFormats() {
-    Handover handover = new Handover(new ReplicaId("n3", 2), true);
-    assertThat(Handover.decode(HexFormat.of().parseHex("9f01626e3302f5ff"))).isEqualTo(handover);
+    Handover handover = new Handover(new ReplicaId("n3", 2), false, new ReplicaId("n3", 1));
+    assertThat(Handover.decode(HexFormat.of().parseHex("9f01626e3302f4626e3301ff")))
+        .isEqualTo(handover);
     assertThat(SuspensionConsent.decode(HexFormat.of().parseHex("9f0101626e33ff")))
         .containsExactly("n3");
     Change change = Change.suspend(List.of(new ReplicaId("n3", 2)));

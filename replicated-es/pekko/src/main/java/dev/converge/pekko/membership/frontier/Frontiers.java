@@ -10,6 +10,7 @@ import dev.converge.engine.membership.JoinRecord;
 import dev.converge.engine.membership.MemberFrontiers;
 import dev.converge.engine.membership.Membership;
 import dev.converge.engine.membership.ReplicaSet;
+import dev.converge.engine.membership.Roster;
 import dev.converge.pekko.replication.ReplicaState.Frontier;
 import java.util.Collection;
 import java.util.HashMap;
@@ -38,8 +39,7 @@ public final class Frontiers {
     ReplicaSet set = durable.first();
     for (EpochChange change : durable.changes()) {
       set = set.after(change);
-      members.began(set, change);
-      change.retired().forEach(replica -> cutOffs.put(replica, change.cutOff(replica)));
+      began(set, change);
     }
     summary.joins().forEach(this::joined);
     summary.floors().forEach(floors::confirmed);
@@ -95,9 +95,17 @@ public final class Frontiers {
   }
 
   public void began(ReplicaSet set, EpochChange change, VersionVector held) {
+    began(set, change);
+    received(held);
+  }
+
+  private void began(ReplicaSet set, EpochChange change) {
     members.began(set, change);
     change.retired().forEach(replica -> cutOffs.put(replica, change.cutOff(replica)));
-    received(held);
+    ReplicaId successor = Roster.selfSponsored(change);
+    if (successor != null) {
+      floors.join(successor, floors.vector());
+    }
   }
 
   public boolean isKnown(ReplicaId replica) {
