@@ -272,6 +272,7 @@ class RecoveryRunbookTest {
       primary.crash();
       standby.promote();
       awaitPhase(eu, "checking");
+      assertThat(eu.http(1).get("/v1/data/any").status()).isEqualTo(503);
       assertServesNoEntities(eu);
       assertThat(operate(eu, "rejoin").text()).contains("no other member is reachable", "--force");
       assertThat(operate(eu, "backup --out", folder.resolve("eu.backup")).code()).isZero();

@@ -96,7 +96,8 @@ final class FeedMember implements FeedPartition {
                     .filter(member -> !member.reachable() && !member.suspended())
                     .map(ReplicasStatus.Member::replica)
                     .map(this::nodeOf)
-                    .toList());
+                    .toList())
+        .exceptionally(ended -> List.of());
   }
 
   private ReplicaId nodeOf(ReplicaId replica) {

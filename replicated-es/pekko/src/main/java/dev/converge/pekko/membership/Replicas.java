@@ -289,7 +289,7 @@ public final class Replicas implements ReplicaState {
 
   @Override
   public CompletionStage<List<ReplicaId>> heldBackBy() {
-    return status().thenApply(Replicas::awaited);
+    return status().thenApply(Replicas::awaited).exceptionally(ended -> List.of());
   }
 
   private static List<ReplicaId> awaited(ReplicasStatus now) {

@@ -19,7 +19,7 @@ import java.util.concurrent.CompletableFuture;
  * down when it matters. Runs on the loop.
  */
 final class SuspensionConsent {
-  /** The name of the stored list, and the topic on which a member reports its setting. */
+  /** The name of the stored list, and the topic on which a member that has the setting sends it. */
   static final String STATE = "suspension-consent";
 
   private static final int FORMAT_VERSION = 1;
@@ -32,6 +32,7 @@ final class SuspensionConsent {
   private final Set<String> consenting = new TreeSet<>();
 
   private final Set<String> asked = new HashSet<>();
+  private final Set<String> responded = new HashSet<>();
   private boolean isStored = true;
 
   SuspensionConsent(MembershipContext context, FormatVersionTracker formatVersion) {
@@ -45,7 +46,7 @@ final class SuspensionConsent {
     context.log.state(STATE).map(SuspensionConsent::decode).ifPresent(consenting::addAll);
     context.link.onAsk(
         STATE,
-        (from, body) -> CompletableFuture.completedFuture(new byte[] {(byte) (isOn ? 1 : 0)}));
+        (from, body) -> CompletableFuture.completedFuture(isOn ? encode(consenting) : new byte[0]));
   }
 
   /** Handles a handshake, before which the peer may have restarted with other settings. */
@@ -76,10 +77,24 @@ final class SuspensionConsent {
   private void ask(String peer) {
     Duration limit = context.settings.patience();
     context.then(
-        context.link.ask(peer, STATE, new byte[0], limit),
-        response -> {
-          boolean agrees = response.length > 0 && response[0] == 1;
-          isStored &= !(agrees ? consenting.add(peer) : consenting.remove(peer));
+        context
+            .link
+            .ask(peer, STATE, new byte[0], limit)
+            .thenApply(
+                bytes ->
+                    Optional.of(bytes).filter(it -> it.length > 0).map(SuspensionConsent::decode)),
+        theirs -> {
+          Set<String> before = Set.copyOf(consenting);
+          responded.add(peer);
+          consenting.remove(peer);
+          if (theirs.isPresent()) {
+            consenting.add(peer);
+            // A node that has just joined may never have met the member that is down.
+            theirs.get().stream()
+                .filter(name -> !responded.contains(name))
+                .forEach(consenting::add);
+          }
+          isStored &= before.equals(consenting);
         },
         error -> context.later(limit, () -> asked.remove(peer)));
   }

@@ -279,7 +279,7 @@ class LostLogsTest {
           return !b.disk().id.equals(former);
         });
     awaitSettled();
-    assertThat(a.disk().held).isEqualTo(b.disk().held);
+    await(() -> a.disk().held.equals(b.disk().held));
     assertThat(a.disk().log(b.disk().id))
         .anyMatch(
             row ->

@@ -108,7 +108,7 @@ record SimRun(long seed, SimFault fault, boolean isAtServers, boolean hasAbsence
         return process + " is in " + replicas.set() + details(faults);
       }
       if (replicas.refusesWrites() != null) {
-        return process + " refuses: " + replicas.refusesWrites();
+        return process + " refuses: " + replicas.refusesWrites() + details(faults);
       }
       if (replicas.hasPendingTail()) {
         return process + " still waits for a tail";

@@ -228,6 +228,17 @@ class SuspensionTest {
   }
 
   @Test
+  void aNodeThatJoinsAgreesToSuspendAMemberThatItHasNeverMet() {
+    form(3);
+    world.node("n3").crash();
+    enable(world.node("n9"));
+    faults.useSpare();
+    replicas("n1").introduce("n9", "n9:1");
+    assertThat(finalizes("n1")).isTrue();
+    assertThat(world.books().latest().members()).hasSize(4);
+  }
+
+  @Test
   void aFlappingMemberWaitsLongerEachTimeUnlessItIsNeeded() {
     form(3);
     long took = 0;
