@@ -2,6 +2,7 @@ package dev.converge.pekko;
 
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.pekko.entity.hooks.HookMarks;
+import dev.converge.pekko.journal.ActorDataTransfer;
 import dev.converge.pekko.journal.DatabaseAddress;
 import dev.converge.pekko.journal.Dialect;
 import dev.converge.pekko.journal.JournalDatabase;
@@ -166,6 +167,7 @@ public final class ReplicaHome implements AutoCloseable {
         attics.add(
             JournalDatabase.open(former, "the database at " + former, name, newIncarnation, group));
       }
+      ActorDataTransfer.run(attics, database);
       return new ReplicaHome(place, database, attics, newIncarnation, ownsGroup ? group : null);
     } catch (RuntimeException e) {
       attics.forEach(JournalDatabase::close);

@@ -9,6 +9,7 @@ import dev.converge.pekko.journal.row.ExportCodec;
 import dev.converge.pekko.journal.row.PositionedRow;
 import dev.converge.pekko.journal.row.ReplicaTable;
 import dev.converge.pekko.journal.row.Snapshot;
+import dev.converge.pekko.wire.ConvergeSerializer;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Map;
@@ -50,7 +51,8 @@ public sealed interface Importing extends Job {
       Statements.update(connection, "DELETE FROM \"entity_run\"");
       Statements.update(
           connection,
-          "DELETE FROM \"snapshot\" WHERE \"snapshot_ser_manifest\" = ?",
+          "DELETE FROM \"snapshot\" WHERE \"snapshot_ser_id\" = ? AND \"snapshot_ser_manifest\" = ?",
+          ConvergeSerializer.IDENTIFIER,
           Snapshot.ENTITY_MANIFEST);
       Statements.update(connection, "DELETE FROM \"history_mark\"");
       Statements.update(connection, "DELETE FROM \"log_compacted\"");
