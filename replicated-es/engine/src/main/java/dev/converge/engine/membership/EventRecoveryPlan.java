@@ -30,6 +30,18 @@ public final class EventRecoveryPlan {
     this.valid = valid;
   }
 
+  /** Continues a plan with its {@link #renamed} dots, as far as the new ones are still valid. */
+  public EventRecoveryPlan(VersionVector valid, Map<Dot, Dot> earlier) {
+    this(valid);
+    renamed.putAll(earlier);
+    renamed.values().removeIf(now -> !valid.contains(now));
+  }
+
+  /** Returns the new dot of each event that has come back. */
+  public Map<Dot, Dot> renamed() {
+    return new HashMap<>(renamed);
+  }
+
   /** Returns the name of the request behind an event, under which it comes back. */
   public static OriginId originOf(ReplicatedEvent<?> event) {
     OriginId origin = event.originId();

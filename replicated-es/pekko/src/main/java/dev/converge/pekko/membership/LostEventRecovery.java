@@ -1,40 +1,34 @@
 package dev.converge.pekko.membership;
 
-import dev.converge.crdt.clock.Dot;
-import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
-import dev.converge.engine.event.OriginId;
-import dev.converge.engine.event.ReplicatedEvent;
 import dev.converge.engine.membership.EpochChange;
-import dev.converge.engine.membership.EventRecoveryPlan;
 import dev.converge.engine.membership.Membership;
-import dev.converge.pekko.journal.JournalException;
 import dev.converge.pekko.journal.ReplicaLog;
 import dev.converge.pekko.membership.codec.VersionedReader;
 import dev.converge.pekko.membership.codec.VersionedWriter;
-import dev.converge.pekko.replication.LostWrite;
-import dev.converge.pekko.wire.BatchMark;
-import dev.converge.pekko.wire.EventRecord;
-import dev.converge.pekko.wire.LogEntry;
-import dev.converge.pekko.wire.LogRow;
-import dev.converge.pekko.wire.WireException;
+import dev.converge.pekko.wire.Keys;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Recovers, one at a time, the writes that former incarnations of this replica acknowledged and no
- * member has. After a crash it starts again; request ids deduplicate the events already recovered.
+ * Recovers the writes that former incarnations of this replica acknowledged and no member has.
+ * After a crash it starts again; request ids deduplicate the events already recovered.
+ *
+ * <p>Entities that cannot be recovered raise an alarm, and are retried in the background. Their
+ * former database is kept.
  */
 final class LostEventRecovery {
   /**
@@ -47,27 +41,45 @@ final class LostEventRecovery {
   static final long AS_RETIRED = -1;
 
   private static final int FORMAT_VERSION = 1;
-  private static final int PAGE = 200;
+  private static final int MAX_ALARMS = 10;
+  private static final Duration WHILE_BLOCKED = Duration.ofMinutes(1);
   private static final Duration AFTER_ERROR = Duration.ofSeconds(1);
   private static final Logger LOG = LoggerFactory.getLogger(LostEventRecovery.class);
 
   private final MembershipContext context;
   private final Supplier<Membership> membership;
-  private final Deque<ReplicaLog> formerLogs;
   private final List<ReplicaId> recovered = new ArrayList<>();
-  private final Map<String, EventRecoveryPlan> plans = new HashMap<>();
 
-  /** The events of the batch that is being read, by entity. */
-  private final Map<String, List<EventRecord>> batch = new LinkedHashMap<>();
+  /** The former logs that this incarnation has not been through yet, oldest first. */
+  private final Deque<ReplicaLog> pending = new ArrayDeque<>();
 
-  private HybridTimestamp batchStart = HybridTimestamp.ZERO;
+  private final Map<ReplicaLog, List<BlockedEntity>> blocked = new LinkedHashMap<>();
+  private long rows;
+  private long rowsDone;
   private boolean begun;
 
+  /** Blocks shortly on the databases. */
   LostEventRecovery(
       MembershipContext context, List<ReplicaLog> formerLogs, Supplier<Membership> membership) {
     this.context = context;
-    this.formerLogs = new ArrayDeque<>(formerLogs);
     this.membership = membership;
+    for (ReplicaLog former : formerLogs) {
+      if (context.log.state(doneState(former)).isPresent()) {
+        recovered.add(former.self());
+        continue;
+      }
+      // The last incarnation that has made an attempt knows what is left.
+      formerLogs.forEach(other -> loadBlocked(former, other));
+      if (!loadBlocked(former, context.log)) {
+        pending.add(former);
+      }
+    }
+  }
+
+  private boolean loadBlocked(ReplicaLog former, ReplicaLog from) {
+    Optional<byte[]> stored = from.state(blockedState(former));
+    stored.ifPresent(bytes -> blocked.put(former, BlockedEntity.decode(bytes)));
+    return stored.isPresent();
   }
 
   static byte[] over(long after) {
@@ -83,41 +95,63 @@ final class LostEventRecovery {
   void start() {
     if (!begun) {
       begun = true;
-      nextFormerLog();
+      List<ReplicaLog> left =
+          blocked.keySet().stream().filter(it -> !pending.contains(it)).toList();
+      left.forEach(this::recover);
+      recoverNext();
     }
   }
 
+  /** Returns whether every lost write is recovered, or is blocked and has an alarm. */
   boolean isDone() {
-    return formerLogs.isEmpty();
+    return pending.isEmpty();
   }
 
-  /** Describes how far the recovery has come. */
+  /** Describes how much of the current former log is recovered. */
   String progress() {
-    return formerLogs.size() + " journals remain";
+    return rowsDone + " of " + rows + " rows";
   }
 
-  /** Describes the writes that cannot be recovered. */
+  /** Describes the entities whose writes cannot be recovered. */
   List<String> alarms() {
-    return List.of();
-  }
-
-  private void nextFormerLog() {
-    ReplicaLog formerLog = formerLogs.peek();
-    if (formerLog == null) {
-      return;
-    }
-    Membership set = membership.get();
-    context.blocking(
-        () -> {
-          try {
-            boolean isRecovered = context.log.state(doneState(formerLog)).isPresent();
-            long after =
-                isRecovered ? formerLog.held().get(formerLog.self()) : after(formerLog, set);
-            context.run(() -> page(formerLog, after));
-          } catch (JournalException | WireException e) {
-            context.run(() -> again(e, this::nextFormerLog));
+    List<String> alarms = new ArrayList<>();
+    blocked.forEach(
+        (former, entities) -> {
+          for (BlockedEntity it : entities.subList(0, Math.min(MAX_ALARMS, entities.size()))) {
+            alarms.add(
+                "cannot recover the writes to %s that only %s has: %s; the node retries until the cause is fixed or that attic is deleted"
+                    .formatted(Keys.shown(it.key()), former.self(), it.cause()));
+          }
+          if (entities.size() > MAX_ALARMS) {
+            alarms.add(
+                "cannot recover the writes to %d more entities that only %s has"
+                    .formatted(entities.size() - MAX_ALARMS, former.self()));
           }
         });
+    return alarms;
+  }
+
+  private void recoverNext() {
+    if (!pending.isEmpty()) {
+      recover(pending.element());
+    }
+  }
+
+  private void recover(ReplicaLog former) {
+    Membership set = membership.get();
+    List<BlockedEntity> left = blocked.getOrDefault(former, List.of());
+    read(
+        () ->
+            left.stream().mapToLong(it -> it.from() - 1).min().orElseGet(() -> after(former, set)),
+        after -> {
+          TailReader reader = new TailReader(former, after, context.settings.pageBytes());
+          rows = former == pending.peek() ? reader.rowsLeft() : rows;
+          page(former, reader, new TailWriter(context, left));
+        });
+  }
+
+  private static String blockedState(ReplicaLog formerLog) {
+    return "blocked." + formerLog.self();
   }
 
   private static String doneState(ReplicaLog formerLog) {
@@ -136,126 +170,54 @@ final class LostEventRecovery {
     context.later(AFTER_ERROR, task);
   }
 
-  private void page(ReplicaLog formerLog, long after) {
-    context.blocking(
-        () -> {
-          try {
-            List<LogRow> rows =
-                formerLog.log(formerLog.self(), after, PAGE, context.settings.pageBytes());
-            context.run(
-                () -> {
-                  if (rows.isEmpty()) {
-                    recoverBatch(() -> markRecovered(formerLog));
-                  } else {
-                    next(formerLog, after, new ArrayDeque<>(rows));
-                  }
-                });
-          } catch (JournalException | WireException e) {
-            context.run(() -> again(e, () -> page(formerLog, after)));
-          }
-        });
+  private <T> void read(Supplier<T> query, Consumer<T> next) {
+    context.then(
+        CompletableFuture.supplyAsync(query, context::blocking),
+        next,
+        error -> again(error, () -> read(query, next)));
   }
 
-  private void next(ReplicaLog formerLog, long after, Deque<LogRow> rows) {
-    LogRow row = rows.poll();
-    if (row == null) {
-      page(formerLog, after);
-    } else if (row.entry() instanceof LogEntry.Event event) {
-      Runnable next = () -> next(formerLog, row.lsn(), rows);
-      try {
-        take(event.key(), event.record(), next);
-      } catch (WireException e) {
-        LOG.error(
-            "row {} of {} is damaged and cannot be recovered", row.lsn(), formerLog.self(), e);
-        next.run();
-      }
+  /** Recovers one page after the other, which bounds the writes in flight and their memory. */
+  private void page(ReplicaLog former, TailReader reader, TailWriter writer) {
+    rowsDone = former == pending.peek() ? rows - reader.rowsLeft() : rowsDone;
+    if (reader.rowsLeft() == 0) {
+      store(former, writer.blocked());
     } else {
-      next(formerLog, row.lsn(), rows);
+      read(reader::next, units -> writer.write(units, () -> page(former, reader, writer)));
     }
   }
 
-  private void take(String key, EventRecord record, Runnable next) {
-    BatchMark mark = BatchMark.of(record.fields());
-    if (!plans.containsKey(key)) {
-      context.then(
-          context.host.dots(key),
-          dots -> {
-            plans.put(key, new EventRecoveryPlan(dots));
-            take(key, record, next);
-          },
-          error -> again(error, () -> take(key, record, next)));
-    } else if (!batch.isEmpty()
-        && (mark == null || !mark.start(record.time()).equals(batchStart))) {
-      recoverBatch(() -> take(key, record, next)); // its last row is damaged
-    } else if (mark == null) {
-      recover(key, record, next);
+  private void store(ReplicaLog former, List<BlockedEntity> left) {
+    context.then(
+        left.isEmpty()
+            ? context.log.putState(doneState(former), new byte[] {1})
+            : context.log.putState(blockedState(former), BlockedEntity.encode(left)),
+        stored -> finished(former, left),
+        error -> again(error, () -> store(former, left)));
+  }
+
+  private static Map<String, Long> positions(List<BlockedEntity> entities) {
+    return entities.stream().collect(Collectors.toMap(BlockedEntity::key, BlockedEntity::from));
+  }
+
+  private void finished(ReplicaLog former, List<BlockedEntity> left) {
+    if (left.isEmpty()) {
+      LOG.info("all writes that only {} had acknowledged are recovered", former.self());
+      blocked.remove(former);
+      recovered.add(former.self());
     } else {
-      batchStart = mark.start(record.time());
-      batch.computeIfAbsent(key, entity -> new ArrayList<>()).add(record);
-      if (mark.following() == 0) {
-        recoverBatch(next);
-      } else {
-        context.run(next);
+      List<BlockedEntity> before = blocked.put(former, left);
+      if (before == null || !positions(before).equals(positions(left))) {
+        // The cause may have been an outage of the journal, which has just committed again.
+        recover(former);
+        return;
       }
+      alarms().forEach(LOG::error);
+      context.later(WHILE_BLOCKED, () -> recover(former));
     }
-  }
-
-  private EventRecoveryPlan planOf(String key) {
-    return Objects.requireNonNull(plans.get(key));
-  }
-
-  private void recoverBatch(Runnable next) {
-    if (batch.isEmpty()) {
-      next.run();
-      return;
+    if (pending.remove(former)) {
+      recoverNext();
     }
-    List<LostWrite> parts = new ArrayList<>();
-    batch.forEach(
-        (key, events) -> {
-          ReplicatedEvent<byte[]> first = events.get(0).event(events.get(0).payload());
-          OriginId name = EventRecoveryPlan.originOf(first).request();
-          parts.add(new LostWrite(key, events, name, planOf(key).contextOf(first)));
-        });
-    context.then(
-        context.host.recover(parts),
-        written -> {
-          parts.forEach(part -> renamed(part, written.getOrDefault(part.key(), List.of())));
-          batch.clear();
-          next.run();
-        },
-        error -> again(error, () -> recoverBatch(next)));
-  }
-
-  /** Another execution of the batch, which counts in its place, may have fewer events. */
-  private void renamed(LostWrite part, List<Dot> dots) {
-    for (int i = 0; i < part.events().size() && !dots.isEmpty(); i++) {
-      EventRecord old = part.events().get(i);
-      planOf(part.key()).cameBack(old.event(old.payload()), dots.get(Math.min(i, dots.size() - 1)));
-    }
-  }
-
-  private void recover(String key, EventRecord record, Runnable next) {
-    EventRecoveryPlan plan = planOf(key);
-    ReplicatedEvent<byte[]> old = record.event(record.payload());
-    context.then(
-        context.host.recover(key, record, EventRecoveryPlan.originOf(old), plan.contextOf(old)),
-        dot -> {
-          plan.cameBack(old, dot);
-          next.run();
-        },
-        error -> again(error, () -> recover(key, record, next)));
-  }
-
-  private void markRecovered(ReplicaLog formerLog) {
-    context.then(
-        context.log.putState(doneState(formerLog), new byte[] {1}),
-        stored -> {
-          LOG.info("all writes that only {} had acknowledged are recovered", formerLog.self());
-          formerLogs.remove();
-          recovered.add(formerLog.self());
-          nextFormerLog();
-        },
-        error -> again(error, () -> markRecovered(formerLog)));
   }
 
   /**
