@@ -4,12 +4,14 @@ import static dev.converge.node.lifecycle.ClockedCluster.json;
 import static dev.converge.node.testing.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.node.config.DatabaseConfig;
 import dev.converge.node.config.NodeConfig.Resolver;
 import dev.converge.node.lifecycle.ClockedCluster;
 import dev.converge.node.lifecycle.ClockedCluster.Deployment;
 import dev.converge.node.lifecycle.TestClock;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
@@ -35,6 +37,85 @@ class RecoveredWritesTest {
         .isEqualTo(json("{%s}".formatted(fields)));
   }
 
+  private static void retireThird(ClockedCluster cluster) {
+    cluster.stop(2);
+    await("the retirement")
+        .untilAsserted(
+            () ->
+                cluster
+                    .post(0, "/v1/replicas/retire", json("{'replicas':['node-3']}"), "")
+                    .expect(200));
+
+    cluster.forgetAcknowledgements();
+  }
+
+  private static JsonNode run(ClockedCluster cluster, int node, String entity, String command) {
+    return cluster
+        .write(node, entity, json("{'command':%s}".formatted(command)))
+        .expect(200)
+        .body()
+        .path("state");
+  }
+
+  private static JsonNode state(ClockedCluster cluster, int node, String entity) {
+    return cluster.read(node, entity).expect(200).body().path("state");
+  }
+
+  @Test
+  void aReturningNodeHasAllItsWritesAndUndoesNoFinalOne(@TempDir Path folder) {
+    try (ClockedCluster cluster =
+        new ClockedCluster(folder, 3, TestClock.inThePast(), () -> DatabaseConfig.DEFAULT)) {
+      cluster.start(DEPLOYMENT, 0, 1, 2);
+      List.of("claim/kept", "claim/freed")
+          .forEach(it -> run(cluster, 0, it, "'take','owner':'ada'"));
+      List.of("note/edited", "note/deleted").forEach(it -> patch(cluster, 0, it, "'a':0"));
+      cluster.settle();
+
+      cluster.node(2).faults().cut(Set.of("node-1", "node-2"));
+      for (int i = 0; i < 10; i++) {
+        cluster.writeAll(
+            2, "counter/c" + i, Collections.nCopies(40, json("{'command':'increment'}")));
+      }
+      List.of("claim/kept", "claim/freed")
+          .forEach(it -> run(cluster, 2, it, "'release','owner':'ada'"));
+      run(cluster, 2, "note/edited", "'edit','edits':[{'op':'set','path':'a','value':1}]");
+      run(cluster, 2, "note/deleted", "'delete'");
+      String part =
+          "{'type':'cart','id':'%s','body':{'command':'setQuantity','item':'tea','quantity':1}}";
+      cluster
+          .post(
+              2,
+              "/v1/batch",
+              json("{'commands':[" + part + "," + part + "]}", "b:lost", "b:won"),
+              "")
+          .expect(200);
+      patch(cluster, 2, "note/own", "'a':'First'");
+      retireThird(cluster);
+
+      run(cluster, 0, "claim/kept?write=final", "'take','owner':'ada'");
+      run(cluster, 0, "claim/freed?write=final", "'take','owner':'bob'");
+      run(cluster, 0, "cart/b:lost?write=final", "'setQuantity','item':'tea','quantity':2");
+      List.of("note/edited", "note/deleted")
+          .forEach(it -> patch(cluster, 0, it + "?write=final", "'a':2"));
+      cluster.rejoin(DEPLOYMENT, 2);
+
+      assertThat(state(cluster, 2, "note/own").at("/fields/a").asText()).isEqualTo("First");
+      patch(cluster, 2, "note/own?write=final", "'a':'Second'");
+      for (int node : cluster.running()) {
+        for (int i = 0; i < 10; i++) {
+          assertThat(state(cluster, node, "counter/c" + i)).isEqualTo(json("{'value':40}"));
+        }
+        assertThat(state(cluster, node, "note/own").at("/fields/a").asText()).isEqualTo("Second");
+        assertThat(state(cluster, node, "claim/kept")).isEqualTo(json("{'owner':'ada'}"));
+        assertThat(state(cluster, node, "claim/freed")).isEmpty();
+        assertThat(state(cluster, node, "note/edited").at("/fields/a").asInt()).isEqualTo(2);
+        assertThat(state(cluster, node, "note/deleted").at("/fields/a").asInt()).isEqualTo(2);
+        assertThat(state(cluster, node, "cart/b:lost").at("/items/tea").asInt()).isEqualTo(2);
+        assertThat(state(cluster, node, "cart/b:won").at("/items/tea").asInt()).isEqualTo(1);
+      }
+    }
+  }
+
   @Test
   void aRecoveredWriteWinsOnlyWhereItWasTheLatest(@TempDir Path folder) {
     try (ClockedCluster cluster =
@@ -53,15 +134,7 @@ class RecoveredWritesTest {
       patch(cluster, 0, "offer/lost", "'a':3");
       patch(cluster, 0, "note/n", "'a':3");
       patch(cluster, 2, "note/last", "'a':4");
-      cluster.stop(2);
-      await("the retirement")
-          .untilAsserted(
-              () ->
-                  cluster
-                      .post(0, "/v1/replicas/retire", json("{'replicas':['node-3']}"), "")
-                      .expect(200));
-
-      cluster.forgetAcknowledgements();
+      retireThird(cluster);
       cluster.rejoin(DEPLOYMENT, 2);
       await("the last write").untilAsserted(() -> assertFields(cluster, "note/last", "'a':4"));
       await("the outcomes")

@@ -52,7 +52,13 @@ final class IntentMerge<S, E, T> implements ConflictResolver<S, E> {
     for (ListEdit<T> edit : edits.apply(event)) {
       Optional<Rival<E>> keeper =
           edit instanceof ListEdit.Remove ? whoPuts(edit.id(), conflict) : Optional.empty();
-      if (!keeper.isPresent()) {
+      Optional<Rival<E>> newer =
+          edit instanceof ListEdit.Put
+              ? conflict.among(Set.of(key(edit.id()))).newerThan(conflict.event())
+              : Optional.empty();
+      if (newer.isPresent()) {
+        stays.add(Superseded.reason("entry '" + edit.id() + "'", newer.get()));
+      } else if (!keeper.isPresent()) {
         left.add(edit);
       } else {
         stays.add(

@@ -27,11 +27,17 @@ final class LifePolicies {
         conflict -> {
           E event = conflict.event().payload();
           boolean isDelete = deletes.test(event);
-          Optional<Rival<E>> rival = conflict.among().ofKind(isDelete ? UPDATE : DELETE).latest();
+          Rivals<E> opposite = conflict.among().ofKind(isDelete ? UPDATE : DELETE);
+          Optional<Rival<E>> rival = opposite.latest();
           if (!rival.isPresent()) {
             return Decision.apply();
           }
           String what = key.apply(event);
+          // The newer write may be final, so the policy must not undo it.
+          Optional<Rival<E>> newer = opposite.newerThan(conflict.event());
+          if (newer.isPresent()) {
+            return Superseded.discard(what, newer.get());
+          }
           String other = rival.get().dot().toString();
           if (policy == DeletePolicy.DELETE_WINS) {
             return isDelete
@@ -67,8 +73,10 @@ final class LifePolicies {
         (conflict, first) -> {
           Rival<E> last = conflict.among().ofKind(CREATE).latest().get();
           E mine = conflict.event().payload();
+          E theirs = last.effect().orElse(last.event().payload());
+          boolean isOlder = conflict.among().ofKind(CREATE).newerThan(conflict.event()).isPresent();
           return Decision.replace(
-              merge.apply(last.effect().orElse(last.event().payload()), mine),
+              isOlder ? merge.apply(mine, theirs) : merge.apply(theirs, mine),
               key.apply(mine) + ": created twice, merged with " + last.dot());
         });
   }

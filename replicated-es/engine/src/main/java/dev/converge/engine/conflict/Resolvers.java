@@ -21,6 +21,10 @@ import org.jspecify.annotations.Nullable;
  * <p>"Earlier" and "later" refer to the total order. A resolver decides on the later event and
  * cannot undo the earlier one, which has already been applied. For a later write to win, the event
  * handler must therefore overwrite the earlier value.
+ *
+ * <p>A {@linkplain dev.converge.engine.event.ReplicatedEvent#isRecovered recovered} event comes
+ * late in the total order. Where the later write wins, its original time counts instead. Where the
+ * first wins, its position counts, so that a final winner stays.
  */
 public final class Resolvers {
   private Resolvers() {}
@@ -48,6 +52,10 @@ public final class Resolvers {
         event -> Set.of(key.apply(event)),
         event -> Set.of(),
         conflict -> {
+          Optional<Rival<E>> newer = conflict.among().newerThan(conflict.event());
+          if (newer.isPresent()) {
+            return Superseded.discard(key.apply(conflict.event().payload()), newer.get());
+          }
           Rival<E> rival = conflict.latestRival();
           return Decision.apply(rival.sharedKeys().first() + ": " + standsOver(conflict, rival));
         });
@@ -68,16 +76,39 @@ public final class Resolvers {
    * field, the last in the total order wins. The event handler must set only the fields of the
    * event.
    *
+   * <p>If newer writes have replaced only some fields of a recovered event, it is escalated and not
+   * applied. Use {@link #fieldMerge(Function, BiFunction)} to apply its other fields.
+   *
    * @param fields returns the fields that an event sets, with their values
    */
   public static <S, E> ConflictResolver<S, E> fieldMerge(
       Function<? super E, ? extends Map<String, ?>> fields) {
+    return mergingFields(fields, null);
+  }
+
+  /**
+   * Works like {@link #fieldMerge(Function)}, and never escalates.
+   *
+   * @param only returns a copy of an event that sets only the given fields
+   */
+  public static <S, E> ConflictResolver<S, E> fieldMerge(
+      Function<? super E, ? extends Map<String, ?>> fields, BiFunction<E, Set<String>, E> only) {
+    return mergingFields(fields, Objects.requireNonNull(only, "only"));
+  }
+
+  private static <S, E> ConflictResolver<S, E> mergingFields(
+      Function<? super E, ? extends Map<String, ?>> fields,
+      @Nullable BiFunction<E, Set<String>, E> only) {
     return Keyed.of(
         "field-merge",
         event -> Set.copyOf(fields.apply(event).keySet()),
         event -> Set.of(),
         conflict -> {
           Map<String, ?> mine = fields.apply(conflict.event().payload());
+          Decision<E> superseded = Superseded.fields(conflict, mine.keySet(), only);
+          if (superseded != null) {
+            return superseded;
+          }
           StringBuilder reason = new StringBuilder();
           Set<String> names = mine.keySet();
           for (String field : names.size() == 1 ? names : new TreeSet<>(names)) {
@@ -208,6 +239,11 @@ public final class Resolvers {
             return Decision.discard(
                 what + other.dot() + " has priority " + highest + " over " + mine);
           }
+          Optional<Rival<E>> newer =
+              rivals.ofKind(String.valueOf(mine)).newerThan(conflict.event());
+          if (newer.isPresent()) {
+            return Superseded.discard(key.apply(conflict.event().payload()), newer.get());
+          }
           return Decision.apply(
               what
                   + (mine > highest
@@ -250,7 +286,7 @@ public final class Resolvers {
                   + " and "
                   + rival.dot()
                   + " do not know of each other",
-              applied);
+              applied && !conflict.among().newerThan(conflict.event()).isPresent());
         });
   }
 

@@ -1,8 +1,11 @@
 package dev.converge.engine.conflict;
 
+import dev.converge.crdt.clock.HybridTimestamp;
+import dev.converge.engine.event.ReplicatedEvent;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
+import java.util.function.Predicate;
 
 /**
  * A lazy selection of an event's rivals, so that a resolver pays only for the queries that it
@@ -37,4 +40,31 @@ public interface Rivals<E> {
 
   /** Returns all rivals in dot order. Unmodifiable. Each call costs O(rivals). */
   List<Rival<E>> list();
+
+  /**
+   * Returns a rival that took effect and was {@linkplain ReplicatedEvent#originalTime first
+   * written} after an event. Only a recovered event can have one.
+   */
+  default Optional<Rival<E>> newerThan(ReplicatedEvent<E> event) {
+    return newerThan(event, effect -> true);
+  }
+
+  /**
+   * Works like {@link #newerThan(ReplicatedEvent)} for the rivals whose effect passes a test. For a
+   * recovered event, it costs O(rivals) unless the last rival decides.
+   */
+  default Optional<Rival<E>> newerThan(ReplicatedEvent<E> event, Predicate<? super E> effect) {
+    if (!event.isRecovered()) {
+      return Optional.empty();
+    }
+    HybridTimestamp written = event.originalTime();
+    Predicate<Rival<E>> matches =
+        rival ->
+            rival.event().originalTime().compareTo(written) > 0
+                && rival.effect().filter(effect).isPresent();
+    Optional<Rival<E>> last = latest().filter(it -> it.event().time().compareTo(written) > 0);
+    return !last.isPresent() || matches.test(last.get())
+        ? last
+        : list().stream().filter(matches).findFirst();
+  }
 }

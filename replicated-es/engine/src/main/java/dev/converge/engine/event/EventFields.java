@@ -1,5 +1,6 @@
 package dev.converge.engine.event;
 
+import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.platform.Sha256;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -25,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  *   <tr><td>5</td><td>the code of the resolver {@linkplain #settings settings}, 1
  *       byte</td></tr>
  *   <tr><td>6</td><td>the event's place in a batch, 6 bytes</td></tr>
+ *   <tr><td>7</td><td>the {@linkplain #originalTime original time} of a recovered event, 8
+ *       bytes</td></tr>
  * </table>
  *
  * <p>Immutable and thread-safe.
@@ -41,6 +44,7 @@ public final class EventFields {
   private static final int AUTHOR = 3;
   private static final int REVISION = 4;
   private static final int SETTINGS = 5;
+  private static final int ORIGINAL_TIME = 7;
 
   private static final int CODES = 256;
 
@@ -106,6 +110,7 @@ public final class EventFields {
     if (sorted.firstKey() < 1
         || !hasLength(sorted.get(RULES), 1)
         || !hasLength(sorted.get(COMMAND), Long.BYTES)
+        || !hasLength(sorted.get(ORIGINAL_TIME), Long.BYTES)
         || !hasLength(sorted.get(REVISION), Integer.BYTES)
         || !hasLength(sorted.get(SETTINGS), 1)) {
       throw new IllegalArgumentException("invalid event fields: " + sorted.keySet());
@@ -183,6 +188,11 @@ public final class EventFields {
     return with(AUTHOR, checkAuthor(name).getBytes(StandardCharsets.UTF_8));
   }
 
+  /** Returns a copy that marks an event as recovered, with the time when it was first written. */
+  public EventFields withOriginalTime(HybridTimestamp time) {
+    return with(ORIGINAL_TIME, ByteBuffer.allocate(Long.BYTES).putLong(time.packed()).array());
+  }
+
   /** Validates and returns an author name; throws like {@link #by}. */
   public static String checkAuthor(String name) {
     int length = name.getBytes(StandardCharsets.UTF_8).length;
@@ -237,6 +247,12 @@ public final class EventFields {
   public @Nullable Integer settings() {
     byte[] value = values.get(SETTINGS);
     return value == null ? null : Byte.toUnsignedInt(value[0]);
+  }
+
+  /** Returns the time when a recovered event was first written; null for other events. */
+  public @Nullable HybridTimestamp originalTime() {
+    byte[] value = values.get(ORIGINAL_TIME);
+    return value == null ? null : HybridTimestamp.ofPacked(ByteBuffer.wrap(value).getLong());
   }
 
   /** Returns whether there are no fields. */

@@ -119,6 +119,23 @@ public record ReplicatedEvent<E>(
     return dot.replica();
   }
 
+  /**
+   * Returns whether the event was written again, with a new dot and a later {@link #time}, because
+   * its node was suspended or retired before it had replicated the event.
+   */
+  public boolean isRecovered() {
+    return fields.originalTime() != null;
+  }
+
+  /**
+   * Returns the time when the event was first written, which is {@link #time} unless it {@linkplain
+   * #isRecovered is recovered}.
+   */
+  public HybridTimestamp originalTime() {
+    HybridTimestamp original = fields.originalTime();
+    return original == null ? time : original;
+  }
+
   /** Returns the caller's name at the time of the command; null if unknown. */
   public @Nullable String by() {
     return fields.author();

@@ -71,6 +71,14 @@ public final class EventContext {
     return event.time();
   }
 
+  /**
+   * Returns the time when the event was first written, which is {@link #time} unless it {@linkplain
+   * ReplicatedEvent#isRecovered is recovered}. Compare this to let the later of two writes win.
+   */
+  public HybridTimestamp originalTime() {
+    return event.originalTime();
+  }
+
   /** Returns the replica that wrote the event. */
   public ReplicaId replica() {
     return event.replica();

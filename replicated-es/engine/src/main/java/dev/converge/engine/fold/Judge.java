@@ -90,7 +90,10 @@ final class Judge<S, E> {
     if (duplicateOf != null) {
       decision = NaiveFold.duplicate(entry.event, duplicateOf);
     } else if (entry.said != null) {
-      decision = resolutions.judge(entry, repeated.said(entry.said, entry.event));
+      decision =
+          NaiveFold.unlessSuperseded(
+              resolutions.judge(entry, repeated.said(entry.said, entry.event)),
+              new IndexedConflict<>(before, entry, conflicts, new Lookup.Notes<>()));
     } else if (hasRival || conflicts.hasRival(entry.touched, null, entry)) {
       judged++;
       entry.asked = true;

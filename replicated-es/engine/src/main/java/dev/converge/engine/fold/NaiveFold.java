@@ -5,6 +5,7 @@ import static dev.converge.crdt.platform.Backports.listOf;
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
+import dev.converge.engine.conflict.Conflict;
 import dev.converge.engine.conflict.ConflictResolver;
 import dev.converge.engine.conflict.Decision;
 import dev.converge.engine.conflict.Escalation;
@@ -154,12 +155,28 @@ public final class NaiveFold<S, E> {
     Resolution resolution = resolution(written);
     if (resolution != null) {
       Resolution about = DuplicateEvents.about(resolution, written, event, this::isOpen);
-      return Escalation.judge(event, about, escalation(about.conflict()));
+      return unlessSuperseded(
+          Escalation.judge(event, about, escalation(about.conflict())),
+          new PlainConflict<>(resolver, state, event, rivals));
     }
     S before = state;
     return rivals.isEmpty()
         ? Decision.apply()
         : user.decide(event, () -> new PlainConflict<>(resolver, before, event, rivals));
+  }
+
+  /** Discards a recovered resolution that would replace a newer write; its conflict stays open. */
+  static <E> Decision<E> unlessSuperseded(Decision<E> onResolution, Conflict<?, E> conflict) {
+    if (!conflict.event().isRecovered() || !(onResolution instanceof Decision.Apply)) {
+      return onResolution;
+    }
+    return conflict
+        .among()
+        .newerThan(conflict.event())
+        .map(
+            newer ->
+                Decision.<E>discard("resolution: superseded by the newer write " + newer.dot()))
+        .orElse(onResolution);
   }
 
   private List<Rival<E>> rivals(ReplicatedEvent<E> event) {

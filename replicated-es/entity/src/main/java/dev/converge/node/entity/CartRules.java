@@ -53,6 +53,19 @@ final class CartRules implements ConflictResolver<Cart.State, CartEvent> {
                       "the cart was checked out without having seen " + described(change)))
           .orElseGet(() -> Decision.apply("checked out twice"));
     }
+    if (conflict.event().payload() instanceof CartEvent.QuantitySet set) {
+      Optional<Rival<CartEvent>> newer =
+          conflict
+              .among()
+              .newerThan(
+                  conflict.event(),
+                  other -> !(other instanceof CartEvent.Added) && other.item().equals(set.item()));
+      if (newer.isPresent()) {
+        // It still replaces the additions that only its author had seen.
+        return Decision.replace(
+            new CartEvent.Removed(set.what()), RecoveredChange.superseded(newer.get()));
+      }
+    }
     return first(conflict, CHECKOUT)
         .map(
             checkout ->

@@ -3,6 +3,9 @@ package dev.converge.node.entity;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.converge.engine.conflict.Conflict;
+import dev.converge.engine.conflict.ConflictResolver;
+import dev.converge.engine.conflict.Decision;
 import dev.converge.engine.fold.EventContext;
 import dev.converge.node.json.Fields;
 import dev.converge.node.json.Json;
@@ -17,6 +20,7 @@ import dev.converge.pekko.wire.BatchRestrictions;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -121,9 +125,42 @@ public final class ClaimType
       return request.owner().equals(state.owner()) ? FREE : state;
     }
 
+    /**
+     * No command is stale. The entity as a whole uses contexts, so that compaction keeps the events
+     * that a recovered one may have missed.
+     */
     @Override
-    public boolean usesContext() {
+    public boolean usesContext(Request request) {
       return false;
+    }
+
+    @Override
+    public ConflictResolver<State, Request> conflicts() {
+      return new Rules();
+    }
+  }
+
+  /**
+   * Discards a recovered command that had missed another of the same owner, who relies on the
+   * outcome of that one: an old release would free a claim that was taken again.
+   */
+  private static final class Rules implements ConflictResolver<State, Request> {
+    @Override
+    public Set<String> conflictKeys(Request request) {
+      return Set.of(request.owner());
+    }
+
+    @Override
+    public boolean readsState() {
+      return false;
+    }
+
+    @Override
+    public Decision<Request> decide(Conflict<State, Request> conflict) {
+      return conflict.event().isRecovered()
+          ? Decision.discard(
+              "recovered: concurrent with the same owner's command " + conflict.latestRival().dot())
+          : Decision.apply();
     }
   }
 

@@ -152,9 +152,13 @@ final class DocumentRules
         && !isSecondCreation(policy, change, conflict)) {
       return new LastEditWins(conflict).decide();
     }
-    return change instanceof Update write
-        ? decideWrite(policy, write, conflict)
-        : decideDelete(policy, conflict.among().ofKind(WRITE).latest());
+    Decision<DocumentEvent> decision =
+        change instanceof Update write
+            ? decideWrite(policy, write, conflict)
+            : decideDelete(policy, conflict.among().ofKind(WRITE).latest());
+    return conflict.event().isRecovered() && !(decision instanceof Decision.Discard)
+        ? new RecoveredChange(conflict).decide(change).orElse(decision)
+        : decision;
   }
 
   private static boolean isSecondCreation(

@@ -32,7 +32,7 @@ final class LastEditWins {
 
   /** Bounds the author's time by the node's, so that a clock that is ahead wins nothing. */
   private static long madeAt(ReplicatedEvent<DocumentEvent> event) {
-    long admitted = event.time().millis();
+    long admitted = event.originalTime().millis();
     return event.payload() instanceof Dated dated ? Math.min(dated.at(), admitted) : admitted;
   }
 
@@ -72,7 +72,13 @@ final class LastEditWins {
   private List<Rival<DocumentEvent>> later(String kind) {
     return listOf(
         conflict.among().ofKind(kind).list().stream()
-            .filter(rival -> rival.effect().isPresent() && madeAt(rival.event()) > madeAt));
+            .filter(rival -> rival.effect().isPresent() && isLater(rival.event())));
+  }
+
+  private boolean isLater(ReplicatedEvent<DocumentEvent> rival) {
+    return madeAt(rival) == madeAt
+        ? rival.originalTime().compareTo(conflict.event().originalTime()) > 0
+        : madeAt(rival) > madeAt;
   }
 
   private boolean beats(Rival<DocumentEvent> rival, PathEdit edit) {
@@ -82,7 +88,7 @@ final class LastEditWins {
   }
 
   /** Lets increments add up, and pushes and pulls of different elements pass each other. */
-  private static boolean collide(PathEdit a, PathEdit b) {
+  static boolean collide(PathEdit a, PathEdit b) {
     return a.overlaps(b)
         && (a.assigns()
             || b.assigns()

@@ -12,6 +12,7 @@ import dev.converge.crdt.persistent.PersistentMap;
 import dev.converge.engine.conflict.Conflict;
 import dev.converge.engine.conflict.ConflictResolver;
 import dev.converge.engine.conflict.Decision;
+import dev.converge.engine.conflict.Rival;
 import dev.converge.engine.fold.EventContext;
 import dev.converge.node.json.Json;
 import dev.converge.pekko.CommandAuthor;
@@ -22,6 +23,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -173,7 +175,10 @@ public final class Value extends ReplicatedEntity<ValueOperation, ValueOperation
             : state.tags().put(operation.key(), List.copyOf(tags)));
   }
 
-  /** Discards, with a reason, operations of another type than a concurrent first one chose. */
+  /**
+   * Discards operations of another type than a concurrent first one chose, and recovered
+   * assignments that a newer one has replaced.
+   */
   @Override
   public ConflictResolver<State, ValueOperation> conflicts() {
     return new ConflictResolver<>() {
@@ -185,6 +190,15 @@ public final class Value extends ReplicatedEntity<ValueOperation, ValueOperation
       @Override
       public Decision<ValueOperation> decide(Conflict<State, ValueOperation> conflict) {
         ValueOperation operation = conflict.event().payload();
+        if (operation.type().equals("lwwregister") || operation.type().equals("lwwmap")) {
+          Optional<Rival<ValueOperation>> newer =
+              conflict
+                  .among()
+                  .newerThan(conflict.event(), other -> other.key().equals(operation.key()));
+          if (newer.isPresent()) {
+            return Decision.discard(RecoveredChange.superseded(newer.get()));
+          }
+        }
         return conflict.state().takes(operation)
             ? Decision.apply("merged as " + operation.type())
             : Decision.discard("first-type-wins: " + mismatch(conflict.state(), operation));

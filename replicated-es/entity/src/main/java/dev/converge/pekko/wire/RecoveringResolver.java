@@ -7,7 +7,8 @@ import java.util.function.Predicate;
 
 /**
  * A resolver that keeps a recovered write from replacing later ones. The unreplicated writes of a
- * retired node come back with new timestamps, so the fold alone would take them for the latest.
+ * retired node come back with new timestamps, so the fold alone would take them for the latest. It
+ * is used only while the cluster format is too old for events to keep their original times.
  *
  * @param <S> the state type
  * @param <E> the event type

@@ -28,6 +28,7 @@ import dev.converge.pekko.memory.MemoryBudget;
 import dev.converge.pekko.memory.MemoryBudget.Share;
 import dev.converge.pekko.partition.PartitionId;
 import dev.converge.pekko.replication.HybridClock;
+import dev.converge.pekko.replication.LostWrite;
 import dev.converge.pekko.replication.ReplicaState.Frontier;
 import dev.converge.pekko.snapshot.CheckpointStore;
 import dev.converge.pekko.threads.Backlog;
@@ -51,6 +52,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -95,6 +97,7 @@ public final class EntityRuntime implements EntityHost {
   private final ActorRef<Registry.Msg> registry;
   private final DispatchProgress dispatchProgress;
   private final Wakeups wakeups;
+  private final OriginalTimes originalTimes;
   private final BulkCreations creations;
 
   /** True while a frontier notification has been sent but not yet processed. */
@@ -127,6 +130,7 @@ public final class EntityRuntime implements EntityHost {
     this.shared = resources.open(system, partition);
     this.caches = resources.caches();
     this.executor = system.executionContext();
+    this.originalTimes = new OriginalTimes(parts.replicas(), Scheduler.on(executor));
     this.wakeups = new Wakeups(Scheduler.on(executor).delayed(QUIET));
     this.oldEvents = shared.oldEvents;
     this.directory =
@@ -366,23 +370,41 @@ public final class EntityRuntime implements EntityHost {
     if (Erased.isErased(former) || isErased(key)) {
       return CompletableFuture.completedFuture(former.dot()); // erased events are not recovered
     }
-    EntityType<?, ?, ?> type = recoveredType(key);
+    recoveredType(key);
     if (Erased.isRecord(former)) {
       return erase(key, Erasure.of(former).reason()).thenApply(EventRecord::dot);
     }
-    return RecoveredWrites.notLater(this, type, key, former, seen)
-        .thenCompose(
-            notLater -> {
-              CompletableFuture<EntityAnswer<Object>> response = new CompletableFuture<>();
-              give(
-                  key,
-                  new EntityMsg.Recover(
-                      List.of(former), name, seen, notLater, response, new AtomicBoolean()));
-              return response;
-            })
-        .toCompletableFuture()
-        .orTimeout(settings.askTimeout().toMillis(), TimeUnit.MILLISECONDS)
+    return recover(new LostWrite(key, List.of(former), name, seen), work -> give(key, work))
         .thenApply(result -> result.written().get(0));
+  }
+
+  /** Prepares the recovery of a write, and passes it to its entity or to a batch's coordinator. */
+  CompletionStage<EntityAnswer<Object>> recover(
+      LostWrite lost, Consumer<EntityMsg.Write> receiver) {
+    EntityType<?, ?, ?> type = recoveredType(lost.key());
+    CompletableFuture<EntityAnswer<Object>> response = new CompletableFuture<>();
+    originalTimes
+        .mark(lost.events())
+        .thenCompose(
+            events ->
+                RecoveredWrites.notLater(this, type, lost.key(), events.get(0), lost.seen())
+                    .thenAccept(
+                        notLater ->
+                            receiver.accept(
+                                new EntityMsg.Recover(
+                                    events,
+                                    lost.name(),
+                                    lost.seen(),
+                                    notLater,
+                                    response,
+                                    new AtomicBoolean()))))
+        .whenComplete(
+            (given, error) -> {
+              if (error != null) {
+                response.completeExceptionally(error);
+              }
+            });
+    return response.orTimeout(settings.askTimeout().toMillis(), TimeUnit.MILLISECONDS);
   }
 
   /** Returns the type of an entity whose lost events are recovered. */
@@ -415,8 +437,20 @@ public final class EntityRuntime implements EntityHost {
     tell(new Registry.Replaced());
   }
 
-  /** Returns the dots of an entity that are in the journal. */
+  /** Returns the dots of an entity that are stored here, including compacted ones. */
   public CompletionStage<VersionVector> dots(String key) {
+    if (isErased(key) || !types.containsKey(Keys.typeOf(key))) {
+      return dotsOfRows(key);
+    }
+    CompletableFuture<VersionVector> folded = new CompletableFuture<>();
+    give(key, new EntityMsg.Query<>(live -> live.version(), folded));
+    // The fold lacks the events that are parked or deferred.
+    return folded
+        .orTimeout(settings.askTimeout().toMillis(), TimeUnit.MILLISECONDS)
+        .thenCombine(dotsOfRows(key), VersionVector::merge);
+  }
+
+  private CompletionStage<VersionVector> dotsOfRows(String key) {
     return CompletableFuture.supplyAsync(
         () -> {
           VersionVector dots = VersionVector.empty();

@@ -32,6 +32,9 @@ final class RecoveredWrites {
       String key,
       EventRecord former,
       CausalContext seen) {
+    if (former.fields().originalTime() != null) {
+      return CompletableFuture.completedFuture(Set.of()); // the fold compares the times
+    }
     CompletableFuture<Writers<E>> found = new CompletableFuture<>();
     runtime.give(
         key, new EntityMsg.Query<>(live -> RecoveredWrites.<Object, E>writers(live, seen), found));

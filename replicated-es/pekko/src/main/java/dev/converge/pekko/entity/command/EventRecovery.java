@@ -103,7 +103,7 @@ public final class EventRecovery {
   private static <S, E> E payload(
       LiveEntity<?, E, S> live, ReplicatedEvent<E> former, CausalContext seen, Set<Dot> notLater) {
     RecoveringResolver<S, E> resolver = resolver(live);
-    if (resolver == null) {
+    if (resolver == null || former.isRecovered()) {
       return former.payload();
     }
     E payload =

@@ -124,7 +124,15 @@ record PreparedEvents<E>(
 
   /** Returns the fields of one of the events. */
   EventFields fieldsOf(int index) {
-    return mark == null ? fields : mark.plus(index).addedTo(fields);
+    if (mark == null) {
+      return fields;
+    }
+    HybridTimestamp original = fields.originalTime();
+    return mark.plus(index)
+        .addedTo(
+            original == null
+                ? fields
+                : fields.withOriginalTime(HybridTimestamp.ofPacked(original.packed() + index)));
   }
 
   /** Returns the entity's state with these events on top, before conflicts are resolved. */
