@@ -128,7 +128,7 @@ final class BackupService {
         .status()
         .thenCompose(
             status -> {
-              if (status.phase().equals("joining")) {
+              if (status.phase().equals("joining") || NodeBackup.isRecovering(partition)) {
                 return CompletableFuture.completedFuture(Optional.<Opened>empty());
               }
               CompletionStage<Void> ready =

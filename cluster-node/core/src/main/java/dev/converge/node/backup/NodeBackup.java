@@ -1,5 +1,6 @@
 package dev.converge.node.backup;
 
+import dev.converge.engine.membership.ReplicaLifecycle;
 import dev.converge.node.files.FileService;
 import dev.converge.node.store.StoreExport;
 import dev.converge.pekko.Partition;
@@ -90,6 +91,12 @@ public final class NodeBackup {
   public void write(List<Partition> selected, boolean isComplete, OutputStream out)
       throws IOException {
     export(selected.stream().map(this::source).toList(), isComplete, out);
+  }
+
+  /** Returns whether a partition has rejoined, but lacks writes of its former incarnation. */
+  public static boolean isRecovering(Partition partition) {
+    return partition.replicas().phase() == ReplicaLifecycle.Phase.ACTIVE
+        && partition.database().missingData() != null;
   }
 
   /** A backup that has passed its checks. */

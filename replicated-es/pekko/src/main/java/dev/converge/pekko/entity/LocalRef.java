@@ -537,7 +537,18 @@ public final class LocalRef<C, E, S>
       Feed<S> feed =
           new Feed<>(Objects.requireNonNull(subscriber, "subscriber"), runtime.executor());
       feed.begin();
-      runtime.give(key, new EntityMsg.Subscribe(feed));
+      CompletionStage<?> readable =
+          runtime.log().missingData() == null
+              ? CompletableFuture.allOf()
+              : read(live -> true, new Deadline(null));
+      readable.whenComplete(
+          (done, error) -> {
+            if (error == null) {
+              runtime.give(key, new EntityMsg.Subscribe(feed));
+            } else {
+              feed.ended().completeExceptionally(Failures.cause(error));
+            }
+          });
     };
   }
 

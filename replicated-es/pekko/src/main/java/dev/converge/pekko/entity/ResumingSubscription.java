@@ -54,7 +54,7 @@ final class ResumingSubscription<S> {
       token = seen;
     }
     Runnable subscribe = () -> runtime.give(type.key(id), new EntityMsg.Subscribe(changes));
-    if (token.equals(SessionToken.EMPTY)) {
+    if (token.equals(SessionToken.EMPTY) && runtime.log().missingData() == null) {
       subscribe.run();
       return;
     }

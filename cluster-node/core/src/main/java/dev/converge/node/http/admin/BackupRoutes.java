@@ -90,7 +90,8 @@ final class BackupRoutes {
         .status()
         .thenCompose(
             status -> {
-              if (status.phase().equals("joining")) {
+              if (status.phase().equals("joining")
+                  || partitions.stream().anyMatch(NodeBackup::isRecovering)) {
                 throw Problem.unavailable(
                     "this node is still joining and does not have all data yet; retry later or"
                         + " back up another node");

@@ -11,6 +11,8 @@ import dev.converge.node.sync.partition.ConflictFormat;
 import dev.converge.pekko.Entities;
 import dev.converge.pekko.Partitions;
 import dev.converge.pekko.entity.ChangeReceiver;
+import dev.converge.pekko.entity.LocalRef;
+import dev.converge.pekko.journal.JournalDatabase;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -45,7 +47,13 @@ public final class EntityApi implements RouteGroup {
     HostedTypes types = context.types();
     RuleCheck rules = context.rules();
     HistoryExport export =
-        new HistoryExport(id -> partitions.of(id).database()::entityRows, context.blocking());
+        new HistoryExport(
+            id -> {
+              JournalDatabase journal = partitions.of(id).database();
+              LocalRef.requireConfirmed(journal);
+              return journal::entityRows;
+            },
+            context.blocking());
     new EntityRoutes(host, types, rules, Optional.of(export), context.blocking())
         .addTo(router, context.forwarding());
     new ListRoutes(host, ListHost.of(entities, indexes), types, rules, context.blocking())

@@ -81,7 +81,7 @@ public final class LocalPartition implements HostedPartition {
     this.records = new DeviceRecords(partition, worker);
     this.worker = worker;
     this.heldBefore = recent.upTo();
-    this.isJoining = log.held().isEmpty();
+    this.isJoining = log.held().isEmpty() || log.missingData() != null;
   }
 
   /** Returns a positive number that differs each time that the partition opens. */

@@ -106,7 +106,8 @@ final class OriginHooks {
     List<Retry> deferred;
     synchronized (this) {
       // After a pause, another process may own the journal and call the same hooks.
-      if (stopped || !runtime.log().isConfirmed()) {
+      // While data is missing, every call would fail and be delayed.
+      if (stopped || !runtime.log().isConfirmed() || runtime.log().missingData() != null) {
         return;
       }
       long held = runtime.log().held().get(origin);
