@@ -7,13 +7,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.node.config.DatabaseConfig;
 import dev.converge.node.config.NodeConfig.Resolver;
+import dev.converge.node.entity.ClaimType;
 import dev.converge.node.lifecycle.ClockedCluster;
 import dev.converge.node.lifecycle.ClockedCluster.Deployment;
 import dev.converge.node.lifecycle.TestClock;
+import dev.converge.node.testing.Requests;
+import dev.converge.pekko.EntityType;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -59,6 +67,78 @@ class RecoveredWritesTest {
 
   private static JsonNode state(ClockedCluster cluster, int node, String entity) {
     return cluster.read(node, entity).expect(200).body().path("state");
+  }
+
+  @Test
+  void aNodeServesNoEntityWhileItRecoversAndReportsTheOneThatFails(@TempDir Path folder) {
+    AtomicReference<CompletableFuture<?>> gate = new AtomicReference<>(CompletableFuture.allOf());
+    EntityType<ClaimType.Request, ClaimType.Request, ClaimType.State> gated =
+        EntityType.of(
+            "gated",
+            ClaimType.Request.class,
+            id -> {
+              if (id.equals("held")) {
+                gate.get().join();
+              }
+              return ClaimType.TYPE.factory().apply(id);
+            });
+    Deployment deployment = new Deployment(Resolver.FIELD_MERGE, node -> node.serve(gated));
+    try (ClockedCluster cluster =
+        new ClockedCluster(folder, 3, TestClock.inThePast(), () -> DatabaseConfig.DEFAULT)) {
+      cluster.start(deployment, 0, 1, 2);
+      cluster.node(2).faults().cut(Set.of("node-1", "node-2"));
+      run(cluster, 2, "gated/held", "'request','takes':true,'owner':'ada','value':'v'");
+      patch(cluster, 2, "note/n", "'a':1");
+      retireThird(cluster);
+
+      gate.set(new CompletableFuture<>());
+      CompletableFuture<Void> returned =
+          CompletableFuture.runAsync(
+              () -> cluster.rejoin(deployment, 2), task -> new Thread(task).start());
+      try {
+        await("the other entity").untilAsserted(() -> assertFields(cluster, "note/n", "'a':1"));
+        await("the progress")
+            .ignoreExceptions()
+            .until(() -> cluster.get(2, "/v1/replicas").body().toString().contains("0 of 2 rows"));
+        for (String path :
+            List.of(
+                "entities/note/n?timeout=100ms",
+                "entities/note",
+                "entities/note/n/export",
+                "backup")) {
+          cluster.get(2, "/v1/" + path).expect(503);
+        }
+        HttpRequest changes =
+            HttpRequest.newBuilder(cluster.uri(2, "/v1/entities/note/n/changes")).build();
+        assertThat(
+                Requests.HTTP
+                    .sendAsync(changes, BodyHandlers.ofString())
+                    .orTimeout(1, TimeUnit.MINUTES)
+                    .join()
+                    .body())
+            .doesNotContain("fields");
+        cluster.get(2, "/health/ready").expect(503);
+        cluster.write(2, "counter/c", json("{'command':'increment'}")).expect(503);
+      } finally {
+        gate.get().completeExceptionally(new IllegalStateException("broken code"));
+      }
+      returned.join();
+      assertThat(cluster.get(2, "/v1/replicas").body().toString())
+          .contains("cannot recover the writes to gated/held", "broken code");
+      assertThat(
+              cluster
+                  .get(2, "/v1/entities/note/n/history")
+                  .expect(200)
+                  .body()
+                  .findValues("originalTime"))
+          .hasSize(1);
+
+      cluster.stop(2);
+      gate.set(CompletableFuture.allOf());
+      cluster.start(deployment, 2);
+      await("the repaired entity")
+          .until(() -> state(cluster, 0, "gated/held").path("owner").asText().equals("ada"));
+    }
   }
 
   @Test

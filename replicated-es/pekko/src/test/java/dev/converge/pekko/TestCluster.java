@@ -75,6 +75,7 @@ public final class TestCluster implements AutoCloseable {
     public final Entities entities;
     public volatile @Nullable String refusal;
     public volatile int level = 2;
+    public volatile boolean holdsLevel;
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private final Map<String, PeerQuestions.Answerer> answerers = new ConcurrentHashMap<>();
     private final Map<ReplicaId, Promise> promises = new ConcurrentHashMap<>();
@@ -138,6 +139,9 @@ public final class TestCluster implements AutoCloseable {
 
     @Override
     public CompletionStage<Void> reachLevel(int version) {
+      if (holdsLevel) {
+        return CompletableFuture.failedFuture(new IllegalStateException("the format is held"));
+      }
       level = version;
       return CompletableFuture.allOf();
     }

@@ -10,12 +10,15 @@ import dev.converge.engine.fold.EventContext;
 import dev.converge.engine.fold.NaiveFold;
 import dev.converge.engine.support.Models.Model;
 import dev.converge.engine.support.Note;
+import dev.converge.engine.support.RandomHistory;
 import dev.converge.engine.view.Deletable;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
 /** Policies for events of different kinds: each with either of two concurrent events first. */
@@ -76,6 +79,55 @@ class PoliciesTest {
       EntityModel<S, Note> model, ReplicatedEvent<Note>... events) {
     var history = fold(model, events).history();
     return history.get(history.size() - 1).decision();
+  }
+
+  /** Decides a recovered event against an update at time 20. */
+  private static Decision<Note> recovered(
+      ConflictResolver<Deletable<TreeSet<String>>, Note> resolver, String text, long millis) {
+    return fold(
+            document(resolver),
+            at("a:1", 20, "x"),
+            RandomHistory.recovered(at("b:1", 90, text), millis))
+        .history()
+        .get(1)
+        .decision();
+  }
+
+  @Test
+  void aRecoveredEventTakesEffectOnlyIfItIsTheNewerOne() {
+    List<ConflictResolver<Deletable<TreeSet<String>>, Note>> resolvers =
+        List.of(
+            Resolvers.lastWriterWins(PoliciesTest::key),
+            Resolvers.fieldMerge(note -> Map.of(KEY, note.text())),
+            Resolvers.byPriority(PoliciesTest::key, note -> 1),
+            Resolvers.escalate(Note::keys, true),
+            Resolvers.mergeByIntent(
+                "list",
+                note -> List.of(new ListEdit.Put<>(KEY, note.text(), null)),
+                (note, edits) -> note),
+            Resolvers.deleteUpdate(
+                DeletePolicy.DELETE_WINS, PoliciesTest::key, PoliciesTest::deletes));
+    Note note = Note.on(KEY, "delete");
+    for (var resolver : resolvers) {
+      assertThat(recovered(resolver, "delete", 10).effectOf(note)).as("%s", resolver).isEmpty();
+      assertThat(recovered(resolver, "delete", 30).effectOf(note)).as("%s", resolver).isPresent();
+    }
+    assertThat(recovered(Resolvers.firstWriterWins(PoliciesTest::key), "y", 10))
+        .isInstanceOf(Decision.Discard.class);
+  }
+
+  @Test
+  void aPartlySupersededEventIsReducedOrEscalated() {
+    Function<Note, Map<String, ?>> fields = note -> Map.of(KEY, note.text(), note.text(), 1);
+    String why = "field doc: superseded by the newer write a:1";
+    assertThat(recovered(Resolvers.fieldMerge(fields), "y", 10))
+        .isEqualTo(Decision.escalateAndHold(why));
+    assertThat(
+            recovered(
+                Resolvers.fieldMerge(fields, (note, left) -> Note.on(KEY, left.toString())),
+                "y",
+                10))
+        .isEqualTo(Decision.replace(Note.on(KEY, "[y]"), why));
   }
 
   @Test

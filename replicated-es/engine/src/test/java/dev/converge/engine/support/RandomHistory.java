@@ -1,6 +1,7 @@
 package dev.converge.engine.support;
 
 import dev.converge.crdt.clock.Dot;
+import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.engine.conflict.Resolvers;
 import dev.converge.engine.event.ReplicatedEvent;
 import dev.converge.engine.testkit.Author;
@@ -10,6 +11,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /** Random histories of notes: few keys, so that they collide, and decisions on conflicts. */
 public final class RandomHistory {
@@ -21,7 +23,31 @@ public final class RandomHistory {
   public static List<ReplicatedEvent<Note>> of(Random random, int size) {
     List<Dot> written = new ArrayList<>();
     return RandomHistories.of(
-        Models.append(Resolvers.none()), (author, r) -> note(author, r, written), random, size);
+            Models.append(Resolvers.none()), (author, r) -> note(author, r, written), random, size)
+        .stream()
+        .map(RandomHistory::maybeRecovered)
+        .collect(Collectors.toList());
+  }
+
+  /** Marks a quarter of the events, by their hashes, so that a seed keeps its history. */
+  private static ReplicatedEvent<Note> maybeRecovered(ReplicatedEvent<Note> event) {
+    byte[] hash = event.hash().bytes();
+    return (hash[0] & 3) == 0
+        ? recovered(event, Math.max(0, event.time().millis() - (hash[1] & 63)))
+        : event;
+  }
+
+  /** Returns an event as if it had first been written at an earlier time. */
+  public static <E> ReplicatedEvent<E> recovered(ReplicatedEvent<E> event, long millis) {
+    return new ReplicatedEvent<>(
+        event.dot(),
+        event.time(),
+        event.context(),
+        event.schemaVersion(),
+        event.originId(),
+        event.fields().withOriginalTime(new HybridTimestamp(millis, 0)),
+        event.hash(),
+        event.payload());
   }
 
   private static Note note(Author<?> author, Random random, List<Dot> written) {

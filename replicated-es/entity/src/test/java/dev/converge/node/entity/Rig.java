@@ -9,6 +9,7 @@ import dev.converge.engine.event.EventFields;
 import dev.converge.engine.event.OriginId;
 import dev.converge.engine.event.ReplicatedEvent;
 import dev.converge.engine.fold.FoldRules;
+import dev.converge.engine.membership.EventRecoveryPlan;
 import dev.converge.engine.replica.EntityReplica;
 import dev.converge.engine.sync.SyncLimits;
 import dev.converge.pekko.Choice;
@@ -88,6 +89,25 @@ final class Rig<C, E, S> {
       }
     }
     return !(effect instanceof Effect.Refuse<E>);
+  }
+
+  /** Writes the events that only a former incarnation has again, after all events here. */
+  void recover(Rig<C, E, S> former) {
+    EventRecoveryPlan plan = new EventRecoveryPlan(replica.vector());
+    for (ReplicatedEvent<E> old :
+        former.replica.missingFor(replica.vector(), SyncLimits.events(1_000)).events()) {
+      ReplicatedEvent<E> again =
+          replica.mint(
+              old.payload(),
+              codec.encode(old.payload()),
+              replica.latestTime().max(old.time()).next(),
+              1,
+              EventRecoveryPlan.originOf(old),
+              old.fields().withOriginalTime(old.originalTime()),
+              plan.contextOf(old));
+      replica.applied(List.of(again));
+      plan.cameBack(old, again.dot());
+    }
   }
 
   /** Takes in all that {@code other} holds. */

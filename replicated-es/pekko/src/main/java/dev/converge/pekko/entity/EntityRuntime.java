@@ -382,29 +382,29 @@ public final class EntityRuntime implements EntityHost {
   CompletionStage<EntityAnswer<Object>> recover(
       LostWrite lost, Consumer<EntityMsg.Write> receiver) {
     EntityType<?, ?, ?> type = recoveredType(lost.key());
-    CompletableFuture<EntityAnswer<Object>> response = new CompletableFuture<>();
-    originalTimes
+    return originalTimes
         .mark(lost.events())
         .thenCompose(
-            events ->
-                RecoveredWrites.notLater(this, type, lost.key(), events.get(0), lost.seen())
-                    .thenAccept(
-                        notLater ->
-                            receiver.accept(
-                                new EntityMsg.Recover(
-                                    events,
-                                    lost.name(),
-                                    lost.seen(),
-                                    notLater,
-                                    response,
-                                    new AtomicBoolean()))))
-        .whenComplete(
-            (given, error) -> {
-              if (error != null) {
-                response.completeExceptionally(error);
-              }
+            events -> {
+              CompletableFuture<EntityAnswer<Object>> response = new CompletableFuture<>();
+              RecoveredWrites.notLater(this, type, lost.key(), events.get(0), lost.seen())
+                  .whenComplete(
+                      (notLater, error) -> {
+                        if (error != null) {
+                          response.completeExceptionally(error);
+                          return;
+                        }
+                        receiver.accept(
+                            new EntityMsg.Recover(
+                                events,
+                                lost.name(),
+                                lost.seen(),
+                                notLater,
+                                response,
+                                new AtomicBoolean()));
+                      });
+              return response.orTimeout(settings.askTimeout().toMillis(), TimeUnit.MILLISECONDS);
             });
-    return response.orTimeout(settings.askTimeout().toMillis(), TimeUnit.MILLISECONDS);
   }
 
   /** Returns the type of an entity whose lost events are recovered. */

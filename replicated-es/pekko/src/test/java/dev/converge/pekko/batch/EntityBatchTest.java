@@ -5,10 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.engine.event.OriginId;
 import dev.converge.engine.fold.Folded;
+import dev.converge.node.entity.Document;
+import dev.converge.node.entity.DocumentPolicy;
+import dev.converge.node.entity.DocumentType;
+import dev.converge.node.json.Json;
 import dev.converge.pekko.CommandRefusedException;
 import dev.converge.pekko.Entities;
 import dev.converge.pekko.EntityErasedException;
@@ -35,6 +40,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -369,5 +375,49 @@ class EntityBatchTest {
 
     assertThat(balances(next, "a", "b")).containsExactly(90L, 110L);
     assertThat(log(next)).extracting(BatchMark::following).containsExactly(0, 2, 1, 0);
+
+    List<EventRecord> recovered =
+        log(next).subList(1, 3).stream().map(EntityBatchTest::event).toList();
+    Node third = cluster.start("n3", Account.TYPE);
+    join(
+        third
+            .entities
+            .side()
+            .bring(List.of(new LostWrite("account|a", recovered, new OriginId("a"), none))));
+    assertThat(log(third))
+        .extracting(row -> event(row).fields().originalTime())
+        .containsExactly(events.get(0).time(), events.get(1).time());
+  }
+
+  @Test
+  @SuppressWarnings("deprecation") // the wiring
+  void an_older_cluster_format_recovers_a_patch_unmarked_and_without_its_replaced_values() {
+    var notes =
+        new DocumentType(
+                "note",
+                new DocumentPolicy(
+                    DocumentPolicy.Resolver.FIELD_MERGE,
+                    DocumentPolicy.OnDeleteUpdate.DELETE_WINS,
+                    DocumentPolicy.OnCreateCreate.MERGE))
+            .type();
+    JsonNode older = Json.text("older");
+    JsonNode newer = Json.text("newer");
+    Node lost = cluster.start("n1", notes);
+    join(
+        lost.entities
+            .get(notes, "n")
+            .run(new Document.Command.Patch(Map.of("a", older, "b", older))));
+    Node other = cluster.start("n2", notes);
+    join(other.entities.get(notes, "n").run(new Document.Command.Patch(Map.of("a", newer))));
+    Node next = cluster.start("n3", notes);
+    next.holdsLevel = true;
+    join(next.database.store(log(other)));
+
+    EventRecord patch = event(log(lost).get(0));
+    join(next.entities.side().bring("note|n", patch, new OriginId("r"), patch.context()));
+
+    assertThat(event(log(next).get(0)).fields().originalTime()).isNull();
+    assertThat(join(next.entities.get(notes, "n").get()).state().values())
+        .isEqualTo(Map.of("a", newer, "b", older));
   }
 }

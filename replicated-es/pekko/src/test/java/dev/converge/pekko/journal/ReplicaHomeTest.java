@@ -9,11 +9,17 @@ import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.frontier.Promise;
 import dev.converge.pekko.ReplicaHome;
 import dev.converge.pekko.entity.hooks.HookMarks;
+import dev.converge.pekko.journal.row.Row;
+import dev.converge.pekko.journal.row.Snapshot;
+import dev.converge.pekko.journal.write.Job;
 import dev.converge.pekko.membership.Replicas;
 import dev.converge.pekko.wire.LogRow;
 import java.nio.file.Path;
+import java.sql.SQLException;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -90,6 +96,51 @@ class ReplicaHomeTest {
     try (ReplicaHome home = open(database)) {
       assertThat(home.database().self()).isEqualTo(new ReplicaId("node-1", 43));
       assertThat(home.attics()).extracting(ReplicaLog::self).containsExactly(second);
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource(TestDatabase.Kind.class)
+  void persistentActorsMoveToEachNewJournalOnce(TestDatabase.Kind kind) throws SQLException {
+    TestDatabase database = TestDatabase.create(kind, folder);
+    try (ReplicaHome home = open(database)) {
+      JournalDatabase journal = home.database();
+      Row[] rows =
+          IntStream.rangeClosed(1, 250)
+              .mapToObj(n -> new Row(n, null, 7, "m", new byte[] {(byte) n}, "", "w", 9))
+              .toArray(Row[]::new);
+      Samples.await(Samples.submit(journal, Samples.write("actor", rows)));
+      Samples.await(Samples.submit(journal, Samples.write("emptied", rows)));
+      journal.messages().delete("emptied", 250);
+      journal
+          .commits()
+          .submit(
+              new Job.Save(
+                  new Snapshot("saved", 0, 9, 7, Snapshot.ENTITY_MANIFEST, new byte[] {1}),
+                  new CompletableFuture<>()));
+      Samples.await(journal.saveCheckpoint("cart|1", 1, new byte[] {1}));
+      Samples.await(Replicas.markRestored(journal));
+    }
+    try (ReplicaHome home = open(database)) {
+      JournalDatabase journal = home.database();
+      assertThat(journal.checkpoints("cart|1")).isEmpty();
+      Samples.await(journal.importBegin());
+      Samples.await(journal.importEnd(VersionVector.empty(), Map.of()));
+      assertThat(journal.persistenceIds("", "", 9)).containsExactly("actor", "emptied", "saved");
+      journal.snapshots().deletePlain("saved", 0, 9, 0, 99);
+      journal.messages().delete("actor", 10);
+    }
+    for (int start = 0; start < 2; start++) {
+      try (ReplicaHome home = open(database)) {
+        JournalDatabase journal = home.database();
+        assertThat(journal.persistenceIds("", "", 9)).containsExactly("actor", "emptied");
+        assertThat(journal.messages().rows("actor", 1, 999, 999))
+            .hasSize(240)
+            .allSatisfy(StoredRow::verify);
+        assertThat(journal.messages().rows("emptied", 1, 999, 999)).isEmpty();
+        assertThat(journal.messages().highestSequence("emptied")).isEqualTo(250);
+        Samples.await(Replicas.markRestored(journal));
+      }
     }
   }
 

@@ -3,6 +3,7 @@ package dev.converge.pekko.membership;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
@@ -70,6 +71,15 @@ class FormsTest {
     Bootstrap.Durable pledged = new Bootstrap.Durable(A, null, false);
     assertThat(Bootstrap.Durable.decode(pledged.encode())).isEqualTo(pledged);
     assertThat(LostEventRecovery.readOver(LostEventRecovery.over(-1))).isEqualTo(-1);
+  }
+
+  @Test
+  void blockedEntitiesKeepTheirBytes() {
+    List<BlockedEntity> blocked =
+        List.of(new BlockedEntity("t|x", 5, "c", Map.of(new Dot(A, 1), new Dot(A, 2))));
+    String stored = "9f010163747c78056163016161070161610702ff";
+    assertThat(HexFormat.of().formatHex(BlockedEntity.encode(blocked))).isEqualTo(stored);
+    assertThat(BlockedEntity.decode(HexFormat.of().parseHex(stored))).isEqualTo(blocked);
   }
 
   @Test

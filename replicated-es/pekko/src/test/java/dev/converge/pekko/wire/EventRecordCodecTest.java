@@ -47,6 +47,19 @@ class EventRecordCodecTest {
   }
 
   @Test
+  void a_recovered_event_keeps_its_bytes() {
+    HybridTimestamp original = new HybridTimestamp(1_000, 2);
+    byte[] bytes = EventRecordCodec.encode(with(EventFields.NONE.withOriginalTime(original)));
+    assertThat(HexFormat.of().formatHex(bytes))
+        .isEqualTo(
+            "8c02666e6f64652d3105031b018bcfe568000002016b6465766963652d372f34325820"
+                + "00".repeat(32)
+                + "86666e6f64652d310502666e6f64652d32000783666e6f64652d33000943010203"
+                + "8207480000000003e80002");
+    assertThat(EventRecordCodec.decode(bytes).event("").originalTime()).isEqualTo(original);
+  }
+
+  @Test
   void fields_follow_the_payload_in_a_form_of_their_own_and_unknown_ones_are_kept() {
     EventRecord event =
         with(

@@ -106,6 +106,9 @@ public final class EntityJson {
     ObjectNode node = Json.object();
     node.set("dot", dot(event.dot()));
     node.put("time", event.time().toString());
+    if (event.isRecovered()) {
+      node.put("originalTime", event.originalTime().toString());
+    }
     OriginId request = event.originId();
     String by = Author.of(event.fields(), request == null ? null : request.value());
     if (by != null) {

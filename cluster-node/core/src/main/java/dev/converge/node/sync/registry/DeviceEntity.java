@@ -52,6 +52,9 @@ public final class DeviceEntity
     if (enrolled == null) {
       return state.with(true, state.revocations() + 1);
     }
+    if (!context.originalTime().equals(context.time()) && context.concurrent()) {
+      return state; // a recovered enrollment must not replace a newer credential
+    }
     return mayEnrol(state, event) && enrolled.revocations() == state.revocations()
         ? enrolled
         : state;

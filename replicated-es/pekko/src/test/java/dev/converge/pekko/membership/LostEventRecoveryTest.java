@@ -1,0 +1,246 @@
+package dev.converge.pekko.membership;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.converge.crdt.clock.CausalContext;
+import dev.converge.crdt.clock.Dot;
+import dev.converge.crdt.clock.HybridTimestamp;
+import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.crdt.clock.VersionVector;
+import dev.converge.engine.event.EventFields;
+import dev.converge.engine.event.OriginId;
+import dev.converge.engine.event.ReplicatedEvent;
+import dev.converge.engine.membership.Membership;
+import dev.converge.engine.membership.ReplicaSet;
+import dev.converge.pekko.journal.JournalDatabase;
+import dev.converge.pekko.journal.ReplicaLog;
+import dev.converge.pekko.journal.Samples;
+import dev.converge.pekko.journal.TestDatabase;
+import dev.converge.pekko.replication.LostWrite;
+import dev.converge.pekko.threads.Scheduler;
+import dev.converge.pekko.threads.ThreadScheduler;
+import dev.converge.pekko.wire.BatchMark;
+import dev.converge.pekko.wire.EventRecord;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The recovery between real journals, with entities that only record what they receive. */
+class LostEventRecoveryTest {
+  private final ThreadScheduler thread =
+      new ThreadScheduler("recovery", 1, new CompletableFuture<>());
+  private final Map<String, List<CausalContext>> written = new ConcurrentHashMap<>();
+  private final Map<String, Long> sequences = new HashMap<>();
+  private final Set<String> failing = ConcurrentHashMap.newKeySet();
+  private final Set<ReplicaId> released = ConcurrentHashMap.newKeySet();
+  private TestDatabase attic;
+  private JournalDatabase former;
+  private JournalDatabase present;
+
+  @BeforeEach
+  void open(@TempDir Path one, @TempDir Path other) {
+    attic = TestDatabase.create(TestDatabase.Kind.SQLITE, one);
+    former = attic.open();
+    present = JournalDatabase.open(other, "node-1", () -> 99);
+  }
+
+  @AfterEach
+  void close() {
+    thread.shutdownNow();
+    former.close();
+    present.close();
+  }
+
+  /** Writes one event to each entity, as a batch if there are several. */
+  private void write(String... ids) {
+    Map<String, List<EventRecord>> events = new LinkedHashMap<>();
+    for (String id : ids) {
+      long sequence = sequences.merge(id, 1L, Long::sum);
+      byte[] payload = {1};
+      EventFields fields =
+          ids.length == 1
+              ? EventFields.NONE
+              : new BatchMark(ids.length - events.size() - 1, 0, 0).addedTo(EventFields.NONE);
+      events.put(
+          "t|" + id,
+          List.of(
+              EventRecord.of(
+                  ReplicatedEvent.of(
+                      new Dot(former.self(), sequence),
+                      new HybridTimestamp(1 + former.held().get(former.self()), 0),
+                      upTo(former, sequence - 1),
+                      1,
+                      null,
+                      fields,
+                      payload,
+                      payload),
+                  payload)));
+    }
+    Samples.await(former.write(events));
+  }
+
+  private static CausalContext upTo(ReplicaLog log, long sequence) {
+    return CausalContext.of(VersionVector.empty().with(log.self(), sequence));
+  }
+
+  private LostEventRecovery restart() {
+    Scheduler loop =
+        new Scheduler() {
+          @Override
+          public long nanoTime() {
+            return 0;
+          }
+
+          @Override
+          public void execute(Runnable task) {
+            thread.execute(task);
+          }
+
+          /** Retries a write at once, and a blocked entity never. */
+          @Override
+          public void later(Duration delay, Runnable task) {
+            if (delay.toMinutes() == 0) {
+              execute(task);
+            }
+          }
+        };
+    Membership set = Membership.first(present.self(), ReplicaSet.first(List.of(present.self())));
+    return new LostEventRecovery(
+        new MembershipContext(
+            loop, thread, present, null, null, new Host(), ReplicasSettings.DEFAULT, new Random(1)),
+        List.of(former),
+        () -> set);
+  }
+
+  private LostEventRecovery runUntil(Predicate<LostEventRecovery> condition) {
+    LostEventRecovery recovery = restart();
+    CompletableFuture<LostEventRecovery> done = new CompletableFuture<>();
+    thread.execute(recovery::start);
+    thread.repeat(
+        Duration.ZERO,
+        Duration.ofMillis(5),
+        () -> {
+          recovery.settle(VersionVector.empty());
+          if (condition.test(recovery)) {
+            done.complete(recovery);
+          }
+        });
+    return Samples.await(done);
+  }
+
+  @Test
+  void eachEntityKeepsItsOrderAcrossPagesAndARestartIsDoneAtOnce() {
+    for (int i = 0; i < 100; i++) {
+      write("a", "b");
+      write("b");
+    }
+    assertThat(runUntil(LostEventRecovery::isDone).progress()).isEqualTo("300 of 300 rows");
+    assertThat(written.get("t|b"))
+        .isEqualTo(IntStream.range(0, 200).mapToObj(n -> upTo(present, n)).toList());
+    assertThat(released).containsExactly(former.self());
+    assertThat(restart().isDone()).isTrue();
+  }
+
+  @Test
+  void aFailingEventKeepsTheAtticAndItsEntityContinuesThereLater() {
+    write("a");
+    write("a");
+    write("a", "b");
+    write("c");
+    failing.add("t|a 2");
+    assertThat(runUntil(LostEventRecovery::isDone).alarms())
+        .satisfiesExactly(
+            it -> assertThat(it).contains("t/a", "broken"),
+            it -> assertThat(it).contains("t/b", "a batch with t/a"));
+    assertThat(written).containsOnlyKeys("t|a", "t|c");
+    assertThat(released).isEmpty();
+    assertThat(restart().isDone()).isTrue();
+
+    failing.clear();
+    runUntil(it -> it.alarms().isEmpty());
+    assertThat(written.get("t|a"))
+        .containsExactly(upTo(present, 0), upTo(present, 1), upTo(present, 2));
+    assertThat(written.get("t|b")).hasSize(1);
+    assertThat(written.get("t|c")).hasSize(1);
+    assertThat(released).containsExactly(former.self());
+  }
+
+  @Test
+  void aDamagedRowBlocksItsEntityAndItsWholeBatch() throws SQLException {
+    write("a");
+    write("ok");
+    write("b", "c");
+    write("d", "e");
+    write("ok", "fine");
+    write("a");
+    attic.run("UPDATE \"event_log\" SET \"crc\" = 1 WHERE \"lsn\" IN (1, 3, 6)");
+    assertThat(runUntil(LostEventRecovery::isDone).alarms())
+        .hasSize(5)
+        .allMatch(it -> it.contains("damaged"));
+    assertThat(written).containsOnlyKeys("t|ok", "t|fine");
+    assertThat(written.get("t|ok")).hasSize(2);
+    assertThat(released).isEmpty();
+  }
+
+  /** Does not deduplicate, as if the request ids had expired. */
+  private final class Host implements ReplicasHost {
+    @Override
+    public void comeBack() {}
+
+    @Override
+    public long newIncarnation() {
+      return 0;
+    }
+
+    @Override
+    public void imported() {}
+
+    @Override
+    public void formerRecovered(ReplicaId id) {
+      released.add(id);
+    }
+
+    @Override
+    public CompletionStage<VersionVector> dots(String key) {
+      return CompletableFuture.completedFuture(
+          upTo(present, written.getOrDefault(key, List.of()).size()).vector());
+    }
+
+    @Override
+    public CompletionStage<Dot> recover(
+        String key, EventRecord event, OriginId origin, CausalContext seen) {
+      return failing.contains(key + " " + event.dot().sequence())
+          ? CompletableFuture.failedFuture(new IllegalStateException("broken"))
+          : CompletableFuture.completedFuture(add(key, seen));
+    }
+
+    @Override
+    public CompletionStage<Map<String, List<Dot>>> recover(List<LostWrite> batch) {
+      return CompletableFuture.completedFuture(
+          batch.stream()
+              .collect(Collectors.toMap(LostWrite::key, it -> List.of(add(it.key(), it.seen())))));
+    }
+
+    private Dot add(String key, CausalContext seen) {
+      written.computeIfAbsent(key, it -> new ArrayList<>()).add(seen);
+      return new Dot(present.self(), written.get(key).size());
+    }
+  }
+}
