@@ -93,9 +93,10 @@ public final class NodeBackup {
     export(selected.stream().map(this::source).toList(), isComplete, out);
   }
 
-  /** Returns whether a partition has rejoined, but lacks writes of its former incarnation. */
+  /** Returns whether a partition is rejoining, and still lacks writes of its former incarnation. */
   public static boolean isRecovering(Partition partition) {
-    return partition.replicas().phase() == ReplicaLifecycle.Phase.ACTIVE
+    ReplicaLifecycle.Phase phase = partition.replicas().phase();
+    return (phase == ReplicaLifecycle.Phase.JOINING || phase == ReplicaLifecycle.Phase.ACTIVE)
         && partition.database().missingData() != null;
   }
 

@@ -9,9 +9,8 @@ import dev.converge.pekko.membership.codec.VersionedReader;
 import dev.converge.pekko.membership.codec.VersionedWriter;
 import dev.converge.pekko.wire.Keys;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -50,8 +49,11 @@ final class LostEventRecovery {
   private final Supplier<Membership> membership;
   private final List<ReplicaId> recovered = new ArrayList<>();
 
-  /** The former logs that this incarnation has not been through yet, oldest first. */
-  private final Deque<ReplicaLog> pending = new ArrayDeque<>();
+  /** The former logs that this incarnation has not been through yet, in the order of recovery. */
+  private final List<ReplicaLog> pending = new ArrayList<>();
+
+  /** Those that were blocked before this start, for which the node does not wait again. */
+  private final List<ReplicaLog> toRetry = new ArrayList<>();
 
   private final Map<ReplicaLog, List<BlockedEntity>> blocked = new LinkedHashMap<>();
   private long rows;
@@ -70,10 +72,14 @@ final class LostEventRecovery {
       }
       // The last incarnation that has made an attempt knows what is left.
       formerLogs.forEach(other -> loadBlocked(former, other));
-      if (!loadBlocked(former, context.log)) {
+      if (loadBlocked(former, context.log)) {
+        toRetry.add(former);
+      } else {
         pending.add(former);
       }
     }
+    // The events before a blocked one may now be in a later tail.
+    pending.sort(Comparator.comparing(blocked::containsKey));
   }
 
   private boolean loadBlocked(ReplicaLog former, ReplicaLog from) {
@@ -95,9 +101,6 @@ final class LostEventRecovery {
   void start() {
     if (!begun) {
       begun = true;
-      List<ReplicaLog> left =
-          blocked.keySet().stream().filter(it -> !pending.contains(it)).toList();
-      left.forEach(this::recover);
       recoverNext();
     }
   }
@@ -132,8 +135,10 @@ final class LostEventRecovery {
   }
 
   private void recoverNext() {
-    if (!pending.isEmpty()) {
-      recover(pending.element());
+    if (pending.isEmpty()) {
+      toRetry.forEach(this::recover);
+    } else {
+      recover(pending.get(0));
     }
   }
 
@@ -145,7 +150,7 @@ final class LostEventRecovery {
             left.stream().mapToLong(it -> it.from() - 1).min().orElseGet(() -> after(former, set)),
         after -> {
           TailReader reader = new TailReader(former, after, context.settings.pageBytes());
-          rows = former == pending.peek() ? reader.rowsLeft() : rows;
+          rows = pending.contains(former) ? reader.rowsLeft() : rows;
           page(former, reader, new TailWriter(context, left));
         });
   }
@@ -179,7 +184,7 @@ final class LostEventRecovery {
 
   /** Recovers one page after the other, which bounds the writes in flight and their memory. */
   private void page(ReplicaLog former, TailReader reader, TailWriter writer) {
-    rowsDone = former == pending.peek() ? rows - reader.rowsLeft() : rowsDone;
+    rowsDone = pending.contains(former) ? rows - reader.rowsLeft() : rowsDone;
     if (reader.rowsLeft() == 0) {
       store(former, writer.blocked());
     } else {
