@@ -213,6 +213,11 @@ class LostEventRecoveryTest {
     public void imported() {}
 
     @Override
+    public CompletionStage<ReplicaLog> newJournal(ReplicaId successor) {
+      throw new AssertionError("a recovery needs no new journal");
+    }
+
+    @Override
     public void formerRecovered(ReplicaId id) {
       released.add(id);
     }
