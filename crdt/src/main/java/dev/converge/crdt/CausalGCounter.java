@@ -81,7 +81,8 @@ public final class CausalGCounter extends CausalValue<CausalGCounter, DotFun<Big
    * @throws IllegalArgumentException if {@code by} is not positive
    */
   public CausalGCounter increment(ReplicaId replica, BigInteger by) {
-    return delta(Contributions.add(causal, replica, Contributions.positive(by)));
+    var whole = whole();
+    return whole.delta(Contributions.add(whole.causal, replica, Contributions.positive(by)));
   }
 
   /** Returns the whole counter after {@link #increment(ReplicaId, BigInteger)}. */

@@ -63,9 +63,11 @@ public final class CausalLWWRegister<T>
    * if {@code time} is later than {@link #time}, so have the clock observe that timestamp first.
    */
   public CausalLWWRegister<T> set(ReplicaId replica, HybridTimestamp time, T value) {
-    Dot dot = causal.next(replica);
+    var whole = whole();
+    Dot dot = whole.causal.next(replica);
     Timestamped<T> write = new Timestamped<>(time, value);
-    return delta(Causal.delta(DotFun.of(dot, write), Writes.overwritten(store(), dot, write)));
+    return whole.delta(
+        Causal.delta(DotFun.of(dot, write), Writes.overwritten(whole.store(), dot, write)));
   }
 
   /** Returns the whole register after {@link #set}. */

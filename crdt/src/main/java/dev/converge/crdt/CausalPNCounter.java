@@ -74,7 +74,8 @@ public final class CausalPNCounter extends CausalValue<CausalPNCounter, DotFun<B
    * @throws IllegalArgumentException if {@code by} is not positive
    */
   public CausalPNCounter increment(ReplicaId replica, BigInteger by) {
-    return delta(Contributions.add(causal, replica, Contributions.positive(by)));
+    var whole = whole();
+    return whole.delta(Contributions.add(whole.causal, replica, Contributions.positive(by)));
   }
 
   /** Returns the whole counter after {@link #increment(ReplicaId, BigInteger)}. */
@@ -102,7 +103,9 @@ public final class CausalPNCounter extends CausalValue<CausalPNCounter, DotFun<B
    * @throws IllegalArgumentException if {@code by} is not positive
    */
   public CausalPNCounter decrement(ReplicaId replica, BigInteger by) {
-    return delta(Contributions.add(causal, replica, Contributions.positive(by).negate()));
+    var whole = whole();
+    return whole.delta(
+        Contributions.add(whole.causal, replica, Contributions.positive(by).negate()));
   }
 
   /** Returns the whole counter after {@link #decrement(ReplicaId, BigInteger)}. */

@@ -21,6 +21,11 @@ abstract class CausalValue<V extends CausalValue<V, S>, S extends DotStore>
   /** Returns a value of this type with another state. */
   abstract V wrap(Causal<S> state);
 
+  /** Returns the value on which a mutator works; see {@link Deltas#whole}. */
+  final V whole() {
+    return Deltas.whole(self());
+  }
+
   /** Returns the result of a mutator. */
   final V delta(Causal<S> delta) {
     return Deltas.mutated(self(), wrap(delta));
@@ -63,7 +68,8 @@ abstract class CausalValue<V extends CausalValue<V, S>, S extends DotStore>
 
   /** Returns the delta that removes all observed content. O(n). */
   public final V clear() {
-    return delta(causal.removal());
+    var whole = whole();
+    return whole.delta(whole.causal.removal());
   }
 
   /** Returns the whole value after {@link #clear}. */

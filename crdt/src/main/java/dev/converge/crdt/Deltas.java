@@ -34,8 +34,9 @@ public final class Deltas {
    * not grow with its operations.
    *
    * @param change returns the new value, or a delta
-   * @throws IllegalStateException if a change would be lost: an operation was called on a delta, or
-   *     a write was made to a value that lacks an earlier write of the same replica
+   * @throws IllegalStateException if a change would be lost: a write was made to a value that lacks
+   *     an earlier write of the same replica, or a mutator that does not use {@link #whole} was
+   *     called on a delta
    */
   public static <V extends Crdt<V>> V of(V value, UnaryOperator<V> change) {
     return recording(lineage -> lineage.deltaOf(value, change));
@@ -51,6 +52,16 @@ public final class Deltas {
       lineage.mutated(value, delta);
     }
     return delta;
+  }
+
+  /**
+   * Returns {@code value}, or if the running function has created it as a delta, the whole value
+   * after that change. A mutator that works on the result can be chained inside {@link #of}, as
+   * those of the causal types can.
+   */
+  public static <V extends Crdt<V>> V whole(V value) {
+    Lineage lineage = current();
+    return lineage == null ? value : lineage.whole(value);
   }
 
   /** Records that {@code one.merge(other)} is {@code result}, and returns it. */

@@ -51,7 +51,9 @@ public final class DisableWinsFlag extends CausalValue<DisableWinsFlag, DotFun<B
   }
 
   private DisableWinsFlag write(ReplicaId replica, boolean on) {
-    return delta(Causal.delta(DotFun.of(causal.next(replica), on), dotsIn(store())));
+    var whole = whole();
+    return whole.delta(
+        Causal.delta(DotFun.of(whole.causal.next(replica), on), dotsIn(whole.store())));
   }
 
   /** Returns the delta that enables the flag, on behalf of {@code replica}. */

@@ -31,8 +31,9 @@ abstract class DottedSet<E, V extends DottedSet<E, V>> extends CausalValue<V, Do
    * that is already present makes it survive concurrent removals. O(log n).
    */
   public final V add(ReplicaId replica, E element) {
-    Dot dot = causal.next(replica);
-    return delta(Causal.put(causal, element, DotSet.of(dot), dot));
+    var whole = whole();
+    Dot dot = whole.causal.next(replica);
+    return whole.delta(Causal.put(whole.causal, element, DotSet.of(dot), dot));
   }
 
   /** Returns the whole set after {@link #add}. */
@@ -45,16 +46,17 @@ abstract class DottedSet<E, V extends DottedSet<E, V>> extends CausalValue<V, Do
    * O(elements · log n).
    */
   public final V addAll(ReplicaId replica, Collection<? extends E> elements) {
-    long sequence = causal.next(replica).sequence();
+    var whole = whole();
+    long sequence = whole.causal.next(replica).sequence();
     Map<E, DotSet> added = new LinkedHashMap<>();
     List<Dot> replaced = new ArrayList<>();
     for (E element : elements) {
       if (!added.containsKey(element)) {
         added.put(element, DotSet.of(new Dot(replica, sequence++)));
-        replaced.addAll(dotsOf(element));
+        replaced.addAll(whole.dotsOf(element));
       }
     }
-    return delta(Causal.delta(DotMap.of(added), replaced));
+    return whole.delta(Causal.delta(DotMap.of(added), replaced));
   }
 
   /** Returns the whole set after {@link #addAll}. */

@@ -50,7 +50,8 @@ public final class EnableWinsFlag extends CausalValue<EnableWinsFlag, DotSet> {
 
   /** Returns the delta that enables the flag, on behalf of {@code replica}. */
   public EnableWinsFlag enable(ReplicaId replica) {
-    return delta(Causal.delta(DotSet.of(causal.next(replica)), dotsIn(store())));
+    var whole = whole();
+    return whole.delta(Causal.delta(DotSet.of(whole.causal.next(replica)), dotsIn(whole.store())));
   }
 
   /** Returns the whole flag after {@link #enable}. */

@@ -96,15 +96,16 @@ public final class LWWElementSet<E> extends RecordedSet<E, Timestamped<Boolean>,
   }
 
   private LWWElementSet<E> write(ReplicaId replica, HybridTimestamp time, E element, boolean add) {
-    Dot dot = causal.next(replica);
+    var whole = whole();
+    Dot dot = whole.causal.next(replica);
     Timestamped<Boolean> write = new Timestamped<>(time, add);
-    return delta(
+    return whole.delta(
         Causal.put(
-            causal,
+            whole.causal,
             element,
             DotFun.of(dot, write),
             dot,
-            Writes.overwritten(store().get(element), dot, write)));
+            Writes.overwritten(whole.store().get(element), dot, write)));
   }
 
   /**

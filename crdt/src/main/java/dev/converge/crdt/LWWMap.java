@@ -77,15 +77,16 @@ public final class LWWMap<K, T> extends CausalValue<LWWMap<K, T>, DotMap<K, DotF
    * observe that timestamp first. O(log n).
    */
   public LWWMap<K, T> put(ReplicaId replica, HybridTimestamp time, K key, T value) {
-    Dot dot = causal.next(replica);
+    var whole = whole();
+    Dot dot = whole.causal.next(replica);
     Timestamped<T> write = new Timestamped<>(time, value);
-    return delta(
+    return whole.delta(
         Causal.put(
-            causal,
+            whole.causal,
             key,
             DotFun.of(dot, write),
             dot,
-            Writes.overwritten(store().get(key), dot, write)));
+            Writes.overwritten(whole.store().get(key), dot, write)));
   }
 
   /** Returns the whole map after {@link #put}. */
@@ -98,7 +99,8 @@ public final class LWWMap<K, T> extends CausalValue<LWWMap<K, T>, DotMap<K, DotF
    * key is absent. O(log n).
    */
   public LWWMap<K, T> remove(K key) {
-    return delta(Causal.remove(causal, key));
+    var whole = whole();
+    return whole.delta(Causal.remove(whole.causal, key));
   }
 
   /** Returns the whole map after {@link #remove}. */

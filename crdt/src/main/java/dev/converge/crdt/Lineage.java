@@ -26,6 +26,9 @@ final class Lineage {
     final @Nullable Step argument;
     boolean isDelta;
 
+    /** The value with all changes that have led to it; null until that is needed. */
+    @Nullable Object whole;
+
     /** Whether the value descends from one that was passed to a function. */
     boolean isDerived;
 
@@ -34,6 +37,7 @@ final class Lineage {
       this.value = value;
       this.receiver = receiver;
       this.argument = argument;
+      this.whole = receiver == null ? value : null;
     }
   }
 
@@ -45,9 +49,6 @@ final class Lineage {
 
   void mutated(Object value, Object delta) {
     Step receiver = stepOf(value);
-    if (receiver.isDelta && value instanceof CausalValue) {
-      lastChained = value;
-    }
     Step step = add(delta, receiver, null);
     step.isDelta = true;
     step.isDerived = receiver.isDerived;
@@ -61,6 +62,45 @@ final class Lineage {
     step.isDerived = a.isDerived || b.isDerived;
     step.isDelta =
         a.isDerived == b.isDerived ? a.isDelta && b.isDelta : (a.isDerived ? a : b).isDelta;
+    if (a.whole == one && (b.whole == other || (b.receiver == a && b.argument == null))) {
+      step.whole = result;
+    }
+  }
+
+  /** See {@link Deltas#whole}. */
+  @SuppressWarnings("unchecked") // Mutators and merges keep the type.
+  <V extends Crdt<V>> V whole(V value) {
+    Step last = stepOf(value);
+    if (last.isDelta && value instanceof CausalValue) {
+      lastChained = value;
+    }
+    if (last.whole != null) {
+      return (V) last.whole;
+    }
+    ArrayDeque<V> parts = new ArrayDeque<>();
+    TreeMap<Integer, Step> open = new TreeMap<>();
+    open.put(last.number, last);
+    while (!open.isEmpty()) {
+      Step step = open.pollLastEntry().getValue();
+      if (step.whole != null) {
+        parts.addFirst((V) step.whole);
+        continue;
+      }
+      Step receiver = Objects.requireNonNull(step.receiver);
+      open.put(receiver.number, receiver);
+      if (step.argument == null) {
+        parts.addFirst((V) step.value);
+      } else {
+        open.put(step.argument.number, step.argument);
+      }
+    }
+    V whole = parts.removeFirst();
+    for (V part : parts) {
+      whole = whole.merge(part);
+      stepOf(whole).whole = whole;
+    }
+    last.whole = whole;
+    return whole;
   }
 
   private Step stepOf(Object value) {
@@ -99,7 +139,8 @@ final class Lineage {
       }
       open.put(receiver.number, receiver);
       if (step.argument == null) {
-        if (receiver.isDelta && !isHarmlessChain(receiver.value, step.value, result)) {
+        // An addition to a GSet does not depend on the rest of the set.
+        if (receiver.isDelta && !(step.value instanceof GSet)) {
           throw chained(value);
         }
         requireNewDots(value, receiver.value, step.value, written);
@@ -123,20 +164,6 @@ final class Lineage {
     return !(start instanceof CausalCrdt
         && causal(step.value).store() == causal(start).store()
         && causal(step.value).context() == causal(start).context());
-  }
-
-  /**
-   * Returns whether a mutator on a delta has lost nothing, as in {@code delta.merge(delta.add(r,
-   * x))}: its effect does not depend on the rest of the value, and the result includes the delta.
-   */
-  private static boolean isHarmlessChain(Object receiver, Object delta, Object result) {
-    if (!(delta instanceof CausalValue)) {
-      return delta instanceof GSet;
-    }
-    return !(delta instanceof RWSet || delta instanceof ORMap || delta instanceof Variant)
-        && !causal(delta).store().isEmpty()
-        && !causal(receiver).store().isEmpty()
-        && causal(result).context().covers(causal(receiver).context());
   }
 
   private static void requireNewDots(

@@ -70,8 +70,9 @@ public final class MVRegister<T> extends CausalValue<MVRegister<T>, DotFun<T>> {
    * replica}.
    */
   public MVRegister<T> set(ReplicaId replica, T value) {
-    DotFun<T> write = DotFun.of(causal.next(replica), Objects.requireNonNull(value, "value"));
-    return delta(Causal.delta(write, dotsIn(store())));
+    var whole = whole();
+    DotFun<T> write = DotFun.of(whole.causal.next(replica), Objects.requireNonNull(value, "value"));
+    return whole.delta(Causal.delta(write, dotsIn(whole.store())));
   }
 
   /** Returns the whole register after {@link #set}. */

@@ -84,8 +84,9 @@ public final class ORMap<K, V extends CausalCrdt<V>>
    *     returns a delta. To make several changes, use {@link #withUpdate}
    */
   public ORMap<K, V> update(K key, UnaryOperator<V> mutation) {
-    V delta = Deltas.nested(valueOf(key), mutation);
-    return delta(Causal.nested(causal, key, delta.causal()));
+    var whole = whole();
+    V delta = Deltas.nested(whole.valueOf(key), mutation);
+    return whole.delta(Causal.nested(whole.causal, key, delta.causal()));
   }
 
   /**
@@ -103,7 +104,8 @@ public final class ORMap<K, V extends CausalCrdt<V>>
    * key is absent. O(size of the value · log n).
    */
   public ORMap<K, V> remove(K key) {
-    return delta(Causal.remove(causal, key));
+    var whole = whole();
+    return whole.delta(Causal.remove(whole.causal, key));
   }
 
   /** Returns the whole map after {@link #remove}. */

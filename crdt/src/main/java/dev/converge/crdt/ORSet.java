@@ -61,7 +61,8 @@ public final class ORSet<E> extends DottedSet<E, ORSet<E>> {
    * element is absent. O(log n).
    */
   public ORSet<E> remove(E element) {
-    return delta(Causal.remove(causal, element));
+    var whole = whole();
+    return whole.delta(Causal.remove(whole.causal, element));
   }
 
   /** Returns the whole set after {@link #remove}. */
@@ -71,11 +72,12 @@ public final class ORSet<E> extends DottedSet<E, ORSet<E>> {
 
   /** Returns a single delta that removes all of {@code elements}. O(elements · log n). */
   public ORSet<E> removeAll(Collection<? extends E> elements) {
+    var whole = whole();
     List<Dot> dots = new ArrayList<>();
     for (E element : elements) {
-      dots.addAll(dotsOf(element));
+      dots.addAll(whole.dotsOf(element));
     }
-    return delta(Causal.delta(DotMap.none(), dots));
+    return whole.delta(Causal.delta(DotMap.none(), dots));
   }
 
   /** Returns the whole set after {@link #removeAll}. */

@@ -80,8 +80,9 @@ public final class RWSet<E> extends RecordedSet<E, Boolean, RWSet<E>> {
   }
 
   private RWSet<E> write(ReplicaId replica, E element, boolean add) {
-    Dot dot = causal.next(replica);
-    return delta(Causal.put(causal, element, DotFun.of(dot, add), dot));
+    var whole = whole();
+    Dot dot = whole.causal.next(replica);
+    return whole.delta(Causal.put(whole.causal, element, DotFun.of(dot, add), dot));
   }
 
   /**

@@ -49,13 +49,14 @@ abstract class RecordedSet<E, W, V extends RecordedSet<E, W, V>>
    * have lost to the removal becomes visible.
    */
   public final V forget(CausalContext stable) {
+    var whole = whole();
     List<Dot> forgotten = new ArrayList<>();
-    for (Map.Entry<E, DotFun<W>> e : store()) {
+    for (Map.Entry<E, DotFun<W>> e : whole.store()) {
       if (isGoneForGood(e.getValue(), stable)) {
         e.getValue().forEachDot(forgotten::add);
       }
     }
-    return delta(Causal.delta(DotMap.none(), forgotten));
+    return whole.delta(Causal.delta(DotMap.none(), forgotten));
   }
 
   /** Returns the whole set after {@link #forget}. */

@@ -104,15 +104,16 @@ public final class Variant extends CausalValue<Variant, DotMap<String, DotStore>
    */
   public <V extends CausalCrdt<V>> Variant update(
       ReplicaId replica, CausalType<V> type, UnaryOperator<V> mutation) {
-    if (isMarked(type.name())) {
+    var whole = whole();
+    if (whole.isMarked(type.name())) {
       // Without a mark to merge, the delta keeps what it comes to.
-      V change = Deltas.nested(type.at(causal, type.name()), mutation);
-      return delta(Causal.nested(causal, type.name(), change.causal()));
+      V change = Deltas.nested(type.at(whole.causal, type.name()), mutation);
+      return whole.delta(Causal.nested(whole.causal, type.name(), change.causal()));
     }
-    Variant mark = mark(replica, type);
-    Variant marked = merge(mark);
+    Variant mark = whole.mark(replica, type);
+    Variant marked = whole.merge(mark);
     V delta = Deltas.nested(type.at(marked.causal, type.name()), mutation);
-    return mark.merge(delta(Causal.nested(marked.causal, type.name(), delta.causal())));
+    return mark.merge(marked.delta(Causal.nested(marked.causal, type.name(), delta.causal())));
   }
 
   /**
@@ -130,9 +131,10 @@ public final class Variant extends CausalValue<Variant, DotMap<String, DotStore>
    * Returns the delta that marks {@code type} as chosen, which creates an empty value of that type.
    */
   public Variant mark(ReplicaId replica, CausalType<?> type) {
+    var whole = whole();
     Shapes.require(!type.name().equals(MARKS), () -> "the type name " + MARKS + " is reserved");
-    DotStore mark = DotFun.of(causal.next(replica), type.name());
-    return delta(Causal.delta(DotMap.of(MARKS, mark), List.of()));
+    DotStore mark = DotFun.of(whole.causal.next(replica), type.name());
+    return whole.delta(Causal.delta(DotMap.of(MARKS, mark), List.of()));
   }
 
   /** Returns the whole variant after {@link #mark}. */
@@ -142,19 +144,21 @@ public final class Variant extends CausalValue<Variant, DotMap<String, DotStore>
 
   /** Returns the delta that removes the observed value and markers of {@code type}. */
   public Variant remove(CausalType<?> type) {
+    var whole = whole();
     List<Dot> dots = new ArrayList<>();
-    marks()
+    whole
+        .marks()
         .forEach(
             (dot, name) -> {
               if (name.equals(type.name())) {
                 dots.add(dot);
               }
             });
-    DotStore value = store().get(type.name());
+    DotStore value = whole.store().get(type.name());
     if (value != null) {
       value.forEachDot(dots::add);
     }
-    return delta(Causal.delta(DotMap.none(), dots));
+    return whole.delta(Causal.delta(DotMap.none(), dots));
   }
 
   /** Returns the whole variant after {@link #remove}. */

@@ -98,17 +98,23 @@ class DeltasTest {
   }
 
   @Test
-  void anOperationOnADeltaIsRefused() {
+  void anOperationOnADeltaSeesTheWholeValue() {
     List<UnaryOperator<ORSet<String>>> chains =
         List.of(
-            it -> it.add(A, "x").without("egg"),
+            it -> it.add(A, "x").without("egg").without("milk"),
             it -> it.with(A, "x").remove("milk").remove("egg"),
-            it -> ORSet.<String>empty().merge(it.remove("milk")).remove("egg"));
+            it -> it.remove("milk").merge(it.remove("egg")).add(A, "x"),
+            it -> ORSet.<String>empty().merge(it.remove("milk")).remove("egg").add(A, "x"));
     for (var chain : chains) {
-      assertThatIllegalStateException()
-          .isThrownBy(() -> Deltas.of(CART, chain))
-          .withMessageContaining("cannot be chained");
+      assertThat(CART.merge(Deltas.of(CART, chain))).containsExactly("x");
     }
+  }
+
+  @Test
+  void anOperationOnTheDeltaOfAStandaloneSequenceIsRefused() {
+    assertThatIllegalStateException()
+        .isThrownBy(() -> Deltas.of(Text.empty(), it -> it.insert(A, 0, "a").insert(A, 0, "b")))
+        .withMessageContaining("cannot be chained");
   }
 
   @Test
@@ -118,7 +124,7 @@ class DeltasTest {
             CART,
             set -> {
               for (int i = 0; i < 50_000; i++) {
-                set = set.with(A, "e" + i);
+                set = i < 25_000 ? set.with(A, "e" + i) : set.add(A, "e" + i);
               }
               return set;
             });

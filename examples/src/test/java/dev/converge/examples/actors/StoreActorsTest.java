@@ -106,14 +106,13 @@ class StoreActorsTest {
   }
 
   @Test
-  void chainedMutatorsAreRefusedAndInOrderMakesBothChanges() {
+  void chainedMutatorsAndInOrderMakeAllChanges() {
     Key<CausalPNCounter> key = Keys.pnCounter("chained");
     increment(0, key, Replicator.writeLocal());
     Mutation<CausalPNCounter> chained =
-        (counter, writer) -> counter.increment(writer.replica(), 1).increment(writer.replica(), 1);
+        (counter, writer) -> counter.increment(writer.replica(), 5).decrement(writer.replica(), 5);
     assertThat(ask(0, new Update<>(key, Replicator.writeLocal(), replyTo(), chained)))
-        .isInstanceOfSatisfying(
-            ModifyFailure.class, it -> assertThat(it.errorMessage()).contains("chained", "'with'"));
+        .isInstanceOf(Replicator.UpdateSuccess.class);
     assertThat(
             ask(
                 0,

@@ -175,7 +175,7 @@ public final class BoundedCounterValue implements CausalCrdt<BoundedCounterValue
    */
   public BoundedCounterValue increment(ReplicaId replica, BigInteger by) {
     requirePositive(by);
-    return write(replica, row -> row.adding(by));
+    return Deltas.whole(this).write(replica, row -> row.adding(by));
   }
 
   /** Returns the whole counter after {@link #increment}. */
@@ -190,8 +190,9 @@ public final class BoundedCounterValue implements CausalCrdt<BoundedCounterValue
    * @throws NoRightsException if {@code replica} has insufficient rights
    */
   public BoundedCounterValue decrement(ReplicaId replica, BigInteger by) {
-    requireRights(replica, by);
-    return write(replica, row -> row.taking(by));
+    var whole = Deltas.whole(this);
+    whole.requireRights(replica, by);
+    return whole.write(replica, row -> row.taking(by));
   }
 
   /** Returns the whole counter after {@link #decrement}. */
@@ -211,8 +212,9 @@ public final class BoundedCounterValue implements CausalCrdt<BoundedCounterValue
       throw new IllegalArgumentException(
           "rights must be transferred to another replica, but both replicas are " + to);
     }
-    requireRights(from, by);
-    return write(from, row -> row.giving(to, by));
+    var whole = Deltas.whole(this);
+    whole.requireRights(from, by);
+    return whole.write(from, row -> row.giving(to, by));
   }
 
   /** Returns the whole counter after {@link #transfer}. */

@@ -37,6 +37,14 @@ public final class CheckedUpdate {
                         + " receives");
               }
             });
+    long last = delta.causal().next(writer).sequence() - 1;
+    if (last > next && !delta.causal().context().containsRange(writer, next, last)) {
+      throw new IllegalStateException(
+          "a write to key '"
+              + key
+              + "' would be lost, because the result builds on a change that it does not contain;"
+              + " derive the result from the value that the function receives");
+    }
     return delta;
   }
 }

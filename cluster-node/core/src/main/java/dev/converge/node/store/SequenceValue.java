@@ -244,13 +244,15 @@ public final class SequenceValue<S extends Crdt<S>, C> implements CausalCrdt<Seq
    * @throws IllegalArgumentException if a string contains an unpaired surrogate
    */
   public SequenceValue<S, C> insert(Writer writer, int index, C content) {
-    List<Generation<S>> generations = generations();
+    var whole = Deltas.whole(this);
+    List<Generation<S>> generations = whole.generations();
     int before = 0;
     for (Generation<S> generation : generations) {
       int size = kind.size(generation.value());
       if (index <= before + size) {
         S delta = kind.insert(generation.value(), writer.elements(), index - before, content);
-        return delta(writer, List.of(new Generation<>(generation.root(), delta)), Edit.INSERT);
+        return whole.delta(
+            writer, List.of(new Generation<>(generation.root(), delta)), Edit.INSERT);
       }
       before += size;
     }
@@ -259,8 +261,8 @@ public final class SequenceValue<S extends Crdt<S>, C> implements CausalCrdt<Seq
           "index " + index + " is out of bounds for length " + before);
     }
     S delta = kind.insert(kind.empty, writer.elements(), 0, content);
-    return delta(
-        writer, List.of(new Generation<>(causal.next(writer.replica()), delta)), Edit.BEGIN);
+    return whole.delta(
+        writer, List.of(new Generation<>(whole.causal.next(writer.replica()), delta)), Edit.BEGIN);
   }
 
   /** Returns the whole sequence after {@link #insert}. */
@@ -281,7 +283,8 @@ public final class SequenceValue<S extends Crdt<S>, C> implements CausalCrdt<Seq
     List<Generation<S>> deltas = new ArrayList<>(1);
     int before = 0;
     int left = count;
-    for (Generation<S> generation : generations()) {
+    var whole = Deltas.whole(this);
+    for (Generation<S> generation : whole.generations()) {
       int size = kind.size(generation.value());
       int from = Math.max(index - before, 0);
       int here = Math.min(left, size - from);
@@ -296,7 +299,7 @@ public final class SequenceValue<S extends Crdt<S>, C> implements CausalCrdt<Seq
       throw new IndexOutOfBoundsException(
           "count " + count + " at index " + index + " is out of bounds for length " + before);
     }
-    return delta(writer, deltas, Edit.DELETE);
+    return whole.delta(writer, deltas, Edit.DELETE);
   }
 
   /** Returns the whole sequence after {@link #delete}. */

@@ -299,13 +299,15 @@ class UpdateChainsTest {
     for (int update = 0; update < 20; update++) {
       List<Mutation<V>> chain = new ArrayList<>();
       M expected = model;
-      boolean isValid = true;
       for (int left = random.nextInt(5); left >= 0; left--) {
         List<Op<V, M>> choices = subject.operations().apply(expected, 1 + random.nextInt(8));
         Op<V, M> op = choices.get(random.nextInt(choices.size()));
-        boolean isDelta = random.nextInt(4) == 0;
-        isValid &= !isDelta || left == 0;
-        chain.add(isDelta ? op.delta() : op.whole());
+        chain.add(
+            switch (random.nextInt(4)) {
+              case 0 -> op.delta();
+              case 1 -> (v, w) -> op.delta().apply(v, w).merge(v);
+              default -> op.whole();
+            });
         expected = op.after();
       }
       int node = random.nextInt(2);
@@ -315,10 +317,7 @@ class UpdateChainsTest {
       LocalBucket.Step step;
       try {
         step = here.update(key, chained(chain), new Writer(ReplicaId.of("n" + node), CLOCK), true);
-      } catch (RuntimeException e) {
-        if (isValid && !(e instanceof NoRightsException)) {
-          throw e;
-        }
+      } catch (NoRightsException e) {
         assertThat(here.state()).isSameAs(before);
         continue;
       }

@@ -42,16 +42,29 @@ class WholeUpdatesTest {
   }
 
   @Test
-  void chainedMutatorsAreRefused() {
-    refused(SET, "ORSet cannot be chained", (set, w) -> set.add(R, B).add(R, C));
-    refused(SET, "chained", (set, w) -> set.remove(B).remove(A));
-    refused(SET, "chained", (set, w) -> set.merge(set.remove(B).remove(A)));
-    refused(StoreType.TEXT, "chained", (text, w) -> text.insert(w, 0, "a").insert(w, 0, "b"));
-    refused(StoreType.BOUNDEDCOUNTER, "chained", (c, w) -> c.increment(R, ONE).increment(R, ONE));
-    refused(
-        StoreType.ORMAP,
-        "chained",
-        (map, w) -> map.update("f", v -> v.update(R, SET.causal(), s -> s.add(R, A).add(R, B))));
+  void chainedMutatorsAreAppliedWhole() {
+    assertThat(update(SET, (set, w) -> set.add(R, B).add(R, C))).containsExactlyInAnyOrder(A, B, C);
+    assertThat(update(SET, (set, w) -> set.remove(B).remove(A))).containsExactly(C);
+    assertThat(update(SET, (set, w) -> set.merge(set.add(R, A).add(R, B)).remove(A)))
+        .containsExactlyInAnyOrder(B, C);
+    assertThat(update(StoreType.TEXT, (text, w) -> text.insert(w, 0, "a").insert(w, 0, "b")))
+        .hasToString("ba");
+    assertThat(
+            update(StoreType.BOUNDEDCOUNTER, (c, w) -> c.increment(R, ONE).increment(R, ONE))
+                .value())
+        .isEqualTo(2);
+    var nested =
+        update(
+            StoreType.ORMAP,
+            (map, w) ->
+                map.update("f", v -> v.update(R, SET.causal(), s -> s.add(R, A).add(R, B))));
+    assertThat(StoreType.ORMAP.json(nested).path("f")).hasSize(2);
+  }
+
+  @Test
+  void aChainFromOutsideTheFunctionThatLacksAWriteIsRefused() {
+    ORSet<Element> prepared = update(SET, (set, w) -> set).add(R, B).add(R, C);
+    refused(SET, "does not contain", (set, w) -> prepared);
   }
 
   @Test

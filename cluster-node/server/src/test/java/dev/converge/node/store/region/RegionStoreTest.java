@@ -344,17 +344,13 @@ class RegionStoreTest {
   }
 
   @Test
-  void aChainIsAppliedCompletelyOrRefusedAtEveryWorker() {
+  void aChainIsAppliedCompletelyAtEveryWorker() {
     for (int worker = 1; worker <= 2; worker++) {
       var store = at(worker);
       var key = Key.of(keyAt(2, "chain-" + worker + "-"), StoreType.TEXT);
       join(store.update(key, (v, w) -> v.withInserted(w, 0, "abc").withDeleted(w, 1, 1), LOCAL));
-      assertThatThrownBy(
-              () -> join(store.update(key, (v, w) -> v.insert(w, 0, "x").insert(w, 0, "y"), LOCAL)))
-          .cause()
-          .isInstanceOf(IllegalStateException.class)
-          .hasMessageContaining("cannot be chained");
-      assertThat(join(store.get(key, LOCAL)).orElseThrow().content()).isEqualTo("ac");
+      join(store.update(key, (v, w) -> v.insert(w, 0, "x").insert(w, 0, "y"), LOCAL));
+      assertThat(join(store.get(key, LOCAL)).orElseThrow().content()).isEqualTo("yxac");
     }
   }
 
