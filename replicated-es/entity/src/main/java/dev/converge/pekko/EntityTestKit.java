@@ -6,7 +6,6 @@ import dev.converge.engine.testkit.CommandOutcome;
 import dev.converge.engine.testkit.ReplicatedEntityTestKit;
 import dev.converge.pekko.codec.Cbor;
 import dev.converge.pekko.value.Copies;
-import dev.converge.pekko.value.GuardedModel;
 import java.util.function.UnaryOperator;
 
 /**
@@ -44,11 +43,12 @@ public final class EntityTestKit {
     ReplicatedEntityTestKit<S, E, C> kit =
         create(
             entity,
-            states == null
-                ? entity.model()
-                : GuardedModel.observing(entity.model(), StoredStates.current(states)::encode),
+            entity.model(),
             event -> Cbor.verified(events, event, events.decode(events.encode(event))),
             replicas);
+    if (states != null) {
+      kit.checkStates(StoredStates.current(states)::encode);
+    }
     kit.all().forEach(replica -> replica.revision(type.revision()));
     type.timers().forEach(timer -> kit.timerPerItem(timer.name(), timer.due(), timer.command()));
     return kit;

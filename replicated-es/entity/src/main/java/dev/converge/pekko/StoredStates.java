@@ -1,16 +1,18 @@
 package dev.converge.pekko;
 
+import dev.converge.crdt.platform.Backports;
 import dev.converge.pekko.TypeCodecs.CborEventCodec;
 import dev.converge.pekko.TypeCodecs.CborStateCodec;
 import dev.converge.pekko.TypeCodecs.EntityClasses;
 import dev.converge.pekko.codec.CborStates;
 import dev.converge.pekko.wire.TypeGraph;
 import dev.converge.pekko.wire.WireException;
+import java.lang.reflect.Field;
 import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
 import java.util.function.BiFunction;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 
 /**
  * The ways to read a stored state: {@linkplain #current as the deployed code wrote it}, {@linkplain
@@ -73,31 +75,20 @@ public final class StoredStates {
                 : plain.decode(bytes, version));
   }
 
-  /**
-   * Returns a codec that works like {@code reader}, but first reports the names of the private
-   * fields that a snapshot may lack.
-   */
-  public static <S> StateCodec<S> checkingPrivateFields(
-      StateCodec<S> codec, StateCodec<S> reader, Consumer<String> lacking) {
-    if (!(RevisedStates.plain(codec) instanceof CborStateCodec<S> cbor)
-        || cbor.privateFields().isEmpty()) {
-      return reader;
-    }
-    return reading(
-        codec,
-        (bytes, version) -> {
-          if (cbor.mayLackPrivateFields(bytes)) {
-            lacking.accept(privateFields(cbor));
-          }
-          return reader.decode(bytes, version);
-        });
+  /** Returns the fields of a type's state that have no getter, as "Class.field". */
+  public static List<String> fieldsWithoutGetter(EntityType<?, ?, ?> type) {
+    return names(new TypeGraph(CborStates.MAPPER, EntityClasses.of(type).states()).privateFields());
   }
 
-  private static String privateFields(CborStates<?> codec) {
-    return codec.privateFields().stream()
-        .map(field -> field.getDeclaringClass().getSimpleName() + "." + field.getName())
-        .sorted()
-        .collect(Collectors.joining(", "));
+  static String privateFields(CborStates<?> codec) {
+    return String.join(", ", names(codec.privateFields()));
+  }
+
+  private static List<String> names(Set<Field> fields) {
+    return Backports.listOf(
+        fields.stream()
+            .map(field -> field.getDeclaringClass().getSimpleName() + "." + field.getName())
+            .sorted());
   }
 
   /** Returns the oldest revision whose states are known to be readable without trying. */

@@ -13,6 +13,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import dev.converge.engine.conflict.Conflict;
+import dev.converge.engine.conflict.ConflictResolver;
+import dev.converge.engine.conflict.Decision;
 import dev.converge.engine.fold.EventContext;
 import dev.converge.engine.testkit.EntityLaws;
 import dev.converge.pekko.Deploys.Balance;
@@ -27,10 +30,15 @@ import dev.converge.pekko.javadsl.ReplicatedEventSourcedBehavior;
 import dev.converge.pekko.javadsl.ReplicatedEventSourcing;
 import dev.converge.pekko.wire.ReplyRefs;
 import java.nio.file.Path;
+import java.time.DayOfWeek;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -179,6 +187,19 @@ class CarelessCodeTest {
     node = deploy(cluster, node, COUNTING);
     assertThat(state(node, COUNTING).cents).isEqualTo(12);
     assertThat(node.entities.status().differing().get("ledger/a")).contains("Counting.count");
+
+    for (int events = 24; events <= 36; events += 12) {
+      pay(node, COUNTING, 12);
+      checkpoint(cluster, node, COUNTING, events);
+      assertThat(compact(node)).isPositive();
+      node = deploy(cluster, node, COUNTING);
+      assertThat(state(node, COUNTING).cents).isEqualTo(events);
+      assertThat(node.entities.status().differing().get("ledger/a")).contains("Counting.count");
+    }
+    var accepted = COUNTING.revision(2);
+    node = deploy(cluster, node, accepted);
+    assertThat(state(node, accepted).cents).isEqualTo(36);
+    assertThat(node.entities.status().differing()).isEmpty();
   }
 
   static final class Desk {
@@ -221,6 +242,7 @@ class CarelessCodeTest {
     var state =
         Deploys.ledger("state", new Untyped(""), (old, cents) -> new Untyped(new Paid(cents)));
     assertThatThrownBy(() -> EntityTestKit.of(state, "a").at("a").run(new Paid(1)))
+        .hasMessageNotContaining("handler")
         .hasMessageContainingAll("would lose information", "Untyped.value");
     var random =
         Deploys.ledger(
@@ -292,6 +314,12 @@ class CarelessCodeTest {
     Counting read = EventCodec.cbor(Counting.class).decode(HexFormat.of().parseHex(fields));
     assertThat(read.count).isEqualTo(2);
     assertThat(snapshots.encode(read)).asHexString().isEqualToIgnoringCase("da45a7510f" + fields);
+
+    List<String> lacking = new ArrayList<>();
+    new SnapshotStates<>(COUNTING.states(), lacking::add)
+        .current()
+        .decode(HexFormat.of().parseHex("da65a7510f" + fields));
+    assertThat(lacking).containsExactly("Counting.count");
   }
 
   static final class Add {
@@ -371,5 +399,136 @@ class CarelessCodeTest {
       one = deploy(cluster, one, type);
     }
     assertThat(join(one.get(type, ID).run(100)).state()).isEqualTo(2);
+  }
+
+  static final class Ranking {
+    private final TreeSet<String> names = new TreeSet<>(Comparator.reverseOrder());
+    private final TreeSet<Paid> payments = new TreeSet<>(Comparator.comparing(Paid::cents));
+  }
+
+  static final class Caching {
+    public long cents;
+    private final Map<String, Object> cache = new HashMap<>();
+
+    @Override
+    public boolean equals(Object other) {
+      return other instanceof Caching it && it.cents == cents;
+    }
+
+    @Override
+    public int hashCode() {
+      return Long.hashCode(cents);
+    }
+  }
+
+  @Test
+  void a_state_that_cannot_be_stored_is_sent_with_its_data_or_not_at_all() {
+    var codec = StateCodec.cbor(Ranking.class);
+    Ranking ranking = new Ranking();
+    ranking.names.addAll(List.of("a", "b"));
+    assertThat(codec.decode(codec.encode(ranking)).names).containsOnly("a", "b");
+    ranking.names.clear();
+    ranking.payments.add(new Paid(1));
+    assertThatThrownBy(() -> codec.encode(ranking))
+        .hasMessageContainingAll("would lose information", "Ranking.payments");
+
+    Caching caching = new Caching();
+    caching.cache.put("last", new Paid(1));
+    assertThat(StateCodec.cbor(Caching.class).encode(caching))
+        .isEqualTo(StateCodec.cbor(Balance.class).encode(new Balance(0)));
+  }
+
+  @Test
+  void an_enum_in_an_untyped_field_reaches_the_handler_as_its_name() {
+    var type = Deploys.type("day", Untyped.class, "", (old, it) -> it.value().toString());
+    Node node = cluster.start("n1", type);
+    assertThat(join(node.get(type, ID).run(new Untyped(DayOfWeek.MONDAY))).state())
+        .isEqualTo("MONDAY");
+    assertThat(state(deploy(cluster, node, type), type)).isEqualTo("MONDAY");
+  }
+
+  private static final class Comparing extends ReplicatedEntity<String, String, Bean> {
+    private static final Bean EMPTY = new Bean();
+    private static final Bean CLOSED = new Bean();
+
+    @Override
+    public Bean emptyState() {
+      return EMPTY;
+    }
+
+    @Override
+    public Effect<String> onCommand(Bean state, String word) {
+      return CLOSED == state ? Effect.refuse("closed") : Effect.persist(word);
+    }
+
+    @Override
+    public Bean onEvent(Bean state, String word, EventContext context) {
+      Bean opened = state == EMPTY ? (Bean) new Bean().apply("opened") : state;
+      return word.equals("close") ? CLOSED : (Bean) opened.apply(word);
+    }
+  }
+
+  @Test
+  void a_constant_state_that_the_entity_compares_keeps_its_identity() {
+    var type = EntityType.of("words", Comparing::new);
+    Node node = cluster.start("n1", type);
+    join(node.get(type, ID).run("tea"));
+    Node restarted = deploy(cluster, node, type);
+    assertThat(state(restarted, type).words()).containsExactly("opened", "tea");
+    join(restarted.get(type, ID).run("close"));
+    assertThatThrownBy(() -> join(restarted.get(type, ID).run("milk")))
+        .hasMessageContaining("closed");
+    assertThat(restarted.entities.status().differing()).isEmpty();
+  }
+
+  private static final class SpoilingResolver extends ReplicatedEntity<String, Bean, Bean>
+      implements ConflictResolver<Bean, Bean> {
+    @Override
+    public Bean emptyState() {
+      return new Bean();
+    }
+
+    @Override
+    public Effect<Bean> onCommand(Bean state, String word) {
+      return Effect.persist((Bean) new Bean().apply(word));
+    }
+
+    @Override
+    public Bean onEvent(Bean state, Bean event, EventContext context) {
+      state.words().addAll(event.words());
+      return state;
+    }
+
+    @Override
+    public ConflictResolver<Bean, Bean> conflicts() {
+      return this;
+    }
+
+    @Override
+    public Set<String> conflictKeys(Bean event) {
+      event.add("keys");
+      return Set.of("all");
+    }
+
+    @Override
+    public Decision<Bean> decide(Conflict<Bean, Bean> conflict) {
+      conflict.state().add("state");
+      conflict.latestRival().event().payload().add("rival");
+      conflict.event().payload().add("merged");
+      return new Decision.Replace<>(conflict.event().payload(), "merged");
+    }
+  }
+
+  @Test
+  void a_resolver_changes_nothing_but_its_result() {
+    var type = EntityType.of("words", SpoilingResolver::new);
+    Node one = cluster.start("n1", type);
+    Node two = cluster.start("n2", type);
+    join(two.get(type, ID).run("late"));
+    one.clock.observe(two.clock.now());
+    join(one.get(type, ID).run("own"));
+    cluster.settle();
+    assertThat(state(one, type).words()).containsExactly("late", "own", "merged");
+    assertThat(state(two, type).words()).containsExactly("late", "own", "merged");
   }
 }

@@ -51,7 +51,16 @@ class ImportExportTest {
 
   record Restore(String owner, long balance) implements Change {}
 
-  record Balance(String owner, long balance) {}
+  static final class Balance {
+    public final String owner;
+    public final long balance;
+    private int changes;
+
+    Balance(String owner, long balance) {
+      this.owner = owner;
+      this.balance = balance;
+    }
+  }
 
   private static final class Account extends ReplicatedEntity<Change, Change, Balance> {
     @Override
@@ -67,7 +76,9 @@ class ImportExportTest {
     @Override
     public Balance onEvent(Balance state, Change event, EventContext context) {
       Restore restore = (Restore) event;
-      return new Balance(restore.owner(), restore.balance());
+      Balance next = new Balance(restore.owner(), restore.balance());
+      next.changes = state.changes + 1;
+      return next;
     }
   }
 
@@ -391,6 +402,15 @@ class ImportExportTest {
           .startsWith("0 ")
           .contains("Imported rows: 0");
     }
+  }
+
+  @Test
+  void an_export_names_the_fields_that_it_omits() {
+    assertThat(run("export", "account", "--out", folder.resolve("a.jsonl").toString()))
+        .contains("omits the fields [Balance.changes]");
+    assertThat(run("export", "stock", "--out", folder.resolve("s.jsonl").toString()))
+        .startsWith("0 ")
+        .doesNotContain("omits");
   }
 
   @Test

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -147,6 +148,15 @@ public final class ReplicatedEntityTestKit<S, E, C> {
   public ReplicatedEntityTestKit<S, E, C> timerPerItem(
       String name, Function<S, Map<String, Instant>> due, BiFunction<String, Instant, C> command) {
     timers.add(name, due, command);
+    return this;
+  }
+
+  /**
+   * Passes each new state of every replica to {@code check}, whose exceptions fail the command or
+   * the delivery.
+   */
+  public ReplicatedEntityTestKit<S, E, C> checkStates(Consumer<S> check) {
+    replicas.values().forEach(replica -> replica.checkStates(check));
     return this;
   }
 

@@ -27,6 +27,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -48,6 +49,7 @@ public final class TestReplica<S, E, C> {
   private final LongSupplier time;
   private final List<ReplicatedEvent<E>> journal = new ArrayList<>();
   private final List<Folded<E>> finals = new ArrayList<>();
+  private final List<Consumer<S>> checks = new ArrayList<>();
   private EntityReplica<S, E> replica;
   private HybridLogicalClock clock = HybridLogicalClock.START;
   private long ahead;
@@ -179,6 +181,14 @@ public final class TestReplica<S, E, C> {
   private void store(List<ReplicatedEvent<E>> events) {
     journal.addAll(events);
     replica.applied(events);
+    for (Consumer<S> check : checks) {
+      events.forEach(event -> check.accept(CopyingModel.copy(model, stateAfter(event.dot()))));
+      check.accept(state());
+    }
+  }
+
+  void checkStates(Consumer<S> check) {
+    checks.add(check);
   }
 
   void takeAllFrom(TestReplica<S, E, C> other) {

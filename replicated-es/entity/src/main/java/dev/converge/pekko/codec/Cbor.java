@@ -104,7 +104,8 @@ public abstract class Cbor<E> {
   }
 
   public byte[] encode(E event) {
-    return encode(writerFor(event), event);
+    byte[] plain = complete == mapper ? encode(writer(), event) : withoutPrivateFields(event);
+    return plain != null ? plain : encode(complete.writerFor(type), event);
   }
 
   /** Encodes a command, and adds its actor references to {@code addresses}. */
@@ -113,14 +114,18 @@ public abstract class Cbor<E> {
   }
 
   private ObjectWriter writerFor(E event) {
-    return complete == mapper || survives(event) ? writer() : complete.writerFor(type);
+    return complete == mapper || withoutPrivateFields(event) != null
+        ? writer()
+        : complete.writerFor(type);
   }
 
-  private boolean survives(E event) {
+  /** Returns null if the event needs them. */
+  private byte @Nullable [] withoutPrivateFields(E event) {
     try {
-      return difference(event, decode(encode(writer(), event))) == null;
+      byte[] bytes = encode(writer(), event);
+      return difference(event, decode(bytes)) == null ? bytes : null;
     } catch (WireException needsPrivateFields) {
-      return false;
+      return null;
     }
   }
 

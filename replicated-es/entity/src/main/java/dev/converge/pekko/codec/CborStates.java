@@ -103,27 +103,67 @@ public abstract class CborStates<S> {
         type, PrivateFields.addedTo(MAPPER), PrivateFields.addedTo(IN_ORDER)) {};
   }
 
-  /** Returns the codec with private fields if only that one can store the state. */
-  private CborStates<S> codecFor(S state) {
-    return withPrivate == null || survives(state) || !withPrivate.survives(state)
-        ? this
-        : withPrivate;
+  /**
+   * Encodes a state for another process, with its private fields if it needs them. The receiver
+   * does not store it, so it must get all information, but not such traits as the comparator of a
+   * set.
+   *
+   * @throws WireException if the receiver would read an incomplete state
+   */
+  private byte[] forReceiver(S state, Function<CborStates<S>, byte[]> encoding) {
+    byte[] plain = encoding.apply(this);
+    if (withPrivate == null) {
+      return plain;
+    }
+    S back = readBack(plain);
+    String lost = back == null ? null : lost(state, back);
+    if (back != null && lost == null) {
+      return plain;
+    }
+    WireException cause = null;
+    try {
+      byte[] all = encoding.apply(withPrivate);
+      lost = lost(state, withPrivate.decode(all));
+      if (lost == null) {
+        return all;
+      }
+    } catch (WireException e) {
+      cause = e;
+    }
+    // The receiver reports what it cannot decode. A field that can neither be stored nor matters to
+    // equals is a cache.
+    if (back == null || state.equals(back)) {
+      return plain;
+    }
+    WireException loss = PrivateFields.loss("a state of type " + name(), String.valueOf(lost));
+    throw new WireException(String.valueOf(loss.getMessage()), cause);
   }
 
-  private boolean survives(S state) {
+  private @Nullable S readBack(byte[] bytes) {
     try {
-      var unused = verified(state);
-      return true;
-    } catch (WireException e) {
-      return false;
+      return decode(bytes);
+    } catch (WireException needsPrivateFields) {
+      return null;
     }
   }
 
+  private @Nullable String lost(S state, S back) {
+    try {
+      var unused =
+          write(inOrder, back); // its getters may fill caches, as those of the original did
+    } catch (WireException needsPrivateFields) {
+      // The comparison names the field.
+    }
+    return Differences.find(Differences.Mode.EVENT, state, back);
+  }
+
   public byte[] encode(S state) {
-    CborStates<S> codec = codecFor(state);
-    return codec.graph.declaresInsertionOrder()
-        ? write(codec.inOrder, state)
-        : codec.canonical(state);
+    return forReceiver(
+        state,
+        codec ->
+            codec.graph.declaresInsertionOrder()
+                ? write(codec.inOrder, state)
+                : codec.canonical(state));
   }
 
   /** Omits private fields, because they may be caches that each replica fills differently. */
@@ -133,7 +173,7 @@ public abstract class CborStates<S> {
   }
 
   public byte[] encodeInOrder(S state) {
-    return write(codecFor(state).inOrder, state);
+    return forReceiver(state, codec -> write(codec.inOrder, state));
   }
 
   public String fingerprint() {
@@ -149,7 +189,12 @@ public abstract class CborStates<S> {
     if (withPrivate == null) {
       return verified(state);
     }
-    byte[] bytes = (survives(state) ? this : withPrivate).verified(state);
+    byte[] bytes;
+    try {
+      bytes = verified(state);
+    } catch (WireException needsPrivateFields) {
+      bytes = withPrivate.verified(state);
+    }
     return ByteBuffer.allocate(TAG_BYTES + bytes.length).put(tag()).put(bytes).array();
   }
 
@@ -169,7 +214,19 @@ public abstract class CborStates<S> {
 
   /** Returns whether a snapshot was written without regard to the present private fields. */
   public boolean mayLackPrivateFields(byte[] snapshot) {
-    return withPrivate != null && !Arrays.equals(tag(), Arrays.copyOf(snapshot, TAG_BYTES));
+    return withPrivate != null
+        && !Arrays.equals(tag(), Arrays.copyOf(snapshot, TAG_BYTES))
+        && !isMarkedIncomplete(snapshot);
+  }
+
+  /** Marks, in place, a tagged snapshot that descends from one without private fields. */
+  public static byte[] markIncomplete(byte[] snapshot) {
+    snapshot[1] = (byte) (snapshot[1] ^ 0x20);
+    return snapshot;
+  }
+
+  public boolean isMarkedIncomplete(byte[] snapshot) {
+    return Arrays.equals(markIncomplete(tag()), Arrays.copyOf(snapshot, TAG_BYTES));
   }
 
   private byte[] verified(S state) {

@@ -39,6 +39,7 @@ public final class Copies {
   final List<Object> constants = new ArrayList<>();
 
   private @Nullable Shape root;
+  private boolean mustCopyRoot;
   private int depth;
   private int visited;
   private int foreign;
@@ -47,8 +48,19 @@ public final class Copies {
 
   /** Returns a value that shares nothing mutable with this one, or else the value itself. */
   public static <T> T of(T value) {
+    return new Copies().ifPossible(value);
+  }
+
+  /** Copies one of the {@link #constants}. */
+  static Object ofConstant(Object constant) {
+    Copies copies = new Copies();
+    copies.mustCopyRoot = true;
+    return copies.ifPossible(constant);
+  }
+
+  private <T> T ifPossible(T value) {
     try {
-      return new Copies().whole(value);
+      return whole(value);
     } catch (RuntimeException | LinkageError | StackOverflowError cannotBeCopied) {
       return value; // correct unless it is modified, which HandlerChecks reports
     }
@@ -69,7 +81,7 @@ public final class Copies {
     return new Judged<>(ofEvent(it.event()), ofDecision(it.decision()), it.duplicateOf());
   }
 
-  private static <E> ReplicatedEvent<E> ofEvent(ReplicatedEvent<E> it) {
+  static <E> ReplicatedEvent<E> ofEvent(ReplicatedEvent<E> it) {
     E payload = of(it.payload());
     return payload == it.payload()
         ? it
@@ -84,7 +96,7 @@ public final class Copies {
             payload);
   }
 
-  private static <E> Decision<E> ofDecision(Decision<E> decision) {
+  static <E> Decision<E> ofDecision(Decision<E> decision) {
     return decision instanceof Decision.Replace<E> it
         ? new Decision.Replace<>(of(it.event()), it.reason())
         : decision;
@@ -171,8 +183,9 @@ public final class Copies {
     Shape shape = Shape.of(value.getClass());
     if (depth == 0) {
       root = shape;
-    } else if (shape.kind == Shape.Kind.OBJECT
-        && (shape.hasConstant(value) || (root != null && root.hasConstant(value)))) {
+      ComparedConstants.findIn(shape.type);
+    }
+    if (shape.kind == Shape.Kind.OBJECT && keepsIdentity(value, shape)) {
       constants.add(value);
       return register(value, value);
     }
@@ -186,6 +199,15 @@ public final class Copies {
     } finally {
       depth--;
     }
+  }
+
+  /** A constant at the root is usually a shared empty state, which many handlers modify. */
+  private boolean keepsIdentity(Object value, Shape shape) {
+    return depth == 0
+        ? !mustCopyRoot && ComparedConstants.contains(value)
+        : shape.hasConstant(value)
+            || (root != null && root.hasConstant(value))
+            || ComparedConstants.contains(value);
   }
 
   /** Records a copy, which must happen before its parts are copied if they can refer to it. */

@@ -104,6 +104,7 @@ public final class Differences {
 
   private boolean sameOpaque(Object one, Object other, Shape shape) {
     if (one.equals(other)
+        || isReadAsString(one, other)
         || (wasWritten
             && shape.type == other.getClass()
             && shape.type.getName().startsWith("dev.converge."))) {
@@ -121,6 +122,13 @@ public final class Differences {
     return !shape.hasEquals
         && (shape.kind != Shape.Kind.CELL
             || Arrays.equals(JdkCopies.serialized(one), JdkCopies.serialized(other)));
+  }
+
+  /** Under Object, an enum, a character or a date keeps its value, but not its class. */
+  private boolean isReadAsString(Object one, Object decoded) {
+    return mode == Mode.EVENT
+        && decoded instanceof String
+        && (one instanceof Enum<?> || one.toString().equals(decoded));
   }
 
   private static int compareLeaves(JsonNode one, JsonNode other) {

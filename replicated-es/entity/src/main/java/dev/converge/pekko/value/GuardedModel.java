@@ -19,7 +19,6 @@ public final class GuardedModel<S, E> implements CopyingModel<S, E> {
   private final EntityModel<S, E> plain;
   private final @Nullable HandlerChecks checks;
   private final Consumer<String> report;
-  private final Consumer<S> observer;
 
   /** The last checked call. It is repeated with the next event, when a clock will have moved on. */
   private volatile @Nullable SoftReference<Call<S, E>> earlier;
@@ -27,11 +26,7 @@ public final class GuardedModel<S, E> implements CopyingModel<S, E> {
   private record Call<S, E>(S before, E event, EventContext context, S after) {}
 
   private GuardedModel(
-      EntityModel<S, E> plain,
-      @Nullable HandlerChecks checks,
-      Consumer<String> report,
-      Consumer<S> observer) {
-    this.observer = observer;
+      EntityModel<S, E> plain, @Nullable HandlerChecks checks, Consumer<String> report) {
     this.plain = plain;
     this.checks = checks;
     this.report = report;
@@ -40,24 +35,19 @@ public final class GuardedModel<S, E> implements CopyingModel<S, E> {
   /** Guards the model of an entity class, unless that is a built-in one. */
   public static <S, E> EntityModel<S, E> of(Class<?> entity, EntityModel<S, E> plain) {
     String name = entity.getName();
-    return name.startsWith("dev.converge.node.entity.")
-            || name.startsWith("dev.converge.telemetry.")
-        ? plain
-        : new GuardedModel<>(plain, null, finding -> {}, state -> {});
+    if (name.startsWith("dev.converge.node.entity.")
+        || name.startsWith("dev.converge.telemetry.")) {
+      return plain;
+    }
+    ComparedConstants.findIn(entity);
+    return new GuardedModel<>(plain, null, finding -> {});
   }
 
   /** Returns a model that also reports a handler that is not deterministic. */
   public static <S, E> EntityModel<S, E> checking(
       EntityModel<S, E> model, HandlerChecks checks, Consumer<String> report) {
     return model instanceof GuardedModel<S, E> guarded
-        ? new GuardedModel<>(guarded.plain, checks, report, guarded.observer)
-        : model;
-  }
-
-  /** Returns a model that shows each new state to an observer, whose exceptions fail the event. */
-  public static <S, E> EntityModel<S, E> observing(EntityModel<S, E> model, Consumer<S> observer) {
-    return model instanceof GuardedModel<S, E> guarded
-        ? new GuardedModel<>(guarded.plain, guarded.checks, guarded.report, observer)
+        ? new GuardedModel<>(guarded.plain, checks, report)
         : model;
   }
 
@@ -83,12 +73,9 @@ public final class GuardedModel<S, E> implements CopyingModel<S, E> {
       earlier = null;
       repeat(pending.get());
     }
-    S after =
-        checks != null && checks.isDue(event)
-            ? applyChecked(state, event, context)
-            : plain.apply(state, Copies.of(event), context);
-    observer.accept(after);
-    return after;
+    return checks != null && checks.isDue(event)
+        ? applyChecked(state, event, context)
+        : plain.apply(state, Copies.of(event), context);
   }
 
   private S applyChecked(S state, E event, EventContext context) {
@@ -108,7 +95,7 @@ public final class GuardedModel<S, E> implements CopyingModel<S, E> {
       }
       return after;
     }
-    List<Object> constants = Backports.listOf(copies.constants.stream().map(Copies::of));
+    List<Object> constants = Backports.listOf(copies.constants.stream().map(Copies::ofConstant));
     S after = plain.apply(state, given, context);
     String modified = Differences.find(Differences.Mode.REPEATED, constants, copies.constants);
     if (modified != null) {
@@ -157,7 +144,7 @@ public final class GuardedModel<S, E> implements CopyingModel<S, E> {
 
   @Override
   public ConflictResolver<S, E> conflicts() {
-    return plain.conflicts();
+    return new GuardedResolver<>(plain.conflicts());
   }
 
   @Override

@@ -21,6 +21,7 @@ public final class Exporter {
   private final Endpoint endpoint;
   private final String prefix;
   private final @Nullable BuiltInType builtIn;
+  private final List<String> omittedFields;
   private @Nullable String next;
   private long exported;
   private long unreadable;
@@ -29,7 +30,9 @@ public final class Exporter {
   public Exporter(Endpoint endpoint, String prefix) {
     this.endpoint = endpoint;
     this.prefix = prefix;
-    this.builtIn = BuiltInType.of(endpoint.type(), endpoint.description());
+    JsonNode description = endpoint.description();
+    this.builtIn = BuiltInType.of(endpoint.type(), description);
+    this.omittedFields = description.path("omits").valueStream().map(JsonNode::asText).toList();
   }
 
   /**
@@ -61,6 +64,16 @@ public final class Exporter {
   public boolean report() {
     String omitted = unreadable == 0 ? "" : ", unreadable and omitted: " + number(unreadable);
     endpoint.terminal().notice("Exported entities: " + number(exported) + omitted + ".");
+    // This is no failure, because the fields may be caches.
+    if (!omittedFields.isEmpty()) {
+      endpoint
+          .terminal()
+          .notice(
+              "Warning: the export omits the fields "
+                  + omittedFields
+                  + ", which have no getter. Annotate them with @JsonProperty, or use a backup."
+                  + " If they are only caches, mark them transient.");
+    }
     return unreadable == 0;
   }
 

@@ -3,13 +3,11 @@ package dev.converge.pekko.entity.memory;
 import dev.converge.engine.fold.EntityModel;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.ReplicatedEntity;
+import dev.converge.pekko.SnapshotStates;
 import dev.converge.pekko.StaleCommands;
-import dev.converge.pekko.StateCodec;
-import dev.converge.pekko.StoredStates;
 import dev.converge.pekko.snapshot.SnapshotCodec;
 import dev.converge.pekko.value.GuardedModel;
 import dev.converge.pekko.value.HandlerChecks;
-import dev.converge.pekko.wire.WireException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param snapshotCodec writes snapshots, and reads those that this code could have written; null if
  *     the type stores none
  * @param staleCommands the entity, if it decides commands from beyond the offline horizon
- * @param findings told why the entity's state may differ from that of other nodes
+ * @param states null if the type has no snapshots
  */
 public record EntityKind<C, E, S>(
     EntityType<C, E, S> type,
@@ -28,7 +26,7 @@ public record EntityKind<C, E, S>(
     Schema<E> schema,
     @Nullable SnapshotCodec<S, E> snapshotCodec,
     @Nullable StaleCommands<C, E, S> staleCommands,
-    Consumer<String> findings) {
+    @Nullable SnapshotStates<S> states) {
   public static <C, E, S> EntityKind<C, E, S> of(
       EntityType<C, E, S> type, ReplicatedEntity<C, E, S> entity) {
     return of(type, entity, entity.model(), finding -> {});
@@ -49,31 +47,25 @@ public record EntityKind<C, E, S>(
       EntityModel<S, E> model,
       Consumer<String> findings) {
     Schema<E> schema = new Schema<>(type, entity.schemaVersion());
+    SnapshotStates<S> states =
+        type.states() == null
+            ? null
+            : new SnapshotStates<>(type.states(), fields -> reportLacking(findings, fields));
     return new EntityKind<>(
         type,
         model,
         schema,
-        type.states() == null
-            ? null
-            : new SnapshotCodec<>(schema.complete(), current(type.states())),
+        states == null ? null : new SnapshotCodec<>(schema.complete(), states.current()),
         staleCommandsOf(entity),
-        findings);
+        states);
   }
 
-  private static <S> StateCodec<S> current(StateCodec<S> states) {
-    return StoredStates.checkingPrivateFields(
-        states,
-        StoredStates.current(states),
-        fields -> {
-          throw new WireException("the snapshot may lack the private fields " + fields, null);
-        });
-  }
-
-  private void reportLacking(String fields) {
+  private static void reportLacking(Consumer<String> findings, String fields) {
     findings.accept(
         ("compacted entities have snapshots that may lack the private fields " + fields)
             + ", and their events are gone. If these fields are only caches, mark them transient."
-            + " Otherwise correct the states, with 'converge repair --from NODE' if a node still has the events");
+            + " Otherwise correct the states, with 'converge repair --from NODE' if a node still has the events,"
+            + " or accept them by deploying a new revision of the type");
   }
 
   @SuppressWarnings("unchecked") // an entity implements it with its own type arguments
@@ -84,12 +76,8 @@ public record EntityKind<C, E, S>(
 
   /** Returns a reader that converts snapshots of other code; null if the type stores none. */
   public @Nullable SnapshotCodec<S, E> convertingCodec() {
-    StateCodec<S> states = type.states();
     return states == null
         ? null
-        : new SnapshotCodec<>(
-            schema,
-            StoredStates.checkingPrivateFields(
-                states, StoredStates.converting(states, model::emptyState), this::reportLacking));
+        : new SnapshotCodec<>(schema, states.converting(model::emptyState));
   }
 }
