@@ -196,7 +196,7 @@ class CarelessCodeTest {
       assertThat(state(node, COUNTING).cents).isEqualTo(events);
       assertThat(node.entities.status().differing().get("ledger/a")).contains("Counting.count");
     }
-    var accepted = COUNTING.revision(2);
+    var accepted = COUNTING.revision(2).migrateState(1, json -> json);
     node = deploy(cluster, node, accepted);
     assertThat(state(node, accepted).cents).isEqualTo(36);
     assertThat(node.entities.status().differing()).isEmpty();

@@ -65,7 +65,7 @@ public record EntityKind<C, E, S>(
         ("compacted entities have snapshots that may lack the private fields " + fields)
             + ", and their events are gone. If these fields are only caches, mark them transient."
             + " Otherwise correct the states, with 'converge repair --from NODE' if a node still has the events,"
-            + " or accept them by deploying a new revision of the type");
+            + " or accept them by deploying a new revision with migrateState");
   }
 
   @SuppressWarnings("unchecked") // an entity implements it with its own type arguments
