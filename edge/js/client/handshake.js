@@ -2,11 +2,12 @@
 /** @import { Ledger } from './ledger.js' */
 /** @import { Machine } from './machine.js' */
 /** @import { Filter, Frame, Named, Session, SetAside, Write } from './types.js' */
+
 import { takeProblem } from './download.js';
 import { isGoverned } from './groups.js';
 import { own } from './json.js';
 import { hasPrefixOf } from './ledger.js';
-import { keyOf, lacksVerdict } from './queue.js';
+import { isHeld, keyOf, lacksVerdict } from './queue.js';
 
 const DENIED = { code: 'not-allowed', detail: 'access denied for this token' };
 
@@ -40,6 +41,7 @@ export const newSession = (welcome) => ({
   lacking: new Set(),
   flying: new Map(),
   early: new Set(),
+  passed: new Map(),
   held: new Map(),
   skipped: new Map(),
   deferred: new Map(),
@@ -115,6 +117,11 @@ export function setAsideOf({ ledger, self }, session) {
   }
   for (const { type, id, problem } of ledger.unsettled.values()) {
     if (problem && own(types, type)) all.push({ type, id, code: problem.code, error: problem.detail ?? '' });
+  }
+  for (const write of ledger.queue.eachOpen()) {
+    const { type, id, why = '' } = write;
+    if (isHeld(write) && write === ledger.queue.find(write, isHeld))
+      all.push({ type, id, code: 'waiting', error: why });
   }
   for (const type of used) {
     const error = versionProblem(session, { type, version: self.models.get(type)?.version ?? 1 });

@@ -335,9 +335,14 @@ export class EdgeClient {
 
   /**
    * Removes a write or batch from the queue if it has failed or if the nodes do not support its schema version.
+   * Rejects with `waiting` for any other write without a verdict.
    * @param {Write} write
    */
   async drop(write) {
+    const queued = this.#tab.mirror.queue.get(write.seq);
+    const isOpen = queued && lacksVerdict(write) && lacksVerdict(queued) && queued.rule !== 'schema';
+    const why = `write ${write.seq} cannot be dropped before its verdict: ${queued?.why ?? 'sync first'}`;
+    demand(!isOpen, why, 'waiting', Error);
     await this.#call('settle', write.seq, false);
   }
 

@@ -29,6 +29,8 @@ export const isEmptied = (write) => write.batch && !commandOf(write)?.command;
 export const hasFailed = ({ status }) => status === 'refused' || status === 'asked';
 /** @param {Write} write */
 export const lacksVerdict = ({ status }) => status === 'pending' || status === 'sending';
+/** Tells whether a write has no verdict because other nodes have not responded. @param {Write} write */
+export const isHeld = (write) => write.rule === 'held' && lacksVerdict(write);
 /** @param {Write} write */
 export const isOnTop = (write) => !hasFailed(write) && !write.isIn;
 /** @param {Write} write */

@@ -5,7 +5,7 @@ import { stringify } from './json.js';
 import { awaitedBy, Waiting } from './order.js';
 import { LARGE_COMMAND, sendPiece } from './parts.js';
 import { CRITICAL, ranksOf } from './priorities.js';
-import { beyond, hasFailed, numberOf, runOf } from './queue.js';
+import { beyond, hasFailed, keyOf, numberOf, runOf } from './queue.js';
 import { covers } from './tokens.js';
 
 /** The time within which a batch has to become events. */
@@ -42,10 +42,12 @@ function pick(machine, session, isDue, isLater, horizon = machine.horizon) {
     const parts = ledger.queue.partsOf(write);
     for (const part of parts) end = part.seq + 1;
     const cause = parts.map((part) => awaitedBy(machine, part)).find(Boolean);
-    if (hasFailed(write)) continue;
+    // The gateway keeps later writes in order with the entities whose writes it holds back.
+    const first = cause && !write.batch && keyOf(cause) === keyOf(write) ? cause : write;
+    if (hasFailed(write) || session.passed.get(first) === machine.round) continue;
     const why = parts.map((part) => versionProblem(session, part)).find(Boolean);
     for (const part of parts) if (why && why !== part.why) ledger.update(part, { rule: 'schema', why });
-    const isEarly = parts.some((it) => Math.max(it.notBefore, slow?.until ?? 0) > now.steady);
+    const isEarly = parts.some((it) => Math.max(it.rule === 'held' ? 0 : it.notBefore, slow?.until ?? 0) > now.steady);
     if (why || cause || isEarly || isLater(write) || parts.some((it) => waiting.has(it))) {
       waiting.add(parts, cause);
       continue;
@@ -128,6 +130,8 @@ function sendBatch(machine, session, batch, run) {
     return { n: name(write), t, k, c, s, own, ...madeAt(machine, session, write), v, tried, isInParts };
   });
   session.batch = ++machine.counter;
+  // The gateway forgets all held writes when one comes again.
+  if (batch.some((write) => session.passed.has(write))) session.passed.clear();
   session.early.clear();
   session.slow = undefined;
   const access = ledger.progress.access?.token;

@@ -72,7 +72,8 @@ function postpone(machine, session, write, { is, rule, why, after = 0 }, wasAlon
   const tried = rule === 'undecided' ? write.tried : session.flying.get(write);
   const status = !tried && write.status === 'sending' ? 'pending' : write.status;
   ledger.update(write, { status, tried, rule, why, notBefore });
-  if (rule === 'late-batch') {
+  if (rule === 'held') session.passed.set(write, machine.round);
+  else if (rule === 'late-batch') {
     // Older gateways tell their time only in `welcome`.
     if (times && !offers(session, 'history')) ledger.isStale = true;
     if (times && wasAlone) countFailure(machine, write, 'too-slow', why);

@@ -13,10 +13,32 @@ class Device {
   /** @type {Map<number, Write & { rank: number }>} by `seq`; the queue drops what the user may not read */
   #verdicts = new Map();
 
+  #open;
+
+  /** @param {EdgeClient} client @param {() => Promise<EdgeClient>} open */
+  constructor(client, open) {
+    this.client = this.#watched(client);
+    this.#open = open;
+  }
+
   /** @param {EdgeClient} client */
-  constructor(client) {
-    this.client = client;
+  #watched(client) {
     client.on('change', () => client.status.phase === 'paused' || this.#noteVerdicts());
+    return client;
+  }
+
+  async restart() {
+    await this.client.close();
+    this.client = this.#watched(await this.#open());
+  }
+
+  waiting() {
+    return this.client.status.setAside.flatMap(({ id, code, error }) => (code === 'waiting' ? `${id}: ${error}` : []));
+  }
+
+  /** @param {number} number */
+  tryDrop(number) {
+    return this.client.drop(this.#get(number)).then(() => '', String);
   }
 
   #noteVerdicts() {
@@ -121,7 +143,9 @@ export async function respond(request, Client, newStore) {
     const [gateway, token, documents] = args;
     const settings = { debounce: 0, firstBackoff: 50 };
     const options = { device, gateways: [gateway], token, documents, settings, paused: true, files: true };
-    devices.set(device, new Device(await Client.open({ ...options, name: device, store: newStore?.() })));
+    const store = newStore?.();
+    const open = () => Client.open({ ...options, name: device, store });
+    devices.set(device, new Device(await open(), open));
     return '{}';
   } catch (error) {
     return JSON.stringify({ error: String(/** @type {Error} */ (error).stack) });

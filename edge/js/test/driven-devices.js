@@ -5,6 +5,7 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
+import { MemoryStore } from '../client/memory.js';
 import { respond } from './driven-device.js';
 
 const [gateway, directory = ''] = process.argv.slice(2);
@@ -13,7 +14,7 @@ async function onNode() {
   const { newDurableStore } = await import('./runtime.js');
   // CONVERGE_JS_CLIENT names the index.js of another version. One without SqliteStore needs CONVERGE_RUNTIME=memory.
   const { EdgeClient } = await import(process.env.CONVERGE_JS_CLIENT ?? '../client/index.js');
-  return (/** @type {string} */ request) => respond(request, EdgeClient, newDurableStore);
+  return (/** @type {string} */ request) => respond(request, EdgeClient, () => newDurableStore() ?? new MemoryStore());
 }
 
 async function inChromium() {

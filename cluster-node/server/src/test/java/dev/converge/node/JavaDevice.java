@@ -25,12 +25,18 @@ import org.jspecify.annotations.Nullable;
 
 /** The Java client as a {@link TestDevice}. */
 final class JavaDevice implements TestDevice {
-  final EdgeClient client;
+  EdgeClient client;
+  private final EdgeConfig config;
   private final List<Long> numbers = new ArrayList<>();
   private final Map<Integer, Written> written = new HashMap<>();
   private final Map<Long, Verdict> verdicts = new ConcurrentHashMap<>();
 
   JavaDevice(EdgeConfig config) {
+    this.config = config;
+    open();
+  }
+
+  private void open() {
     client = EdgeClient.open(config);
     client.pause();
     client.listen(
@@ -146,5 +152,29 @@ final class JavaDevice implements TestDevice {
   @Override
   public void close() {
     client.close();
+  }
+
+  @Override
+  public void restart() {
+    client.close();
+    open();
+  }
+
+  @Override
+  public List<String> waiting() {
+    return client.status().setAside().stream()
+        .filter(it -> it.error().code().equals("waiting"))
+        .map(it -> it.id() + ": " + it.error().message())
+        .toList();
+  }
+
+  @Override
+  public String tryDrop(int write) {
+    try {
+      client.queue().drop(numbers.get(write));
+      return "";
+    } catch (IllegalArgumentException e) {
+      return e.toString();
+    }
   }
 }

@@ -238,4 +238,31 @@ final class RuledNode implements AutoCloseable {
     node.stop();
     issuer.close();
   }
+
+  /** Starts a second node, with the same rules, which joins this one. */
+  ConvergeNode startPeer(Path folder, int httpPort) throws Exception {
+    String settings =
+        """
+        converge {
+          node { name = peer, data-dir = "%s" }
+          http.port = %d
+          remote.port = %d
+          peers = [{ name = ruled, http { host = 127.0.0.1, port = %d }, remote { host = 127.0.0.1, port = %d } }]
+        }
+        """
+            .formatted(folder.resolve("peer"), httpPort, httpPort + 1, port, port + 1);
+    LoadedConfig peer =
+        ConfigLoader.load(
+            Files.writeString(
+                folder.resolve("peer.conf"),
+                Files.readString(folder.resolve("node.conf")) + settings));
+    ConvergeNode started = ConvergeNode.start(peer.node(), peer.raw());
+    HttpRequest ready =
+        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + httpPort + "/health/ready"))
+            .build();
+    await()
+        .atMost(LIMIT)
+        .until(() -> HTTP.send(ready, BodyHandlers.discarding()).statusCode() == 200);
+    return started;
+  }
 }

@@ -541,4 +541,51 @@ class SyncUnderRulesTest {
       await().atMost(LIMIT).until(() -> client.count(Query.of("job")) == 0);
     }
   }
+
+  @Test
+  void aWriteThatWaitsForOtherNodesKeepsItsOrderOnlyWithRelatedOnes() throws Exception {
+    RuledDevice wilma = memberWithJob("wilma");
+    cut();
+    WriteItem doubtful =
+        wilma
+            .patch("job", "wilma/1", "'team':'wilma','title':1")
+            .withTried(System.currentTimeMillis() + 2_000);
+    WriteItem text = wilma.item("text", "wilma/1", SPLICE);
+    WriteItem grant = wilma.patch("member", "wilma-guest", "'user':'guest','team':'wilma'");
+    assertThat(wilma.send(doubtful, text, wilma.patch("job", "wilma-2", "'team':'wilma'")))
+        .extracting(Verdict::is)
+        .containsExactly(Is.WAIT, Is.WAIT, Is.APPLIED);
+    assertThat(
+            wilma.send(
+                RuledDevice.batch(
+                    wilma.patch("job", "wilma/3", "'team':'wilma'"),
+                    wilma.patch("job", "wilma/1", "'team':'wilma'"))))
+        .extracting(Verdict::rule)
+        .containsOnly(Verdict.HELD);
+    assertThat(wilma.send(grant)).extracting(Verdict::rule).containsExactly(Verdict.HELD);
+    heal();
+    assertThat(wilma.write(doubtful, text, grant))
+        .extracting(Verdict::is)
+        .containsExactly(Is.REFUSED, Is.REFUSED, Is.APPLIED);
+  }
+
+  @Test
+  void aWriteWhoseContextIsAtAnUnreachableNodeHoldsUpNoOthers() throws Exception {
+    RuledDevice yan = memberWithJob("yan");
+    awaitAt(1, "job/yan", "team");
+    awaitAt(1, "member/yan-yan", "team");
+    cut();
+    put(0, "job/yan", "'title':'only here'");
+    yan.sync();
+    WriteItem edit = yan.patch("job", "yan", "'title':'edited'");
+    RuledDevice moved = new RuledDevice("yan-2", at(1, "yan"), "job");
+    moved.hello();
+    assertThat(
+            moved.send(
+                edit, yan.patch("job", "yan-2", "'team':'yan'"), yan.item("text", "yan-2", SPLICE)))
+        .extracting(Verdict::is)
+        .containsExactly(Is.WAIT, Is.APPLIED, Is.APPLIED);
+    heal();
+    assertThat(moved.write(edit).get(0).is()).isEqualTo(Is.APPLIED);
+  }
 }

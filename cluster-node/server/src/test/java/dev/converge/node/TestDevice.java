@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.node.json.Json;
 import java.time.Duration;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** A real Java or JavaScript client. It starts offline, and numbers its writes. */
@@ -79,6 +80,15 @@ interface TestDevice extends AutoCloseable {
   }
 
   void pause();
+
+  /** Closes the client, and opens it offline on the same data. */
+  void restart();
+
+  /** Returns the entities that the status lists as waiting, each as "id: reason". */
+  List<String> waiting();
+
+  /** Returns why a write cannot be dropped, or an empty string. */
+  String tryDrop(int write);
 
   @Override
   void close();

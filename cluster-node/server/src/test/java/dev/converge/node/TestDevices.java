@@ -174,6 +174,21 @@ final class TestDevices implements AutoCloseable {
     }
 
     @Override
+    public void restart() {
+      call("restart");
+    }
+
+    @Override
+    public List<String> waiting() {
+      return call("waiting").valueStream().map(JsonNode::asText).toList();
+    }
+
+    @Override
+    public String tryDrop(int write) {
+      return call("tryDrop", write).asText();
+    }
+
+    @Override
     public void pause() {
       call("pause");
     }

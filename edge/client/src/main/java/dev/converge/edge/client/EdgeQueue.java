@@ -143,6 +143,7 @@ public final class EdgeQueue {
                   ? " is not in the queue"
                   : " is "
                       + write.status().word()
+                      + (write.why() == null ? "" : " (" + write.why() + ")")
                       + "; only a failed write can be dropped, edited or retried"));
     }
     return write;

@@ -32,6 +32,15 @@ public record Verdict(
   /** The rule of a {@link Is#WAIT} at a gateway that may not know the user's present groups. */
   public static final String ACCESS = "access";
 
+  /** The rule of a {@link Is#WAIT} that lasts until other nodes respond. */
+  public static final String PEERS = "peers";
+
+  /**
+   * Like {@link #PEERS}, but the device may send its later writes, because the session holds back
+   * those that must not overtake this one.
+   */
+  public static final String HELD = "held";
+
   /** The rule of a {@link Is#WAIT} after which the gateway may still commit the write. */
   public static final String UNDECIDED = "undecided";
 

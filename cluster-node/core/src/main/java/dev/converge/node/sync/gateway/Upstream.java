@@ -91,6 +91,9 @@ final class Upstream {
   private CompletionStage<List<Verdict>> run(
       OpenSession open, Frame.Write write, int size, boolean isDuplicate) {
     List<WriteItem> items = write.items();
+    if (!isDuplicate) {
+      open.held().uploading(items);
+    }
     CallerQuota.Holding reservation = bytes.holding(open.who().name());
     if (!reservation.growTo(size)) {
       return completedFuture(deferred(items, isDuplicate));

@@ -79,6 +79,7 @@ final class WriteValidator {
   private final HistoryVerifier historyVerifier;
   private final Duration earlier;
   private final PartStore parts;
+  private final Footprints footprints;
 
   /**
    * Creates the validator for the devices of a node.
@@ -100,6 +101,7 @@ final class WriteValidator {
     this.historyVerifier = historyVerifier;
     this.earlier = earlier;
     this.parts = parts;
+    this.footprints = new Footprints(node, types);
   }
 
   /**
@@ -138,8 +140,23 @@ final class WriteValidator {
       this.isDuplicate = isDuplicate;
     }
 
+    private CompletionStage<Void> run(List<WriteItem> stage, @Nullable User user) {
+      return new Overtaking(open.held(), footprints, user)
+          .run(stage, free -> submit(free, user))
+          .thenAccept(decided -> decided.forEach(this::add));
+    }
+
+    private void add(Verdict it) {
+      boolean mayHaveRun =
+          isDuplicate && Verdict.HELD.equals(it.rule()) && it.is() == Verdict.Is.WAIT;
+      verdicts.add(
+          mayHaveRun
+              ? new Verdict(it.name(), it.is(), null, Verdict.UNDECIDED, it.why(), null, it.after())
+              : it);
+    }
+
     /** Runs the next writes concurrently. */
-    private CompletionStage<Void> run(List<WriteItem> items, @Nullable User user) {
+    private CompletionStage<List<Verdict>> submit(List<WriteItem> items, @Nullable User user) {
       BatchPart first = BatchPart.of(items.get(0).command());
       if (first != null) {
         return runTogether(items, first, user);
@@ -159,12 +176,8 @@ final class WriteValidator {
                       .map(chain -> chain.run().toCompletableFuture())
                       .toArray(CompletableFuture<?>[]::new));
       return CompletableFuture.allOf(running)
-          .thenRun(
-              () -> {
-                for (int i = 0; i < items.size(); i++) {
-                  verdicts.add(chains.get(i).verdict(items.get(i).name()));
-                }
-              });
+          .thenApply(
+              done -> items.stream().map(item -> chainOf(item).verdict(item.name())).toList());
     }
 
     private WriteChain chainOf(WriteItem item) {
@@ -172,7 +185,7 @@ final class WriteValidator {
           List.of(item.type(), item.id()), key -> new WriteChain(open.device(), earlier, commands));
     }
 
-    private CompletionStage<Void> runTogether(
+    private CompletionStage<List<Verdict>> runTogether(
         List<WriteItem> items, BatchPart first, @Nullable User user) {
       Principal writer = open.record().writer(open.who());
       long tried = items.stream().mapToLong(WriteItem::tried).max().orElse(0);
@@ -184,12 +197,12 @@ final class WriteValidator {
       }
       return new DeviceBatch(all, commands)
           .run(first, node.layout(), user)
-          .thenAccept(
+          .thenApply(
               decided -> {
                 for (int i = 0; i < items.size(); i++) {
                   chainOf(items.get(i)).decided(decided.get(i));
                 }
-                verdicts.addAll(decided);
+                return decided;
               });
     }
 
@@ -201,7 +214,10 @@ final class WriteValidator {
             ? defer(stage, "order", "an earlier write has no verdict", ORDER_PAUSE)
             : run(stage, null);
       }
-      if (verdicts.stream().anyMatch(verdict -> UNSETTLED.contains(verdict.is()))) {
+      if (verdicts.stream()
+          .anyMatch(
+              verdict ->
+                  UNSETTLED.contains(verdict.is()) && !Verdict.HELD.equals(verdict.rule()))) {
         return defer(stage, "an earlier write that may affect the user's access has no verdict");
       }
       return node.groups()
@@ -377,7 +393,15 @@ final class WriteValidator {
               "the write is based on a state that the cluster has lost; submit it again"
                   + " based on the current state");
         }
-        return new WriteCheck.Passed(type, commands.parse(type, item, user), seen);
+        // Waiting for the context in each pass would delay the unrelated writes.
+        Optional<Verdict> early =
+            open.held().isWaiting()
+                ? node.findFor(item.id())
+                    .flatMap(partition -> EntityCommands.awaitsContext(node, partition, item))
+                : Optional.empty();
+        return early.isPresent()
+            ? new WriteCheck.Deferred(early.get())
+            : new WriteCheck.Passed(type, commands.parse(type, item, user), seen);
       } catch (BadInputException
           | StoreLimitException
           | IllegalArgumentException

@@ -6,12 +6,14 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.crdt.clock.VersionVector;
 import dev.converge.edge.protocol.Decision;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.Verdict;
 import dev.converge.edge.protocol.WriteItem;
 import dev.converge.engine.fold.FoldException;
 import dev.converge.engine.fold.UserCodeException;
+import dev.converge.node.changes.LogPositions;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.json.BadInputException;
 import dev.converge.node.recording.DeviceCommands;
@@ -32,6 +34,7 @@ import dev.converge.pekko.HistoryGivenUpException;
 import dev.converge.pekko.OpenConflict;
 import dev.converge.pekko.RequestReusedException;
 import dev.converge.pekko.RunOptions;
+import dev.converge.pekko.SessionToken;
 import dev.converge.pekko.StaleContextException;
 import dev.converge.pekko.threads.Failures;
 import java.util.List;
@@ -56,6 +59,10 @@ public final class EntityCommands implements Commands {
   private static final Dot NO_EVENT = Dot.of(ReplicaId.of("_"), Long.MAX_VALUE);
 
   private static final long SOON = 1_000;
+
+  /** The delay before a device asks again; the wait is short while all nodes are linked. */
+  private static final long PEERS_PAUSE = 500;
+
   private static final String LOST = "a concurrent write discarded or changed this one";
 
   private final GatewayNode node;
@@ -203,6 +210,30 @@ public final class EntityCommands implements Commands {
             + node.layout().partitionOf(item.id())
             + " is unavailable on this node; the write is retried";
     return undecided(item, why);
+  }
+
+  /** Returns the verdict on a write that has not run, and cannot until other nodes respond. */
+  public static Verdict awaitsPeers(WriteItem item, String why) {
+    return new Verdict(item.name(), Verdict.Is.WAIT, null, Verdict.PEERS, why, null, PEERS_PAUSE);
+  }
+
+  /** Returns the verdict on a write whose author has seen events that the partition lacks. */
+  public static Optional<Verdict> awaitsContext(
+      GatewayNode node, GatewayPartition partition, WriteItem item) {
+    VersionVector seen;
+    try {
+      seen =
+          LogPositions.byPartition(node.layout(), SessionToken.parse(item.seen()).positions())
+              .getOrDefault(partition.id().number(), VersionVector.empty());
+    } catch (IllegalArgumentException noToken) {
+      return Optional.empty();
+    }
+    return partition.held().covers(partition.reachable(seen))
+        ? Optional.empty()
+        : Optional.of(
+            awaitsPeers(
+                item,
+                "the write is based on events that this node lacks; waiting for a node that has them"));
   }
 
   /** Returns the verdict on a write that may be stored, and that its device must send again. */
@@ -393,8 +424,8 @@ public final class EntityCommands implements Commands {
     if (!(cause instanceof EntityUnavailableException)) {
       LOG.warn("a device's command to {} '{}' failed", item.type(), item.id(), cause);
     }
-    // A commit that took too long may still succeed.
-    return undecided(item, why);
+    // A commit that took too long may still succeed, but none starts before its context is here.
+    return awaitsContext(node, partition, item).orElseGet(() -> undecided(item, why));
   }
 
   /**

@@ -9,9 +9,6 @@ import dev.converge.edge.protocol.WriteItem;
  * deadline has passed and all events up to that time are here, so a refusal after that is final.
  */
 final class Refusals {
-  /** The delay before a device asks again; the wait is short while all nodes are linked. */
-  private static final long SOON = 500;
-
   private Refusals() {}
 
   /** Returns whether any event that another gateway created for the write must have arrived. */
@@ -36,11 +33,10 @@ final class Refusals {
   static Verdict of(WriteItem item, String rule, String why, long finalTo) {
     return mayRefuse(item, finalTo)
         ? Verdict.refused(item.name(), rule, why)
-        : Verdict.waits(
-            item.name(),
+        : EntityCommands.awaitsPeers(
+            item,
             "this node would reject the write ("
                 + why
-                + "), but another gateway may have accepted it; waiting for all other nodes",
-            SOON);
+                + "), but another gateway may have accepted it; waiting for all other nodes");
   }
 }

@@ -27,6 +27,7 @@ public final class OpenSession {
   private final SessionState state;
   private final SessionStatistics activity;
   private final DecidedBatches batches = new DecidedBatches();
+  private final HeldWrites held = new HeldWrites();
   private final LastBatch lastBatch = new LastBatch();
   private final SessionHistory history = new SessionHistory();
   private final long since;
@@ -143,7 +144,11 @@ public final class OpenSession {
 
   /** Returns the estimated heap of the session, without its connection. */
   public long bytes() {
-    return with(GatewaySession::bytes) + batches.bytes();
+    return with(GatewaySession::bytes) + batches.bytes() + held.bytes();
+  }
+
+  public HeldWrites held() {
+    return held;
   }
 
   /** Returns whether the device wants entities of a partition, or was given positions in it. */

@@ -8,9 +8,12 @@ import dev.converge.edge.client.core.value.TrackedEntity;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.Parts;
 import dev.converge.pekko.SessionToken;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -189,11 +192,27 @@ public record DeviceState(
 
   /** Lists what does not sync. */
   public List<SetAside> setAside() {
-    return health.setAside(
-        self,
-        type ->
-            ranges.findKey((range, isLacking) -> range.type().equals(type)) != null
-                || entities.findKey((name, tracked) -> name.type().equals(type)) != null);
+    List<SetAside> all =
+        new ArrayList<>(
+            health.setAside(
+                self,
+                type ->
+                    ranges.findKey((range, isLacking) -> range.type().equals(type)) != null
+                        || entities.findKey((name, tracked) -> name.type().equals(type)) != null));
+    Set<EntityName> waiting = new HashSet<>();
+    queue.forEachOpen(
+        (seq, write) -> {
+          EntityName name = write.entity();
+          if (write.isHeld() && write.place() == null && waiting.add(name)) {
+            all.add(
+                new SetAside(
+                    name.type(),
+                    name.id(),
+                    false,
+                    new SyncError(SyncError.WAITING, String.valueOf(write.why()))));
+          }
+        });
+    return all;
   }
 
   /** Returns whether an entity lies in a subscribed range without conditions. */

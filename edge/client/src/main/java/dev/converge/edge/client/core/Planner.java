@@ -51,12 +51,28 @@ final class Planner {
     this.step = step;
     this.session = session;
     this.isToGo =
-        write -> !write.isDone() && which.test(write) && !session.verified().contains(write.seq());
+        write ->
+            !write.isDone()
+                && which.test(write)
+                && !session.verified().contains(write.seq())
+                && !isPassed(step, write);
     Limits limits = session.welcome().limits();
     this.most = Math.min(Math.min(step.settings.batch(), limits.items()), step.pacing.mostItems());
     this.room =
         Math.min(
             Math.min(step.settings.batchSize(), limits.message() / 2), step.pacing.up().size());
+  }
+
+  /** Returns whether the gateway keeps later writes in order with this one. */
+  private static boolean isPassed(SyncStep step, Queued write) {
+    PersistentSet<Long> passed = step.transfers.held().passed();
+    if (passed.isEmpty()) {
+      return false;
+    }
+    Queued needed = Dependencies.awaited(step, write);
+    boolean followsHeld =
+        needed != null && needed.entity().equals(write.entity()) && passed.contains(needed.seq());
+    return followsHeld || passed.contains(write.seq());
   }
 
   /**
@@ -240,7 +256,7 @@ final class Planner {
   private boolean mustWait(Queued write) {
     return Dependencies.awaited(step, write) != null
         || write.status().isLeft() // the other parts are about to fail with it
-        || (write.notBefore() > step.now.steady() && !write.isDone())
+        || (write.notBefore() > step.now.steady() && !write.isDone() && !write.isHeld())
         || !isRead(write, session)
         || Batches.isUnsupported(step, session, write)
         || (!isUrgent && step.pacing.restricts(write))

@@ -1,6 +1,7 @@
 package dev.converge.edge.client.core;
 
 import dev.converge.edge.client.core.value.Moment;
+import dev.converge.edge.protocol.Verdict;
 import dev.converge.edge.protocol.WriteName;
 import dev.converge.pekko.SessionToken;
 import org.jspecify.annotations.Nullable;
@@ -190,7 +191,17 @@ public record Queued(
   }
 
   Queued later(long next, int failures, @Nullable String because) {
-    return copy(name, status, isIn, place, tried, lastTry, failures, next, rule, because);
+    return copy(
+        name, status, isIn, place, tried, lastTry, failures, next, isHeld() ? null : rule, because);
+  }
+
+  Queued held() {
+    return copy(name, status, isIn, place, tried, lastTry, tries, notBefore, Verdict.HELD, why);
+  }
+
+  /** Returns whether the last verdict was to wait for other nodes. */
+  boolean isHeld() {
+    return Verdict.HELD.equals(rule);
   }
 
   /** Requeues the write under its old name, at the application's request. */

@@ -71,7 +71,12 @@ final class ResponseHandler {
       case RENAMED -> renamed(step, write);
       case WAIT -> {
         Queued waiting = Verdict.UNDECIDED.equals(verdict.rule()) ? write : write.notTaken(tried);
-        step.put(postponed(step, waiting, verdict.after(), verdict.why()));
+        boolean isHeld = Verdict.HELD.equals(verdict.rule());
+        if (isHeld) {
+          step.transfers = step.transfers.held(step.transfers.held().with(write.seq()));
+        }
+        Queued later = postponed(step, waiting, verdict.after(), verdict.why());
+        step.put(isHeld ? later.held() : later);
       }
       case AGAIN -> again(step, session, write.notTaken(tried), verdict);
     }

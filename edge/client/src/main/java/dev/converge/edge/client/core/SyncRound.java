@@ -32,7 +32,7 @@ final class SyncRound {
     Retention.leaveOld(step, next);
     Groups.requestUnconfirmed(step);
     step.round = step.round == null ? NOTHING : step.round;
-    step.transfers = Transfers.NONE;
+    step.transfers = Transfers.NONE.held(step.transfers.held().inNextSync());
     step.schedule = step.schedule.started(step.nextSeq, step.now);
     step.go(Phase.SYNCING);
     go(step);

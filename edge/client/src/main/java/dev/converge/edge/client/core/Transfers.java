@@ -12,14 +12,17 @@ import org.jspecify.annotations.Nullable;
  * @param unfetched the earlier writes of a long upload whose states may not have arrived
  * @param requested the entities that were requested by name if more remained to request, else none
  * @param skipped outdated entities that are not requested again in this sync
+ * @param held the writes that wait for other nodes
  */
 record Transfers(
     @Nullable Large large,
     int uploaded,
     int unfetched,
     List<EntityName> requested,
-    PersistentSet<EntityName> skipped) {
-  static final Transfers NONE = new Transfers(null, 0, 0, List.of(), PersistentSet.empty());
+    PersistentSet<EntityName> skipped,
+    Held held) {
+  static final Transfers NONE =
+      new Transfers(null, 0, 0, List.of(), PersistentSet.empty(), Held.NONE);
 
   /**
    * A command in pieces.
@@ -35,11 +38,11 @@ record Transfers(
   }
 
   Transfers large(@Nullable Large next) {
-    return new Transfers(next, uploaded, unfetched, requested, skipped);
+    return new Transfers(next, uploaded, unfetched, requested, skipped, held);
   }
 
   Transfers uploaded(int writes) {
-    return new Transfers(large, writes, unfetched, requested, skipped);
+    return new Transfers(large, writes, unfetched, requested, skipped, held);
   }
 
   /** Returns an estimate of the writes that were sent and still wait for their states. */
@@ -48,18 +51,22 @@ record Transfers(
   }
 
   Transfers unfetched(int writes) {
-    return new Transfers(large, uploaded, Math.max(0, writes), requested, skipped);
+    return new Transfers(large, uploaded, Math.max(0, writes), requested, skipped, held);
   }
 
   Transfers requested(List<EntityName> names) {
-    return new Transfers(large, uploaded, unfetched, names, skipped);
+    return new Transfers(large, uploaded, unfetched, names, skipped, held);
   }
 
   Transfers skip(EntityName name) {
-    return new Transfers(large, uploaded, unfetched, requested, skipped.add(name));
+    return new Transfers(large, uploaded, unfetched, requested, skipped.add(name), held);
   }
 
   Transfers unskip(EntityName name) {
-    return new Transfers(large, uploaded, unfetched, requested, skipped.remove(name));
+    return new Transfers(large, uploaded, unfetched, requested, skipped.remove(name), held);
+  }
+
+  Transfers held(Held next) {
+    return new Transfers(large, uploaded, unfetched, requested, skipped, next);
   }
 }

@@ -119,6 +119,7 @@ final class Uploads {
     step.session = session.sent(++step.counter, inFlight);
     step.pacing = step.pacing.slowed(Long.MIN_VALUE, 0);
     step.transfers = step.transfers.uploaded(step.transfers.uploaded() + batch.size());
+    step.transfers = step.transfers.held(step.transfers.held().sending(batch));
     step.send(new Effect.SendWrites(step.link, step.counter, until, drafts, Groups.token(step)));
   }
 
