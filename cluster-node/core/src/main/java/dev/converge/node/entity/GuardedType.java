@@ -9,6 +9,7 @@ import dev.converge.node.json.Fields;
 import dev.converge.node.json.Form;
 import dev.converge.pekko.CommandRefusedException;
 import dev.converge.pekko.EntityType;
+import dev.converge.pekko.StoredStates;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
@@ -116,5 +117,10 @@ public final class GuardedType<C, E, S> implements HostedType<C, E, S> {
 
   private UserCodeException failure(String step, Throwable thrown) {
     return UserCode.failure(step + " of type '" + type.name() + "'", thrown);
+  }
+
+  /** Returns the fields of the state that its derived JSON omits. */
+  public List<String> omittedFields() {
+    return served instanceof DerivedType ? StoredStates.fieldsWithoutGetter(type) : List.of();
   }
 }

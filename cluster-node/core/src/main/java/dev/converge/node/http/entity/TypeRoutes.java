@@ -1,7 +1,7 @@
 package dev.converge.node.http.entity;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.converge.node.entity.DerivedType;
+import dev.converge.node.entity.GuardedType;
 import dev.converge.node.http.Access;
 import dev.converge.node.http.Call;
 import dev.converge.node.http.HostedTypes;
@@ -14,7 +14,6 @@ import dev.converge.node.json.Json;
 import dev.converge.node.security.access.AccessRules;
 import dev.converge.node.store.StoreType;
 import dev.converge.pekko.EntityType;
-import dev.converge.pekko.StoredStates;
 import dev.converge.pekko.entity.ChangeReceiver;
 import dev.converge.pekko.entity.command.Restoration;
 import java.util.List;
@@ -60,9 +59,8 @@ public final class TypeRoutes {
               node.set("state", type.stateSchema());
               rules.schema(name).ifPresent(schema -> node.set("schema", schema));
               putSideEffects(node, type.type());
-              if (type instanceof DerivedType) {
-                StoredStates.fieldsWithoutGetter(type.type())
-                    .forEach(field -> node.withArray("omits").add(field));
+              if (type instanceof GuardedType<?, ?, ?> guarded) {
+                guarded.omittedFields().forEach(field -> node.withArray("omits").add(field));
               }
               if (Restoration.isSupportedBy(type.type().factory().apply("example"))) {
                 node.put("restores", true);
