@@ -101,7 +101,9 @@ export function expire(machine, session) {
 /** Sends the next batch or piece, and tells whether there was one. @param {Machine} machine @param {Session} session */
 export function sendNext(machine, session) {
   expire(machine, session);
-  const { batch, large } = pickByRank(machine, session, (write) => !write.place || session.lacking.has(write)) ??
+  // A held write must return to its place in the order, or later ones would keep it held.
+  const isMissing = (/** @type {Write} */ it) => !it.place || it.rule === 'held' || session.lacking.has(it);
+  const { batch, large } = pickByRank(machine, session, isMissing) ??
     pickByRank(machine, session, (write) => write.status !== 'safe') ?? { batch: [] };
   if (batch[0]) sendBatch(machine, session, batch, runOf(batch[0]));
   else if (large) sendPiece(machine, session, large);

@@ -9,6 +9,7 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.edge.client.EdgeClient;
 import dev.converge.edge.client.Query;
+import dev.converge.edge.protocol.Capabilities;
 import dev.converge.edge.protocol.EntityState;
 import dev.converge.edge.protocol.Filter;
 import dev.converge.edge.protocol.Frame;
@@ -545,6 +546,8 @@ class SyncUnderRulesTest {
   @Test
   void aWriteThatWaitsForOtherNodesKeepsItsOrderOnlyWithRelatedOnes() throws Exception {
     RuledDevice wilma = memberWithJob("wilma");
+    wilma.can = Set.of(Capabilities.GROUPS, Capabilities.PROBLEMS, Capabilities.HELD);
+    wilma.hello();
     cut();
     WriteItem doubtful =
         wilma

@@ -110,6 +110,7 @@ public final class EdgeClient implements AutoCloseable {
                 new TreeSet<>(schemas.keySet()),
                 Set.of(
                     Capabilities.BATCHES,
+                    Capabilities.HELD,
                     Capabilities.GROUPS,
                     Capabilities.GZIP,
                     Capabilities.HISTORY,

@@ -61,6 +61,9 @@ public final class Capabilities {
   /** The gateway runs {@link BatchPart}s; the device honors {@link EntityState#together}. */
   public static final String BATCHES = "batches";
 
+  /** The device sends its later writes past those that got {@link Verdict#HELD}. */
+  public static final String HELD = "held";
+
   /** The name of this protocol in {@code Sec-WebSocket-Protocol}. */
   public static final String SUBPROTOCOL = "converge-sync.1";
 

@@ -2,6 +2,7 @@ package dev.converge.node.sync.gateway;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import dev.converge.edge.protocol.Capabilities;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.Verdict;
 import dev.converge.edge.protocol.WriteItem;
@@ -92,7 +93,7 @@ final class Upstream {
       OpenSession open, Frame.Write write, int size, boolean isDuplicate) {
     List<WriteItem> items = write.items();
     if (!isDuplicate) {
-      open.held().uploading(items);
+      open.held().uploading(items, open.can(Capabilities.HELD));
     }
     CallerQuota.Holding reservation = bytes.holding(open.who().name());
     if (!reservation.growTo(size)) {

@@ -23,9 +23,14 @@ public final class HeldWrites {
   private final Set<String> needed = new HashSet<>();
   private boolean isRepeat;
 
-  /** Forgets all writes if this upload starts a new pass. */
-  public synchronized void uploading(List<WriteItem> items) {
-    isRepeat = !names.isEmpty() && items.stream().map(WriteItem::name).anyMatch(names::contains);
+  /**
+   * Forgets all writes if this upload starts a new pass, as each does unless the device skips held
+   * writes.
+   */
+  public synchronized void uploading(List<WriteItem> items, boolean skipsHeld) {
+    isRepeat =
+        !names.isEmpty()
+            && (!skipsHeld || items.stream().map(WriteItem::name).anyMatch(names::contains));
     if (isRepeat) {
       names.clear();
       changed.clear();

@@ -143,8 +143,12 @@ final class Planner {
       return List.of();
     }
     PersistentSet<Long> lacking = session.lacking();
+    // A held write must return to its place in the order, or later ones would keep it held.
     Predicate<Queued> isMissing =
-        write -> write.place() == null || (!lacking.isEmpty() && lacking.contains(write.seq()));
+        write ->
+            write.place() == null
+                || write.isHeld()
+                || (!lacking.isEmpty() && lacking.contains(write.seq()));
     List<Queued> first = new Planner(step, session, isMissing, isHeld).plan(lowest);
     return first.isEmpty()
         ? new Planner(step, session, write -> write.status() != Status.SAFE, isHeld).plan(lowest)

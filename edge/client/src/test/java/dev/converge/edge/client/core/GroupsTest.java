@@ -224,4 +224,21 @@ class GroupsTest extends DrivenDevice {
     return new Frame.Sum(
         json.get("group").asText(), json.get("filter").asInt(), json.get("sum").asLong());
   }
+
+  @Test
+  void aHeldWriteThatAnotherGatewayHasAppliedIsSentBeforeLaterOnes() {
+    write("a", Priority.NORMAL, 0);
+    connect();
+    applyAfter(1);
+    write("a", Priority.NORMAL, 0);
+    state = start("r2");
+    connect();
+    for (long number : List.of(2L, 1L)) {
+      assertThat(batch()).containsExactly(number);
+      answer(name -> new Verdict(name, Verdict.Is.WAIT, null, Verdict.HELD, "waits", null, 500));
+    }
+    states();
+    wakeWhenDue();
+    assertThat(batch()).containsExactly(1L, 2L);
+  }
 }
