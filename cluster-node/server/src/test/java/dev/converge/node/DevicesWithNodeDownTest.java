@@ -4,12 +4,22 @@ import static dev.converge.node.TestDevice.patch;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.converge.edge.protocol.Verdict;
+import dev.converge.edge.protocol.Verdict.Is;
+import dev.converge.edge.protocol.WriteItem;
 import dev.converge.node.TestDevices.Language;
-import dev.converge.node.cli.local.FreePorts;
+import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.region.TestRegion;
+import dev.converge.pekko.Partition;
+import dev.converge.pekko.wire.Forms;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -31,7 +41,7 @@ class DevicesWithNodeDownTest {
   @Test
   void unrelatedWritesContinueAtANode() throws Exception {
     try (RuledNode node = new RuledNode(folder, RuledRegion.TASKS)) {
-      ConvergeNode peer = node.startPeer(folder, FreePorts.row(2, new Random()));
+      ConvergeNode peer = node.startPeer(folder, "peer");
       try {
         check(node.url(), node.writer("ann"), peer, "ruled");
       } finally {
@@ -51,6 +61,78 @@ class DevicesWithNodeDownTest {
       int gateway = 3 - eu.workers.hostOf(eu.workers.layout().partitionOf("JAVA/old"));
       check(eu.workers.http(gateway).toString(), eu.tokenOf("ann"), us.workers.node(1), "eu");
     }
+  }
+
+  @Test
+  void aWriteThatOnlyASuspendedNodeHasIsNotRefused() throws Exception {
+    // With several partitions, a node returns without a restart.
+    String settings =
+        "converge { replicas.suspend-after = 10s, database.durability = power, partitions.count = 2 }\n";
+    List<ConvergeNode> peers = new ArrayList<>();
+    try (RuledNode node = new RuledNode(folder, settings)) {
+      peers.add(node.startPeer(folder, "second"));
+      peers.add(node.startPeer(folder, "third"));
+      Partition partition = node.node().partitions().of("j");
+      await().atMost(RuledNode.LIMIT).until(() -> partition.replicas().level() >= Forms.RETURNS);
+      ConvergeNode third = peers.get(1);
+      third.faults().cut(Set.of("ruled", "second"));
+      RuledDevice device = new RuledDevice("phone", route(folder.resolve("third.conf")), "job");
+      device.hello();
+      WriteItem write = device.item("cart", "j", "{'command':'add','item':'tea','quantity':1}");
+      assertThat(device.write(write, device.patch("job", "j", "'team':'t'")))
+          .extracting(Verdict::is)
+          .containsOnly(Is.APPLIED);
+      long tried = System.currentTimeMillis();
+      device.sync();
+      WriteItem onTail = device.patch("job", "j", "'title':'edited'");
+
+      device.moveTo(route(folder.resolve("node.conf")));
+      device.write(device.item("cart", "j", "{'command':'add','item':'milk','quantity':1}"));
+      assertThat(
+              node.send(
+                      RuledNode.OPERATOR,
+                      "POST",
+                      "/v1/entities/cart/j",
+                      "{\"command\":\"checkout\"}")
+                  .statusCode())
+          .isEqualTo(200);
+      await()
+          .atMost(RuledNode.LIMIT)
+          .until(() -> partition.entities().finalTime().millis() > tried + 1);
+      assertThat(partition.completeMillis()).isZero();
+      assertThat(
+              device.send(write.withTried(tried), onTail, device.patch("job", "k", "'team':'t'")))
+          .extracting(Verdict::rule)
+          .containsExactly(Verdict.HELD, Verdict.HELD, null);
+
+      third.faults().heal();
+      assertThat(device.write(write.withTried(tried), onTail))
+          .extracting(Verdict::is)
+          .containsExactly(Is.CONFLICT, Is.APPLIED);
+      await().atMost(RuledNode.LIMIT).until(() -> partition.completeMillis() > tried);
+    } finally {
+      peers.forEach(ConvergeNode::stop);
+    }
+  }
+
+  private static RuledDevice.Route route(Path config) throws Exception {
+    HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    URI sync =
+        URI.create(
+            "http://127.0.0.1:" + ConfigLoader.load(config).node().http().port() + "/v1/sync");
+    return (body, headers) -> {
+      var request =
+          HttpRequest.newBuilder(sync)
+              .headers(
+                  "Authorization",
+                  "Bearer " + RuledNode.OPERATOR,
+                  "Content-Type",
+                  "application/json")
+              .POST(BodyPublishers.ofString(body));
+      return http.send(
+          (headers.length == 0 ? request : request.headers(headers)).build(),
+          BodyHandlers.ofString());
+    };
   }
 
   private void check(String gateway, String token, ConvergeNode peer, String name) {

@@ -105,6 +105,10 @@ final class RuledNode implements AutoCloseable {
     }
   }
 
+  ConvergeNode node() {
+    return node;
+  }
+
   void stop() {
     node.stop();
   }
@@ -239,22 +243,23 @@ final class RuledNode implements AutoCloseable {
     issuer.close();
   }
 
-  /** Starts a second node, with the same rules, which joins this one. */
-  ConvergeNode startPeer(Path folder, int httpPort) throws Exception {
+  /** Starts another node, with the same rules, which joins this one. */
+  ConvergeNode startPeer(Path folder, String name) throws Exception {
+    int httpPort = FreePorts.row(2, new Random());
     String settings =
         """
         converge {
-          node { name = peer, data-dir = "%s" }
+          node { name = %s, data-dir = "%s" }
           http.port = %d
           remote.port = %d
           peers = [{ name = ruled, http { host = 127.0.0.1, port = %d }, remote { host = 127.0.0.1, port = %d } }]
         }
         """
-            .formatted(folder.resolve("peer"), httpPort, httpPort + 1, port, port + 1);
+            .formatted(name, folder.resolve(name), httpPort, httpPort + 1, port, port + 1);
     LoadedConfig peer =
         ConfigLoader.load(
             Files.writeString(
-                folder.resolve("peer.conf"),
+                folder.resolve(name + ".conf"),
                 Files.readString(folder.resolve("node.conf")) + settings));
     ConvergeNode started = ConvergeNode.start(peer.node(), peer.raw());
     HttpRequest ready =

@@ -27,4 +27,14 @@ public interface Partition {
    * partition's own parts stop, or at once if they already have.
    */
   void onClose(Runnable action);
+
+  /**
+   * Returns the time up to which this partition has every write that any node has accepted, in
+   * milliseconds. That is the final time, but 0 while the writes of a suspended member may still
+   * return with later timestamps.
+   */
+  default long completeMillis() {
+    long finalMillis = entities().finalTime().millis();
+    return replicas().hasPendingTail() ? 0 : finalMillis;
+  }
 }

@@ -67,7 +67,7 @@ final class EntityCatalog implements Catalog {
 
   @Override
   public long finalMillis(EntityKey entity) {
-    return entitiesOf(entity.id()).finalTime().millis();
+    return partitions.of(entity.id()).completeMillis();
   }
 
   @Override

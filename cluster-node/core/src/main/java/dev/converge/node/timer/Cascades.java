@@ -184,7 +184,7 @@ public final class Cascades implements AutoCloseable {
     /** Returns whether a document, or an ancestor that takes it along, is deleted long enough. */
     private boolean isDue(Families families, String key, int level) {
       // A plain local read may lag behind the journal.
-      long finalMillis = in.partition.entities().finalTime().millis();
+      long finalMillis = in.partition.completeMillis();
       ReadLevel stored = ReadLevel.session(SessionToken.of(in.partition.database().held()));
       EntityAnswer<?> read = ref(key).get(stored, null).toCompletableFuture().join();
       Chain.Link link = linkOf(key, read);

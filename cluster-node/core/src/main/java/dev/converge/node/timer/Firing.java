@@ -126,7 +126,7 @@ record Firing<C, E, S>(EntityType<C, E, S> type, EntityTimer<C, S> timer, IndexD
   CompletionStage<Attempt> attempt(Partition partition, DueTimer entry, Instant now) {
     try {
       EntityRef<C, E, S> ref = partition.entities().get(type, entry.id());
-      long finalMillis = partition.entities().finalTime().millis();
+      long finalMillis = partition.completeMillis();
       ReplicaId self = partition.entities().self();
       ReplicatedEntity<C, E, S> entity = type.factory().apply(entry.id());
       // A plain local read may lag behind the journal. The state must include the final events,

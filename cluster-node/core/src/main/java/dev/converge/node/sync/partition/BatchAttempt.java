@@ -44,7 +44,7 @@ final class BatchAttempt {
     this.commands = commands;
     this.partition = partition;
     this.user = user;
-    this.finalTo = partition.finalTo();
+    this.finalTo = partition.completeTo();
     parts.forEach(part -> steps.add(new Step<>(part.type(), part.item(), part.options())));
   }
 

@@ -63,6 +63,8 @@ public final class EntityCommands implements Commands {
   /** The delay before a device asks again; the wait is short while all nodes are linked. */
   private static final long PEERS_PAUSE = 500;
 
+  private static final String LACKS_CONTEXT =
+      "the write is based on events that this node lacks; waiting for a node that has them";
   private static final String LOST = "a concurrent write discarded or changed this one";
 
   private final GatewayNode node;
@@ -103,8 +105,12 @@ public final class EntityCommands implements Commands {
       if (partition == null) {
         return completedFuture(Optional.of(unavailable(item)));
       }
+      SessionToken seen = options.seen();
+      if (seen != null && partition.awaitsTail(seen.positions())) {
+        return completedFuture(Optional.of(awaitsPeers(item, LACKS_CONTEXT)));
+      }
       EntityRef<C, E, S> entity = node.rules().guard(type, item.id(), user, partition::entity);
-      long finalTo = partition.finalTo();
+      long finalTo = partition.completeTo();
       isNew.set(false);
       return write
           .apply(entity, options)
@@ -228,12 +234,9 @@ public final class EntityCommands implements Commands {
     } catch (IllegalArgumentException noToken) {
       return Optional.empty();
     }
-    return partition.held().covers(partition.reachable(seen))
+    return partition.held().covers(partition.reachable(seen)) && !partition.awaitsTail(seen)
         ? Optional.empty()
-        : Optional.of(
-            awaitsPeers(
-                item,
-                "the write is based on events that this node lacks; waiting for a node that has them"));
+        : Optional.of(awaitsPeers(item, LACKS_CONTEXT));
   }
 
   /** Returns the verdict on a write that may be stored, and that its device must send again. */
@@ -252,7 +255,7 @@ public final class EntityCommands implements Commands {
           Optional.of(
               item.tried() == 0 ? Verdict.refused(item.name(), rule, why) : unavailable(item)));
     }
-    long finalTo = partition.finalTo();
+    long finalTo = partition.completeTo();
     if (type == null || item.tried() == 0) {
       return completedFuture(Optional.of(Refusals.at(node, item, rule, why, finalTo)));
     }

@@ -114,4 +114,9 @@ public interface GatewayPartition {
       VersionVector position, KeySelection want, String after, int limit) {
     return CompletableFuture.completedFuture(Optional.empty());
   }
+
+  /** Returns whether some of these rows are known to be only at a suspended member. */
+  default boolean awaitsTail(VersionVector rows) {
+    return false;
+  }
 }

@@ -25,4 +25,12 @@ public interface HostedPartition extends GatewayPartition {
       EntityType<?, ?, S> type, String id, ReadLevel level, Duration limit) {
     return entity(type, id).get(level, limit);
   }
+
+  /**
+   * Works like {@link #finalTo}, but returns 0 while the writes of a suspended member may still
+   * return.
+   */
+  default long completeTo() {
+    return finalTo();
+  }
 }

@@ -223,6 +223,17 @@ public final class LocalPartition implements HostedPartition {
   }
 
   @Override
+  public long completeTo() {
+    long finalTo = finalTo();
+    return replicas.hasPendingTail() ? 0 : finalTo;
+  }
+
+  @Override
+  public boolean awaitsTail(VersionVector rows) {
+    return replicas.awaitsTail(rows);
+  }
+
+  @Override
   public void requestFinality() {
     replicas.requestFinality();
   }
