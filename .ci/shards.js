@@ -38,6 +38,12 @@ export const SHARDS = {
 
 const RANDOM = '-Dconverge.seed=SEED';
 const FAILOVERS = { tests: 'FailoverNemesisTest', pieces: 2, options: `${RANDOM} -Dconverge.failovers=900` };
+/** @param {string} option */
+const outages = (option) => ({
+  tests: 'OutageNemesisTest',
+  method: 'clients*',
+  options: `${RANDOM} -Dconverge.outages=900 ${option}`,
+});
 
 /**
  * The long forms of -Pfull. The simulations get no seed, because they would then run only that one.
@@ -45,6 +51,9 @@ const FAILOVERS = { tests: 'FailoverNemesisTest', pieces: 2, options: `${RANDOM}
  */
 export const SOAKS = {
   nemesis: { tests: 'NemesisTest', pieces: 3, options: `${RANDOM} -Dconverge.seeds=2` },
+  'outages-three': outages('-Dconverge.nodes=3'),
+  'outages-partitions': outages('-Dconverge.partitions.count=4'),
+  'outages-five': outages('-Dconverge.nodes=5'),
   'region-nemesis': { tests: 'RegionNemesisTest', options: RANDOM },
   'failover-one-region': { ...FAILOVERS, method: 'oneRegion*' },
   'failover-two-regions': { ...FAILOVERS, method: 'twoRegions*' },

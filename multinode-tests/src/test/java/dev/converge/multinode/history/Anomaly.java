@@ -23,6 +23,18 @@ public record Anomaly(Kind kind, String what) {
     STALE,
     /** Final events have another order or decision elsewhere, or later. */
     FINAL_CHANGED,
+    /** A claim has changed its owner without a release. */
+    TWO_OWNERS,
+    /** An earlier write has overwritten a final one. */
+    UNDONE,
+    /** A page of the feed has only a part of a batch. */
+    DIVIDED,
+    /** A position of the feed has another entry elsewhere, or later. */
+    FEED_CHANGED,
+    /** A valid request, session token or cursor was refused. */
+    REFUSED,
+    /** A connected majority made no progress. */
+    STALLED,
     /** Replicas differ at the end. */
     DIFFERENT,
     /** A replica was not read at the end. */

@@ -100,7 +100,7 @@ public final class Checker {
     anomalies.add(new Anomaly(kind, what));
   }
 
-  private static String where(Operation operation) {
+  static String where(Operation operation) {
     return "%s of %s by session %d at %s, %.3f s"
         .formatted(
             operation.action(),

@@ -71,6 +71,7 @@ public final class HistoryFile implements AutoCloseable {
     try {
       writer.write(line.toString());
       writer.newLine();
+      writer.flush(); // A run that is ended from outside still leaves its history.
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -16,7 +16,7 @@ import java.util.List;
  * @param to when it ended
  * @param outcome how
  * @param seen the elements in the answer, one that is there twice twice; of a history, the final
- *     events with their decisions, in order
+ *     events with their decisions, in order; of a failure, optionally its description
  */
 public record Operation(
     int session,
@@ -41,6 +41,14 @@ public record Operation(
     REMOVE,
     /** Reads the elements. */
     READ,
+    /** Overwrites the only field of a document with a new value, and sees the field. */
+    PUT,
+    /** Takes a claim for the owner in the value, and sees who has it. */
+    TAKE,
+    /** Releases a claim for the owner in the value. */
+    RELEASE,
+    /** Reads a page of {@link FeedEntry}s; the value is the position of the first. */
+    FEED,
     /** Reads which events are final. */
     HISTORY,
     /** Reads all there is, after the last fault has ended and all replicas have had time. */
@@ -54,7 +62,9 @@ public record Operation(
     /** A state that includes all that the session has seen. */
     SESSION,
     /** A majority of the nodes. */
-    MAJORITY
+    MAJORITY,
+    /** The final order. */
+    FINAL
   }
 
   /** The known outcome of an operation. */
@@ -65,6 +75,10 @@ public record Operation(
     REFUSED,
     /** The outcome is unknown. */
     UNKNOWN
+  }
+
+  boolean isAcknowledged(Action expected) {
+    return action == expected && outcome == Outcome.OK;
   }
 
   /**

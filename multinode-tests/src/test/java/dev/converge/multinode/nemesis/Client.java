@@ -24,14 +24,24 @@ final class Client {
           .connectTimeout(Duration.ofSeconds(2))
           .build();
 
+  private final String tokenHeader;
   private @Nullable String token;
   private boolean isGone;
+
+  Client() {
+    this(CONTEXT);
+  }
+
+  /** Creates a client that prefers the token in this response header. */
+  Client(String tokenHeader) {
+    this.tokenHeader = tokenHeader;
+  }
 
   record Answer(Outcome outcome, int status, JsonNode body) {}
 
   /** Sends a request with the session's token, which the answer renews. */
   Answer inSession(String url, @Nullable Object body) {
-    return send(url, body, true);
+    return send(url, body, true, null);
   }
 
   /** Returns whether a node has said that the session depends on writes that are lost. */
@@ -40,13 +50,16 @@ final class Client {
   }
 
   Answer plain(String url, @Nullable Object body) {
-    return send(url, body, false);
+    return send(url, body, false, null);
   }
 
-  private Answer send(String url, @Nullable Object body, boolean session) {
+  Answer send(String url, @Nullable Object body, boolean session, @Nullable String idempotencyKey) {
     HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(url)).timeout(LIMIT);
     if (session && token != null) {
       request.header(CONTEXT, token);
+    }
+    if (idempotencyKey != null) {
+      request.header("Idempotency-Key", idempotencyKey);
     }
     if (body != null) {
       request
@@ -61,7 +74,12 @@ final class Client {
               : response.statusCode() / 100 == 4 ? Outcome.REFUSED : Outcome.UNKNOWN;
       isGone |= session && response.statusCode() == 410;
       if (session && outcome == Outcome.OK) {
-        token = response.headers().firstValue(CONTEXT).orElse(token);
+        token =
+            response
+                .headers()
+                .firstValue(tokenHeader)
+                .or(() -> response.headers().firstValue(CONTEXT))
+                .orElse(token);
       }
       return new Answer(outcome, response.statusCode(), MAPPER.readTree(response.body()));
     } catch (IOException e) {

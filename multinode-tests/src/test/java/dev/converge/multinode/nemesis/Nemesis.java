@@ -61,7 +61,7 @@ final class Nemesis {
     }
   }
 
-  private static void pause(long millis) {
+  static void pause(long millis) {
     long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
     for (long left = 1; left > 0; left = end - System.nanoTime()) {
       LockSupport.parkNanos(left);

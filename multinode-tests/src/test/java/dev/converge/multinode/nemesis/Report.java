@@ -36,7 +36,7 @@ final class Report {
           run.anomalies().size());
     }
     text.append("\n| operation | acknowledged | rejected | unknown |\n| --- | --- | --- | --- |\n");
-    for (Action action : Action.values()) {
+    for (Action action : operations.stream().map(Operation::action).distinct().sorted().toList()) {
       row(
           text,
           action.name().toLowerCase(Locale.ROOT).replace('_', ' '),

@@ -23,7 +23,7 @@ import java.util.concurrent.locks.LockSupport;
  */
 final class Workload {
   private static final List<Keys> KINDS = List.of(Keys.values());
-  private static final List<Level> LEVELS = List.of(Level.values());
+  private static final List<Level> LEVELS = List.of(Level.LOCAL, Level.SESSION, Level.MAJORITY);
   private static final int SESSIONS = 4;
   private static final long EPOCH_MICROS = TimeUnit.SECONDS.toMicros(12);
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(15);
