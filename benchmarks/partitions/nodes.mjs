@@ -1,5 +1,6 @@
 // Starts nodes with a given number of partitions, and PostgreSQL servers for them. Linux only.
 import { execFileSync } from 'node:child_process';
+import { once } from 'node:events';
 import fs from 'node:fs';
 import path from 'node:path';
 import { childrenOf, collectedHeap, folder, freePorts, launcher, request, start } from '../documents/servers.mjs';
@@ -76,9 +77,9 @@ export async function startPostgresql(...options) {
  * Starts a cluster with a heap of 512 MB for each node.
  *
  * @param options `partitions`; the number of `nodes`; `isOnPostgresql`, with a server for each node; the `command`;
- *   the types of `documents`
+ *   any further settings of `converge`, such as `documents`
  */
-export async function startNodes({ partitions, nodes = 1, isOnPostgresql = false, command = launcher, documents }) {
+export async function startNodes({ partitions, nodes = 1, isOnPostgresql = false, command = launcher, ...settings }) {
   const port = await freePorts(2 * nodes);
   const at = (offset) => ({ host: '127.0.0.1', port: port + offset });
   const all = Array.from({ length: nodes }, (_, i) => ({
@@ -88,10 +89,10 @@ export async function startNodes({ partitions, nodes = 1, isOnPostgresql = false
   }));
   const servers = [];
   for (const _ of all) servers.push(isOnPostgresql ? await startPostgresql() : undefined);
-  return Promise.all(all.map((self, i) => startNode(self, all, partitions, servers[i], command, documents)));
+  return Promise.all(all.map((self, i) => startNode(self, all, partitions, servers[i], command, settings)));
 }
 
-async function startNode(self, all, partitions, server, command, documents) {
+async function startNode(self, all, partitions, server, command, settings) {
   const name = `${self.name}-${++started}`;
   const [data, config, gcLog] = [name, `${name}.conf`, `gc-${name}.log`].map((file) => path.join(folder, file));
   const converge = {
@@ -100,7 +101,7 @@ async function startNode(self, all, partitions, server, command, documents) {
     remote: self.remote,
     peers: all.filter((peer) => peer !== self),
     database: server?.settings,
-    documents,
+    ...settings,
     partitions: partitions > 1 ? { count: partitions } : undefined,
   };
   fs.writeFileSync(config, JSON.stringify({ converge }));
@@ -108,14 +109,20 @@ async function startNode(self, all, partitions, server, command, documents) {
   const options = `-Xmx512m -XX:+UseG1GC -Xlog:gc:file=${gcLog}::filecount=0 ${process.env.CONVERGE_JAVA_OPTS ?? ''}`;
   const isActive = async () => /"phase":"active"/.test(await request('GET', `${url}/v1/replicas`));
   const isUp = async () => (await request('GET', `${url}/health/ready`)) && isActive();
-  const { pid } = await start(name, command, ['node', '--config', config], { CONVERGE_JAVA_OPTS: options }, isUp);
+  const launch = (log) => start(log, command, ['node', '--config', config], { CONVERGE_JAVA_OPTS: options }, isUp);
+  let child = await launch(name);
   return {
     url,
     server,
+    /** Sends a signal, and waits until the process has ended. */
+    stop: (signal) => child.kill(signal) && once(child, 'close'),
+    async startAgain() {
+      child = await launch(`${name}-${++started}`);
+    },
     /** Returns the CPU time of the node and of its database server, in microseconds. */
-    cpu: () => cpuOfTree(pid) + (server?.cpu() ?? 0),
-    threads: () => fs.readdirSync(`/proc/${pid}/task`).length,
+    cpu: () => cpuOfTree(child.pid) + (server?.cpu() ?? 0),
+    threads: () => fs.readdirSync(`/proc/${child.pid}/task`).length,
     /** Forces a full collection, and returns the MB of heap that it leaves. */
-    heap: () => collectedHeap(pid, gcLog),
+    heap: () => collectedHeap(child.pid, gcLog),
   };
 }
