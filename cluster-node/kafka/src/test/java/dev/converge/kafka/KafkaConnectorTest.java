@@ -71,18 +71,23 @@ class KafkaConnectorTest {
   @BeforeAll
   static void start() throws IOException {
     nodes = new Nodes(directory.resolve("cluster"), 3, "");
-    nodes.configure(
-        """
-        partitions.count = %d
-        replicas.retire-after = 10s
-        faults.enabled = on
-        documents { order.resolver = field-merge, job.resolver = field-merge, stock.resolver = field-merge, late.resolver = field-merge }
-        """
-            .formatted(PARTITIONS));
+    configure("suspend-after");
     nodes.start();
     connect = new Connect(directory);
     connect.start();
     nodes.awaitReady();
+  }
+
+  private static void configure(String replicaSetting) throws IOException {
+    nodes.configure(
+        """
+        partitions.count = %d
+        replicas.%s = 10s
+        faults.enabled = on
+        documents { order.resolver = field-merge, job.resolver = field-merge, stock.resolver = field-merge }
+        documents { tail.resolver = field-merge, late.resolver = field-merge }
+        """
+            .formatted(PARTITIONS, replicaSetting));
   }
 
   @AfterAll
@@ -382,16 +387,33 @@ class KafkaConnectorTest {
 
   @Test
   @Order(4)
+  void delivery_resumes_when_a_dead_node_is_suspended_and_its_writes_follow_once_after_it_returns()
+      throws Exception {
+    killANodeWithUnreplicatedWrites("tail");
+  }
+
+  @Test
+  @Order(5)
   @Tag("full")
   void delivery_resumes_when_a_dead_node_is_retired_and_its_writes_follow_once_after_it_returns()
       throws Exception {
+    for (int node = 1; node <= 3; node++) {
+      nodes.process(node).stop();
+    }
+    configure("retire-after");
+    nodes.start();
+    nodes.awaitReady();
+    killANodeWithUnreplicatedWrites("late");
+  }
+
+  private static void killANodeWithUnreplicatedWrites(String type) throws Exception {
     // The task begins at the node that will die.
     String urls = nodes.url(3) + "," + nodes.url(1) + "," + nodes.url(2);
-    connect.configure("late", properties(urls, "late", "heartbeat.topic", "late-heartbeats"));
-    awaitOffset("late", "late");
+    connect.configure(type, properties(urls, type, "heartbeat.topic", type + "-heartbeats"));
+    awaitOffset(type, type);
     ObjectNode others = Json.object();
     others.putArray("from").add("node-1").add("node-2");
-    // A node that was retired during an earlier restart must be a member again.
+    // A node that was suspended during an earlier restart must be a member again.
     Write everywhere = Write.replicas(3).key("before");
     await("three members")
         .ignoreException(CompletionException.class)
@@ -401,33 +423,33 @@ class KafkaConnectorTest {
                     nodes
                         .client(3)
                         .newSession()
-                        .entities("late")
+                        .entities(type)
                         .run("before", patch(Map.of("n", 0)), everywhere)));
     assertThat(nodes.send(3, "POST", "/v1/faults/partition", others).statusCode()).isEqualTo(200);
     List<Queued> unreplicated =
         IntStream.range(0, 8)
             .mapToObj(i -> new Queued("lost-" + i, patch(Map.of("n", i))))
             .toList();
-    assertThat(join(nodes.client(3).newSession().entities("late").batch(unreplicated)))
+    assertThat(join(nodes.client(3).newSession().entities(type).batch(unreplicated)))
         .allMatch(one -> one.problem().isEmpty());
     nodes.process(3).kill();
     long killedAt = System.nanoTime();
 
-    write(0, "late", List.of(new Queued("during", patch(Map.of("n", 1)), "during")));
-    try (Topic topic = new Topic(connect, "converge.late")) {
+    write(0, type, List.of(new Queued("during", patch(Map.of("n", 1)), "during")));
+    try (Topic topic = new Topic(connect, "converge." + type)) {
       topic.awaitRecord(record -> record.key().equals("during"));
       System.out.println(
           "delivery resumed after " + Duration.ofNanos(System.nanoTime() - killedAt));
       assertThat(topic.read()).noneMatch(record -> record.key().startsWith("lost"));
       if (IS_FULL) { // A loaded machine can stall the worker for all of the ten seconds.
-        assertThat(all("late-heartbeats"))
+        assertThat(all(type + "-heartbeats"))
             .anyMatch(
                 record -> json(record.value()).path("heldBackBy").toString().contains("node-3"));
       }
 
       nodes.process(3).start();
       topic.awaitCount(2 + unreplicated.size());
-      write(2, "late", List.of(new Queued("after", patch(Map.of("n", 2)), "after")));
+      write(2, type, List.of(new Queued("after", patch(Map.of("n", 2)), "after")));
       topic.awaitRecord(record -> record.key().equals("after"));
       List<String> expected = new ArrayList<>(List.of("before", "during", "after"));
       unreplicated.forEach(one -> expected.add(one.id()));
@@ -435,11 +457,11 @@ class KafkaConnectorTest {
           .extracting(ConsumerRecord::key)
           .containsExactlyInAnyOrderElementsOf(expected);
     }
-    connect.call("DELETE", "/connectors/late", null);
+    connect.call("DELETE", "/connectors/" + type, null);
   }
 
   @Test
-  @Order(5)
+  @Order(6)
   @Tag("full")
   void
       an_idle_type_outlives_the_retention_on_a_node_with_tls_and_a_stale_offset_fails_with_the_remedy()

@@ -9,6 +9,7 @@ import com.typesafe.config.ConfigFactory;
 import dev.converge.multinode.suite.Databases;
 import dev.converge.multinode.suite.JsonHttp;
 import dev.converge.node.ConvergeNode;
+import dev.converge.node.NodeBuilder;
 import dev.converge.node.cli.local.FreePorts;
 import dev.converge.node.config.DatabaseConfig;
 import dev.converge.node.config.DatabaseConfig.Durability;
@@ -198,14 +199,16 @@ final class Members {
 
   /** Starts a node of today in this JVM. */
   ConvergeNode start(int node) throws StartupException {
+    return builder(node).start();
+  }
+
+  NodeBuilder builder(int node) {
     // The test kit on the class path is of another version of Pekko. The fixtures' devices have
     // been offline for longer each day.
     String settings = "pekko.fail-mixed-versions = off, converge.entities.offline-horizon = 36500d";
-    return ConvergeNode.start(
-        config(node),
-        ConfigFactory.parseString(settings + more),
-        List.of(),
-        () -> System.currentTimeMillis() + clockOffset);
+    return ConvergeNode.builder(config(node))
+        .settings(ConfigFactory.parseString(settings + more))
+        .clock(() -> System.currentTimeMillis() + clockOffset);
   }
 
   /** Asks a node, from 1. */

@@ -3,13 +3,16 @@ package dev.converge.multinode.release;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.typesafe.config.ConfigFactory;
 import dev.converge.client.ConvergeClient;
 import dev.converge.multinode.suite.JsonHttp;
-import dev.converge.node.ConvergeNode;
+import dev.converge.node.RestartingNode;
+import dev.converge.pekko.wire.Forms;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -21,13 +24,18 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three nodes of the last release are upgraded one by one, and back, while clients write. */
+/** Three nodes of a release are upgraded one by one while clients write. */
 @Tag("integration")
 class RollingReplacementTest {
+  private static final String SUSPENDS = "converge.replicas.suspend-after = 10s";
+
+  /** Covers the detection of a failure, the setting, and the vote. */
+  private static final long SUSPENSION_OVERDUE_MILLIS = 25_000;
+
   private static final List<String> ENTITIES = List.of("counter/all", "cart/all", "profile/all");
 
   private final List<ReleasedNode> released = new ArrayList<>();
-  private final List<ConvergeNode> replaced = new ArrayList<>();
+  private final Map<Integer, RestartingNode> replaced = new HashMap<>();
 
   @TempDir private Path folder;
   private final AtomicInteger rounds = new AtomicInteger();
@@ -37,30 +45,117 @@ class RollingReplacementTest {
   void stop() {
     enough = true;
     released.forEach(ReleasedNode::kill);
-    replaced.forEach(ConvergeNode::stop);
+    replaced.values().forEach(RestartingNode::stop);
   }
 
   @Test
   void nothingIsLostOrCountedTwiceThereAndBack() throws Exception {
     Members members = new Members(folder);
-    IntStream.rangeClosed(1, 3)
-        .mapToObj(node -> CompletableFuture.supplyAsync(() -> start(members, node)))
-        .toList()
-        .forEach(starting -> released.add(starting.join()));
+    startAll(Release.SECOND, members);
     CompletableFuture<Void> writes = CompletableFuture.runAsync(() -> write(members));
 
     for (int node = 1; node <= 3; node++) {
       awaitRounds(5, writes);
       released.get(node - 1).close();
-      replaced.add(members.start(node));
-      awaitConnected(members);
+      startCurrent(members, node, "");
     }
     for (int node = 1; node <= 3; node++) {
       awaitRounds(5, writes);
-      replaced.get(node - 1).stop();
-      released.add(start(members, node));
+      replaced.get(node).stop();
+      released.add(start(Release.SECOND, members, node));
       awaitConnected(members);
     }
+    assertEachWriteOnce(members, writes);
+  }
+
+  @Test
+  void suspensionBeginsOnceEveryMemberIsUpgradedAndHasTheSetting() throws Exception {
+    Members members = new Members(folder);
+    startAll(Release.FOURTH, members);
+    CompletableFuture<Void> writes = CompletableFuture.runAsync(() -> write(members));
+    for (int node = 1; node <= 2; node++) {
+      awaitRounds(5, writes);
+      released.get(node - 1).close();
+      startCurrent(members, node, SUSPENDS);
+    }
+
+    assertNotSuspendedAfter(replaced.get(2)::stop, members, writes);
+    startCurrent(members, 2, SUSPENDS);
+    assertNotSuspendedAfter(released.get(2)::close, members, writes);
+    startCurrent(members, 3, "");
+    assertNotSuspendedAfter(replaced.get(3)::stop, members, writes);
+    startCurrent(members, 3, SUSPENDS);
+
+    Members.await(
+        "the format of suspensions",
+        () -> replicas(members).at("/forms/written").asInt() >= Forms.RETURNS);
+    awaitFinality(members);
+    replaced.get(3).stop();
+    awaitFinality(members);
+    assertThat(suspended(members)).containsExactly("node-3");
+    awaitRounds(5, writes);
+    replaced.put(
+        3, members.builder(3).settings(ConfigFactory.parseString(SUSPENDS)).startRestarting());
+    Members.await(
+        "node 3 has returned",
+        () ->
+            suspended(members).isEmpty()
+                && replaced.get(3).node().isReady()
+                && !replaced.get(3).node().over().toCompletableFuture().isDone());
+    assertEachWriteOnce(members, writes);
+  }
+
+  private void assertNotSuspendedAfter(
+      Runnable stop, Members members, CompletableFuture<Void> writes) throws Exception {
+    awaitFinality(members);
+    stop.run();
+    awaitRounds(5, writes);
+    Members.await(
+        "finality waits for the stopped node",
+        () -> {
+          assertThat(suspended(members)).isEmpty();
+          return replicas(members).path("finalityLagMillis").asLong() > SUSPENSION_OVERDUE_MILLIS;
+        });
+  }
+
+  private static void awaitFinality(Members members) throws Exception {
+    Map<String, String> take = Map.of("command", "take", "owner", "ada");
+    Members.await(
+        "a final write",
+        () ->
+            members.http(1).post("/v1/entities/claim/c?write=final&timeout=2s", take).status()
+                == 200);
+  }
+
+  private static JsonNode replicas(Members members) {
+    return members.http(1).get("/v1/replicas").expectSuccess().body();
+  }
+
+  private static List<String> suspended(Members members) {
+    return replicas(members)
+        .path("members")
+        .valueStream()
+        .filter(it -> it.path("suspended").asBoolean())
+        .map(it -> it.path("replica").asText())
+        .toList();
+  }
+
+  private void startAll(Release release, Members members) {
+    IntStream.rangeClosed(1, 3)
+        .mapToObj(node -> CompletableFuture.supplyAsync(() -> start(release, members, node)))
+        .toList()
+        .forEach(starting -> released.add(starting.join()));
+  }
+
+  private void startCurrent(Members members, int node, String settings) throws Exception {
+    replaced.put(
+        node,
+        members.builder(node).settings(ConfigFactory.parseString(settings)).startRestarting());
+    awaitConnected(members);
+  }
+
+  private void assertEachWriteOnce(Members members, CompletableFuture<Void> writes)
+      throws Exception {
     awaitRounds(5, writes);
     enough = true;
     writes.join();
@@ -94,9 +189,9 @@ class RollingReplacementTest {
     }
   }
 
-  private static ReleasedNode start(Members members, int node) {
+  private static ReleasedNode start(Release release, Members members, int node) {
     try {
-      return ReleasedNode.start(Release.SECOND, members.config(node));
+      return ReleasedNode.start(release, members.config(node));
     } catch (java.io.IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -9,16 +9,12 @@ import dev.converge.multinode.MultiNodeTest;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.DriverManager;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -32,10 +28,9 @@ import org.junit.jupiter.api.Test;
     nodes = {"node-1", "node-2", "node-3"},
     node = ProjectionTestNode.class,
     config = "converge.entities.retention = 1h")
-class ProjectionTest extends Scenario {
+class ProjectionTest extends ProjectionScenario {
   private static final String LATE = "late";
   private static final String HOT = "hot";
-  private static final int COUNTERS = 8;
 
   /** An entity with so many new events writes a snapshot when its node stops. */
   private static final int SNAPSHOT_EVENTS = 110;
@@ -45,31 +40,13 @@ class ProjectionTest extends Scenario {
 
   private static final int ROUNDS = Boolean.getBoolean("tests.full") ? 5 : 1;
 
-  /** The value of each counter, by the acknowledged writes. Each write adds another amount. */
-  private final Map<String, Long> written = new TreeMap<>();
-
-  private long writes;
-  private String url = "";
-
   ProjectionTest(MultiNode group) {
     super(group);
   }
 
   @Test
   void eachEventIsAppliedOnce() throws IOException, SQLException {
-    url = PostgresServer.newDatabase();
-    try (Connection connection = DriverManager.getConnection(url);
-        Statement create = connection.createStatement()) {
-      create.execute(ProjectionTestNode.TABLE);
-      create.execute(StockProjection.TABLE);
-    }
-    ProjectionTestNode.useDatabase(group, url);
-    awaitWritable(all);
-    awaitActors(1);
-    // This write may arrive as a state or as an event. All later ones are events.
-    add(1, "first");
-    awaitApplied("at the beginning", EARLY);
-
+    startProjections();
     for (int round = 1; round <= ROUNDS; round++) {
       killTheRunnerInATransaction();
       runTwoRunnersInANetworkPartition();
@@ -78,25 +55,7 @@ class ProjectionTest extends Scenario {
     }
     addAProjection();
     retireTheRunner();
-
-    assertThat(
-            rows(
-                "SELECT count(*) || ' ' || count(DISTINCT amount) FROM applied"
-                    + " WHERE projection = 'early' AND is_event AND id <> 'first'"))
-        .containsExactly((writes - 1) + " " + (writes - 1));
-    assertThat(
-            rows(
-                "SELECT projection || ' ' || id || ' ' || state FROM (SELECT *, sum(amount) OVER"
-                    + " (PARTITION BY projection, id ORDER BY n) AS total FROM applied) AS sums"
-                    + " WHERE total <> state"))
-        .as("changes whose state is not the sum of the changes up to them")
-        .isEmpty();
-    assertThat(rows("SELECT count(*) || ' ' || count(DISTINCT amount) FROM stock"))
-        .containsExactly(writes + " " + writes);
-    assertThat(rows("SELECT id FROM stock GROUP BY id HAVING max(sequence) <> count(*)"))
-        .as("entities whose sequence numbers have gaps")
-        .isEmpty();
-    assertThat(rows("SELECT DISTINCT node FROM stock")).hasSizeGreaterThan(1);
+    assertEachEventOnce();
   }
 
   private void killTheRunnerInATransaction() throws SQLException {
@@ -192,88 +151,5 @@ class ProjectionTest extends Scenario {
     write(rest);
     awaitApplied("after the retirement", EARLY);
     awaitApplied("after the retirement", LATE);
-  }
-
-  /** Returns the node that has applied the latest change. */
-  private int runner() throws SQLException {
-    String name =
-        rows("SELECT node FROM applied WHERE projection = 'early' ORDER BY n DESC LIMIT 1").get(0);
-    return Integer.parseInt(name.substring("node-".length()));
-  }
-
-  private int[] others(int node) {
-    return IntStream.of(all).filter(other -> other != node).toArray();
-  }
-
-  private void restart(int node) {
-    cluster.node(node).start();
-    awaitWritable(node);
-    awaitActors(node);
-  }
-
-  private void awaitActors(int node) {
-    nodes.await(
-        "three members of the Pekko cluster are up",
-        () ->
-            cluster
-                .node(node)
-                .http()
-                .get("/v1/cluster")
-                .body()
-                .path("actors")
-                .findValuesAsText("status")
-                .equals(List.of("Up", "Up", "Up")));
-  }
-
-  private void awaitWritable(int... at) {
-    for (int node : at) {
-      nodes.await(
-          "node-" + node + " accepts writes in all partitions",
-          () -> {
-            JsonHttp.Answer ready = cluster.node(node).http().get("/health/ready");
-            return ready.status() == 200 && ready.body().path("unavailablePartitions").isEmpty();
-          });
-    }
-  }
-
-  /** Writes to every counter at each of these nodes. */
-  private void write(int... at) {
-    for (int node : at) {
-      IntStream.range(0, COUNTERS).forEach(counter -> add(node, "c" + counter));
-    }
-  }
-
-  private void add(int node, String id) {
-    writes++;
-    nodes.count(node, id, writes);
-    written.merge(id, writes, Long::sum);
-  }
-
-  private void awaitApplied(String when, String projection) {
-    List<String> expected = new ArrayList<>();
-    written.forEach((id, value) -> expected.add(id + " " + value));
-    String sums =
-        "SELECT id || ' ' || sum(amount) FROM applied WHERE projection = '"
-            + projection
-            + "' GROUP BY id ORDER BY id COLLATE \"C\"";
-    nodes.await(
-        when + ": the projection '" + projection + "' has " + expected,
-        () -> rows(sums).equals(expected));
-    String stock =
-        "SELECT id || ' ' || sum(amount) FROM stock GROUP BY id ORDER BY id COLLATE \"C\"";
-    nodes.await(
-        when + ": the stock projection has " + expected, () -> rows(stock).equals(expected));
-  }
-
-  private List<String> rows(String sql) throws SQLException {
-    try (Connection connection = DriverManager.getConnection(url);
-        Statement query = connection.createStatement();
-        ResultSet found = query.executeQuery(sql)) {
-      List<String> rows = new ArrayList<>();
-      while (found.next()) {
-        rows.add(found.getString(1));
-      }
-      return rows;
-    }
   }
 }

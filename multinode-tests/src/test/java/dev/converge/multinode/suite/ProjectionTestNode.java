@@ -5,6 +5,7 @@ import com.typesafe.config.ConfigFactory;
 import dev.converge.multinode.MultiNode;
 import dev.converge.multinode.NodeContext;
 import dev.converge.multinode.TestNode;
+import dev.converge.node.ConvergeNode;
 import dev.converge.node.actors.ActorCluster;
 import dev.converge.node.entity.CounterType;
 import dev.converge.node.entity.CounterType.Added;
@@ -77,14 +78,21 @@ public final class ProjectionTestNode implements TestNode {
     context = started;
     node.start(started);
     singletons.add(EARLY);
-    actors =
-        node.running()
-            .startActors(
-                FAST_FAILOVER.withFallback(JdbcProjections.settings("postgres-dialect")),
-                system -> {
-                  singletons.forEach(name -> startSingleton(system, name));
-                  StockProjection.start(system, started.name(), this::connect);
-                });
+    ConvergeNode running = node.running();
+    try {
+      actors =
+          running.startActors(
+              FAST_FAILOVER.withFallback(JdbcProjections.settings("postgres-dialect")),
+              system -> {
+                singletons.forEach(name -> startSingleton(system, name));
+                StockProjection.start(system, started.name(), this::connect);
+              });
+    } catch (IllegalStateException e) {
+      // A suspended node restarts at once to return. That ends its actors in any case.
+      if (node.running() == running) {
+        throw e;
+      }
+    }
   }
 
   /** Adds a projection to a running node. */

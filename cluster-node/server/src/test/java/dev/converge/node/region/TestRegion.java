@@ -122,6 +122,11 @@ public final class TestRegion implements AutoCloseable {
     return firstPort + MOST + worker - 1;
   }
 
+  /** Returns the address of the first running worker. */
+  public URI http() {
+    return http(running.keySet().iterator().next());
+  }
+
   public URI http(int worker) {
     return URI.create("http://127.0.0.1:" + (firstPort + worker - 1));
   }
