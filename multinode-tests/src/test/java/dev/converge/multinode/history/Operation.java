@@ -77,6 +77,11 @@ public record Operation(
     UNKNOWN
   }
 
+  /** Returns whether this writes a value that no other request of the history has. */
+  boolean hasNewValue() {
+    return action == Action.ADD || action == Action.PUT;
+  }
+
   boolean isAcknowledged(Action expected) {
     return action == expected && outcome == Outcome.OK;
   }

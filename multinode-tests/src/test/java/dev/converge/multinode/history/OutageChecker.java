@@ -36,7 +36,7 @@ public final class OutageChecker {
     this.operations = operations;
     this.writesByValue =
         operations.stream()
-            .filter(it -> it.action() == Action.ADD || it.action() == Action.PUT)
+            .filter(Operation::hasNewValue)
             .collect(Collectors.groupingBy(Operation::value));
   }
 
@@ -135,10 +135,10 @@ public final class OutageChecker {
       owners(ofKey);
     } else if (key.startsWith("cart/")) {
       anomalies.addAll(Checker.check(ofKey, nodes));
-      eachOnce(ofKey, events);
+      eachOnce(key, ofKey, events);
       state = events.stream().map(FeedEntry::value).sorted().toList();
     } else {
-      eachOnce(ofKey, events);
+      eachOnce(key, ofKey, events);
       finalWrites(events);
     }
     Map<String, List<String>> last = new HashMap<>();
@@ -160,20 +160,37 @@ public final class OutageChecker {
     }
   }
 
-  private void eachOnce(List<Operation> ofKey, List<FeedEntry> events) {
+  private void eachOnce(String key, List<Operation> ofKey, List<FeedEntry> events) {
     Set<String> counted = new HashSet<>();
+    // Recovery may empty a patch that a later one has overwritten, so these can only be counted.
+    int emptied = 0;
     for (FeedEntry event : events) {
-      if (!writesByValue.containsKey(event.value())) {
+      if (event.value().isEmpty()) {
+        emptied++;
+      } else if (!writesByValue.containsKey(event.value())) {
         found(Kind.INVENTED, "[{0}] in the feed", event);
       } else if (!counted.add(event.value())) {
         found(Kind.DOUBLED, "[{0}] in the feed", event);
       }
     }
-    for (Operation write : ofKey) {
-      if ((write.isAcknowledged(Action.ADD) || write.isAcknowledged(Action.PUT))
-          && !counted.contains(write.value())) {
-        found(Kind.LOST, "{0}, acknowledged in {1}, is not in the feed", write.value(), write);
-      }
+    List<Operation> absent =
+        ofKey.stream().filter(it -> it.hasNewValue() && !counted.contains(it.value())).toList();
+    List<String> acknowledged =
+        absent.stream().filter(it -> it.outcome() == Outcome.OK).map(Operation::value).toList();
+    if (acknowledged.size() > emptied) {
+      found(
+          Kind.LOST,
+          "the feed lacks {0} of {1}, and has {2} empty patches",
+          acknowledged,
+          key,
+          emptied);
+    } else if (emptied > absent.size()) {
+      found(
+          Kind.DOUBLED,
+          "the feed has {0} empty patches for {1} writes of {2}",
+          emptied,
+          absent.size(),
+          key);
     }
   }
 

@@ -152,6 +152,16 @@ class OutageCheckerTest {
   }
 
   @Test
+  void anEmptiedPatchCountsForOneWrite() {
+    record(Action.PUT, "note/n", "x", Level.LOCAL, Outcome.OK, "x");
+    assertThat(found()).containsExactly(Kind.LOST);
+    page(0, "1 note/n  applied ");
+    assertThat(found()).isEmpty();
+    page(1, "2 note/n  applied ");
+    assertThat(found()).containsExactly(Kind.DOUBLED);
+  }
+
+  @Test
   void evenAnUnacknowledgedBatchIsWhole() {
     add("cart/a", "x", Outcome.UNKNOWN);
     add("cart/b", "x", Outcome.UNKNOWN);

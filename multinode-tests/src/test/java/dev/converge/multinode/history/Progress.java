@@ -39,7 +39,7 @@ public final class Progress {
             .toList();
     Set<String> written =
         within.stream()
-            .filter(it -> it.action() == Action.ADD || it.action() == Action.PUT)
+            .filter(Operation::hasNewValue)
             .map(Operation::value)
             .collect(Collectors.toSet());
     Set<String> finalizing = new HashSet<>();

@@ -49,6 +49,10 @@ final class Client {
     return isGone;
   }
 
+  boolean hasToken() {
+    return token != null;
+  }
+
   Answer plain(String url, @Nullable Object body) {
     return send(url, body, false, null);
   }

@@ -98,6 +98,9 @@ final class OutageClient {
   }
 
   void read(String node, Action action, String key, Level level) {
+    if (level == Level.SESSION && !http.hasToken()) {
+      return;
+    }
     long from = recorder.now();
     Answer answer =
         http.send(

@@ -63,7 +63,11 @@ final class OutageLoad {
   private void inSession(OutageClient client, String home, Random random) {
     String node = random.nextInt(4) == 0 ? any(nodes, random) : home;
     switch (random.nextInt(10)) {
-      case 0, 1, 2 -> client.add(List.of(node), carts(random), Level.SESSION);
+      case 0, 1, 2 -> {
+        List<String> carts = carts(random);
+        client.add(List.of(home), carts, Level.SESSION);
+        client.read(any(nodes, random), Action.READ, any(carts, random), Level.SESSION);
+      }
       case 3 -> client.add(List.of(node), carts(random), Level.MAJORITY);
       case 4 -> {
         String document = document(random);

@@ -92,7 +92,7 @@ class OutageNemesisTest {
     Audit audit = new Audit(group, recorder);
     List<Scenario> deck =
         new ArrayList<>(Stream.of(FIRST.split(",")).map(Scenario::valueOf).toList());
-    while (recorder.now() < SECONDS * 1_000_000) {
+    do {
       Scenario next = deck.remove(0);
       load.during(
           () -> {
@@ -107,7 +107,7 @@ class OutageNemesisTest {
         Collections.addAll(deck, Scenario.values());
         Collections.shuffle(deck, random);
       }
-    }
+    } while (recorder.now() < SECONDS * 1_000_000);
     // A return may also have damaged what an earlier audit has passed.
     return new Audit(group, recorder).check(Outages.LIMIT);
   }
