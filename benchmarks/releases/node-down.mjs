@@ -56,9 +56,16 @@ const awaitClaim = (node) => until(`a claim at ${node.url}`, () => claim(node));
 
 async function create(node, type, count) {
   for (let done = 0; done < count; done += BULK) {
-    const commands = Array.from({ length: Math.min(BULK, count - done) }, () => ({ id: `e${++ids}`, body: PATCH }));
-    const errors = await post(node, `entities/${type}`, { commands }, { prefer: 'return=minimal' });
-    if (errors !== '') throw new Error(`a bulk write had errors: ${/"detail":"[^"]*"/.exec(errors)}`);
+    const commands = Array.from({ length: Math.min(BULK, count - done) }, () => ({
+      id: `e${++ids}`,
+      key: 'create',
+      body: PATCH,
+    }));
+    await until('a bulk write', async () => {
+      const errors = await post(node, `entities/${type}`, { commands }, { prefer: 'return=minimal' });
+      if (errors !== '') throw new Error(`a bulk write had errors: ${/"detail":"[^"]*"/.exec(errors)}`);
+      return true;
+    });
   }
 }
 
