@@ -124,11 +124,15 @@ public final class ConvergeTestNode implements TestNode {
 
   /** Returns the running node. */
   ConvergeNode running() {
+    return restarting().node();
+  }
+
+  RestartingNode restarting() {
     RestartingNode running = node;
     if (running == null) {
       throw new IllegalStateException("not started");
     }
-    return running.node();
+    return running;
   }
 
   @Override

@@ -44,6 +44,7 @@ class ProjectionOutageTest extends ProjectionScenario {
     tail.forEach(Runnable::run);
     awaitApplied("after the return", EARLY);
     awaitWritable(all);
+    awaitActors(runner);
     write(all);
     awaitApplied("with three nodes again", EARLY);
     assertEachEventOnce();

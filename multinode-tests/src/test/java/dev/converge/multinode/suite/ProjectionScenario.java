@@ -83,7 +83,7 @@ abstract class ProjectionScenario extends Scenario {
     awaitActors(node);
   }
 
-  private void awaitActors(int node) {
+  void awaitActors(int node) {
     nodes.await(
         "three members of the Pekko cluster are up",
         () ->

@@ -9,6 +9,7 @@ import dev.converge.node.ConvergeNode;
 import dev.converge.node.actors.ActorCluster;
 import dev.converge.node.entity.CounterType;
 import dev.converge.node.entity.CounterType.Added;
+import dev.converge.pekko.Entities;
 import dev.converge.projection.Change;
 import dev.converge.projection.ConvergeSource;
 import dev.converge.projection.JdbcProjections;
@@ -56,6 +57,7 @@ public final class ProjectionTestNode implements TestNode {
 
   private final ConvergeTestNode node = new ConvergeTestNode();
   private final Set<String> singletons = ConcurrentHashMap.newKeySet();
+  private volatile @Nullable Entities entities;
   private volatile @Nullable NodeContext context;
   private volatile @Nullable ActorCluster actors;
 
@@ -78,21 +80,18 @@ public final class ProjectionTestNode implements TestNode {
     context = started;
     node.start(started);
     singletons.add(EARLY);
-    ConvergeNode running = node.running();
-    try {
-      actors =
-          running.startActors(
-              FAST_FAILOVER.withFallback(JdbcProjections.settings("postgres-dialect")),
-              system -> {
-                singletons.forEach(name -> startSingleton(system, name));
-                StockProjection.start(system, started.name(), this::connect);
-              });
-    } catch (IllegalStateException e) {
-      // A suspended node restarts at once to return. That ends its actors in any case.
-      if (node.running() == running) {
-        throw e;
-      }
-    }
+    node.restarting().onStart(running -> startActors(running, started.name()));
+  }
+
+  private void startActors(ConvergeNode running, String nodeName) {
+    entities = running.entities();
+    actors =
+        running.startActors(
+            FAST_FAILOVER.withFallback(JdbcProjections.settings("postgres-dialect")),
+            system -> {
+              singletons.forEach(name -> startSingleton(system, name));
+              StockProjection.start(system, nodeName, this::connect);
+            });
   }
 
   /** Adds a projection to a running node. */
@@ -119,7 +118,7 @@ public final class ProjectionTestNode implements TestNode {
   }
 
   private ConvergeSource<Added, BigInteger> source() {
-    return ConvergeSource.of(node.running().entities(), new CounterType().type());
+    return ConvergeSource.of(Objects.requireNonNull(entities), new CounterType().type());
   }
 
   private Connection connect() throws IOException, SQLException {
