@@ -279,7 +279,10 @@ final class Epochs {
     return !closing.contains(peer) && !membership.fenced().contains(peer);
   }
 
-  /** Returns the log positions that belong to the current epoch. */
+  /** Asks the journal, because the state machine learns of new rows only with its next input. */
+boolean hasBase() { return context.log.held().covers(base()); }
+
+/** Returns the log positions that belong to the current epoch. */
   VersionVector base() {
     List<EpochChange> changes = membership.durable().changes();
     return changes.isEmpty() ? VersionVector.empty() : changes.get(changes.size() - 1).base();

@@ -268,7 +268,7 @@ final class Proposals {
         && set.superseded().stream().anyMatch(member -> member.name().equals(self.name()))
         && epochs.roster().active().voters().stream()
             .allMatch(voter -> voter.equals(self) || isAlive.test(voter))
-        && epochs.membership().hasBase();
+        && epochs.hasBase();
   }
 
   private void propose(Change change) {

@@ -266,7 +266,7 @@ final class Succession {
     }
     if (epochs.membership().isCoordinating() && context.nanos() - nextAttempt < timeout) {
       epochs.offer(new MembershipInput.Retry());
-    } else if (context.nanos() - nextAttempt >= 0 && epochs.membership().hasBase()) {
+    } else if (context.nanos() - nextAttempt >= 0 && epochs.hasBase()) {
       attempt(present);
     }
   }
