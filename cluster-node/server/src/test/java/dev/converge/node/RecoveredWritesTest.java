@@ -123,8 +123,9 @@ class RecoveredWritesTest {
         gate.get().completeExceptionally(new IllegalStateException("broken code"));
       }
       returned.join();
-      assertThat(cluster.get(2, "/v1/replicas").body().toString())
-          .contains("cannot recover the writes to gated/held", "broken code");
+      assertThat(cluster.get(2, "/v1/replicas").body().toString()).doesNotContain("gated/held");
+      assertThat(cluster.get(2, "/v1/status").body().path("alarms").toString())
+          .contains("unrecovered", "cannot recover the writes to gated/held", "broken code");
       assertThat(
               cluster
                   .get(2, "/v1/entities/note/n/history")

@@ -58,6 +58,7 @@ final class LostEventRecovery {
   private final Map<ReplicaLog, List<BlockedEntity>> blocked = new LinkedHashMap<>();
   private long rows;
   private long rowsDone;
+  private String failure = "";
   private boolean begun;
 
   /** Blocks shortly on the databases. */
@@ -112,7 +113,7 @@ final class LostEventRecovery {
 
   /** Describes how much of the current former log is recovered. */
   String progress() {
-    return rowsDone + " of " + rows + " rows";
+    return rowsDone + " of " + rows + " rows" + failure;
   }
 
   /** Describes the entities whose writes cannot be recovered. */
@@ -122,13 +123,15 @@ final class LostEventRecovery {
         (former, entities) -> {
           for (BlockedEntity it : entities.subList(0, Math.min(MAX_ALARMS, entities.size()))) {
             alarms.add(
-                "cannot recover the writes to %s that only %s has: %s; the node retries until the cause is fixed or that attic is deleted"
-                    .formatted(Keys.shown(it.key()), former.self(), it.cause()));
+                ReplicasStatus.UNRECOVERED
+                    + "%s that only %s has: %s; the node retries until the cause is fixed or that attic is deleted"
+                        .formatted(Keys.shown(it.key()), former.self(), it.cause()));
           }
           if (entities.size() > MAX_ALARMS) {
             alarms.add(
-                "cannot recover the writes to %d more entities that only %s has"
-                    .formatted(entities.size() - MAX_ALARMS, former.self()));
+                ReplicasStatus.UNRECOVERED
+                    + "%d more entities that only %s has"
+                        .formatted(entities.size() - MAX_ALARMS, former.self()));
           }
         });
     return alarms;
@@ -170,6 +173,7 @@ final class LostEventRecovery {
   }
 
   private void again(Throwable error, Runnable task) {
+    failure = "; retrying after: " + error.getMessage();
     LOG.warn(
         "cannot recover the acknowledged writes of a former incarnation yet: {}", error.toString());
     context.later(AFTER_ERROR, task);
@@ -184,6 +188,7 @@ final class LostEventRecovery {
 
   /** Recovers one page after the other, which bounds the writes in flight and their memory. */
   private void page(ReplicaLog former, TailReader reader, TailWriter writer) {
+    failure = "";
     rowsDone = pending.contains(former) ? rows - reader.rowsLeft() : rowsDone;
     if (reader.rowsLeft() == 0) {
       store(former, writer.blocked());

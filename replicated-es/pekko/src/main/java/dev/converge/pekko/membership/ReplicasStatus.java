@@ -39,6 +39,9 @@ public record ReplicasStatus(
     List<String> open,
     List<String> notes,
     Forms forms) {
+  /** The words that identify a note about writes that this replica cannot recover. */
+  public static final String UNRECOVERED = "cannot recover the writes to ";
+
   public ReplicasStatus {
     members = List.copyOf(members);
     heldBackBy = List.copyOf(heldBackBy);

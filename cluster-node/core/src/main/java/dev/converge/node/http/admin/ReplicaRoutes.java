@@ -192,7 +192,13 @@ final class ReplicaRoutes {
     node.set("heldBackBy", shown(status.heldBackBy(), names));
     node.set("fenced", shown(status.fenced(), names));
     node.set("proposals", Json.tree(status.open()));
-    node.set("notes", Json.tree(status.notes()));
+    // Notes that name entities appear only as alarms, which respect the scopes of a token.
+    node.set(
+        "notes",
+        Json.tree(
+            status.notes().stream()
+                .filter(note -> !note.contains(ReplicasStatus.UNRECOVERED))
+                .toList()));
     ReplicasStatus.Forms forms = status.forms();
     ObjectNode read =
         node.putObject("forms")

@@ -156,6 +156,7 @@ final class StatusRoutes {
         .filter(set -> set.finalityLagMillis() > FINALITY_ALARM.toMillis())
         .ifPresent(set -> add(alarms, "journal-growing", journalGrowing(set)));
     state.replicas().ifPresent(set -> addSuspended(alarms, set));
+    state.replicas().ifPresent(set -> addUnrecovered(alarms, set, scopes));
     if (scopes.isAll()) { // The texts of these may name any entity.
       new TreeMap<>(entities.hookFailures())
           .entrySet().stream()
@@ -193,6 +194,15 @@ final class StatusRoutes {
           "disk-low",
           health.disk().orElseThrow() + "; free up space before writes are rejected");
     }
+  }
+
+  private static void addUnrecovered(ArrayNode alarms, ReplicasStatus set, Scopes scopes) {
+    set.notes().stream()
+        .filter(note -> note.contains(ReplicasStatus.UNRECOVERED))
+        .map(note -> scopes.isAll() ? note : ReplicasStatus.UNRECOVERED + "some entities")
+        .distinct()
+        .limit(ALARMS_OF_A_KIND)
+        .forEach(detail -> add(alarms, "unrecovered", detail));
   }
 
   private static void addSuspended(ArrayNode alarms, ReplicasStatus set) {
