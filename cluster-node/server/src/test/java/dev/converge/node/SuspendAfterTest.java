@@ -12,11 +12,20 @@ import dev.converge.node.lifecycle.ClockedCluster.Deployment;
 import dev.converge.node.lifecycle.TestClock;
 import dev.converge.node.region.TestPostgres;
 import dev.converge.node.testing.Requests.Response;
+import dev.converge.pekko.Effect;
 import dev.converge.pekko.membership.Handover;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import org.apache.pekko.actor.typed.Props;
+import org.apache.pekko.persistence.typed.PersistenceId;
+import org.apache.pekko.persistence.typed.javadsl.CommandHandler;
+import org.apache.pekko.persistence.typed.javadsl.EventHandler;
+import org.apache.pekko.persistence.typed.javadsl.EventSourcedBehavior;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -30,12 +39,13 @@ class SuspendAfterTest {
   private static final int ORDERS = 8;
 
   private final ReactingShop shop = new ReactingShop();
+  private final TestClock clock = TestClock.inThePast();
   @TempDir Path folder;
   private ClockedCluster cluster;
   private Deployment deployment;
 
   private void start(int partitions, Supplier<DatabaseConfig> databases) {
-    cluster = new ClockedCluster(folder, 3, TestClock.inThePast(), databases);
+    cluster = new ClockedCluster(folder, 3, clock, databases);
     cluster.restartEndedNodes();
     deployment =
         shop.deployment(
@@ -132,11 +142,77 @@ class SuspendAfterTest {
         node, "/v1/data/stock", json("{'type':'boundedcounter'," + operation + "}"), "");
   }
 
+  /** Counts its commands. */
+  private static final class Visits
+      extends EventSourcedBehavior<CompletableFuture<Integer>, String, Integer> {
+    Visits() {
+      super(PersistenceId.ofUniqueId("visits"));
+    }
+
+    @Override
+    public Integer emptyState() {
+      return 0;
+    }
+
+    @Override
+    public CommandHandler<CompletableFuture<Integer>, String, Integer> commandHandler() {
+      return (count, reply) ->
+          Effect().persist("visit").thenRun((Integer now) -> reply.complete(now));
+    }
+
+    @Override
+    public EventHandler<Integer, String> eventHandler() {
+      return (count, event) -> count + 1;
+    }
+  }
+
+  private int visit() {
+    await("the restart").until(() -> !cluster.node(2).over().toCompletableFuture().isDone());
+    CompletableFuture<Integer> reply = new CompletableFuture<>();
+    cluster.node(2).system().systemActorOf(new Visits(), "visits", Props.empty()).tell(reply);
+    await("the actor").until(reply::isDone);
+    return reply.join();
+  }
+
+  @Test
+  void aTailReturnsAfterACompactionAndBeyondTheOfflineHorizon() {
+    start(1, () -> DatabaseConfig.DEFAULT);
+    cluster.writeAll(0, "cart/c", Collections.nCopies(110, json("{'command':'add','item':'tea'}")));
+    cluster.settle();
+    for (int node : cluster.running()) {
+      cluster.read(node, "cart/c");
+      cluster.awaitRelease(node);
+      cluster.stop(node); // which writes the snapshot
+      cluster.start(deployment, node);
+    }
+    cluster.pass(Duration.ofDays(45));
+    cluster.awaitCompaction("cart/c");
+
+    cluster.node(2).faults().cut(Set.of("node-1", "node-2"));
+    cluster.write(2, "cart/c", json("{'command':'remove','item':'tea'}")).expect(200);
+    awaitSuspension();
+    for (int i = 0; i < 3; i++) {
+      cluster
+          .write(0, "cart/c?write=final&timeout=30s", json("{'command':'add','item':'tea'}"))
+          .expect(200);
+      clock.advance(Duration.ofDays(20));
+    }
+    cluster.node(2).faults().heal();
+    awaitActive(0, 1, 2);
+    for (int node : cluster.running()) {
+      assertThat(cluster.read(node, "cart/c").expect(200).body().at("/state/items/tea").asInt())
+          .isEqualTo(3);
+    }
+  }
+
   @Test
   void aTailReturnsOnceAndOnlyTheNewestFormerJournalStays() {
     start(1, () -> DatabaseConfig.DEFAULT);
-    returnWithTail(1);
-    returnWithTail(2);
+    assertThat(visit()).isOne();
+    for (int round = 1; round <= 2; round++) {
+      returnWithTail(round);
+      assertThat(visit()).isEqualTo(round + 1);
+    }
     await("one former journal")
         .untilAsserted(
             () -> assertThat(cluster.dataFolder(2).resolve("attic").toFile().list()).hasSize(1));

@@ -175,6 +175,7 @@ public final class ClockedCluster implements AutoCloseable {
     starts.forEach(CompletableFuture::join);
     for (int node : nodes) {
       await(name(node) + " is a member")
+          .ignoreExceptionsMatching(error -> restartsNodes)
           .untilAsserted(
               () -> {
                 JsonNode replicas = get(node, "/v1/replicas").body();

@@ -4,11 +4,15 @@ import static dev.converge.node.lifecycle.ClockedCluster.json;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
 import dev.converge.node.config.DatabaseConfig;
 import dev.converge.node.lifecycle.ClockedCluster.Deployment;
 import dev.converge.node.lifecycle.TroubledDevice.Trouble;
 import dev.converge.node.testing.Requests.Response;
+import dev.converge.node.testing.Waits;
 import dev.converge.pekko.membership.BootId;
+import dev.converge.pekko.wire.Forms;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -74,6 +78,7 @@ final class Lifecycle implements AutoCloseable {
   private final int[] versions = new int[3];
   private final List<String> log = new ArrayList<>();
   private @Nullable TroubledDevice troubled;
+  private Config replicaSettings = ConfigFactory.empty();
 
   Lifecycle(long seed, Path folder, Supplier<DatabaseConfig> databases) throws Exception {
     this.folder = folder;
@@ -156,6 +161,9 @@ final class Lifecycle implements AutoCloseable {
     take(new Step("users return after ninety days", jobs::devicesReturn));
     if (hasSite) {
       take(new Step("the site's uplink returns", site::comeBack));
+    }
+    if (hasReboot) {
+      take(new Step("a node is suspended", this::suspension));
     }
     take(new Step("end", this::end));
     take(new Step("a read model begins during writes", this::newReadModel));
@@ -324,6 +332,34 @@ final class Lifecycle implements AutoCloseable {
     traffic();
     cluster.start(deployment(versions[absent]), absent);
     cluster.settle();
+  }
+
+  /** Comes last, because the oracle could not tell which network partitions leave a tail. */
+  private void suspension() {
+    deliverEverything();
+    consumers.allowRepeats();
+    replicaSettings = ConfigFactory.parseString("converge.replicas.suspend-after = 10s");
+    cluster.restartEndedNodes();
+    cluster.running().forEach(node -> restartAs(node, versions[node]));
+    for (int node : cluster.running()) {
+      Waits.await("the setting at all nodes")
+          .until(
+              () ->
+                  cluster.get(node, "/v1/replicas").body().at("/forms/written").asInt()
+                      == Forms.RETURNS);
+    }
+    cluster.stop(2);
+    traffic();
+    cluster
+        .write(
+            0,
+            "counter/unrelated?write=final&timeout=60s",
+            ClockedCluster.json("{'command':'increment'}"))
+        .expect(200);
+    consumers.verify(0, oracle.ledgerReferences());
+    cluster.pass(Duration.ofDays(2));
+    traffic();
+    cluster.start(deployment(versions[2]), 2);
   }
 
   private void partition(int bursts) {
@@ -497,7 +533,10 @@ final class Lifecycle implements AutoCloseable {
             rules(version)
                 .addTo(
                     Reminders.addTo(
-                        IndexQueries.addTo(ledgers.types().apply(consumers.addWebhook(node))))));
+                        IndexQueries.addTo(
+                            ledgers
+                                .types()
+                                .apply(consumers.addWebhook(node.settings(replicaSettings)))))));
   }
 
   private static TeamRules rules(int version) {

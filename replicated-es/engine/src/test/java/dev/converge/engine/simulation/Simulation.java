@@ -53,7 +53,7 @@ final class Simulation {
     }
     world.at(Schedule.duration(world.settings()), faults::calm);
     Healing healing = new Healing(world);
-    long look = Schedule.duration(world.settings()) + LOOK;
+    long look = (long) Schedule.duration(world.settings()) + LOOK;
     String lacks = "calm";
     while (lacks != null && world.nextTime() < Schedule.duration(world.settings()) + PATIENCE) {
       if (world.nextTime() >= look) {

@@ -18,6 +18,7 @@ const ALARMS = {
   parked: ['has events with a newer schema version', 'changing-types.html#events'],
   'journal-growing': ['The journal is growing', 'troubleshooting.html#the-journal-keeps-growing'],
   'lost-commits': ['Acknowledged writes may be missing', 'postgresql-recovery.html#the-alarm-for-lost-commits'],
+  unrecovered: ['Some writes cannot be recovered', 'node-down.html#what-happens-to-a-tail'],
   hook: ['A final-event hook is failing', 'troubleshooting.html#a-hook-fails'],
   timer: ['has a stuck timer', 'troubleshooting.html#a-timer-is-stuck'],
   'timers-paused': ['Timers are paused', 'troubleshooting.html#clocks-are-skewed'],
