@@ -73,6 +73,9 @@ final class Incarnation {
   private Succession.@Nullable Choice choice;
   private boolean over;
 
+  /** True if the database may have lost the commit that made this replica a member. */
+  private boolean mayHaveBeenMember;
+
   Incarnation(MembershipContext context, List<ReplicaLog> formerLogs) {
     this.context = context;
     this.formerLogs = List.copyOf(formerLogs);
@@ -147,6 +150,7 @@ final class Incarnation {
           } else if (joins) {
             join(former);
           } else {
+            mayHaveBeenMember = found.compareTo(DiskCheck.Finding.OLDER) >= 0;
             form(bootstrap, former);
           }
           context.later(context.settings.retryInterval(), this::tick);
@@ -185,7 +189,11 @@ final class Incarnation {
               @Override
               public void formed(Membership.Durable durable) {
                 unformed = null;
-                Incarnation.this.formed(durable, DiskCheck.Finding.SURE);
+                if (mayHaveBeenMember) {
+                  comeBack(); // the next start compares the logs in its handshakes
+                } else {
+                  Incarnation.this.formed(durable, DiskCheck.Finding.SURE);
+                }
               }
 
               @Override
@@ -442,7 +450,7 @@ final class Incarnation {
       BootstrapDriver open = unformed;
       refusal =
           open != null
-              ? open.refusesWrites()
+              ? (mayHaveBeenMember ? BEHIND : open.refusesWrites())
               : joining != null ? "this replica is joining: " + joining.status() : refusal;
       return;
     }

@@ -203,6 +203,23 @@ class LostLogsTest {
   }
 
   @Test
+  void aMemberThatHasLostItsMembershipDoesNotReuseItsLog() {
+    List<SimNode> nodes = start("a", "b");
+    SimNode a = nodes.get(0);
+    VersionVector replicated = write(a, "replicated");
+    failOverBefore(a, replicated);
+    a.disk().states.remove(Epochs.STATE);
+    world.cut(a, nodes.get(1));
+    a.start();
+    pass(2_000);
+    assertThat(replicas(a).refusesWrites()).contains("may have lost commits");
+
+    world.heal();
+    awaitSettled();
+    assertThat(a.disk().held.covers(replicated)).isTrue();
+  }
+
+  @Test
   void aCrashWithANewTimelineIsReportedAlthoughNoPeerHasTheLostWrite() {
     List<SimNode> nodes = start("a", "b");
     world.cut(nodes.get(0), nodes.get(1));
