@@ -15,8 +15,8 @@ public interface Mutation<V> {
    * <p>Returning {@code value} itself changes nothing, but costs O(n).
    *
    * <p>Derive the result from {@code value}, on the calling thread. The update fails with an {@link
-   * IllegalStateException} and changes nothing if a part of it would be lost, as when mutators are
-   * chained; see {@link dev.converge.crdt.Deltas#of}.
+   * IllegalStateException} and changes nothing if a part of it would be lost; see {@link
+   * dev.converge.crdt.Deltas#of}.
    *
    * @param value the current value; the type's empty value if the key does not exist
    * @param writer the replica id and clock to write with
