@@ -95,7 +95,7 @@ final class Outages {
     for (int i = 0; i < 3; i++) {
       beginReturn(minority.get(0));
       isolate(minority);
-      Nemesis.pause(silenceMillis / 2 + random.nextInt(silenceMillis * 3 / 2));
+      Nemesis.pause(silenceMillis + random.nextInt(silenceMillis));
     }
   }
 
