@@ -239,6 +239,20 @@ class SuspensionTest {
   }
 
   @Test
+  void finalityDoesNotWaitForAReplacementThatCopiesSlowly() {
+    form(3);
+    write("n1");
+    world.node("n3").loseDisk();
+    world.node("n3").start();
+    await("the admission", () -> world.books().joins == 1);
+    world.node("n3").process().pause(8_000);
+    assertThat(finalizes("n1")).isTrue();
+    assertThat(world.books().suspended()).containsExactly("n3");
+    SimRun.converge(world, faults);
+    assertThat(world.books().copies + world.books().comebacks).as("second copies").isZero();
+  }
+
+  @Test
   void aFlappingMemberWaitsLongerEachTimeUnlessItIsNeeded() {
     form(3);
     long took = 0;
