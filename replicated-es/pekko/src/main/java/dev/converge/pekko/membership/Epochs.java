@@ -280,9 +280,11 @@ final class Epochs {
   }
 
   /** Asks the journal, because the state machine learns of new rows only with its next input. */
-boolean hasBase() { return context.log.held().covers(base()); }
+  boolean hasBase() {
+    return context.log.held().covers(base());
+  }
 
-/** Returns the log positions that belong to the current epoch. */
+  /** Returns the log positions that belong to the current epoch. */
   VersionVector base() {
     List<EpochChange> changes = membership.durable().changes();
     return changes.isEmpty() ? VersionVector.empty() : changes.get(changes.size() - 1).base();

@@ -76,7 +76,8 @@ function ofAlarm(node, server, { kind, detail, type, id, peer, partition, worker
       detail,
       'partitions.html#when-a-partition-is-unavailable',
     );
-  if (kind === 'member-suspended') return warning(`${node} reports that ${peer} is suspended`, detail, 'node-down.html');
+  if (kind === 'member-suspended')
+    return warning(`${node} reports that ${peer} is suspended`, detail, 'node-down.html');
   if (kind === 'disk-low')
     return warning(`The disk of ${server} is almost full`, detail, 'troubleshooting.html#the-disk-is-full');
   const [what, manual] = ALARMS[kind] ?? [kind, 'monitoring.html#logs'];
