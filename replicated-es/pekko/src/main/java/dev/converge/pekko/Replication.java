@@ -290,6 +290,11 @@ public final class Replication implements AutoCloseable {
     }
 
     @Override
+    public int partitions() {
+      return home.database().group().partitions();
+    }
+
+    @Override
     public void imported() {
       entities().imported();
     }

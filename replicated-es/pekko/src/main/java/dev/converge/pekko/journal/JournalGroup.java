@@ -91,7 +91,7 @@ public final class JournalGroup implements AutoCloseable {
     return servers.stream().flatMap(JournalPools::use).toList();
   }
 
-  int partitions() {
+  public int partitions() {
     return partitions;
   }
 

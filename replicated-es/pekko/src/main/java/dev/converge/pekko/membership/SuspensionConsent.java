@@ -24,6 +24,12 @@ final class SuspensionConsent {
 
   private static final int FORMAT_VERSION = 1;
 
+  /**
+   * Each return adds a log, and cursors name the logs of all partitions. Beyond 1,000 they are
+   * refused, and a feed's cursor outgrows a URL before that.
+   */
+  private static final int MAX_LOGS = 600;
+
   private final MembershipContext context;
   private final FormatVersionTracker formatVersion;
   private final boolean isOn;
@@ -117,7 +123,13 @@ final class SuspensionConsent {
 
   /** Returns whether a silent member may be suspended. */
   boolean isGiven(Roster roster) {
-    return applies(roster) && hasFormat() && missing(roster).isEmpty();
+    return applies(roster) && hasFormat() && missing(roster).isEmpty() && returnsLeft(roster) > 0;
+  }
+
+  private int returnsLeft(Roster roster) {
+    return MAX_LOGS / context.host.partitions()
+        - roster.set().members().size()
+        - roster.cutOffs().size();
   }
 
   /** Returns whether the others may have suspended this replica while it was down or joining. */
@@ -125,8 +137,13 @@ final class SuspensionConsent {
     return applies(roster) && (hasFormat() || roster.set().epoch() > 0);
   }
 
-  /** Tells operators why the setting has no effect, if that is so. */
+  /** Tells operators if the setting has no effect, or half of the possible returns are used up. */
   Optional<String> note(Roster roster) {
+    if (applies(roster) && returnsLeft(roster) <= roster.cutOffs().size()) {
+      return Optional.of(
+          "%d more suspensions are possible, because each return lengthens cursors; find out why nodes are suspended so often, or raise converge.replicas.suspend-after"
+              .formatted(Math.max(0, returnsLeft(roster))));
+    }
     if (!applies(roster) || isGiven(roster)) {
       return Optional.empty();
     }

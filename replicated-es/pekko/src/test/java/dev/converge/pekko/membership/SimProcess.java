@@ -241,6 +241,11 @@ final class SimProcess implements ReplicasHost, Scheduler {
   }
 
   @Override
+  public int partitions() {
+    return world.partitions;
+  }
+
+  @Override
   public void imported() {
     dots.clear();
     disk.arrivals.forEach(this::applied);

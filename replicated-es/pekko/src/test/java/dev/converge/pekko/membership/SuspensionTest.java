@@ -272,6 +272,23 @@ class SuspensionTest {
   }
 
   @Test
+  void suspensionEndsBeforeCursorsHaveTooManyLogs() {
+    form(3);
+    world.partitions = 64;
+    for (int i = 0; i < 6; i++) {
+      isolate("n3");
+      world.heal();
+      await("return " + i, () -> isBack("n3"));
+    }
+    world.node("n3").crash();
+    assertThat(finalizes("n1")).isFalse();
+    var status = replicas("n1").status().toCompletableFuture();
+    await("the status", status::isDone);
+    assertThat(status.join().notes()).singleElement().asString().startsWith("0 more suspensions");
+    SimRun.converge(world, faults);
+  }
+
+  @Test
   void theDelayEndsAtTenMinutesAndAfterASteadyPeriod() {
     Duration after = Duration.ofSeconds(10);
     List<Long> joins = new ArrayList<>();
