@@ -7,6 +7,7 @@ import dev.converge.pekko.Partition;
 import dev.converge.pekko.entity.StateReader;
 import dev.converge.pekko.journal.DamagedRowException;
 import dev.converge.pekko.journal.JournalDatabase;
+import dev.converge.pekko.journal.MissingData;
 import dev.converge.pekko.threads.ThreadScheduler;
 import dev.converge.pekko.wire.LogRow;
 import java.io.IOException;
@@ -189,6 +190,15 @@ public abstract class JournalFollower<U extends Updater> implements StateReader.
   }
 
   private void run() {
+    MissingData missing = journal.missingData();
+    if (missing != null && !missing.waitEnds().isDone()) {
+      // No state can be read while the replica joins or returns, which is no fault of the file.
+      waiters.removeIf(waiter -> waiter.isReached().isDone());
+      if (!isClosed) {
+        worker.within(PAUSE.dividedBy(10), nextRun);
+      }
+      return;
+    }
     boolean hasMore = update();
     for (Iterator<Waiter> each = waiters.iterator(); each.hasNext(); ) {
       Waiter waiter = each.next();

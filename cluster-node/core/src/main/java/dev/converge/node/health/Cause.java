@@ -11,7 +11,7 @@ public enum Cause {
   CHECKING(
       "the journal may be missing its latest commits; the node is verifying it"
           + " against the other members"),
-  JOINING("the node has not joined a replica set yet"),
+  JOINING("the node has not joined a replica set yet, or is returning to it"),
   MEMORY_EXHAUSTED(
       "the heap is more than 85 % full after garbage collection, so the store"
           + " cannot grow; delete keys"

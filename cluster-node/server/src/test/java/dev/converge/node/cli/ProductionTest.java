@@ -75,7 +75,7 @@ class ProductionTest {
           database.kind = h2                    | database.kind
           store.durability = off                | store.durability = on
           peers = []                            | peers to at least three
-          replicas.retire-after = off           | replicas.retire-after
+          replicas.suspend-after = off          | replicas.suspend-after
           security.tls { certificate = null, key = null, authorities = null } | security.tls
           security.tokens-file = null           | security.tokens-file
           security.without-token = write        | security.without-token

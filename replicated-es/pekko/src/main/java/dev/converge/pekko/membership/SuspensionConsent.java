@@ -154,7 +154,7 @@ final class SuspensionConsent {
                 ? "it needs cluster format version "
                     + Forms.RETURNS
                     + "; remove converge.upgrade.hold"
-                : "upgrade " + String.join(", ", missing) + " and set it there"));
+                : "set it on " + String.join(", ", missing) + " too, with version 0.5.0 or later"));
   }
 
   static byte[] encode(Set<String> names) {

@@ -246,6 +246,7 @@ class SuspensionTest {
     world.node("n3").start();
     await("the admission", () -> world.books().joins == 1);
     world.node("n3").process().pause(8_000);
+    pass(500);
     assertThat(finalizes("n1")).isTrue();
     assertThat(world.books().suspended()).containsExactly("n3");
     SimRun.converge(world, faults);

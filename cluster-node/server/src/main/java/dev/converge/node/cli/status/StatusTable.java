@@ -19,6 +19,7 @@ final class StatusTable {
    */
   private static final Set<String> SHOWN_ALARMS =
       Set.of(
+          "member-suspended",
           "disk-low",
           "disk-full",
           "database-unavailable",
