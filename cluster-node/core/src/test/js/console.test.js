@@ -346,3 +346,12 @@ test('partitions are listed as ranges, and a final time of zero is no date', () 
   assert.equal(finalDate('0.0'), undefined);
   assert.equal(finalDate('1500.7')?.getTime(), 1500);
 });
+
+test('a suspended node is reported once, although it does not know of that', () => {
+  const alarms = [{ kind: 'member-suspended', peer: 'c', detail: 'c is suspended and unreachable' }];
+  const nodes = [node('a', { alarms }), node('b', { alarms }), node('c', {})];
+  assert.deepEqual(
+    findingsOf(nodes, [], 0, 0).map(({ title }) => title),
+    ['c is suspended'],
+  );
+});

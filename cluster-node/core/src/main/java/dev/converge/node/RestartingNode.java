@@ -101,7 +101,7 @@ public final class RestartingNode implements RunningNode, AutoCloseable {
         return;
       }
       LOG.info(
-          "{} is restarting: its incarnation has ended, or its database has lost data",
+          "{} is restarting to return after a suspension, a retirement or a loss of commits",
           running.name());
       running.stopToRestart();
       if (running.isLeaving()) {

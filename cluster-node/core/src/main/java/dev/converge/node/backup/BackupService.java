@@ -133,7 +133,7 @@ final class BackupService {
               }
               CompletionStage<Void> ready =
                   millis > 0
-                      ? partition.replicas().catchUp(Duration.ofMillis(millis))
+                      ? partition.replicas().catchUpForBackup(Duration.ofMillis(millis))
                       : CompletableFuture.allOf();
               return ready.thenCompose(done -> blocking(() -> opened(partition)));
             });

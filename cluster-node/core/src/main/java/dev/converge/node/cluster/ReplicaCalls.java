@@ -128,7 +128,7 @@ public final class ReplicaCalls {
           done = partition.replicas().rejoin();
         }
       }
-      case "catch-up" -> done = partition.replicas().catchUp(limit);
+      case "catch-up" -> done = partition.replicas().catchUpForBackup(limit);
       default ->
           throw new IllegalArgumentException(
               "the action '" + action + "' is not supported; upgrade all workers");

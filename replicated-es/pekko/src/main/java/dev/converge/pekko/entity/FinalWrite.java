@@ -227,7 +227,7 @@ final class FinalWrite<C, E, S> {
       return new WriteLevelNotReachedException(
           "the write is committed locally and will be replicated; within "
               + limit.toMillis()
-              + " ms it did not become final, which needs every replica. Repeat it with the same"
+              + " ms it did not become final, which needs every replica that is not suspended. Repeat it with the same"
               + " idempotency key to learn its outcome",
           written);
     }

@@ -312,7 +312,7 @@ public final class LocalRef<C, E, S>
                   throw new EntityUnavailableException(
                       "the entity is erased on this node and the erasure will be replicated; within "
                           + deadline.limit.toMillis()
-                          + " ms it did not become final, which needs every replica",
+                          + " ms it did not become final, which needs every replica that is not suspended",
                       error);
                 }
                 return erasure;

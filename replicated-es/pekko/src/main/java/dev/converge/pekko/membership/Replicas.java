@@ -364,6 +364,19 @@ public final class Replicas implements ReplicaState {
   }
 
   /**
+   * Works like {@link #catchUp}, but where members are suspended, it needs a majority: the others
+   * may have finalized writes without this node.
+   */
+  public CompletionStage<Void> catchUpForBackup(Duration limit) {
+    ReplicaSet set = set();
+    boolean mayBeSuspended =
+        set != null && set.voters().size() > 2 && !context.settings.suspendAfter().isZero();
+    return mayBeSuspended
+        ? majorityHolds(limit).thenCompose(held -> catchUp(limit))
+        : catchUp(limit);
+  }
+
+  /**
    * Retires replicas permanently, so that the others no longer wait for them. Name every
    * unreachable member, because all remaining members must respond. A retired replica that is still
    * running rejoins as a new incarnation, with the writes that only it had acknowledged; stop a

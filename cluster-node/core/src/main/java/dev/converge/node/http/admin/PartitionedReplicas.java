@@ -82,7 +82,7 @@ final class PartitionedReplicas implements ReplicaHost {
   public CompletionStage<Void> catchUp(Duration limit) {
     CompletableFuture<?>[] all =
         partitions.covering("").stream()
-            .map(partition -> partition.replicas().catchUp(limit).toCompletableFuture())
+            .map(partition -> partition.replicas().catchUpForBackup(limit).toCompletableFuture())
             .toArray(CompletableFuture<?>[]::new);
     return CompletableFuture.allOf(all);
   }

@@ -79,7 +79,7 @@ interface ReplicaHost {
 
       @Override
       public CompletionStage<Void> catchUp(Duration limit) {
-        return replicas.catchUp(limit);
+        return replicas.catchUpForBackup(limit);
       }
     };
   }

@@ -213,7 +213,7 @@ final class StatusRoutes {
         String state =
             member.reachable()
                 ? "is returning, " + rows + " rows behind"
-                : "unreachable; compaction waits until you start or retire it";
+                : "unreachable; compaction waits until it returns or you retire it";
         add(alarms, "member-suspended", name + " is suspended and " + state).put("peer", name);
       }
     }

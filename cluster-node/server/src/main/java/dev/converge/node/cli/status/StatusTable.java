@@ -20,6 +20,7 @@ final class StatusTable {
   private static final Set<String> SHOWN_ALARMS =
       Set.of(
           "member-suspended",
+          "unrecovered",
           "disk-low",
           "disk-full",
           "database-unavailable",

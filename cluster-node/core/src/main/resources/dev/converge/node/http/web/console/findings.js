@@ -76,8 +76,6 @@ function ofAlarm(node, server, { kind, detail, type, id, peer, partition, worker
       detail,
       'partitions.html#when-a-partition-is-unavailable',
     );
-  if (kind === 'member-suspended')
-    return warning(`${node} reports that ${peer} is suspended`, detail, 'node-down.html');
   if (kind === 'disk-low')
     return warning(`The disk of ${server} is almost full`, detail, 'troubleshooting.html#the-disk-is-full');
   const [what, manual] = ALARMS[kind] ?? [kind, 'monitoring.html#logs'];
@@ -90,7 +88,7 @@ function ofAlarm(node, server, { kind, detail, type, id, peer, partition, worker
 /** @type {(name: string, status: Status, now: number) => Generator<Finding>} */
 function* ofNode(name, { worker, ready, notReady, replicas, partitions, alarms, peers, certificateExpires }, now) {
   const server = worker ?? name;
-  yield* alarms.map((alarm) => ofAlarm(name, server, alarm));
+  yield* alarms.filter(({ kind }) => kind !== 'member-suspended').map((alarm) => ofAlarm(name, server, alarm));
   const manual = PHASES[replicas?.phase ?? ''] ?? 'monitoring.html#status';
   if (notReady) {
     if (!(notReady in CAUSES)) yield warning(`${server} is not ready`, `It is ${notReady}.`, 'monitoring.html#health');
@@ -122,6 +120,15 @@ function ofConfiguration(nodes) {
   const title = `Check the configuration of ${list(names)}`;
   return texts.size > 0 ? [warning(title, `${[...texts].join('. ')}.`, 'security.html')] : [];
 }
+
+/**
+ * Returns any node's alarm about a suspended one, which may not know of it.
+ * @type {(name: string, nodes: ClusterNode[]) => Alarm | undefined}
+ */
+export const suspensionOf = (name, nodes) =>
+  nodes
+    .flatMap(({ status }) => status?.alarms ?? [])
+    .find(({ kind, peer }) => kind === 'member-suspended' && peer === name);
 
 /** @type {(link: Link) => Generator<Finding>} */
 function* ofLink({ a, b, state, waiting }) {
@@ -157,6 +164,10 @@ export function findingsOf(nodes, links, now, laggingSince) {
         : fault(`${name} is not responding`, error, 'console.html#a-node-does-not-respond');
     }),
     ...nodes.flatMap(({ name, status }) => (status ? [...ofNode(name, status, now)] : [])),
+    ...nodes.flatMap(({ name }) => {
+      const alarm = suspensionOf(name, nodes);
+      return alarm ? warning(`${name} is suspended`, alarm.detail, 'node-down.html') : [];
+    }),
     ...ofConfiguration(nodes),
     ...links.flatMap((link) => [...ofLink(link)]),
     ...(now - laggingSince > FINALITY_GRACE_MILLIS ? ofFinality(nodes) : []),

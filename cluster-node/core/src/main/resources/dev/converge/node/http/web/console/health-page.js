@@ -40,14 +40,14 @@ export function Findings() {
   );
 }
 
-/** @type {(node: ClusterNode, links: Link[]) => import('preact').ComponentChildren[]} */
-function nodeCells(node, links) {
+/** @type {(node: ClusterNode, links: Link[], nodes: ClusterNode[]) => import('preact').ComponentChildren[]} */
+function nodeCells(node, links, nodes) {
   const { name, status } = node;
   const replicas = status?.replicas;
   const lag = replicas?.finalityLagMillis;
   return [
     h(NodeName, { name: status?.replica ?? name }),
-    badge(...conditionOf(node, links)),
+    badge(...conditionOf(node, links, nodes)),
     replicas ? `${replicas.phase}, epoch ${replicas.epoch}` : NONE,
     lag ? duration(lag) : NONE,
     lag ? list(replicas.heldBackBy) : NONE,
@@ -93,7 +93,7 @@ export function HealthPage() {
       manualLink('console.html#terms', 'Column definitions'),
       table(
         [kind, 'Status', 'Phase', 'Finality lag', 'Waiting for', 'Log rows', 'Keys'],
-        nodes.map((node) => ({ key: node.name, cells: nodeCells(node, links) })),
+        nodes.map((node) => ({ key: node.name, cells: nodeCells(node, links, nodes) })),
       ),
     ),
     links.length > 0 &&

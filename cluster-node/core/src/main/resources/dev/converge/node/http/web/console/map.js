@@ -4,7 +4,7 @@
 import { h } from 'preact';
 import { useState } from 'preact/hooks';
 import { cut, heal, useCluster } from './cluster.js';
-import { CAUSES } from './findings.js';
+import { CAUSES, suspensionOf } from './findings.js';
 import { count, duration } from './format.js';
 import { useAction } from './live.js';
 import { rowsBehind } from './topology.js';
@@ -31,12 +31,13 @@ function place(position, total) {
   return { x: 50 - 50 * Math.sin(angle), y: 50 - 50 * Math.cos(angle) };
 }
 
-/** @type {(node: ClusterNode, links: Link[]) => [Tone, string]} */
-export function conditionOf({ name, status, error, isDenied }, links) {
+/** @type {(node: ClusterNode, links: Link[], nodes: ClusterNode[]) => [Tone, string]} */
+export function conditionOf({ name, status, error, isDenied }, links, nodes) {
   if (isDenied) return ['warn', 'no access'];
+  const phase = status?.replicas?.phase ?? '';
+  if (['copying', 'returning', 'recovering'].includes(phase)) return ['warn', phase];
+  if (suspensionOf(name, nodes)) return [status ? 'warn' : 'bad', 'suspended'];
   if (!status) return error ? ['bad', 'no response'] : ['plain', 'unknown'];
-  const phase = status.replicas?.phase ?? '';
-  if (['suspended', 'copying', 'returning', 'recovering'].includes(phase)) return ['warn', phase];
   if (status.worker && status.notReady) return ['warn', `${status.worker} not ready`];
   if (status.notReady) return [status.notReady in CAUSES ? 'bad' : 'warn', status.notReady.replace('-', ' ')];
   if (status.replicas?.refusesWrites) return ['bad', 'rejects commands'];
@@ -121,7 +122,7 @@ export function ClusterMap() {
             style: { ...between(node.name, node.name), ...colourOf(cluster, node.name) },
           },
           h(NodeName, { name: node.name }),
-          badge(...conditionOf(node, links)),
+          badge(...conditionOf(node, links, nodes)),
         ),
       ),
       !isLarge && links.map(control),
