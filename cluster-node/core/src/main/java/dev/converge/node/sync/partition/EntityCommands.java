@@ -64,7 +64,7 @@ public final class EntityCommands implements Commands {
   private static final long PEERS_PAUSE = 500;
 
   private static final String LACKS_CONTEXT =
-      "the write is based on events that this node lacks; waiting for a node that has them";
+      "the history that the device has seen was not replicated to this node; waiting for a node that has it";
   private static final String LOST = "a concurrent write discarded or changed this one";
 
   private final GatewayNode node;
