@@ -96,7 +96,7 @@ final class TypeReader {
         failedAt.clear();
       } else if (page.has("heldBackBy")) {
         warn(
-            "events are not final, heldBackBy=%s. Start these nodes or retire them (converge.replicas.retire-after)"
+            "events are not final, heldBackBy=%s. Start these nodes, retire them, or set converge.replicas.suspend-after"
                 .formatted(page.path("heldBackBy")));
       }
       switchNode();

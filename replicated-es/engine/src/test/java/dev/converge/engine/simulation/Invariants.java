@@ -245,6 +245,33 @@ final class Invariants {
     require(
         !roster.hasTail(shell.epochs().frontiers().safe()),
         () -> shell + " counts rows beyond a cut-off as safe");
+    shell
+        .epochs()
+        .frontiers()
+        .safe()
+        .forEach(
+            (origin, lsn) ->
+                require(
+                    isInNextBase(origin, lsn),
+                    () ->
+                        shell
+                            + " counts row "
+                            + lsn
+                            + " of "
+                            + origin
+                            + " without an active majority"));
+  }
+
+  /** Returns whether every quorum has an active member with a row, or the row is in the base. */
+  private boolean isInNextBase(ReplicaId origin, long lsn) {
+    Roster roster = world.operator().roster();
+    long holders =
+        world.nodes().stream()
+            .map(Node::disk)
+            .filter(disk -> roster.isActive(disk.id) && disk.held().get(origin) >= lsn)
+            .count();
+    return holders >= roster.set().majority()
+        || books.changes().stream().anyMatch(change -> change.base().get(origin) >= lsn);
   }
 
   /** Checks that memory is bounded. */

@@ -123,6 +123,10 @@ final class Shell {
       long lsn = disk.ownLsn() + 1;
       gossip.push(List.of(Row.of(disk.id, lsn, entity, event)));
     }
+    if (!world.isCalm() && world.random().nextInt(50) == 0) {
+      // The periodic watermarks rarely overtake a write by themselves.
+      journal.submit(this, new Journal.Job.PromiseAt(reading()));
+    }
     journal.submit(this, new Journal.Job.Own(entity, List.of(event), () -> stored.accept(event)));
     return event;
   }

@@ -375,7 +375,7 @@ class PeerLinkTest {
             report -> {
               assertThat(report.kind()).isEqualTo(LinkReport.Kind.INCOMPATIBLE);
               assertThat(report.detail())
-                  .contains("b supports peer protocol versions 7 to 9", "this node 1 to 3");
+                  .contains("b supports peer protocol versions 7 to 9", "this node 1 to 4");
             });
   }
 
