@@ -198,8 +198,8 @@ final class Downloads {
     boolean isFull = changes.more() || !requested.isEmpty();
     Window down = step.pacing.down();
     step.pacing = step.pacing.down(down.responded(step.now, isFull ? down.size() : 0));
-    step.session =
-        session.requesting(0, !isFull && !mustRequestAgain && !step.schedule.isInterim());
+    boolean isComplete = (!isFull && !mustRequestAgain) || awaitsVerdict(step);
+    step.session = session.requesting(0, isComplete && !step.schedule.isInterim());
     if (isFull && !step.schedule.isInterim()) {
       step.schedule = step.schedule.horizon(step.nextSeq); // writes go between the pages
     }
@@ -220,6 +220,11 @@ final class Downloads {
           .forEach(name -> step.transfers = step.transfers.skip(name));
       step.failures = 0;
     }
+  }
+
+  /** Returns whether the same page would come again until a later sync resends a waiting write. */
+  private static boolean awaitsVerdict(SyncStep step) {
+    return step.batches.blocked() > 1 && step.queue.open().stream().anyMatch(Queued::isUnsure);
   }
 
   private static boolean isBehind(SyncStep step, EntityName name) {

@@ -14,6 +14,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The machine's choices of what to send, how much and when. */
 class ThinLinkRulesTest extends DrivenDevice {
@@ -135,6 +137,27 @@ class ThinLinkRulesTest extends DrivenDevice {
             false));
     assertThat(store.state(note("n"))).isNull();
     assertThat(last(Frame.Got.class).behind()).containsExactly(Filter.of("note", "n"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void a_sync_ends_if_an_undecided_write_blocks_its_states(boolean hasMorePages) {
+    take(new Input.WantAll(new EntityRange("note", "")));
+    write("n", Priority.NORMAL, 0);
+    connect();
+    answer(name -> new Verdict(name, Verdict.Is.WAIT, null, Verdict.UNDECIDED, "waits", null, 500));
+    StatePatch patch = new StatePatch("AQA", Json.array());
+    List<EntityState> page =
+        List.of(
+            new EntityState(
+                "note", "n", PLACE, 1, COMMAND, 0, null, null, null, false, null, List.of(), true),
+            new EntityState("note", "other", PLACE, 1, null, 0, null, null, patch, false));
+    for (int i = 0; i < 2; i++) {
+      hear(new Frame.Changes(last(Frame.Got.class).ask(), page, PLACE, 0, hasMorePages));
+    }
+    assertThat(results).hasSize(1);
+    wakeWhenDue();
+    assertThat(batch()).containsExactly(1L);
   }
 
   @Test
