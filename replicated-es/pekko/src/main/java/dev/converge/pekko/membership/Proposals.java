@@ -132,7 +132,7 @@ final class Proposals {
   }
 
   /**
-   * Proposes to admit a suspended member's successor, unless another proposal is under way. The
+   * Proposes to admit a suspended member's successor, unless another proposal is in progress. The
    * request is not kept, because the next epoch may cut off rows that the successor holds.
    */
   void resume(Change change) {
