@@ -38,7 +38,7 @@ record ActorPlugins(List<ActorPlugin> all, Config settings) {
 
   /** Starts the plugins in an actor system. One that fails does not affect the others. */
   void start(ActorSystem<Void> system, ConvergeNode node) {
-    node.bind(system);
+    node.attach(system);
     for (ActorPlugin plugin : all) {
       try {
         plugin.start(system, node);

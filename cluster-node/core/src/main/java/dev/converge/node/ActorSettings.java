@@ -32,6 +32,26 @@ final class ActorSettings {
   /** The part of the stop timeout in which a worker closes its services and leaves its cluster. */
   private static final Duration AFTER_HANDOVER = Duration.ofSeconds(10);
 
+  /** What an application starts in its own actor system, and a node must not start again. */
+  private static final List<String> STARTED_WITH_SYSTEM =
+      List.of(
+          "pekko.extensions",
+          "pekko.library-extensions",
+          "pekko.actor.typed.extensions",
+          "pekko.actor.typed.library-extensions",
+          "pekko.persistence.journal.auto-start-journals",
+          "pekko.persistence.snapshot-store.auto-start-snapshot-stores");
+
+  /** What an application's persistent actors in the node's system need to read their events. */
+  private static final List<String> STORED_DATA =
+      List.of(
+          "pekko.actor.allow-java-serialization",
+          "pekko.actor.serializers",
+          "pekko.actor.serialization-bindings",
+          "pekko.actor.serialization-identifiers",
+          "pekko.serialization",
+          "pekko.persistence");
+
   private ActorSettings() {}
 
   static Config ofNode(NodeConfig config, Config raw, Config journal) {
@@ -47,7 +67,28 @@ final class ActorSettings {
         .withFallback(ConfigFactory.parseResources("converge-node.conf"))
         .withFallback(ConfigFactory.parseResources("converge-http.conf"))
         .withFallback(journal)
-        .withFallback(PekkoManifests.loadConfig());
+        .withFallback(inherited(PekkoManifests.loadConfig(), raw));
+  }
+
+  /** Returns the part of {@code application.conf} that applies to the node's own actor system. */
+  private static Config inherited(Config application, Config raw) {
+    // The Converge extension sets this key.
+    boolean isGuest = raw.hasPath("converge-guest");
+    String provider = application.getString("pekko.actor.provider");
+    if (!isGuest && (provider.equals("local") || provider.endsWith(".LocalActorRefProvider"))) {
+      return application;
+    }
+    Config kept = application;
+    if (isGuest) {
+      kept = application.withoutPath("pekko");
+      for (String path : STORED_DATA) {
+        kept = kept.withFallback(application.withOnlyPath(path));
+      }
+    }
+    for (String path : STARTED_WITH_SYSTEM) {
+      kept = kept.withoutPath(path);
+    }
+    return kept.withFallback(ConfigFactory.defaultReference(PekkoManifests.only()));
   }
 
   /**

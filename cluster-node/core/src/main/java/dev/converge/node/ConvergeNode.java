@@ -38,6 +38,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import org.apache.pekko.actor.ClassicActorSystemProvider;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Props;
@@ -182,7 +183,7 @@ public final class ConvergeNode implements RunningNode, AutoCloseable {
       RunState run = new RunState();
       NodeWiring wiring = NodeWiring.start(setup, run, new Lifetime(parts));
       ConvergeNode node = new ConvergeNode(wiring, run);
-      node.bind(node.system());
+      node.attach(node.system());
       node.drain = wiring.serve(run, node::leave);
       if (wiring.storage().worker().isPresent()) {
         wiring.joinRegion(wiring.storage().worker().get(), node);
@@ -344,7 +345,7 @@ public final class ConvergeNode implements RunningNode, AutoCloseable {
               ActorSettings.ofProgram(config, settings)
                   .withFallback(wiring.storage().clusterJournal()),
               system -> {
-                bind(system);
+                attach(system);
                 program.accept(system);
               },
               wiring.lifetime().ended());
@@ -354,9 +355,19 @@ public final class ConvergeNode implements RunningNode, AutoCloseable {
     }
   }
 
-  /** Lets the read journal of an actor system find this node. */
-  void bind(ActorSystem<Void> system) {
-    EntitiesBinding.of(system).bind(entities(), terminated);
+  /**
+   * Makes this the node of another actor system in this JVM, such as that of an {@code
+   * ActorTestKit}, in place of any earlier one. The system's replicated actors, Distributed Data
+   * and read journal then use it. Systems that a node starts, or that start a node, need no such
+   * call.
+   */
+  public void attach(ClassicActorSystemProvider system) {
+    EntitiesBinding.of(system).bind(CompletableFuture.completedStage(binding()));
+  }
+
+  EntitiesBinding.Node binding() {
+    return new EntitiesBinding.Node(
+        entities(), store(), wiring.services().store()::nodes, terminated);
   }
 
   /** Begins a graceful shutdown, which is deferred until the node has started. Returns at once. */

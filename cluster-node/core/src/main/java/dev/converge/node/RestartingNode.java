@@ -1,6 +1,7 @@
 package dev.converge.node;
 
 import com.typesafe.config.Config;
+import dev.converge.node.actors.EntitiesBinding;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.lifecycle.RunningNode;
 import dev.converge.node.lifecycle.StartupException;
@@ -11,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import org.apache.pekko.actor.ClassicActorSystemProvider;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,6 +30,7 @@ public final class RestartingNode implements RunningNode, AutoCloseable {
   private ConvergeNode node;
 
   private final List<Consumer<ConvergeNode>> actions = new ArrayList<>();
+  private final List<EntitiesBinding> bindings = new ArrayList<>();
   private boolean stopping;
 
   private RestartingNode(NodeSetup setup, ConvergeNode node) {
@@ -77,6 +80,15 @@ public final class RestartingNode implements RunningNode, AutoCloseable {
     actions.add(action);
   }
 
+  /**
+   * Works like {@link ConvergeNode#attach}, across restarts. During a restart, the system's actors
+   * wait for the new node.
+   */
+  public synchronized void attach(ClassicActorSystemProvider system) {
+    node.attach(system);
+    bindings.add(EntitiesBinding.of(system));
+  }
+
   private void watch(ConvergeNode running) {
     running
         .terminated()
@@ -103,15 +115,20 @@ public final class RestartingNode implements RunningNode, AutoCloseable {
       LOG.info(
           "{} is restarting to return after a suspension, a retirement or a loss of commits",
           running.name());
+      CompletableFuture<EntitiesBinding.Node> next = new CompletableFuture<>();
+      bindings.forEach(binding -> binding.bind(next));
       running.stopToRestart();
       if (running.isLeaving()) {
+        next.complete(running.binding());
         return;
       }
       try {
         node = ConvergeNode.startIncarnation(setup);
         watch(node);
+        next.complete(node.binding());
         List.copyOf(actions).forEach(action -> action.accept(node));
       } catch (StartupException | RuntimeException e) {
+        next.completeExceptionally(e);
         node.stopToRestart();
         terminated.completeExceptionally(e);
       }

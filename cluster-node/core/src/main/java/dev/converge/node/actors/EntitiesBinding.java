@@ -1,50 +1,66 @@
 package dev.converge.node.actors;
 
+import dev.converge.node.store.DistributedData;
 import dev.converge.pekko.Entities;
-import java.util.concurrent.CompletableFuture;
+import dev.converge.pekko.javadsl.EntitiesExtension;
 import java.util.concurrent.CompletionStage;
+import java.util.function.IntSupplier;
 import org.apache.pekko.actor.AbstractExtensionId;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Extension;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Connects an actor system to a node's entities, for plugins that Pekko creates from configuration.
- * Thread-safe.
+ * Connects an actor system to a node, for extensions and for plugins that Pekko creates from
+ * configuration. Thread-safe.
  *
  * <p>For Converge's own modules; not part of the API.
  */
 public final class EntitiesBinding implements Extension {
   private static final Id ID = new Id();
 
+  private final EntitiesExtension entities;
   private volatile @Nullable CompletionStage<Node> node;
 
-  /** The entities of a node, and a stage that completes when it has stopped. */
-  public record Node(Entities entities, CompletionStage<Void> terminated) {}
+  /**
+   * One run of a node.
+   *
+   * @param replicas the number of the store's replicas
+   */
+  public record Node(
+      Entities entities,
+      DistributedData store,
+      IntSupplier replicas,
+      CompletionStage<Void> terminated)
+      implements EntitiesExtension.Node {}
 
   private static final class Id extends AbstractExtensionId<EntitiesBinding> {
     @Override
     public EntitiesBinding createExtension(ExtendedActorSystem system) {
-      return new EntitiesBinding();
+      return new EntitiesBinding(system);
     }
   }
 
-  private EntitiesBinding() {}
+  private EntitiesBinding(ExtendedActorSystem system) {
+    entities = EntitiesExtension.get(Adapter.toTyped(system));
+  }
 
   /** Returns the binding of an actor system. */
   public static EntitiesBinding of(ClassicActorSystemProvider system) {
     return ID.get(system);
   }
 
-  /** Binds the system to a running node, in place of any earlier one. */
-  public void bind(Entities entities, CompletionStage<Void> terminated) {
-    bind(CompletableFuture.completedFuture(new Node(entities, terminated)));
+  /** Binds the system to a node that is running or starting, in place of any earlier one. */
+  public synchronized void bind(CompletionStage<Node> starting) {
+    node = starting;
+    entities.attach(starting);
   }
 
-  /** Binds the system to a node that is starting. */
-  public void bind(CompletionStage<Node> starting) {
-    node = starting;
+  /** Returns the running node, which it starts if necessary; see {@link EntitiesExtension#node}. */
+  public CompletionStage<Node> running() {
+    return entities.node().thenApply(Node.class::cast);
   }
 
   /** Returns the node; null if the system is bound to none. */

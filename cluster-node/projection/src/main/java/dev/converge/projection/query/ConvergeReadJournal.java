@@ -1,7 +1,6 @@
 package dev.converge.projection.query;
 
 import dev.converge.node.ConvergeNode;
-import dev.converge.node.actors.EntitiesBinding;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -63,7 +62,7 @@ public final class ConvergeReadJournal
    * Converge} extension, need no such call.
    */
   public static void bind(ClassicActorSystemProvider system, ConvergeNode node) {
-    EntitiesBinding.of(system).bind(node.entities(), node.terminated());
+    node.attach(system);
   }
 
   /** Emits the id of each entity once, when its first event is final. It reads every entity. */
