@@ -77,7 +77,6 @@
     <pekko-projection.version>1.0.0</pekko-projection.version>
     <pekko-multi-node-testkit.version>1.4.0</pekko-multi-node-testkit.version>
     <typesafe-config.version>1.4.9</typesafe-config.version>
-    <jackson.version>2.22.4</jackson.version>
     <!-- Before changing this, read "The journal" in replicated-es/DESIGN.md; run CONTRIBUTING.md's kill tests. -->
     <h2.version>2.4.240</h2.version>
     <!-- A module that cannot do without a banned library names it here, with its reason. -->
@@ -124,13 +123,6 @@
         <groupId>dev.converge</groupId>
         <artifactId>converge-bom</artifactId>
         <version>${project.version}</version>
-        <type>pom</type>
-        <scope>import</scope>
-      </dependency>
-      <dependency>
-        <groupId>com.fasterxml.jackson</groupId>
-        <artifactId>jackson-bom</artifactId>
-        <version>${jackson.version}</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>

@@ -12,6 +12,14 @@
   <dependencyManagement>
     <dependencies>
       <dependency>
+        <!-- Jackson's Scala module, which pekko-serialization-jackson brings, refuses another minor version. -->
+        <groupId>com.fasterxml.jackson</groupId>
+        <artifactId>jackson-bom</artifactId>
+        <version>2.22.4</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
         <groupId>dev.converge</groupId>
         <artifactId>converge-crdt</artifactId>
         <version>${project.version}</version>
