@@ -20,8 +20,7 @@ final class ActorSet implements SharedSet {
 
   ActorSet(ConvergeNode node, String key) {
     this.node = node;
-    this.cart =
-        node.system().systemActorOf(CartActor.create(node.replicator(), key), key, Props.empty());
+    this.cart = node.system().systemActorOf(CartActor.create(key), key, Props.empty());
   }
 
   private <R> R ask(Function<ActorRef<StatusReply<R>>, CartActor.Command> command) {

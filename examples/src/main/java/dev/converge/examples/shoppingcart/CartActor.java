@@ -1,22 +1,22 @@
 package dev.converge.examples.shoppingcart;
 
-import dev.converge.crdt.ORSet;
-import dev.converge.node.replicator.Keys;
-import dev.converge.node.replicator.Replicator;
-import dev.converge.node.replicator.Replicator.Delete;
-import dev.converge.node.replicator.Replicator.DeleteSuccess;
-import dev.converge.node.replicator.Replicator.Get;
-import dev.converge.node.replicator.Replicator.GetResponse;
-import dev.converge.node.replicator.Replicator.GetSuccess;
-import dev.converge.node.replicator.Replicator.NotFound;
-import dev.converge.node.replicator.Replicator.Update;
-import dev.converge.node.replicator.Replicator.UpdateSuccess;
-import dev.converge.node.replicator.ReplicatorMessageAdapter;
-import dev.converge.node.store.Element;
-import dev.converge.node.store.Key;
-import dev.converge.node.store.Mutation;
-import java.time.Duration;
+import dev.converge.node.ddata.DistributedData;
+import dev.converge.node.ddata.Key;
+import dev.converge.node.ddata.ORSet;
+import dev.converge.node.ddata.ORSetKey;
+import dev.converge.node.ddata.Replicator;
+import dev.converge.node.ddata.Replicator.Delete;
+import dev.converge.node.ddata.Replicator.DeleteSuccess;
+import dev.converge.node.ddata.Replicator.Get;
+import dev.converge.node.ddata.Replicator.GetResponse;
+import dev.converge.node.ddata.Replicator.GetSuccess;
+import dev.converge.node.ddata.Replicator.NotFound;
+import dev.converge.node.ddata.Replicator.Update;
+import dev.converge.node.ddata.Replicator.UpdateSuccess;
+import dev.converge.node.ddata.ReplicatorMessageAdapter;
+import dev.converge.node.ddata.SelfUniqueAddress;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
@@ -24,7 +24,7 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.pattern.StatusReply;
 
-/** A shopping cart in an OR-Set, as an actor that talks to the node's replicator. */
+/** A shopping cart in an OR-Set, as an actor that uses Distributed Data as it would on Pekko. */
 final class CartActor {
   sealed interface Command {}
 
@@ -44,25 +44,32 @@ final class CartActor {
     }
   }
 
-  private final Key<ORSet<Element>> key;
-  private final ReplicatorMessageAdapter<Command, ORSet<Element>> adapter;
+  private final Key<ORSet<String>> key;
+  private final ReplicatorMessageAdapter<Command, ORSet<String>> adapter;
+  private final SelfUniqueAddress node;
 
   private CartActor(
-      ActorContext<Command> context, ActorRef<Replicator.Command> replicator, String id) {
-    key = Keys.orSet(id);
-    adapter = new ReplicatorMessageAdapter<>(context, replicator, Duration.ofSeconds(30));
+      ActorContext<Command> context,
+      ReplicatorMessageAdapter<Command, ORSet<String>> adapter,
+      String id) {
+    this.key = ORSetKey.create(id);
+    this.adapter = adapter;
+    this.node = DistributedData.get(context.getSystem()).selfUniqueAddress();
   }
 
-  static Behavior<Command> create(ActorRef<Replicator.Command> replicator, String id) {
+  static Behavior<Command> create(String id) {
     return Behaviors.setup(
-        context -> Behaviors.receiveMessage(new CartActor(context, replicator, id)::onCommand));
+        context ->
+            DistributedData.<Command, ORSet<String>>withReplicatorMessageAdapter(
+                adapter ->
+                    Behaviors.receiveMessage(new CartActor(context, adapter, id)::onCommand)));
   }
 
   private Behavior<Command> onCommand(Command command) {
     if (command instanceof AddItem add) {
-      update((set, writer) -> set.with(writer.replica(), Element.of(add.item())), add.replyTo());
+      update(set -> set.add(node, add.item()), add.replyTo());
     } else if (command instanceof RemoveItem remove) {
-      update((set, writer) -> set.without(Element.of(remove.item())), remove.replyTo());
+      update(set -> set.remove(node, remove.item()), remove.replyTo());
     } else if (command instanceof GetItems get) {
       adapter.askGet(
           replyTo -> new Get<>(key, Replicator.readLocal(), replyTo),
@@ -77,9 +84,9 @@ final class CartActor {
     return Behaviors.same();
   }
 
-  private void update(Mutation<ORSet<Element>> change, ActorRef<StatusReply<Done>> caller) {
+  private void update(UnaryOperator<ORSet<String>> change, ActorRef<StatusReply<Done>> caller) {
     adapter.askUpdate(
-        replyTo -> new Update<>(key, Replicator.writeLocal(), replyTo, change),
+        replyTo -> new Update<>(key, ORSet.create(), Replicator.writeLocal(), replyTo, change),
         response -> new Respond<>(caller, statusOf(response)));
   }
 
@@ -89,10 +96,9 @@ final class CartActor {
         : StatusReply.error(response.toString());
   }
 
-  private static StatusReply<List<String>> itemsOf(GetResponse<ORSet<Element>> response) {
-    if (response instanceof GetSuccess<ORSet<Element>> found) {
-      return StatusReply.success(
-          found.dataValue().elements().stream().map(Element::toString).sorted().toList());
+  private static StatusReply<List<String>> itemsOf(GetResponse<ORSet<String>> response) {
+    if (response instanceof GetSuccess<ORSet<String>> found) {
+      return StatusReply.success(found.dataValue().getElements().stream().sorted().toList());
     }
     return response instanceof NotFound
         ? StatusReply.success(List.of())

@@ -1,12 +1,14 @@
 package dev.converge.node.replicator;
 
+import static dev.converge.node.replicator.ReplicatorSupport.requireAll;
+import static dev.converge.node.replicator.ReplicatorSupport.requirePositive;
+
 import dev.converge.crdt.causal.CausalCrdt;
 import dev.converge.node.store.Consistency;
 import dev.converge.node.store.DistributedData;
 import dev.converge.node.store.Key;
 import dev.converge.node.store.Mutation;
 import java.time.Duration;
-import java.util.Objects;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 
@@ -31,7 +33,7 @@ public final class Replicator {
    * any number of replicators.
    */
   public static Behavior<Command> behavior(DistributedData store) {
-    return ReplicatorActor.create(store);
+    return ReplicatorActor.create(() -> store);
   }
 
   /** A message to the replicator. */
@@ -98,19 +100,6 @@ public final class Replicator {
       V delta = first.apply(value, writer);
       return delta.merge(second.apply(value.merge(delta), writer));
     };
-  }
-
-  private static void requirePositive(Duration timeout) {
-    if (timeout.isNegative() || timeout.isZero()) {
-      throw new IllegalArgumentException("the timeout must be positive, but was " + timeout);
-    }
-  }
-
-  /** Fails at the sender, because a null in a message would stop the replicator. */
-  private static void requireAll(Object... components) {
-    for (Object component : components) {
-      Objects.requireNonNull(component, "a component of the message is null");
-    }
   }
 
   /**

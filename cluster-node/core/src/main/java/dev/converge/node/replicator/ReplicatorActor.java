@@ -15,10 +15,13 @@ import dev.converge.node.replicator.Replicator.Unsubscribe;
 import dev.converge.node.replicator.Replicator.Update;
 import dev.converge.node.store.DistributedData;
 import dev.converge.node.store.Key;
+import dev.converge.pekko.threads.Failures;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
@@ -32,20 +35,20 @@ final class ReplicatorActor {
   private static final Duration RENEWAL_DELAY = Duration.ofSeconds(1);
 
   private final ActorContext<Command> context;
-  private final DistributedData store;
+  private final Supplier<DistributedData> store;
   private final StoreRequests requests;
   private final Map<ActorRef<?>, Map<Key<?>, Follower<?>>> subscribers = new HashMap<>();
 
   /** A signal to replace a subscription that the store has ended, as after a partition's outage. */
   record Renew(Follower<?> follower) implements Command {}
 
-  private ReplicatorActor(ActorContext<Command> context, DistributedData store) {
+  private ReplicatorActor(ActorContext<Command> context, Supplier<DistributedData> store) {
     this.context = context;
     this.store = store;
     this.requests = new StoreRequests(store);
   }
 
-  static Behavior<Command> create(DistributedData store) {
+  static Behavior<Command> create(Supplier<DistributedData> store) {
     return Behaviors.setup(
         context -> {
           ReplicatorActor actor = new ReplicatorActor(context, store);
@@ -155,9 +158,7 @@ final class ReplicatorActor {
     private void open() {
       ActorRef<Command> self = context.getSelf();
       var system = context.getSystem();
-      subscription = store.subscribe(key.name(), this::onChange);
-      subscription
-          .ended()
+      Failures.attempt(this::subscribe)
           .whenComplete(
               (ended, error) -> {
                 if (!isClosed) {
@@ -169,6 +170,11 @@ final class ReplicatorActor {
                           system.executionContext());
                 }
               });
+    }
+
+    private CompletionStage<Void> subscribe() {
+      subscription = store.get().subscribe(key.name(), this::onChange);
+      return subscription.ended();
     }
 
     private void onChange(DistributedData.Change change) {

@@ -16,10 +16,8 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
-import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /**
  * Turns the {@link Replicator}'s responses into an actor's own messages. Create it in the actor's
@@ -33,9 +31,6 @@ public final class ReplicatorMessageAdapter<A, V extends CausalCrdt<V>> {
   private final ActorRef<Command> replicator;
   private final Duration unexpectedAskTimeout;
   private final Map<Key<V>, ActorRef<SubscribeResponse<V>>> subscribers = new HashMap<>();
-
-  /** A change with its adapter. Pekko keeps only one adapter for each message class and actor. */
-  private record Adapted(Supplier<?> message) {}
 
   /**
    * Creates an adapter.
@@ -51,17 +46,10 @@ public final class ReplicatorMessageAdapter<A, V extends CausalCrdt<V>> {
   }
 
   /** Subscribes to a key until the actor stops, replacing an earlier subscription to it. */
-  @SuppressWarnings("unchecked") // every adapter of this actor returns an A
   public void subscribe(Key<V> key, Function<SubscribeResponse<V>, A> responseAdapter) {
     unsubscribe(key);
-    ActorRef<Adapted> parent = context.messageAdapter(Adapted.class, it -> (A) it.message().get());
     ActorRef<SubscribeResponse<V>> subscriber =
-        context.spawnAnonymous(
-            Behaviors.<SubscribeResponse<V>>receiveMessage(
-                change -> {
-                  parent.tell(new Adapted(() -> responseAdapter.apply(change)));
-                  return Behaviors.same();
-                }));
+        ReplicatorSupport.spawnSubscriber(context, responseAdapter);
     subscribers.put(key, subscriber);
     replicator.tell(new Subscribe<>(key, subscriber));
   }
@@ -96,22 +84,7 @@ public final class ReplicatorMessageAdapter<A, V extends CausalCrdt<V>> {
     ask(createRequest, responseAdapter);
   }
 
-  @SuppressWarnings("unchecked") // only the replicator responds, and with an R
   private <R> void ask(Function<ActorRef<R>, ? extends Command> request, Function<R, A> adapter) {
-    context.<Command, R>ask(
-        (Class<R>) Object.class,
-        replicator,
-        unexpectedAskTimeout,
-        request::apply,
-        (response, error) -> {
-          if (error != null) {
-            throw new IllegalStateException(
-                "the replicator did not respond within "
-                    + unexpectedAskTimeout.toMillis()
-                    + " ms; check that it is running, or increase the adapter's timeout",
-                error);
-          }
-          return adapter.apply(response);
-        });
+    ReplicatorSupport.ask(context, replicator, unexpectedAskTimeout, request, adapter);
   }
 }

@@ -52,7 +52,7 @@ import org.jspecify.annotations.Nullable;
 final class StoreRequests {
   static final int MAX_IN_FLIGHT = 10_000;
 
-  private final DistributedData store;
+  private final Supplier<DistributedData> store;
   private final AtomicInteger inFlight = new AtomicInteger();
 
   /** The last local write in flight for each key. In a region, a read would overtake it. */
@@ -70,7 +70,7 @@ final class StoreRequests {
     }
   }
 
-  StoreRequests(DistributedData store) {
+  StoreRequests(Supplier<DistributedData> store) {
     this.store = store;
   }
 
@@ -79,7 +79,10 @@ final class StoreRequests {
     write(
         key,
         update.writeConsistency(),
-        () -> store.update(key, marking(key, update.modify()), levelOf(update.writeConsistency())),
+        () ->
+            store
+                .get()
+                .update(key, marking(key, update.modify()), levelOf(update.writeConsistency())),
         (value, error) ->
             update.replyTo().tell(error == null ? new UpdateSuccess<>(key) : failed(key, error)));
   }
@@ -122,7 +125,7 @@ final class StoreRequests {
     write(
         key,
         delete.consistency(),
-        () -> store.delete(key.name(), levelOf(delete.consistency())),
+        () -> store.get().delete(key.name(), levelOf(delete.consistency())),
         (existed, error) -> {
           if (error == null) {
             delete.replyTo().tell(new DeleteSuccess<>(key));
@@ -137,7 +140,8 @@ final class StoreRequests {
   <V extends CausalCrdt<V>> void get(Get<V> get) {
     Key<V> key = get.key();
     CompletableFuture<?> earlier = writing.get(key.name());
-    Supplier<CompletionStage<Optional<V>>> read = () -> store.get(key, levelOf(get.consistency()));
+    Supplier<CompletionStage<Optional<V>>> read =
+        () -> store.get().get(key, levelOf(get.consistency()));
     run(
         earlier == null ? read : () -> earlier.thenCompose(written -> read.get()),
         (value, error) -> {

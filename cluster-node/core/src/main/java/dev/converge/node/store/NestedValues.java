@@ -21,7 +21,7 @@ import java.util.Optional;
  */
 public final class NestedValues {
   /** The maximum nesting of maps; deeper values could not be sent to peers. */
-  static final int MAX_DEPTH = 8;
+  public static final int MAX_DEPTH = 8;
 
   private static final int MAX_NAME_BYTES = 512;
 

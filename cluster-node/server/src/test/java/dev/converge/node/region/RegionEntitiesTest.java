@@ -1,5 +1,7 @@
 package dev.converge.node.region;
 
+import static dev.converge.node.ddata.Replicator.readLocal;
+import static dev.converge.node.ddata.Replicator.writeLocal;
 import static dev.converge.node.region.Tallies.TYPE;
 import static dev.converge.node.region.Tallies.add;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -7,6 +9,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.converge.engine.event.OriginId;
+import dev.converge.node.ddata.DistributedData;
+import dev.converge.node.ddata.PNCounterMap;
+import dev.converge.node.ddata.PNCounterMapKey;
+import dev.converge.node.ddata.Replicator.Get;
+import dev.converge.node.ddata.Replicator.GetSuccess;
+import dev.converge.node.ddata.Replicator.Update;
 import dev.converge.node.region.Tallies.Add;
 import dev.converge.node.region.Tallies.Command;
 import dev.converge.node.region.Tallies.State;
@@ -201,6 +209,33 @@ class RegionEntitiesTest {
 
     await().atMost(LIMIT).until(() -> responses.size() == 40);
     assertThat(responses).filteredOn(Replicator.GetSuccess.class::isInstance).hasSize(20);
+  }
+
+  @Test
+  void distributedDataRespondsInOrderFromAnyHost() {
+    Queue<Object> responses = new ConcurrentLinkedQueue<>();
+    ActorRef<Object> replyTo = collecting(responses, "views");
+    DistributedData data = DistributedData.get(region.node(1).system());
+    var node = data.selfUniqueAddress();
+    PNCounterMap<Long> initial = PNCounterMap.<Long>create().increment(node, 7L, 10);
+    for (int i = 0; i < 30; i++) {
+      var key = PNCounterMapKey.<Long>create("view-" + i % 10);
+      data.replicator()
+          .tell(
+              new Update<>(
+                  key, initial, writeLocal(), replyTo.narrow(), it -> it.increment(node, 7L, 1)));
+      data.replicator().tell(new Get<>(key, readLocal(), replyTo.narrow()));
+    }
+
+    await().atMost(LIMIT).until(() -> responses.size() == 60);
+    for (int i = 0; i < 10; i++) {
+      var key = PNCounterMapKey.<Long>create("view-" + i);
+      assertThat(responses)
+          .containsSubsequence(
+              IntStream.of(1, 2, 3)
+                  .mapToObj(n -> new GetSuccess<>(key, initial.increment(node, 7L, n)))
+                  .toList());
+    }
   }
 
   @Test

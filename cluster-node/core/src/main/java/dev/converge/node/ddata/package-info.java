@@ -1,0 +1,8 @@
+/**
+ * The store with the names and signatures of Pekko's Distributed Data and its typed Java DSL. Start
+ * with {@link dev.converge.node.ddata.DistributedData}.
+ */
+@NullMarked
+package dev.converge.node.ddata;
+
+import org.jspecify.annotations.NullMarked;
