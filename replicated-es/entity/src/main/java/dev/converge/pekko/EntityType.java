@@ -150,6 +150,18 @@ public record EntityType<C, E, S>(
     return new EntityType<>(name, events, states, more, finalHook, escalates, factory);
   }
 
+  /**
+   * Returns a copy that migrates the events of one class, as an entry of {@code
+   * pekko.serialization.jackson.migrations} does.
+   *
+   * @param className the binary name of the class, or its former name if it was renamed
+   * @throws IllegalArgumentException if that is no event class, or the type has a custom codec
+   */
+  public EntityType<C, E, S> withMigration(String className, JacksonMigration migration) {
+    EventCodec<E> migrating = new MigratingCodec<>(events, className, migration);
+    return new EntityType<>(name, migrating, states, upcasters, finalHook, escalates, factory);
+  }
+
   /** Returns a copy with a hook that runs when an event becomes final. */
   public EntityType<C, E, S> withFinalHook(FinalHook<E> hook) {
     return new EntityType<>(name, events, states, upcasters, hook, escalates, factory);

@@ -106,7 +106,10 @@ public final class StoredStates {
   /** Describes the components of a type's events and state, to compare them between nodes. */
   public static String fingerprints(EntityType<?, ?, ?> type) {
     String events =
-        type.events() instanceof CborEventCodec<?> cbor ? ", events " + cbor.fingerprint() : "";
+        (type.events() instanceof MigratingCodec<?> it ? it.plain : type.events())
+                instanceof CborEventCodec<?> cbor
+            ? ", events " + cbor.fingerprint()
+            : "";
     StateCodec<?> states = type.states();
     if (states == null) {
       return events + ", no checkpoints";

@@ -55,7 +55,9 @@ public final class TypeCodecs<C, S> {
     try {
       JavaType commands = argument(type, EntityClasses::commands);
       return new CborEventCodec<>(
-          commands, TypeGraph.ofCommands(Cbor.MAPPER, commands).requireReadable("They"));
+          commands,
+          TypeGraph.ofCommands(Cbor.MAPPER, commands, ActorClasses.of(type) != null)
+              .requireReadable("They"));
     } catch (IllegalArgumentException e) {
       throw cannotTravel(type, "commands", "withCommands", e);
     }
@@ -76,7 +78,9 @@ public final class TypeCodecs<C, S> {
   private static JavaType argument(
       EntityType<?, ?, ?> type, Function<EntityClasses, JavaType> which) {
     ReplicatedEntity<?, ?, ?> entity = type.factory().apply("example");
-    JavaType argument = which.apply(EntityClasses.declaredBy(entity));
+    ActorClasses actors = ActorClasses.of(type);
+    JavaType argument =
+        which.apply(actors != null ? actors.classes() : EntityClasses.declaredBy(entity));
     if (hasUnknownClass(argument)) {
       throw new IllegalArgumentException(
           entity.getClass().getName()
@@ -140,7 +144,8 @@ public final class TypeCodecs<C, S> {
   public record EntityClasses(JavaType commands, JavaType events, JavaType states) {
     /** Reads them off one entity of {@code type}, which is made for the purpose. */
     public static EntityClasses of(EntityType<?, ?, ?> type) {
-      return of(type.factory().apply("example"));
+      ActorClasses actors = ActorClasses.of(type);
+      return actors != null ? actors.classes() : of(type.factory().apply("example"));
     }
 
     static EntityClasses of(ReplicatedEntity<?, ?, ?> entity) {

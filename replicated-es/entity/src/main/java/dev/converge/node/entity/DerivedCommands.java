@@ -35,6 +35,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads commands into a user's records, strictly: a null that slipped into an event would fail at
@@ -62,17 +63,18 @@ final class DerivedCommands<C> {
 
   private record Field(String name, boolean isOptional, ObjectNode schema) {}
 
-  private record Command(JavaType type, List<Field> fields) {}
+  private record Command(JavaType type, List<Field> fields, @Nullable Object constant) {}
 
   private final String entityType;
   private final ObjectMapper mapper;
   private final DerivedSchemas schemas;
   private final Map<String, Command> commands = new TreeMap<>();
 
-  DerivedCommands(String entityType, JavaType root, Predicate<Class<?>> isInternal) {
+  DerivedCommands(
+      String entityType, JavaType root, Predicate<Class<?>> isInternal, boolean ofActor) {
     this.entityType = entityType;
     ObjectMapper plain =
-        TypeGraph.ofCommands(STRICT, root)
+        TypeGraph.ofCommands(STRICT, root, ofActor)
             .requireReadable("The commands of '" + entityType + "'")
             .mapper();
     Map<String, JavaType> all = new TreeMap<>();
@@ -85,7 +87,7 @@ final class DerivedCommands<C> {
     boolean hasInternal = all.values().removeIf(type -> isInternal.test(type.getRawClass()));
     this.mapper = hasInternal ? without(plain, isInternal) : plain;
     this.schemas = new DerivedSchemas(mapper, isInternal);
-    all.forEach(this::add);
+    all.forEach((name, type) -> add(name, type, root.isAbstract()));
   }
 
   private static ObjectMapper without(ObjectMapper mapper, Predicate<Class<?>> isInternal) {
@@ -94,8 +96,16 @@ final class DerivedCommands<C> {
     return mapper.copy().registerModule(module);
   }
 
-  private void add(String name, JavaType type) {
-    if (!type.isRecordType()) {
+  private void add(String name, JavaType type, boolean isSubtype) {
+    Object[] constants = type.getRawClass().getEnumConstants();
+    if (isSubtype && constants != null) {
+      for (Object constant : constants) {
+        String suffix = constants.length == 1 ? "" : "." + ((Enum<?>) constant).name();
+        commands.put(name + suffix, new Command(type, List.of(), constant));
+      }
+      return;
+    }
+    if (!type.isRecordType() && !(isSubtype && type.isConcrete())) {
       throw new IllegalArgumentException(
           "The commands of '"
               + entityType
@@ -119,7 +129,7 @@ final class DerivedCommands<C> {
                 property.getName(), DerivedSchemas.isOptional(property), schemas.of(property)));
       }
     }
-    commands.put(name, new Command(type, fields));
+    commands.put(name, new Command(type, fields, null));
   }
 
   List<String> names() {
@@ -131,6 +141,9 @@ final class DerivedCommands<C> {
     Command command = commands.get(name);
     if (command == null) {
       throw HostedType.unknownCommand(entityType, name, String.join(", ", names()));
+    }
+    if (command.constant() != null) {
+      return (C) command.constant();
     }
     ObjectNode given = Json.object();
     for (Field field : command.fields()) {

@@ -11,8 +11,10 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.util.TokenBuffer;
 import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Fields;
+import dev.converge.pekko.ActorClasses;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.TypeCodecs.EntityClasses;
+import dev.converge.pekko.codec.Cbor;
 import dev.converge.pekko.wire.TypeGraph;
 import java.io.IOException;
 import java.util.List;
@@ -58,9 +60,17 @@ public class DerivedType<C, E, S> implements HostedType<C, E, S> {
   protected DerivedType(EntityType<C, E, S> type) {
     this.type = type;
     this.classes = EntityClasses.of(type);
-    this.commands = new DerivedCommands<>(type.name(), classes.commands(), type::isInternal);
-    this.events = new TypeGraph(WRITING, classes.events()).mapper();
-    this.states = new TypeGraph(WRITING, classes.states()).mapper();
+    boolean ofActor = ActorClasses.of(type) != null;
+    this.commands =
+        new DerivedCommands<>(type.name(), classes.commands(), type::isInternal, ofActor);
+    this.events = rendering(classes.events(), ofActor || type.events() instanceof Cbor);
+    this.states = rendering(classes.states(), ofActor);
+  }
+
+  /** Clients rely on the JSON of open types without "@type", where that could be served before. */
+  private static ObjectMapper rendering(JavaType type, boolean namesNested) {
+    return (namesNested ? new TypeGraph(WRITING, type) : TypeGraph.ofRendered(WRITING, type))
+        .mapper();
   }
 
   @Override

@@ -99,6 +99,11 @@ public abstract class Cbor<E> {
     return graph.replies();
   }
 
+  /** See {@link TypeGraph#subtypeNames}. */
+  public Map<String, String> subtypeNames() {
+    return graph.subtypeNames();
+  }
+
   public String fingerprint() {
     return graph.fingerprint();
   }

@@ -19,10 +19,10 @@ import org.jspecify.annotations.Nullable;
  * otherwise lose information, so that all others keep the bytes that earlier versions wrote and
  * read, and fields that a constructor computes stay out of the journal.
  */
-final class PrivateFields extends NopAnnotationIntrospector {
+public final class PrivateFields extends NopAnnotationIntrospector {
   private static final long serialVersionUID = 1L;
 
-  static ObjectMapper addedTo(ObjectMapper base) {
+  public static ObjectMapper addedTo(ObjectMapper base) {
     return base.copy()
         .setAnnotationIntrospector(
             AnnotationIntrospector.pair(

@@ -23,12 +23,12 @@ import com.fasterxml.jackson.databind.jsontype.NamedType;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
-import dev.converge.crdt.platform.BeyondApi26;
 import dev.converge.pekko.value.DataFields;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -57,7 +57,9 @@ public final class TypeGraph {
   private final Set<JavaType> refs = new LinkedHashSet<>();
   private final Set<Constructor<?>> constructors = new HashSet<>();
   private final Set<Field> privateFields = new HashSet<>();
-  private final boolean isCommand;
+  private final Use use;
+  private final JavaType root;
+  private final Set<String> hints = new TreeSet<>();
   private boolean hasEmptyClass;
   private boolean needsModules;
   private boolean declaresInsertionOrder;
@@ -70,21 +72,36 @@ public final class TypeGraph {
       requireTypeIdForSubtypes = OptBoolean.FALSE)
   private interface Tagged {}
 
+  private enum Use {
+    DATA,
+    COMMANDS,
+    ACTOR_COMMANDS,
+    RENDERING
+  }
+
   /** Walks {@code root} as {@code base} would read it. */
   public TypeGraph(ObjectMapper base, JavaType root) {
-    this(base, root, false);
+    this(base, root, Use.DATA);
   }
 
   /**
    * Walks the classes of commands, which alone may have {@linkplain ReplyRefs actor references}.
+   *
+   * @param ofActor whether to omit private classes, which are an actor's messages to itself
    */
-  public static TypeGraph ofCommands(ObjectMapper base, JavaType root) {
-    return new TypeGraph(base, root, true);
+  public static TypeGraph ofCommands(ObjectMapper base, JavaType root, boolean ofActor) {
+    return new TypeGraph(base, root, ofActor ? Use.ACTOR_COMMANDS : Use.COMMANDS);
   }
 
-  private TypeGraph(ObjectMapper base, JavaType root, boolean isCommand) {
+  /** Walks classes whose JSON names a subtype only if it is permitted or listed. */
+  public static TypeGraph ofRendered(ObjectMapper base, JavaType root) {
+    return new TypeGraph(base, root, Use.RENDERING);
+  }
+
+  private TypeGraph(ObjectMapper base, JavaType root, Use use) {
     this.base = base;
-    this.isCommand = isCommand;
+    this.root = root;
+    this.use = use;
     try {
       visit(root);
       // Jackson would no longer use such a constructor to parse a key.
@@ -144,12 +161,23 @@ public final class TypeGraph {
 
   /** Walks the same root as another mapper would read it. */
   public TypeGraph with(ObjectMapper other, JavaType root) {
-    return new TypeGraph(other, root, isCommand);
+    return new TypeGraph(other, root, use);
   }
 
   /** Returns the fields with data that Jackson does not write by default. */
   public Set<Field> privateFields() {
     return privateFields;
+  }
+
+  /** Returns the names that "@type" has, by the names of their classes. */
+  public Map<String, String> subtypeNames() {
+    Map<String, String> names = new HashMap<>();
+    for (NamedType subtype : subtypes) {
+      if (subtype.hasName() && root.isTypeOrSuperTypeOf(subtype.getType())) {
+        names.put(subtype.getType().getName(), subtype.getName());
+      }
+    }
+    return names;
   }
 
   /** Returns the message types of the commands' actor references. */
@@ -179,7 +207,8 @@ public final class TypeGraph {
    * Returns what to change so that the root can be read, as the end of a message; empty if nothing.
    */
   public String advice() {
-    return problems.isEmpty() ? "" : ". " + String.join(". ", problems);
+    Collection<String> advice = problems.isEmpty() ? hints : problems;
+    return advice.isEmpty() ? "" : ". " + String.join(". ", advice);
   }
 
   /**
@@ -294,8 +323,14 @@ public final class TypeGraph {
       for (JsonSubTypes.Type each : listed.value()) {
         visit(base.constructType(each.value()));
       }
-    } else if (!subtypesOf(type).isEmpty()) {
-      visitSealed(bean.getType(), info == null);
+    } else if (!Subtypes.declared(type).isEmpty()) {
+      visitSubtypes(bean.getType(), Subtypes.leaves(type), info == null);
+    } else if (use != Use.RENDERING && !Subtypes.nested(type).isEmpty()) {
+      hints.add(
+          "Only the subtypes of "
+              + type.getName()
+              + " within its top-level class are known: for others, make it sealed, or list all in @JsonSubTypes");
+      visitSubtypes(bean.getType(), Subtypes.nested(type), info == null);
     } else {
       problems.add(
           "The subtypes of "
@@ -304,12 +339,17 @@ public final class TypeGraph {
     }
   }
 
-  private void visitSealed(JavaType type, boolean isPlain) {
+  private void visitSubtypes(JavaType type, List<Class<?>> leaves, boolean isPlain) {
     if (isPlain) {
       plainSealed.add(type.getRawClass());
     }
     Map<String, Class<?>> byName = new HashMap<>();
-    for (Class<?> leaf : listOf(leaves(type.getRawClass()).distinct())) {
+    for (Class<?> leaf : leaves) {
+      if (use == Use.ACTOR_COMMANDS
+          && type.equals(root)
+          && Modifier.isPrivate(leaf.getModifiers())) {
+        continue;
+      }
       Class<?> other = byName.put(nameOf(leaf), leaf);
       if (isPlain && other != null) {
         // Left unnamed, so that one is never read as the other.
@@ -323,30 +363,6 @@ public final class TypeGraph {
       }
       shape.add("@" + nameOf(leaf));
       visit(base.getTypeFactory().constructSpecializedType(type, leaf, true));
-    }
-  }
-
-  private static Stream<Class<?>> leaves(Class<?> type) {
-    return !subtypesOf(type).isEmpty() && !type.isEnum() && Modifier.isAbstract(type.getModifiers())
-        ? subtypesOf(type).stream().flatMap(TypeGraph::leaves)
-        : Stream.of(type);
-  }
-
-  private static List<Class<?>> subtypesOf(Class<?> type) {
-    JsonSubTypes listed = type.getAnnotation(JsonSubTypes.class);
-    return listed == null
-            || type.isAnnotationPresent(JsonTypeInfo.class)
-            || !permitted(type).isEmpty()
-        ? permitted(type)
-        : listOf(Stream.of(listed.value()).<Class<?>>map(JsonSubTypes.Type::value));
-  }
-
-  @BeyondApi26("on Android no class counts as sealed")
-  private static List<Class<?>> permitted(Class<?> type) {
-    try {
-      return type.isSealed() ? List.of(type.getPermittedSubclasses()) : List.of();
-    } catch (NoSuchMethodError onAndroid) {
-      return List.of();
     }
   }
 
@@ -369,7 +385,8 @@ public final class TypeGraph {
       components.add(property.getName());
       hasCreator |= property.hasConstructorParameter();
       Annotated member = property.getPrimaryMember();
-      if (isCommand && ReplyRefs.isRef(property.getRawPrimaryType())) {
+      if ((use == Use.COMMANDS || use == Use.ACTOR_COMMANDS)
+          && ReplyRefs.isRef(property.getRawPrimaryType())) {
         refs.add(property.getPrimaryType());
       } else if (property.couldDeserialize() || property.hasField()) {
         if (!hasOwnForm(member) && !member.hasAnnotation(JsonTypeInfo.class)) {

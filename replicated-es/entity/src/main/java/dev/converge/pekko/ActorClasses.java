@@ -1,0 +1,19 @@
+package dev.converge.pekko;
+
+import dev.converge.pekko.TypeCodecs.EntityClasses;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The entity factory of a type whose commands are handled by Pekko actors.
+ *
+ * <p>For Converge's own modules; not part of the API.
+ */
+public interface ActorClasses {
+  /** Returns the classes of the type's commands, events and states. */
+  EntityClasses classes();
+
+  /** Returns the factory of a type; null if the type has no actors. */
+  static @Nullable ActorClasses of(EntityType<?, ?, ?> type) {
+    return Revision.of(type.factory()).factory() instanceof ActorClasses actors ? actors : null;
+  }
+}
