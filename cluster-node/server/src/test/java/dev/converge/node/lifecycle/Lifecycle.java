@@ -9,6 +9,7 @@ import com.typesafe.config.ConfigFactory;
 import dev.converge.node.config.DatabaseConfig;
 import dev.converge.node.lifecycle.ClockedCluster.Deployment;
 import dev.converge.node.lifecycle.TroubledDevice.Trouble;
+import dev.converge.node.testing.Desk;
 import dev.converge.node.testing.Requests.Response;
 import dev.converge.node.testing.Waits;
 import dev.converge.pekko.membership.BootId;
@@ -23,6 +24,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -78,6 +80,7 @@ final class Lifecycle implements AutoCloseable {
   private final int[] versions = new int[3];
   private final List<String> log = new ArrayList<>();
   private @Nullable TroubledDevice troubled;
+  private Optional<LastingActors> actors;
   private Config replicaSettings = ConfigFactory.empty();
 
   Lifecycle(long seed, Path folder, Supplier<DatabaseConfig> databases) throws Exception {
@@ -100,11 +103,13 @@ final class Lifecycle implements AutoCloseable {
     this.jobs = new TeamJobs(cluster);
     this.authors = new OfflineAuthors(cluster, clock, oracle, workload, random, this::acknowledged);
     this.site = new Site(cluster, clock, folder);
+    this.actors = Optional.of(new LastingActors(cluster));
   }
 
   /** Makes each of the three nodes a region of two workers. */
   void useRegions() {
     cluster.useRegions();
+    actors = Optional.empty(); // a worker starts its actors itself
   }
 
   /** Returns the steps so far, one on each line. */
@@ -205,6 +210,7 @@ final class Lifecycle implements AutoCloseable {
   private void take(Step step) throws Exception {
     log.add("day " + day() + ": " + step.name());
     step.action().run();
+    actors.ifPresent(LastingActors::verify);
     verify();
     consumers.follow(anyNode());
   }
@@ -536,7 +542,9 @@ final class Lifecycle implements AutoCloseable {
                         IndexQueries.addTo(
                             ledgers
                                 .types()
-                                .apply(consumers.addWebhook(node.settings(replicaSettings)))))));
+                                .apply(
+                                    consumers.addWebhook(
+                                        node.host(Desk.TYPE).settings(replicaSettings)))))));
   }
 
   private static TeamRules rules(int version) {
@@ -560,6 +568,7 @@ final class Lifecycle implements AutoCloseable {
     if (troubled != null) {
       troubled.close();
     }
+    actors.ifPresent(LastingActors::close);
     cluster.close();
     consumers.close();
     accounts.close();

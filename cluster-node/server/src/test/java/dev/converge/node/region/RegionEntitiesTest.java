@@ -20,6 +20,7 @@ import dev.converge.node.region.Tallies.Command;
 import dev.converge.node.region.Tallies.State;
 import dev.converge.node.replicator.Keys;
 import dev.converge.node.replicator.Replicator;
+import dev.converge.node.testing.Desk;
 import dev.converge.pekko.CommandRefusedException;
 import dev.converge.pekko.Entities;
 import dev.converge.pekko.EntityAnswer;
@@ -40,6 +41,7 @@ import dev.converge.pekko.batch.Batch;
 import dev.converge.pekko.batch.BatchRefusedException;
 import dev.converge.pekko.feed.FeedCursor;
 import dev.converge.pekko.feed.FeedScope;
+import dev.converge.pekko.javadsl.CommandFailed;
 import dev.converge.pekko.javadsl.ReplicatedEntityRef;
 import dev.converge.pekko.javadsl.ReplicatedEventSourcing;
 import java.nio.file.Path;
@@ -47,6 +49,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -61,6 +64,7 @@ import java.util.stream.IntStream;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Props;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.pattern.StatusReply;
 import org.junit.jupiter.api.AfterAll;
@@ -81,7 +85,9 @@ class RegionEntitiesTest {
 
   @BeforeAll
   static void start() throws Exception {
-    region = new TestRegion(directory, "eu", 4).building(node -> node.host(TYPE).host(Till.TYPE));
+    region =
+        new TestRegion(directory, "eu", 4)
+            .building(node -> node.host(TYPE).host(Till.TYPE).host(Desk.TYPE));
     region.start(1, 2);
   }
 
@@ -480,5 +486,37 @@ class RegionEntitiesTest {
     public void onComplete() {
       ended.complete(true);
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void anActorTypeRunsAtItsHostAndRefusesWhatCannotWork(int host) {
+    String id = region.idAt(host, "desk-" + host);
+    var desk = region.node(1).entityRefFor(Desk.TYPE, id);
+    assertThat(get(desk.<Long>ask(replyTo -> new Desk.Add(5, replyTo), LIMIT))).isEqualTo(5);
+    desk.tell(Desk.Remind.INSTANCE);
+    await()
+        .atMost(LIMIT)
+        .until(() -> get(at(1).get(Desk.TYPE, id).get()).state().equals(Optional.of(1_005L)));
+    assertThatThrownBy(() -> get(desk.ask(Desk.Postpone::new, LIMIT)))
+        .hasMessageContaining("cannot stash a command in a region");
+
+    var system = region.node(1).system();
+    Queue<CommandFailed> failures = new ConcurrentLinkedQueue<>();
+    system
+        .classicSystem()
+        .eventStream()
+        .subscribe(
+            Adapter.toClassic(collecting(failures, "failures-" + host)), CommandFailed.class);
+    system.systemActorOf(
+        Behaviors.<Desk.Command>setup(
+            context -> {
+              context.getSelf().tell(Desk.Remind.INSTANCE);
+              return ReplicatedEventSourcing.behavior(Desk.TYPE, id);
+            }),
+        "desk-" + host,
+        Props.empty());
+    await().atMost(LIMIT).until(() -> !failures.isEmpty());
+    assertThat(failures.peek().cause()).hasMessageContaining("use entityRefFor");
   }
 }

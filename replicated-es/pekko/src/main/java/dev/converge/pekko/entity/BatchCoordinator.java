@@ -63,7 +63,7 @@ final class BatchCoordinator {
     boolean hasFailed;
     boolean isComplete;
     synchronized (this) {
-      holds.put(part, new EntityMsg.Hold(write, entity -> taken(part, entity)));
+      holds.put(part, new EntityMsg.Hold(write, false, entity -> taken(part, entity)));
       hasFailed = failedPart != NONE;
       isComplete = holds.size() == keys.size();
     }

@@ -91,11 +91,12 @@ public sealed interface EntityMsg {
   }
 
   /**
-   * A request to hand the entity over for one part of a batch.
+   * A request to hand the entity over for one part of a batch, or to a Pekko actor.
    *
    * @param holder receives the entity once the work before this has been committed
+   * @param isAlone whether no other entity is held with it
    */
-  record Hold(Write write, Consumer<HeldEntity<?, ?, ?>> holder) implements Write {
+  record Hold(Write write, boolean isAlone, Consumer<HeldEntity<?, ?, ?>> holder) implements Write {
     @Override
     public CompletableFuture<EntityAnswer<Object>> response() {
       return write.response();

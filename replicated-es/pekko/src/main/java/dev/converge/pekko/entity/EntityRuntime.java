@@ -99,6 +99,7 @@ public final class EntityRuntime implements EntityHost {
   private final Wakeups wakeups;
   private final OriginalTimes originalTimes;
   private final BulkCreations creations;
+  private final ActorDirectory actors;
 
   /** True while a frontier notification has been sent but not yet processed. */
   private final AtomicBoolean isFrontierNotified = new AtomicBoolean();
@@ -139,6 +140,7 @@ public final class EntityRuntime implements EntityHost {
             partition.isWhole()
                 ? "the node is stopping"
                 : partition + " is closing on this node; retry, or use another node");
+    this.actors = new ActorDirectory(this, system, partition);
     // These read the database and may fail, so they come before anything that must be released.
     this.conflicts = new ConflictWatch(this);
     this.hooks = hookFactory.start(this, system.settings().config());
@@ -164,7 +166,12 @@ public final class EntityRuntime implements EntityHost {
     Duration sweep = settings.idleTime().dividedBy(2);
     shared.every(sweep.compareTo(SWEEP) < 0 ? sweep : SWEEP, this::sweep);
     EntityResources.View view = shared;
-    this.stopped = directory.terminated.whenComplete((done, error) -> view.close());
+    this.stopped =
+        directory.terminated.whenComplete(
+            (done, error) -> {
+              actors.close();
+              view.close();
+            });
   }
 
   /** Sends a message to the registry; returns false if that has stopped and may have missed it. */
@@ -185,6 +192,7 @@ public final class EntityRuntime implements EntityHost {
 
   private void sweep() {
     wakeups.wakeAll();
+    actors.stopIdle();
     if (!directory.slots.isEmpty()) {
       settleAgain();
     }
@@ -241,6 +249,7 @@ public final class EntityRuntime implements EntityHost {
         } else {
           preloader.committed(event);
         }
+        actors.changed(event.key());
       }
     }
     wakeups.committed(touched);
@@ -292,6 +301,9 @@ public final class EntityRuntime implements EntityHost {
       work.response().completeExceptionally(EntityErrors.erased(parts.log(), key));
       return;
     }
+    if (actors.intercepts(key, work)) {
+      return;
+    }
     EntityHandle handle = directory.slot(key);
     if (handle == null
         || handle.cacheEntry.isLeaving()
@@ -313,7 +325,7 @@ public final class EntityRuntime implements EntityHost {
 
   /** Works like {@link #give}, but does not keep a new entity in memory. */
   void giveInBulk(String key, EntityMsg.Write write) {
-    if (parts.log().mayHave(key) || !creations.offer(key, write)) {
+    if (actors.handles(key) || parts.log().mayHave(key) || !creations.offer(key, write)) {
       give(key, write);
     }
   }
@@ -343,6 +355,10 @@ public final class EntityRuntime implements EntityHost {
   /** Returns the count of commands and reads that are in flight. */
   public Backlog backlog() {
     return backlog;
+  }
+
+  ActorDirectory actors() {
+    return actors;
   }
 
   public DispatchProgress dispatchProgress() {
@@ -435,6 +451,7 @@ public final class EntityRuntime implements EntityHost {
     oldEvents.forgetAll();
     stateReader.replaced();
     tell(new Registry.Replaced());
+    actors.allChanged();
   }
 
   /** Returns the dots of an entity that are stored here, including compacted ones. */

@@ -5,9 +5,9 @@ import dev.converge.pekko.entity.command.LiveEntity;
 import java.util.function.Consumer;
 
 /**
- * An entity that its actor has handed to a {@link BatchCoordinator}. The actor does not touch it
- * until it receives {@link EntityMsg.Stored} or {@link EntityMsg.Released}, so the coordinator may
- * use it on any thread.
+ * An entity that its actor has handed to a {@link BatchCoordinator} or a {@link Loan}. The actor
+ * does not touch it until it receives {@link EntityMsg.Stored} or {@link EntityMsg.Released}, so
+ * the holder may use it on any thread.
  *
  * @param commit collects the events and the response, which the actor sends after the commit
  */

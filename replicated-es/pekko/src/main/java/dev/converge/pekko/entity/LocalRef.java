@@ -58,7 +58,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A reference to the local replica of an entity. It waits for the requested consistency level. */
 public final class LocalRef<C, E, S>
-    implements Guardable<C, E, S>, BulkRef<C, E, S>, OrderedRef<C> {
+    implements Guardable<C, E, S>, BulkRef<C, E, S>, OrderedRef<C>, ActorLink.Source {
   private final EntityRuntime runtime;
   private final PartitionId partition;
   private final EntityType<C, E, S> type;
@@ -112,6 +112,11 @@ public final class LocalRef<C, E, S>
     return id;
   }
 
+  @Override
+  public ActorLink attach(ActorLink.Actor actor) {
+    return runtime.actors().attach(key, actor);
+  }
+
   /** The time that is left for a request. */
   private final class Deadline {
     private final long at;
@@ -140,6 +145,9 @@ public final class LocalRef<C, E, S>
    */
   @Override
   public CompletionStage<?> runInOrder(C command) {
+    if (runtime.actors().handles(key)) {
+      return runtime.actors().tell(key, command);
+    }
     int batches = 1 + runtime.waiting(key) / Inbox.BATCH;
     return batches == 1
         ? run(command)
@@ -223,13 +231,17 @@ public final class LocalRef<C, E, S>
   private EntityAnswer<S> requireStillWritable(EntityAnswer<S> response) {
     String why = runtime.parts().replicas().refusesWrites();
     if (why != null && !response.written().isEmpty()) {
-      throw new EntityUnavailableException(
-          "the write is stored on this node, but the node has stopped accepting writes ("
-              + why
-              + "); check later whether the write took effect",
-          null);
+      throw storedButUnconfirmed(why);
     }
     return response;
+  }
+
+  static EntityUnavailableException storedButUnconfirmed(String refusal) {
+    return new EntityUnavailableException(
+        "the write is stored on this node, but the node has stopped accepting writes ("
+            + refusal
+            + "); check later whether the write took effect",
+        null);
   }
 
   private CompletionStage<EntityAnswer<S>> write(

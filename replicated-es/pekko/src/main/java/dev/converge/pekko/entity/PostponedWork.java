@@ -58,6 +58,9 @@ final class PostponedWork {
   }
 
   private static boolean mayLag(EntityMsg.Work work) {
+    if (work instanceof EntityMsg.Hold hold) {
+      return hold.isAlone() && mayLag(hold.write());
+    }
     if (work instanceof EntityMsg.Run run) {
       CommandRequest request = run.request();
       return request.seen() == null

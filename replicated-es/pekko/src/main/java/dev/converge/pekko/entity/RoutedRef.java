@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A reference that finds the entity's partition for each call, and so outlasts its reopening. */
 public final class RoutedRef<C, E, S>
-    implements Guardable<C, E, S>, BulkRef<C, E, S>, OrderedRef<C> {
+    implements Guardable<C, E, S>, BulkRef<C, E, S>, OrderedRef<C>, ActorLink.Source {
   private final EntityRoute route;
   private final EntityType<C, E, S> type;
   private final String id;
@@ -65,6 +65,11 @@ public final class RoutedRef<C, E, S>
   @Override
   public EntityRef<C, E, S> inBulk() {
     return new RoutedRef<>(route, type, id, guards, true);
+  }
+
+  @Override
+  public ActorLink attach(ActorLink.Actor actor) {
+    return route.ref(type, id).attach(actor);
   }
 
   private <A> CompletionStage<A> call(Function<EntityRef<C, E, S>, CompletionStage<A>> request) {

@@ -2,6 +2,7 @@ package dev.converge.pekko.javadsl;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Predicate;
 
 /**
@@ -20,6 +21,16 @@ public final class CommandHandlerBuilder<C, E, S> {
   /** Begins the cases for all states. */
   public CommandHandlerBuilderByState<C, E, S, S> forAnyState() {
     return forState(state -> true);
+  }
+
+  /** Begins the cases for the null state; see {@link ReplicatedEventSourcing#nullableActorType}. */
+  public CommandHandlerBuilderByState<C, E, S, S> forNullState() {
+    return forState(Objects::isNull);
+  }
+
+  /** Begins the cases for all states but null. */
+  public CommandHandlerBuilderByState<C, E, S, S> forNonNullState() {
+    return forState(Objects::nonNull);
   }
 
   /** Begins the cases for the states that meet a condition. */

@@ -96,7 +96,9 @@ public final class CommandHandlerBuilderByState<C, E, T extends S, S> {
       return new EffectFactories<E, S>()
           .refuse(
               "the command handler has no case for %s in the state %s"
-                  .formatted(command.getClass().getSimpleName(), state.getClass().getSimpleName()));
+                  .formatted(
+                      command.getClass().getSimpleName(),
+                      state == null ? "null" : state.getClass().getSimpleName()));
     };
   }
 }

@@ -3,7 +3,9 @@ package dev.converge.pekko.javadsl;
 import dev.converge.engine.fold.UserCode;
 import dev.converge.pekko.wire.ReplyRefs;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.japi.function.Function;
 import org.apache.pekko.japi.function.Procedure;
@@ -16,7 +18,8 @@ import org.slf4j.LoggerFactory;
  * An effect to which side effects can be added. They run in order, on the node that executed the
  * command, once its events are committed to that node's journal. They run at most once: not for a
  * command that fails or is a duplicate, and never when events are replayed, replicated or folded
- * again. They must not block. An exception is logged, and the remaining ones still run. Immutable.
+ * again. They must not block. In an actor, an exception goes to its supervisor. Otherwise it is
+ * logged, and the remaining ones still run. Immutable.
  *
  * @param <E> the event type
  * @param <S> the state type
@@ -30,14 +33,26 @@ public final class EffectBuilder<E, S> implements Effect<E, S> {
   /** The reply to a caller who has no {@code ActorRef}, or null. */
   private final @Nullable Function<S, ?> unsentReply;
 
+  private final Set<Action> actions;
+
+  /** What an effect tells its actor to do. */
+  enum Action {
+    STASH,
+    UNSTASH,
+    STOP,
+    UNHANDLED
+  }
+
   EffectBuilder(dev.converge.pekko.Effect<E> outcome) {
-    this(outcome, List.of(), null);
+    this(outcome, List.of(), null, Set.of());
   }
 
   private EffectBuilder(
       dev.converge.pekko.Effect<E> outcome,
       List<Procedure<S>> sideEffects,
-      @Nullable Function<S, ?> unsentReply) {
+      @Nullable Function<S, ?> unsentReply,
+      Set<Action> actions) {
+    this.actions = actions;
     this.outcome = outcome;
     this.sideEffects = sideEffects;
     this.unsentReply = unsentReply;
@@ -49,7 +64,7 @@ public final class EffectBuilder<E, S> implements Effect<E, S> {
     List<Procedure<S>> more = new ArrayList<>(sideEffects.size() + 1);
     more.addAll(sideEffects);
     more.add((Procedure<S>) callback);
-    return new EffectBuilder<>(outcome, more, unsentReply);
+    return new EffectBuilder<>(outcome, more, unsentReply, actions);
   }
 
   /** Adds a side effect. */
@@ -65,8 +80,32 @@ public final class EffectBuilder<E, S> implements Effect<E, S> {
   public <R> ReplyEffect<E, S> thenReply(ActorRef<R> replyTo, Function<S, R> message) {
     return new ReplyEffect<>(
         ReplyRefs.isNone(replyTo)
-            ? new EffectBuilder<>(outcome, sideEffects, message)
+            ? new EffectBuilder<>(outcome, sideEffects, message, actions)
             : this.<S>thenRun(state -> replyTo.tell(message.apply(state))));
+  }
+
+  /** Stops the actor after the side effects. Its entity is not affected. */
+  public EffectBuilder<E, S> thenStop() {
+    return with(Action.STOP);
+  }
+
+  /** Runs the actor's stashed commands next, before any other. */
+  public Effect<E, S> thenUnstashAll() {
+    return with(Action.UNSTASH);
+  }
+
+  EffectBuilder<E, S> with(Action action) {
+    Set<Action> more = EnumSet.of(action);
+    more.addAll(actions);
+    return new EffectBuilder<>(outcome, sideEffects, unsentReply, more);
+  }
+
+  boolean has(Action action) {
+    return actions.contains(action);
+  }
+
+  List<Procedure<S>> sideEffects() {
+    return sideEffects;
   }
 
   /** Declares that the command has no reply. */

@@ -51,8 +51,28 @@ public final class EffectFactories<E, S> {
     return new EffectBuilder<E, S>(dev.converge.pekko.Effect.refuse(reason)).thenNoReply();
   }
 
-  /** Rejects a command that is not valid in the current state. */
+  /**
+   * Rejects a command that is not valid in the current state. If one actor sent it to another, it
+   * is instead published as an {@code UnhandledMessage}, and its side effects run.
+   */
   public EffectBuilder<E, S> unhandled() {
-    return refuse("the command is not supported in the entity's current state").steps;
+    return refuse("the command is not supported in the entity's current state")
+        .steps
+        .with(EffectBuilder.Action.UNHANDLED);
+  }
+
+  /** Stops the actor. Its entity is not affected. */
+  public EffectBuilder<E, S> stop() {
+    return none().thenStop();
+  }
+
+  /** Keeps the command in the actor's memory until {@link #unstashAll}. */
+  public ReplyEffect<E, S> stash() {
+    return none().with(EffectBuilder.Action.STASH).thenNoReply();
+  }
+
+  /** Runs the actor's stashed commands next, before any other. */
+  public Effect<E, S> unstashAll() {
+    return none().thenUnstashAll();
   }
 }

@@ -2,6 +2,7 @@ package dev.converge.pekko.javadsl;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Predicate;
 
 /**
@@ -19,6 +20,16 @@ public final class EventHandlerBuilder<S, E> {
   /** Begins the cases for all states. */
   public EventHandlerBuilderByState<S, S, E> forAnyState() {
     return forState(state -> true);
+  }
+
+  /** Begins the cases for the null state; see {@link ReplicatedEventSourcing#nullableActorType}. */
+  public EventHandlerBuilderByState<S, S, E> forNullState() {
+    return forState(Objects::isNull);
+  }
+
+  /** Begins the cases for all states but null. */
+  public EventHandlerBuilderByState<S, S, E> forNonNullState() {
+    return forState(Objects::nonNull);
   }
 
   /** Begins the cases for the states that meet a condition. */

@@ -96,7 +96,8 @@ public final class EventHandlerBuilderByState<T extends S, S, E> {
       }
       throw new IllegalStateException(
           "the event handler has no case for %s in the state %s; add one, because a concurrent event can meet any state"
-              .formatted(event.getClass().getName(), state.getClass().getName()));
+              .formatted(
+                  event.getClass().getName(), state == null ? "null" : state.getClass().getName()));
     };
   }
 }

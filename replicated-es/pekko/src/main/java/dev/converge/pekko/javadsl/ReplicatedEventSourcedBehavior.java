@@ -5,6 +5,9 @@ import dev.converge.pekko.CommandAuthor;
 import dev.converge.pekko.ReplicatedEntity;
 import dev.converge.pekko.entity.command.SideEffects;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.pekko.actor.typed.BackoffSupervisorStrategy;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  * builders, commands that have a {@code replyTo}, and side effects. {@link ReplicatedEventSourcing}
  * defines its type and addresses it as an actor.
  *
- * <p>All replicas apply the events in one order, so the event handler need not commute. States must
- * not be null. Override {@link #conflicts} to resolve concurrent events.
+ * <p>All replicas apply the events in one order, so the event handler need not commute. Override
+ * {@link #conflicts} to resolve concurrent events.
  *
  * <p>An {@code ActorRef} in a command is not part of its JSON. For commands from HTTP clients,
  * devices and timers, it is {@link ReplicatedEventSourcing#noReply}.
@@ -31,10 +34,67 @@ public abstract class ReplicatedEventSourcedBehavior<C, E, S> extends Replicated
   private volatile @Nullable EventHandler<S, E> events;
 
   private long parked;
+  private ReplicationContext replication;
+
+  /** Whether only an instance in an actor may execute the type's commands. */
+  private boolean needsActor;
+
+  final Optional<BackoffSupervisorStrategy> onPersistFailure;
 
   /** Creates an instance. Nodes create many for one entity, so this must have no side effects. */
   protected ReplicatedEventSourcedBehavior(PersistenceId persistenceId) {
-    this.persistenceId = persistenceId;
+    this(new ReplicationContext(persistenceId, null));
+  }
+
+  /** Creates an instance whose actor stops if the journal fails. */
+  protected ReplicatedEventSourcedBehavior(ReplicationContext replication) {
+    this(replication, Optional.empty());
+  }
+
+  /** Creates an instance whose actor restarts with the given strategy if the journal fails. */
+  protected ReplicatedEventSourcedBehavior(
+      ReplicationContext replication, Optional<BackoffSupervisorStrategy> onPersistFailure) {
+    this.persistenceId = replication.persistenceId();
+    this.replication = replication;
+    this.onPersistFailure = onPersistFailure;
+  }
+
+  /** Makes this an instance of an {@linkplain ReplicatedEventSourcing#actorType actor type}. */
+  final void bind(ReplicationContext context) {
+    replication = context;
+    needsActor = true;
+  }
+
+  /** Returns the replica, and the origin and vector clock of the event that is being applied. */
+  protected ReplicationContext getReplicationContext() {
+    return replication;
+  }
+
+  /** Returns the actor's reactions to signals; see {@link #newSignalHandlerBuilder}. */
+  protected SignalHandler<S> signalHandler() {
+    return newSignalHandlerBuilder().build();
+  }
+
+  /** Returns an empty builder for {@link #signalHandler}. */
+  protected final SignalHandlerBuilder<S> newSignalHandlerBuilder() {
+    return new SignalHandlerBuilder<>();
+  }
+
+  /** Returns the most commands that the actor stashes; 4,096 if empty. Further ones fail. */
+  protected Optional<Integer> stashCapacity() {
+    return Optional.empty();
+  }
+
+  /** Returns whether the type stores snapshots. It is read once, when the type is defined. */
+  protected RetentionCriteria retentionCriteria() {
+    return RetentionCriteria.disabled();
+  }
+
+  /**
+   * Returns the tags of an event for {@code eventsByTag}. Must be pure, because queries call it.
+   */
+  protected Set<String> tagsFor(E event) {
+    return Set.of();
   }
 
   /** Returns the entity's identity. */
@@ -74,21 +134,35 @@ public abstract class ReplicatedEventSourcedBehavior<C, E, S> extends Replicated
   /** Calls the command handler, and omits the side effects. */
   @Override
   public final dev.converge.pekko.Effect<E> onCommand(S state, C command) {
-    return handle(state, command).outcome(state);
+    return handle(state, command, parked).outcome(state);
   }
 
   @Override
   @SuppressWarnings("unchecked") // the author is for the same state type
   public final dev.converge.pekko.Effect<E> onCommand(S state, C command, CommandAuthor<S> author) {
-    parked = author.parkedEventCount();
-    EffectBuilder<E, S> effect = handle(state, command);
+    if (needsActor && author instanceof SideEffects) {
+      return dev.converge.pekko.Effect.refuse(
+          "the commands of entity type '%s' run in an actor, so they cannot be part of a batch; send each on its own"
+              .formatted(persistenceId.entityTypeHint()));
+    }
+    EffectBuilder<E, S> effect = handle(state, command, author.parkedEventCount());
+    if (!needsActor && effect.has(EffectBuilder.Action.STASH)) {
+      throw needsActorType("stash()");
+    }
     if (author instanceof SideEffects<?> executed) {
       ((SideEffects<S>) executed).afterCommit(after -> effect.runSideEffects(after, persistenceId));
     }
     return effect.outcome(state);
   }
 
-  private EffectBuilder<E, S> handle(S state, C command) {
+  final IllegalArgumentException needsActorType(String feature) {
+    return new IllegalArgumentException(
+        "entity type '%s' uses %s, which needs an actor; define it with ReplicatedEventSourcing.actorType"
+            .formatted(persistenceId.entityTypeHint(), feature));
+  }
+
+  final EffectBuilder<E, S> handle(S state, C command, long parkedEvents) {
+    parked = parkedEvents;
     CommandHandler<C, E, S> handler = commands;
     if (handler == null) {
       handler = commandHandler();
@@ -108,6 +182,11 @@ public abstract class ReplicatedEventSourcedBehavior<C, E, S> extends Replicated
       handler = eventHandler();
       events = handler;
     }
-    return handler.apply(state, event, context);
+    ReplicationContext.EVENT.set(context);
+    try {
+      return handler.apply(state, event, context);
+    } finally {
+      ReplicationContext.EVENT.set(null);
+    }
   }
 }

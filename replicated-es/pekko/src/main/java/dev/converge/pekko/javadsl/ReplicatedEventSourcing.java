@@ -5,6 +5,7 @@ import dev.converge.pekko.EntityRef;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.ReplicatedEntity;
 import dev.converge.pekko.wire.ReplyRefs;
+import java.util.Optional;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -15,9 +16,10 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
  * Defines the type of a {@link ReplicatedEventSourcedBehavior}, and addresses its entities.
  *
  * <pre>{@code
- * EntityType<Command, Event, State> type = ReplicatedEventSourcing.entityType("lot", Lot::new);
+ * EntityType<Command, Event, State> type = ReplicatedEventSourcing.actorType("lot", Lot::new);
  * ConvergeNode node = ConvergeNode.builder(config).serve(type).start();
- * ActorRef<Command> lot = context.spawn(ReplicatedEventSourcing.behavior(node.entities(), type, "7"), "lot-7");
+ * node.attach(system);
+ * ActorRef<Command> lot = context.spawn(ReplicatedEventSourcing.behavior(type, "7"), "lot-7");
  * }</pre>
  */
 public final class ReplicatedEventSourcing {
@@ -26,8 +28,71 @@ public final class ReplicatedEventSourcing {
   private ReplicatedEventSourcing() {}
 
   /**
-   * Defines an entity type, as {@link EntityType#of(String, java.util.function.Supplier)} does. Add
-   * snapshots, timers and reactions with the methods of the result.
+   * Defines an entity type whose commands run in Pekko actors. If the application has not spawned
+   * one for an entity, the node starts it for a command, and stops it when it is idle.
+   *
+   * @throws IllegalArgumentException if the name is invalid, the empty state is null, or the event
+   *     classes cannot be deserialized
+   */
+  public static <C, E, S> EntityType<C, E, S> actorType(
+      String name, ActorFactory<C, E, S> factory) {
+    return ActorType.define(name, factory, false);
+  }
+
+  /** Works like {@link #actorType(String, ActorFactory)} for a class without context and timers. */
+  public static <C, E, S> EntityType<C, E, S> actorType(
+      String name, Function<ReplicationContext, ReplicatedEventSourcedBehavior<C, E, S>> factory) {
+    return actorType(name, (context, timers, replication) -> factory.apply(replication));
+  }
+
+  /**
+   * Works like {@link #actorType(String, ActorFactory)} for a class whose state can be null. Only
+   * its handlers see null; entity references and the type's other functions get an empty {@code
+   * Optional}.
+   */
+  public static <C, E, S> EntityType<C, E, Optional<S>> nullableActorType(
+      String name, ActorFactory<C, E, S> factory) {
+    return ActorType.define(name, factory, true);
+  }
+
+  /**
+   * Returns the behavior of an entity's actor, for an actor system that has a node. While it runs,
+   * it also handles the entity's commands from entity references, HTTP and devices on that node.
+   *
+   * @throws IllegalArgumentException if the type is not an actor type, or the id is invalid
+   */
+  public static <C> Behavior<C> behavior(EntityType<C, ?, ?> type, String id) {
+    var unused = type.key(id);
+    return ActorType.of(type).behavior(context -> ActorSession.of(context, type, id)).narrow();
+  }
+
+  /**
+   * Works like {@link #behavior(EntityType, String)}, but with an instance that can have further
+   * arguments. They must not affect the empty state or the event handler, or else the actor fails.
+   */
+  @SuppressWarnings("unchecked") // see ActorType
+  public static <C, E, S> Behavior<C> behavior(
+      EntityType<C, E, ?> type,
+      String id,
+      Function<ReplicationContext, ReplicatedEventSourcedBehavior<C, E, S>> factory) {
+    var unused = type.key(id);
+    ActorType actors = ActorType.of(type);
+    Function<ReplicationContext, ActorInstance> instance =
+        replication ->
+            new ActorInstance(
+                actors,
+                replication,
+                (ReplicatedEventSourcedBehavior<Object, Object, Object>) factory.apply(replication),
+                true);
+    return Behaviors.setup(
+            context -> BehaviorActor.start(context, ActorSession.of(context, type, id), instance))
+        .narrow();
+  }
+
+  /**
+   * Defines an entity type without actors, whose commands can share commits and be parts of
+   * batches, as {@link EntityType#of(String, java.util.function.Supplier)} does. Add snapshots,
+   * timers and reactions with the methods of the result.
    *
    * @throws IllegalArgumentException if the name is invalid, the empty state is null, or the event
    *     classes cannot be deserialized
@@ -36,14 +101,20 @@ public final class ReplicatedEventSourcing {
       String name, Function<PersistenceId, ReplicatedEventSourcedBehavior<C, E, S>> factory) {
     Function<String, ReplicatedEntity<C, E, S>> byId =
         id -> factory.apply(PersistenceId.of(name, id));
-    if (byId.apply("example").emptyState() == null) {
+    var example = factory.apply(PersistenceId.of(name, "example"));
+    if (!example.signalHandler().isEmpty()) {
+      throw example.needsActorType("signals");
+    }
+    if (example.emptyState() == null) {
       throw new IllegalArgumentException(
           "emptyState() of entity type '"
               + name
-              + "' returns null; return a state that means empty");
+              + "' returns null; return a state that means empty, or use nullableActorType");
     }
-    return new EntityType<>(
-        name, EntityType.<C, E, S>of(name, () -> byId.apply("example")).events(), byId);
+    return example
+        .retentionCriteria()
+        .applyTo(
+            new EntityType<>(name, EntityType.<C, E, S>of(name, () -> example).events(), byId));
   }
 
   /**

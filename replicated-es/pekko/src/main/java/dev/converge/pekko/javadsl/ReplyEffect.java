@@ -13,4 +13,9 @@ public final class ReplyEffect<E, S> implements Effect<E, S> {
   ReplyEffect(EffectBuilder<E, S> steps) {
     this.steps = steps;
   }
+
+  /** Runs the actor's stashed commands next, before any other. */
+  public ReplyEffect<E, S> thenUnstashAll() {
+    return new ReplyEffect<>(steps.with(EffectBuilder.Action.UNSTASH));
+  }
 }

@@ -119,7 +119,7 @@ public final class CommandDecider<C, E, S> {
         effect = onConflict.apply(Copies.of(live.state()));
       } else {
         by = authorOf(request, author, context.seen(), check);
-        effect = live.entity().onCommand(Copies.of(live.state()), command, by);
+        effect = live.onCommand(command, by);
       }
     } catch (IllegalArgumentException e) {
       throw new CommandRefusedException(String.valueOf(e.getMessage()));

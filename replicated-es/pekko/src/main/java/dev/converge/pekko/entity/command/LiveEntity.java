@@ -10,6 +10,8 @@ import dev.converge.engine.fold.UserCode;
 import dev.converge.engine.fold.UserCodeException;
 import dev.converge.engine.replica.EntityReplica;
 import dev.converge.pekko.Choice;
+import dev.converge.pekko.CommandAuthor;
+import dev.converge.pekko.Effect;
 import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.OpenConflict;
 import dev.converge.pekko.ReplicatedEntity;
@@ -24,11 +26,13 @@ import dev.converge.pekko.entity.memory.Unsettled;
 import dev.converge.pekko.entity.storage.HistoryFold;
 import dev.converge.pekko.replication.HybridClock;
 import dev.converge.pekko.replication.ReplicaState.Frontier;
+import dev.converge.pekko.value.Copies;
 import dev.converge.pekko.wire.LoggedEvent;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BiFunction;
 import java.util.function.IntSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -68,6 +72,9 @@ public final class LiveEntity<C, E, S> {
 
   private EntityMemory<S, E> memory;
   private boolean isSpoiled;
+
+  /** Decides the present command in place of the entity; see {@link #handleWith}. */
+  private @Nullable BiFunction<S, CommandAuthor<S>, Effect<E>> borrower;
 
   public LiveEntity(
       EntityKind<C, E, S> kind,
@@ -115,6 +122,17 @@ public final class LiveEntity<C, E, S> {
 
   ReplicatedEntity<C, E, S> entity() {
     return entity;
+  }
+
+  /** Replaces the command handler for a command that a Pekko actor runs; null restores it. */
+  public void handleWith(@Nullable BiFunction<S, CommandAuthor<S>, Effect<E>> handler) {
+    borrower = handler;
+  }
+
+  /** Calls the command handler with a copy of the state. */
+  Effect<E> onCommand(C command, CommandAuthor<S> author) {
+    S own = Copies.of(state());
+    return borrower == null ? entity.onCommand(own, command, author) : borrower.apply(own, author);
   }
 
   HybridClock clock() {

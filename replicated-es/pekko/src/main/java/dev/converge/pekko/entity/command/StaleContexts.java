@@ -60,7 +60,7 @@ final class StaleContexts<C, E, S> {
               Copies.of(live.state()), command, event -> author.saw(event).orElseThrow(this::stale))
           .orElseThrow(this::stale);
     }
-    Effect<E> effect = live.entity().onCommand(Copies.of(live.state()), command, withoutState);
+    Effect<E> effect = live.onCommand(command, withoutState);
     if (effect instanceof Effect.Persist<E> persist
         && ContextProbe.matters(
             live.kind(), live.replica(), persist.events(), live.clock().now())) {

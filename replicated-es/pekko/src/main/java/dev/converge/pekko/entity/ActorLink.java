@@ -1,0 +1,102 @@
+package dev.converge.pekko.entity;
+
+import dev.converge.crdt.clock.VersionVector;
+import dev.converge.engine.fold.Folded;
+import dev.converge.pekko.ActorClasses;
+import dev.converge.pekko.Effect;
+import dev.converge.pekko.EntityAnswer;
+import dev.converge.pekko.entity.command.CommandRequest;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The connection from a Pekko actor to its entity. It does not keep the entity in memory.
+ * Thread-safe.
+ */
+public interface ActorLink {
+  /** A reference to an entity in this JVM. */
+  interface Source {
+    /** Makes an actor the recipient of the entity's commands. */
+    ActorLink attach(Actor actor);
+  }
+
+  /** The factory of a type whose actors the node can start. */
+  interface Spawner extends ActorClasses {
+    /** Starts an actor for commands that have none. */
+    Actor spawn(ActorSystem<?> system, String id, ActorLink link);
+  }
+
+  /** An actor as the node sees it. No method blocks or calls the link. */
+  interface Actor {
+    /** Queues a command that was not sent to the actor's mailbox. */
+    void offer(Request request);
+
+    /** Signals that the entity may have new events. */
+    void changed();
+
+    /** Stops the actor after the commands that it has. */
+    void passivate();
+
+    /** Signals that the link's partition has closed. */
+    void disconnected(ActorLink link);
+  }
+
+  /** The actor's part in one command. A command borrows its entity again after a reload. */
+  interface Borrower {
+    /** Runs a task in the actor. The entity waits for that. */
+    void execute(Runnable task);
+
+    /** Decides the command, during such a task. */
+    Effect<Object> handle(Object state, VersionVector version, long parked);
+  }
+
+  /** A command, and the response that its actor completes after the side effects. */
+  final class Request {
+    public final Object command;
+    public final CompletableFuture<EntityAnswer<Object>> response;
+
+    /** Null for a message from an actor, whose sender does not get the response. */
+    public final @Nullable CommandRequest options;
+
+    /** Creates the request for a message from an actor. */
+    public Request(Object command) {
+      this(command, null, new CompletableFuture<>());
+    }
+
+    Request(
+        Object command,
+        @Nullable CommandRequest options,
+        CompletableFuture<EntityAnswer<Object>> response) {
+      this.command = command;
+      this.options = options;
+      this.response = response;
+    }
+  }
+
+  /**
+   * The present state, and a page of events in causal order.
+   *
+   * @param reached the events that precede the next page
+   */
+  record Update(
+      Object state, List<Folded<Object>> events, VersionVector reached, boolean hasMore) {}
+
+  /** Runs a command. Cancelling the result returns the entity, but does not stop a commit. */
+  CompletableFuture<EntityAnswer<Object>> run(Request request, Borrower borrower);
+
+  /** Reads the state and the events after a version; no events for null. */
+  CompletionStage<Update> read(@Nullable VersionVector after);
+
+  /** Returns the name of this replica. */
+  String replica();
+
+  /** Returns the names of all replicas. */
+  Set<String> replicas();
+
+  /** Ends the link. Another actor gets the requests that are not completed. */
+  void detach();
+}
