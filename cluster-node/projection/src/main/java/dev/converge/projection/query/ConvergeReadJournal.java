@@ -11,8 +11,10 @@ import org.apache.pekko.japi.Pair;
 import org.apache.pekko.persistence.query.EventEnvelope;
 import org.apache.pekko.persistence.query.Offset;
 import org.apache.pekko.persistence.query.javadsl.CurrentEventsByPersistenceIdQuery;
+import org.apache.pekko.persistence.query.javadsl.CurrentEventsByTagQuery;
 import org.apache.pekko.persistence.query.javadsl.CurrentPersistenceIdsQuery;
 import org.apache.pekko.persistence.query.javadsl.EventsByPersistenceIdQuery;
+import org.apache.pekko.persistence.query.javadsl.EventsByTagQuery;
 import org.apache.pekko.persistence.query.javadsl.PagedPersistenceIdsQuery;
 import org.apache.pekko.persistence.query.javadsl.PersistenceIdsQuery;
 import org.apache.pekko.persistence.query.typed.javadsl.CurrentEventsBySliceQuery;
@@ -45,6 +47,8 @@ public final class ConvergeReadJournal
         CurrentEventsByPersistenceIdQuery,
         EventsBySliceQuery,
         CurrentEventsBySliceQuery,
+        EventsByTagQuery,
+        CurrentEventsByTagQuery,
         EventTimestampQuery,
         LoadEventQuery {
   /** The plugin id, which is also the name of its section in the configuration. */
@@ -113,6 +117,18 @@ public final class ConvergeReadJournal
       Source<org.apache.pekko.persistence.query.typed.EventEnvelope<E>, NotUsed>
           currentEventsBySlices(String entityType, int minSlice, int maxSlice, Offset offset) {
     return queries.<E>bySlices(entityType, minSlice, maxSlice, offset, false);
+  }
+
+  /** Works like {@link #eventsBySlices}, for the events of all types that have a tag. */
+  @Override
+  public Source<EventEnvelope, NotUsed> eventsByTag(String tag, Offset offset) {
+    return queries.byTag(tag, offset, true);
+  }
+
+  /** Works like {@link #currentEventsBySlices}, for the events of all types that have a tag. */
+  @Override
+  public Source<EventEnvelope, NotUsed> currentEventsByTag(String tag, Offset offset) {
+    return queries.byTag(tag, offset, false);
   }
 
   @Override

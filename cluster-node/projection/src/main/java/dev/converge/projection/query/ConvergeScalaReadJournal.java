@@ -6,8 +6,10 @@ import org.apache.pekko.NotUsed;
 import org.apache.pekko.persistence.query.EventEnvelope;
 import org.apache.pekko.persistence.query.Offset;
 import org.apache.pekko.persistence.query.scaladsl.CurrentEventsByPersistenceIdQuery;
+import org.apache.pekko.persistence.query.scaladsl.CurrentEventsByTagQuery;
 import org.apache.pekko.persistence.query.scaladsl.CurrentPersistenceIdsQuery;
 import org.apache.pekko.persistence.query.scaladsl.EventsByPersistenceIdQuery;
+import org.apache.pekko.persistence.query.scaladsl.EventsByTagQuery;
 import org.apache.pekko.persistence.query.scaladsl.PagedPersistenceIdsQuery;
 import org.apache.pekko.persistence.query.scaladsl.PersistenceIdsQuery;
 import org.apache.pekko.persistence.query.typed.scaladsl.CurrentEventsBySliceQuery;
@@ -31,6 +33,8 @@ public final class ConvergeScalaReadJournal
         CurrentEventsByPersistenceIdQuery,
         EventsBySliceQuery,
         CurrentEventsBySliceQuery,
+        EventsByTagQuery,
+        CurrentEventsByTagQuery,
         EventTimestampQuery,
         LoadEventQuery {
   private final Queries queries;
@@ -78,6 +82,16 @@ public final class ConvergeScalaReadJournal
       Source<org.apache.pekko.persistence.query.typed.EventEnvelope<E>, NotUsed>
           currentEventsBySlices(String entityType, int minSlice, int maxSlice, Offset offset) {
     return queries.<E>bySlices(entityType, minSlice, maxSlice, offset, false).asScala();
+  }
+
+  @Override
+  public Source<EventEnvelope, NotUsed> eventsByTag(String tag, Offset offset) {
+    return queries.byTag(tag, offset, true).asScala();
+  }
+
+  @Override
+  public Source<EventEnvelope, NotUsed> currentEventsByTag(String tag, Offset offset) {
+    return queries.byTag(tag, offset, false).asScala();
   }
 
   @Override

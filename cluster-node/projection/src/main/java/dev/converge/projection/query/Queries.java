@@ -5,6 +5,7 @@ import dev.converge.engine.fold.Folded;
 import dev.converge.node.actors.EntitiesBinding;
 import dev.converge.pekko.Entities;
 import dev.converge.pekko.EntityType;
+import dev.converge.pekko.javadsl.EventTags;
 import dev.converge.pekko.threads.Failures;
 import dev.converge.pekko.wire.Keys;
 import java.time.Instant;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -87,6 +89,54 @@ final class Queries {
           "the slices must be a range within 0 to %d, but were %d to %d"
               .formatted(persistence.numberOfSlices() - 1, minSlice, maxSlice));
     }
+    return fromFeed(
+        offset,
+        isLive,
+        entities ->
+            new SlicePages<E>(
+                entities,
+                Map.of(type, hosted(entities, type)),
+                null,
+                minSlice,
+                maxSlice,
+                persistence::sliceForPersistenceId,
+                settings));
+  }
+
+  Source<org.apache.pekko.persistence.query.EventEnvelope, NotUsed> byTag(
+      String tag, Offset offset, boolean isLive) {
+    // Pekko's JDBC journal starts from this offset, so ported programs pass it.
+    Offset from = offset.equals(Offset.sequence(0)) ? Offset.noOffset() : offset;
+    return fromFeed(
+            from,
+            isLive,
+            entities ->
+                new SlicePages<>(
+                    entities,
+                    tagged(entities),
+                    tag,
+                    0,
+                    persistence.numberOfSlices() - 1,
+                    persistence::sliceForPersistenceId,
+                    settings))
+        .map(
+            it ->
+                new org.apache.pekko.persistence.query.EventEnvelope(
+                    it.offset(), it.persistenceId(), it.sequenceNr(), it.event(), it.timestamp()));
+  }
+
+  private static Map<String, EntityType<?, ?, ?>> tagged(Entities entities) {
+    Map<String, EntityType<?, ?, ?>> types = new TreeMap<>(entities.hostedTypes());
+    types.values().removeIf(type -> !EventTags.areDeclaredBy(type));
+    if (types.isEmpty()) {
+      throw new IllegalArgumentException(
+          "no entity type of this node has tags; override tagsFor in its ReplicatedEventSourcedBehavior");
+    }
+    return types;
+  }
+
+  private <E> Source<EventEnvelope<E>, NotUsed> fromFeed(
+      Offset offset, boolean isLive, Function<Entities, SlicePages<E>> pages) {
     if (!(offset instanceof FeedOffset) && !offset.equals(NoOffset.getInstance())) {
       throw new IllegalArgumentException(
           "the offset "
@@ -95,17 +145,9 @@ final class Queries {
     }
     FeedOffset from = offset instanceof FeedOffset own ? own : null;
     return source(
-        entities -> {
-          SlicePages<E> pages =
-              new SlicePages<>(
-                  entities,
-                  hosted(entities, type),
-                  minSlice,
-                  maxSlice,
-                  persistence::sliceForPersistenceId,
-                  settings);
-          return new SliceEvents<>(entities.feed(), pages, from, isLive, settings.skipsCompacted());
-        });
+        entities ->
+            new SliceEvents<>(
+                entities.feed(), pages.apply(entities), from, isLive, settings.skipsCompacted()));
   }
 
   CompletionStage<Optional<Instant>> timestampOf(String persistenceId, long sequence) {

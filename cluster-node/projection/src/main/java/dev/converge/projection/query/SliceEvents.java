@@ -17,7 +17,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The final events of some entities of one type, from the feed.
+ * The final events of some entities, from the feed.
  *
  * <p>The feed rejects a cursor after which any event is compacted. Pekko stores an offset only with
  * an event, so that is the fate of every rarely written slice, and of every new reader of an old
@@ -129,14 +129,18 @@ final class SliceEvents<E> implements Pager<EventEnvelope<E>> {
       }
       return CompletableFuture.allOf();
     }
-    return control
-        .requireEventsAfter(offset.completeUpTo(), pages.type(), pages::wants)
-        .exceptionallyCompose(
-            error ->
-                CompletableFuture.failedFuture(
-                    Failures.cause(error) instanceof FeedGoneException gone
-                        ? pages.compacted(gone)
-                        : error));
+    CompletionStage<Void> intact = CompletableFuture.allOf();
+    for (String type : pages.types().keySet()) {
+      intact =
+          intact.thenCompose(
+              done -> control.requireEventsAfter(offset.completeUpTo(), type, pages::wants));
+    }
+    return intact.exceptionallyCompose(
+        error ->
+            CompletableFuture.failedFuture(
+                Failures.cause(error) instanceof FeedGoneException gone
+                    ? pages.compacted(gone)
+                    : error));
   }
 
   private CompletionStage<List<EventEnvelope<E>>> emit(

@@ -13,6 +13,8 @@ import dev.converge.pekko.FinalFeed.Unreadable;
 import dev.converge.pekko.feed.FeedCursor;
 import dev.converge.pekko.feed.FeedGoneException;
 import dev.converge.pekko.feed.FeedPlace;
+import dev.converge.pekko.javadsl.EventTags;
+import dev.converge.pekko.wire.Keys;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -30,11 +32,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * Selects a query's entities, and turns pages of the feed into envelopes. Immutable.
  *
+ * @param types the entity types, by name
+ * @param tag the tag that events must have; null for all events
  * @param slices returns the slice of a persistence id
  */
 record SlicePages<E>(
     Entities entities,
-    EntityType<?, ?, ?> hosted,
+    Map<String, EntityType<?, ?, ?>> types,
+    @Nullable String tag,
     int minSlice,
     int maxSlice,
     ToIntFunction<String> slices,
@@ -52,15 +57,15 @@ record SlicePages<E>(
     }
   }
 
-  String type() {
-    return hosted.name();
+  private EntityType<?, ?, ?> typeOf(String key) {
+    return Objects.requireNonNull(types.get(Keys.typeOf(key)));
   }
 
   boolean wants(EntityKey entity) {
-    if (!entity.type().equals(type())) {
+    if (!types.containsKey(entity.type())) {
       return false;
     }
-    int slice = slices.applyAsInt(hosted.key(entity.id()));
+    int slice = slices.applyAsInt(Keys.key(entity.type(), entity.id()));
     return slice >= minSlice && slice <= maxSlice;
   }
 
@@ -78,10 +83,12 @@ record SlicePages<E>(
     Map<String, CompletableFuture<OptionalInt>> firsts = new HashMap<>();
     for (FeedEvent one : read.page().events()) {
       firsts.computeIfAbsent(
-          one.event().id(),
-          id ->
+          Keys.key(one.event().type(), one.event().id()),
+          key ->
               Histories.unlessErased(
-                      Histories.positionOf(entities.get(hosted, id), one.event().outcome().event()),
+                      Histories.positionOf(
+                          entities.get(typeOf(key), one.event().id()),
+                          one.event().outcome().event()),
                       ERASED)
                   .toCompletableFuture());
     }
@@ -89,7 +96,7 @@ record SlicePages<E>(
         .thenApply(
             done -> {
               Map<String, OptionalInt> positions = new HashMap<>();
-              firsts.forEach((id, first) -> positions.put(id, first.join()));
+              firsts.forEach((key, first) -> positions.put(key, first.join()));
               return envelopes(read, positions, end, offsets);
             });
   }
@@ -113,30 +120,39 @@ record SlicePages<E>(
       FeedOffset offset =
           offsets.apply(entry.cursor(), (isLast && isAll) || !FeedOffset.timeOf(next).equals(time));
       if (entry.content() instanceof FeedEvent one) {
-        String id = one.event().id();
-        OptionalInt position = Objects.requireNonNull(positions.get(id));
+        String key = Keys.key(one.event().type(), one.event().id());
+        OptionalInt position = Objects.requireNonNull(positions.get(key));
         if (position.isEmpty()) {
           return new Converted<>(
               envelopes,
               new IllegalStateException(
-                  hosted.key(id) + " was compacted while it was read; restart the query"));
+                  key + " was compacted while it was read; restart the query"));
         }
         Folded<?> outcome = one.event().outcome();
         if (!position.equals(ERASED)) {
           int sequence = position.getAsInt() + 1;
-          positions.put(id, OptionalInt.of(sequence));
-          if (Histories.counts(outcome)) {
-            envelopes.add(envelope(offset, id, sequence, outcome.effect().orElseThrow()));
+          positions.put(key, OptionalInt.of(sequence));
+          if (Histories.counts(outcome) && isTagged(key, outcome.effect().orElseThrow())) {
+            envelopes.add(envelope(offset, key, sequence, outcome.effect().orElseThrow()));
           }
         }
       } else if (entry.content() instanceof FeedErasure one && settings.deliversErasures()) {
-        envelopes.add(envelope(offset, one.entity().id(), Long.MAX_VALUE, one.erasure()));
+        envelopes.add(
+            envelope(
+                offset,
+                Keys.key(one.entity().type(), one.entity().id()),
+                Long.MAX_VALUE,
+                one.erasure()));
       } else if (entry.content() instanceof Unreadable one
           && !(settings.skipsCompacted() && FinalFeed.Control.isCompacted(one))) {
         return new Converted<>(envelopes, unreadable(one));
       }
     }
     return new Converted<>(envelopes, null);
+  }
+
+  private boolean isTagged(String key, Object event) {
+    return tag == null || EventTags.of(typeOf(key), Keys.idOf(key), event).contains(tag);
   }
 
   private static List<Entry> entries(Result read) {
@@ -149,11 +165,10 @@ record SlicePages<E>(
   }
 
   @SuppressWarnings("unchecked") // as in every read journal, the caller names the event type
-  private EventEnvelope<E> envelope(FeedOffset offset, String id, long sequence, Object event) {
-    String key = hosted.key(id);
+  private EventEnvelope<E> envelope(FeedOffset offset, String key, long sequence, Object event) {
     long millis = FeedOffset.timeOf(offset.cursor()).millis();
     return EventEnvelope.create(
-        offset, key, sequence, (E) event, millis, type(), slices.applyAsInt(key));
+        offset, key, sequence, (E) event, millis, Keys.typeOf(key), slices.applyAsInt(key));
   }
 
   private RuntimeException unreadable(Unreadable one) {
@@ -176,6 +191,9 @@ record SlicePages<E>(
 
   @Override
   public String toString() {
-    return "slices %d to %d of entity type '%s'".formatted(minSlice, maxSlice, type());
+    return tag != null
+        ? "the tag '" + tag + "'"
+        : "slices %d to %d of entity type '%s'"
+            .formatted(minSlice, maxSlice, String.join(", ", types.keySet()));
   }
 }

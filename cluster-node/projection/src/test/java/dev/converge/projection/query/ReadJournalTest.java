@@ -21,6 +21,11 @@ import dev.converge.pekko.RunOptions;
 import dev.converge.pekko.SessionToken;
 import dev.converge.pekko.feed.FeedCursor;
 import dev.converge.pekko.feed.FeedGoneException;
+import dev.converge.pekko.javadsl.CommandHandler;
+import dev.converge.pekko.javadsl.EventHandler;
+import dev.converge.pekko.javadsl.ReplicatedEventSourcedBehavior;
+import dev.converge.pekko.javadsl.ReplicatedEventSourcing;
+import dev.converge.pekko.javadsl.ReplicationContext;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -29,6 +34,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -89,6 +95,32 @@ class ReadJournalTest {
     }
   }
 
+  private static final class Tagged extends ReplicatedEventSourcedBehavior<Add, Add, Total> {
+    Tagged(ReplicationContext replication) {
+      super(replication);
+    }
+
+    @Override
+    public Total emptyState() {
+      return new Total(0);
+    }
+
+    @Override
+    protected CommandHandler<Add, Add, Total> commandHandler() {
+      return (total, add) -> Effect().persist(add);
+    }
+
+    @Override
+    protected EventHandler<Total, Add> eventHandler() {
+      return (total, add, context) -> new Total(total.sum() + add.by());
+    }
+
+    @Override
+    public Set<String> tagsFor(Add add) {
+      return Set.of(add.by() % 2 == 0 ? "even" : "odd", "of-" + persistenceId().entityId());
+    }
+  }
+
   /** Can be compacted without waiting for the offline horizon. */
   private static final class Tally extends Sum {
     @Override
@@ -110,6 +142,11 @@ class ReadJournalTest {
   private static final EntityType<Add, Add, Total> QUIET = EntityType.of("quiet", Sum::new);
   private static final EntityType<Add, Add, Total> HOT =
       EntityType.<Add, Add, Total>of("hot", Tally::new).withStates(Total.class);
+  private static final EntityType<Add, Add, Total> LEFT =
+      ReplicatedEventSourcing.actorType("left", Tagged::new);
+  private static final EntityType<Add, Add, Total> RIGHT =
+      ReplicatedEventSourcing.actorType("right", Tagged::new);
+
   private static final Offset START = Offset.noOffset();
   private static final AtomicLong CLOCK_AHEAD = new AtomicLong();
 
@@ -132,7 +169,7 @@ class ReadJournalTest {
                             .atKey("lenient")))
             .clock(() -> System.currentTimeMillis() + CLOCK_AHEAD.get())
             .withoutHttp();
-    List.of(SLICED, STALE, SINGLE, NAMED, ERASED, QUIET, HOT).forEach(builder::host);
+    List.of(SLICED, STALE, SINGLE, NAMED, ERASED, QUIET, HOT, LEFT, RIGHT).forEach(builder::host);
     node = builder.start();
     eventually(() -> assertThat(node.isReady() && node.unavailablePartitions().isEmpty()).isTrue());
     PersistenceQuery queries = PersistenceQuery.get(node.system());
@@ -404,5 +441,29 @@ class ReadJournalTest {
         .hasMessageContaining("'Sliced' is not hosted");
     assertThatThrownBy(() -> all(journal.eventsByPersistenceId("a", 0, 9)))
         .hasMessageContaining("TYPE|ID");
+  }
+
+  @Test
+  void aQueryByTagSpansTypesAndFeedsAStockProjectionFromItsOffset() {
+    for (int by = 1; by <= 6; by++) {
+      add(by % 3 == 0 ? RIGHT : LEFT, "t", by);
+    }
+    var even = all(journal.currentEventsByTag("even", Offset.sequence(0)));
+    assertThat(even.stream().map(it -> it.persistenceId() + " #" + it.sequenceNr()))
+        .containsExactly("left|t #2", "left|t #3", "right|t #2");
+    assertThat(all(journal.currentEventsByTag("of-t", START))).hasSize(6);
+
+    var provider =
+        EventSourcedProvider.<Add>eventsByTag(
+            node.system(), ConvergeReadJournal.IDENTIFIER, "even");
+    var source =
+        join(
+            provider.source(
+                () ->
+                    CompletableFuture.completedFuture(Optional.of(stored(even.get(1).offset())))));
+    List<Long> seen = follow(source.map(it -> it.event().by()));
+    add(RIGHT, "u", 7);
+    add(RIGHT, "u", 8);
+    eventually(() -> assertThat(seen).containsExactly(6L, 8L));
   }
 }
