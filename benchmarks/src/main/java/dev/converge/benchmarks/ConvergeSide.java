@@ -8,19 +8,25 @@ import dev.converge.pekko.NodeClock;
 import dev.converge.pekko.NodeParts;
 import dev.converge.pekko.ReplicaHome;
 import dev.converge.pekko.Replication;
+import dev.converge.pekko.javadsl.EntitiesExtension;
 import dev.converge.pekko.javadsl.ReplicatedEventSourcing;
 import dev.converge.pekko.journal.JournalDatabase;
 import dev.converge.pekko.requests.LinkRequests;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /** Converge's side: three nodes without HTTP and cluster, joined by links in memory. */
@@ -40,7 +46,10 @@ final class ConvergeSide implements EntitySide {
       ActorSystem<Void> system,
       Entities entities,
       EntityType<Ticks.Tick, Ticks.Tick, Ticks.Count> type,
-      EntityType<Ticks.Ask, Ticks.Tick, Ticks.Count> actorType) {}
+      EntityType<Ticks.Ask, Ticks.Tick, Ticks.Count> actorType,
+      Map<String, ActorRef<Ticks.Ask>> actors,
+      CompletionStage<Void> terminated)
+      implements EntitiesExtension.Node {}
 
   ConvergeSide(ReportDatabases databases, Arrivals arrivals, boolean usesActors) {
     this.usesActors = usesActors;
@@ -93,7 +102,18 @@ final class ConvergeSide implements EntitySide {
                 1_000,
                 Duration.ofSeconds(10)));
     replication.start(entities.side());
-    return new Node(home, replication, system, entities, type, actorType);
+    Node node =
+        new Node(
+            home,
+            replication,
+            system,
+            entities,
+            type,
+            actorType,
+            new ConcurrentHashMap<>(),
+            new CompletableFuture<>());
+    EntitiesExtension.get(system).attach(CompletableFuture.completedFuture(node));
+    return node;
   }
 
   @Override
@@ -111,9 +131,18 @@ final class ConvergeSide implements EntitySide {
   }
 
   private static CompletionStage<Long> ask(Node node, String id, Optional<Ticks.Tick> tick) {
-    return ReplicatedEventSourcing.entityRefFor(
-            node.system(), node.entities(), node.actorType(), id)
-        .ask(replyTo -> new Ticks.Ask(tick, replyTo), Duration.ofMinutes(5));
+    CompletableFuture<Long> done = new CompletableFuture<>();
+    node.actors()
+        .computeIfAbsent(
+            id,
+            missing ->
+                node.system()
+                    .systemActorOf(
+                        ReplicatedEventSourcing.behavior(node.actorType(), id),
+                        "tick-" + id,
+                        Props.empty()))
+        .tell(new Ticks.Ask(tick, done));
+    return done;
   }
 
   @Override

@@ -9,10 +9,11 @@ import dev.converge.pekko.javadsl.CommandHandler;
 import dev.converge.pekko.javadsl.EventHandler;
 import dev.converge.pekko.javadsl.PersistenceId;
 import dev.converge.pekko.javadsl.ReplicatedEventSourcedBehavior;
+import dev.converge.pekko.javadsl.ReplicatedEventSourcing;
 import dev.converge.pekko.wire.WireException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
-import org.apache.pekko.actor.typed.ActorRef;
+import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.serialization.SerializerWithStringManifest;
 
 /**
@@ -76,14 +77,14 @@ final class Ticks {
   }
 
   /** The command of the actor API; without a tick, it only reads. */
-  record Ask(Optional<Tick> tick, ActorRef<Long> replyTo) {}
+  record Ask(Optional<Tick> tick, CompletableFuture<Long> done) {}
 
   /** Returns the same entity for the actor API. */
   static EntityType<Ask, Tick, Count> actorType(Arrivals arrivals, int replica) {
-    return new EntityType<>(
-        "tick-actor",
-        new Codec(),
-        id -> new Actor(PersistenceId.of("tick-actor", id), arrivals, replica));
+    EntityType<Ask, Tick, Count> type =
+        ReplicatedEventSourcing.actorType(
+            "tick-actor", replication -> new Actor(replication.persistenceId(), arrivals, replica));
+    return new EntityType<>(type.name(), new Codec(), type.factory());
   }
 
   private static final class Actor extends ReplicatedEventSourcedBehavior<Ask, Tick, Count> {
@@ -110,7 +111,7 @@ final class Ticks {
                   ask.tick()
                       .map(Effect()::persist)
                       .orElseGet(Effect()::none)
-                      .thenReply(ask.replyTo(), Count::events));
+                      .thenRun(after -> ask.done().complete(after.events())));
     }
 
     @Override

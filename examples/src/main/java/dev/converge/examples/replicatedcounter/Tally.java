@@ -7,9 +7,9 @@ import dev.converge.pekko.EntityType;
 import dev.converge.pekko.javadsl.CommandHandler;
 import dev.converge.pekko.javadsl.Effect;
 import dev.converge.pekko.javadsl.EventHandler;
-import dev.converge.pekko.javadsl.PersistenceId;
 import dev.converge.pekko.javadsl.ReplicatedEventSourcedBehavior;
 import dev.converge.pekko.javadsl.ReplicatedEventSourcing;
+import dev.converge.pekko.javadsl.ReplicationContext;
 import java.util.Set;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.pattern.StatusReply;
@@ -21,7 +21,7 @@ import org.apache.pekko.pattern.StatusReply;
  */
 final class Tally extends ReplicatedEventSourcedBehavior<Tally.Command, Tally.Event, Long> {
   static final EntityType<Command, Event, Long> TYPE =
-      ReplicatedEventSourcing.entityType("tally", Tally::new).withStates();
+      ReplicatedEventSourcing.actorType("tally", Tally::new).withStates();
 
   /** A command, whose reply is the value on the node that has handled it. */
   sealed interface Command {}
@@ -38,8 +38,8 @@ final class Tally extends ReplicatedEventSourcedBehavior<Tally.Command, Tally.Ev
 
   record Reset(long to) implements Event {}
 
-  private Tally(PersistenceId id) {
-    super(id);
+  private Tally(ReplicationContext replication) {
+    super(replication);
   }
 
   @Override

@@ -34,6 +34,7 @@ import org.apache.pekko.Done;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.pattern.StatusReply;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -89,7 +90,9 @@ class SameScenarioTest {
 
   private static List<ActorRef<CartProtocol.Command>> carts(String on, String id) {
     return on.equals("converge")
-        ? spawn(entities -> Cart.create(id, entities))
+        ? converge.nodes.nodes().stream()
+            .map(node -> node.system().systemActorOf(Cart.create(id), "cart-" + id, Props.empty()))
+            .toList()
         : stock.spawn(
             self ->
                 dev.converge.examples.actors.pekko.Cart.create(

@@ -30,10 +30,11 @@ import scala.Option;
  * journal, so this class makes one from the published events, and holds them back during a network
  * partition.
  */
-final class StockReplicas {
-  static final List<ReplicaId> IDS = List.of(new ReplicaId("a"), new ReplicaId("b"));
+public final class StockReplicas {
+  public static final List<ReplicaId> IDS =
+      List.of(new ReplicaId("node-1"), new ReplicaId("node-2"));
 
-  static final String SETTINGS =
+  public static final String SETTINGS =
       """
       pekko.persistence.journal.plugin = pekko.persistence.journal.inmem
       pekko.persistence.snapshot-store.plugin = pekko.persistence.no-snapshot-store
@@ -52,13 +53,15 @@ final class StockReplicas {
   private final List<PublishedEvent> held = new ArrayList<>();
   private boolean isPartitioned;
 
-  StockReplicas(ActorTestKit kit) {
+  public StockReplicas(ActorTestKit kit) {
     this.kit = kit;
     ActorRef<PublishedEvent> link =
         kit.spawn(
             Behaviors.receiveMessage(
                 event -> {
-                  append(event);
+                  if (event.getReplicatedMetaData().isPresent()) {
+                    append(event);
+                  }
                   return Behaviors.same();
                 }));
     kit.system()
@@ -95,7 +98,7 @@ final class StockReplicas {
                 Option.apply(metadata)));
   }
 
-  synchronized void partition(boolean begins) {
+  public synchronized void partition(boolean begins) {
     isPartitioned = begins;
     if (!begins) {
       held.forEach(this::append);

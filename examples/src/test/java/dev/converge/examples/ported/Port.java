@@ -20,6 +20,8 @@ final class Port {
   /** Prefixes of imported names, and their replacements. The first match counts. */
   private static final List<Map.Entry<String, String>> IMPORTS =
       List.of(
+          Map.entry("org.apache.pekko.persistence.typed.javadsl.", "dev.converge.pekko.javadsl."),
+          Map.entry("org.apache.pekko.persistence.typed.", "dev.converge.pekko.javadsl."),
           Map.entry("org.apache.pekko.cluster.ddata.typed.javadsl.", "dev.converge.node.ddata."),
           Map.entry("org.apache.pekko.cluster.ddata.", "dev.converge.node.ddata."));
 

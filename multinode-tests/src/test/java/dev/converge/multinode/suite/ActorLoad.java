@@ -27,6 +27,11 @@ final class ActorLoad {
   static final EntityType<Command, Note, List<String>> NOTES =
       ReplicatedEventSourcing.entityType("notes", Notes::new);
 
+  /** The same class in real actors. */
+  static final EntityType<Command, Note, List<String>> ACTOR_NOTES =
+      ReplicatedEventSourcing.actorType(
+          "actor-notes", replication -> new Notes(replication.persistenceId()));
+
   private static final Duration LIMIT = Duration.ofSeconds(60);
 
   sealed interface Command {}

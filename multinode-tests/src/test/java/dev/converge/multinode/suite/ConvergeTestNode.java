@@ -36,7 +36,11 @@ public final class ConvergeTestNode implements TestNode {
     Files.writeString(file, hocon(context, said));
     LoadedConfig loaded = ConfigLoader.load(file);
     RestartingNode started =
-        ConvergeNode.builder(loaded).clock(context.clock()).host(ActorLoad.NOTES).startRestarting();
+        ConvergeNode.builder(loaded)
+            .clock(context.clock())
+            .host(ActorLoad.NOTES)
+            .host(ActorLoad.ACTOR_NOTES)
+            .startRestarting();
     node = started;
     supervise(started);
   }

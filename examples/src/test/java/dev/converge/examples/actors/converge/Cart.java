@@ -8,28 +8,27 @@ import dev.converge.examples.actors.CartProtocol.ItemAdded;
 import dev.converge.examples.actors.CartProtocol.Items;
 import dev.converge.examples.actors.CartProtocol.QuantitySet;
 import dev.converge.examples.actors.CartProtocol.SetQuantity;
-import dev.converge.pekko.Entities;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.javadsl.CommandHandler;
 import dev.converge.pekko.javadsl.Effect;
 import dev.converge.pekko.javadsl.EventHandler;
-import dev.converge.pekko.javadsl.PersistenceId;
 import dev.converge.pekko.javadsl.ReplicatedEventSourcedBehavior;
 import dev.converge.pekko.javadsl.ReplicatedEventSourcing;
+import dev.converge.pekko.javadsl.ReplicationContext;
 import java.util.Map;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.pattern.StatusReply;
 
 public final class Cart extends ReplicatedEventSourcedBehavior<Command, Event, Items> {
   public static final EntityType<Command, Event, Items> TYPE =
-      ReplicatedEventSourcing.entityType("basket", Cart::new).withStates();
+      ReplicatedEventSourcing.actorType("basket", Cart::new).withStates();
 
-  public static Behavior<Command> create(String id, Entities entities) {
-    return ReplicatedEventSourcing.behavior(entities, TYPE, id);
+  public static Behavior<Command> create(String id) {
+    return ReplicatedEventSourcing.behavior(TYPE, id);
   }
 
-  private Cart(PersistenceId id) {
-    super(id);
+  private Cart(ReplicationContext context) {
+    super(context);
   }
 
   @Override
