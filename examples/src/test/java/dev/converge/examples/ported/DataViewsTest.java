@@ -313,6 +313,21 @@ class DataViewsTest {
   }
 
   @Test
+  void mapsReplicateUpToTheirMaximumDepth() {
+    Key<ORMap<String, ReplicatedData>> key = ORMapKey.create("deep");
+    ORMap<String, ReplicatedData> empty = ORMap.create();
+    var deep = empty.put(node, "", LWWMap.create().put(node, "", 1L));
+    for (int level = 2; level <= 8; level++) {
+      deep = empty.put(node, "", deep);
+    }
+    assertRefused(attempt(0, key, empty.put(node, "", deep), it -> it), "8 levels");
+    assertRefused(
+        attempt(0, key, empty, it -> it.put(node, "", PNCounterMap.create())), "nest an ORMap");
+    update(0, key, deep, it -> it);
+    assertThat(read(1, key)).isEqualTo(deep);
+  }
+
+  @Test
   void aDeletedKeyStartsAgainFromItsInitialValue() {
     Key<GSet<String>> key = GSetKey.create("deleted");
     update(0, key, GSet.create(), it -> it.add("old"));
