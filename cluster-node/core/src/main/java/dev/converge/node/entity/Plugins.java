@@ -1,5 +1,6 @@
 package dev.converge.node.entity;
 
+import dev.converge.pekko.migration.MigrationAdapter;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.MalformedURLException;
@@ -23,6 +24,7 @@ public final class Plugins {
   private static final Logger LOG = LoggerFactory.getLogger(Plugins.class);
   private static final String SERVICES = "META-INF/services/" + HostedType.class.getName();
   private static final String ACTORS = "META-INF/services/dev.converge.node.ActorPlugin";
+  private static final String ADAPTERS = "META-INF/services/" + MigrationAdapter.class.getName();
 
   private Plugins() {}
 
@@ -54,7 +56,7 @@ public final class Plugins {
   /** Returns whether a jar can be read; a class loader would skip an unreadable one silently. */
   private static boolean isReadable(Path file) {
     try (JarFile jar = new JarFile(file.toFile())) {
-      if (jar.getEntry(SERVICES) == null && jar.getEntry(ACTORS) == null) {
+      if (Stream.of(SERVICES, ACTORS, ADAPTERS).allMatch(name -> jar.getEntry(name) == null)) {
         LOG.warn("plugin {} declares no entity types: it does not contain {}", file, SERVICES);
       }
       return true;

@@ -123,7 +123,8 @@ final class MigrateCommand implements Callable<Integer> {
     }
     LoadedConfig loaded = ConfigLoader.load(config);
     NodeConfig node = loaded.node();
-    Migration.Report report = migrate(loaded, hosted(node));
+    ClassLoader plugins = Plugins.in(node.entities().plugins());
+    Migration.Report report = migrate(loaded, hosted(node, plugins), plugins);
     PrintWriter out = spec.commandLine().getOut();
     out.println(line(report));
     if (report.entities() == 0) {
@@ -140,12 +141,11 @@ final class MigrateCommand implements Callable<Integer> {
     return prefix == null ? type + "|" : prefix;
   }
 
-  private HostedType<?, ?, ?> hosted(NodeConfig node) throws CommandFailedException {
+  private HostedType<?, ?, ?> hosted(NodeConfig node, ClassLoader plugins)
+      throws CommandFailedException {
     List<HostedType<?, ?, ?>> types =
         CrdtTypes.addedTo(
-            ReadyMadeTypes.with(node.documents(), Plugins.in(node.entities().plugins())),
-            List.of(),
-            node.entities());
+            ReadyMadeTypes.with(node.documents(), plugins), List.of(), node.entities());
     for (HostedType<?, ?, ?> hosted : types) {
       if (hosted.type().name().equals(type)) {
         return hosted;
@@ -163,7 +163,8 @@ final class MigrateCommand implements Callable<Integer> {
             + ", or add custom types to the class path (CONVERGE_CLASSPATH).");
   }
 
-  private <C, E, S> Migration.Report migrate(LoadedConfig loaded, HostedType<C, E, S> hosted)
+  private <C, E, S> Migration.Report migrate(
+      LoadedConfig loaded, HostedType<C, E, S> hosted, ClassLoader plugins)
       throws CommandFailedException, StartupException, InterruptedException {
     List<ReadOnlyDataSource> sources =
         from.stream().map(url -> new ReadOnlyDataSource(url, user, password)).toList();
@@ -178,7 +179,14 @@ final class MigrateCommand implements Callable<Integer> {
       PartitionLayout layout = PartitionSettings.from(loaded.raw());
       if (isReplicated) {
         return OfflineMigration.runReplicated(
-            node, region, layout, old, hosted.type(), adapter(hosted), prefix(), this::show);
+            node,
+            region,
+            layout,
+            old,
+            hosted.type(),
+            adapter(hosted, plugins),
+            prefix(),
+            this::show);
       }
       if (ReplicatedMigration.isReplicated(old.get(0), prefix())) {
         spec.commandLine()
@@ -188,7 +196,14 @@ final class MigrateCommand implements Callable<Integer> {
         spec.commandLine().getErr().flush();
       }
       return OfflineMigration.run(
-          node, region, layout, old.get(0), hosted.type(), adapter(hosted), prefix(), this::show);
+          node,
+          region,
+          layout,
+          old.get(0),
+          hosted.type(),
+          adapter(hosted, plugins),
+          prefix(),
+          this::show);
     } catch (MigrationException | JournalException | IllegalArgumentException e) {
       throw new CommandFailedException("Migration incomplete: " + e.getMessage());
     } finally {
@@ -196,12 +211,14 @@ final class MigrateCommand implements Callable<Integer> {
     }
   }
 
-  /** Returns the type's adapter from the class path, or else one that reads the type's own JSON. */
+  /** Returns the type's adapter from the class path or a plugin, or else the one for JSON. */
   @SuppressWarnings("unchecked") // the adapter declares that it creates this type's events
-  private <E> MigrationAdapter<E> adapter(HostedType<?, E, ?> hosted) {
-    for (MigrationAdapter<?> adapter : ServiceLoader.load(MigrationAdapter.class)) {
-      if (adapter.type().equals(type)) {
-        return (MigrationAdapter<E>) adapter;
+  private <E> MigrationAdapter<E> adapter(HostedType<?, E, ?> hosted, ClassLoader plugins) {
+    for (ClassLoader loader : List.of(Thread.currentThread().getContextClassLoader(), plugins)) {
+      for (MigrationAdapter<?> adapter : ServiceLoader.load(MigrationAdapter.class, loader)) {
+        if (adapter.type().equals(type)) {
+          return (MigrationAdapter<E>) adapter;
+        }
       }
     }
     return new JsonMigration<>(hosted);

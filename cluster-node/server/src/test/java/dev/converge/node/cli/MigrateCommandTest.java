@@ -6,11 +6,13 @@ import com.typesafe.config.ConfigFactory;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.engine.fold.Folded;
 import dev.converge.node.ConvergeNode;
+import dev.converge.node.Stock;
 import dev.converge.node.cli.local.FreePorts;
 import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.entity.Cart;
 import dev.converge.node.entity.CartEvent;
+import dev.converge.node.entity.DerivedType;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.entity.ReadyMadeTypes;
 import dev.converge.node.lifecycle.DataFolderLock;
@@ -18,6 +20,8 @@ import dev.converge.node.lifecycle.StartupException;
 import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityRef;
 import dev.converge.pekko.EntityType;
+import dev.converge.pekko.migration.MigrationAdapter;
+import dev.converge.pekko.migration.OldEvent;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.math.BigInteger;
@@ -29,9 +33,12 @@ import java.sql.DriverManager;
 import java.sql.PreparedStatement;
 import java.sql.Statement;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.jar.JarEntry;
+import java.util.jar.JarOutputStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -195,6 +202,56 @@ class MigrateCommandTest {
     old("Memo-x", 3, "third");
     assertThat(migrate("--type", "note", "--ids", "Memo-")).as(err.toString()).isZero();
     assertThat(out.toString().trim()).isEqualTo("1 entities, 3 events read, 2 new, 1 skipped");
+  }
+
+  /** A custom type, which only a plugin declares. */
+  public static final class StockPlugin
+      extends DerivedType<Stock.Received, Stock.StockEvent, Stock.Shelf> {
+    public StockPlugin() {
+      super(Stock.TYPE);
+    }
+  }
+
+  /** Likewise an adapter. */
+  public static final class OnePiece implements MigrationAdapter<Stock.StockEvent> {
+    @Override
+    public String type() {
+      return "stock";
+    }
+
+    @Override
+    public Optional<Stock.StockEvent> event(OldEvent old) {
+      return Optional.of(new Stock.Received(1));
+    }
+  }
+
+  private void plugin(Class<?> service, Class<?> provider) throws Exception {
+    Path plugins = Files.createDirectories(folder.resolve("plugins"));
+    try (var jar =
+        new JarOutputStream(
+            Files.newOutputStream(plugins.resolve(provider.getSimpleName() + ".jar")))) {
+      jar.putNextEntry(new JarEntry("META-INF/services/" + service.getName()));
+      jar.write(provider.getName().getBytes(StandardCharsets.UTF_8));
+    }
+    Files.writeString(
+        config, Files.readString(config) + "\nconverge.entities.plugins = \"" + plugins + '"');
+  }
+
+  @Test
+  void aCustomTypeNeedsAnAdapterOnlyForOtherFormsAndFindsItInAPlugin() throws Exception {
+    plugin(HostedType.class, StockPlugin.class);
+    old("stock|a", 1, "{'@type':'received','pieces':5}");
+    assertThat(migrate("--type", "stock")).as(err::toString).isZero();
+
+    old("stock|a", 2, "one more");
+    assertThat(migrate("--type", "stock")).isEqualTo(1);
+    plugin(MigrationAdapter.class, OnePiece.class);
+    assertThat(migrate("--type", "stock")).as(err::toString).isZero();
+
+    withNode(
+        node ->
+            assertThat(join(node.entities().get(Stock.TYPE, "a").get()).state().pieces())
+                .isEqualTo(6));
   }
 
   @Test

@@ -5,8 +5,8 @@ import java.util.ServiceLoader;
 
 /**
  * Converts an old application's events for {@code ./converge migrate}. Implementations are
- * discovered on the class path with {@link ServiceLoader}, are selected by entity type name, and
- * must have a no-argument constructor.
+ * discovered in plugins and on the class path with {@link ServiceLoader}, are selected by entity
+ * type name, and must have a no-argument constructor.
  *
  * @param <E> the replicated entity's event type
  */
