@@ -21,6 +21,7 @@ class ExamplesTest {
           "plug-in",
           "read-model",
           "replicated-counter",
+          "side-by-side",
           "take-over",
           "edge-telemetry",
           "tills",
@@ -45,6 +46,7 @@ class ExamplesTest {
             "read-model",
             "replicated-counter",
             "shopping-cart-orset",
+            "side-by-side",
             "take-over",
             "tills",
             "work-orders");

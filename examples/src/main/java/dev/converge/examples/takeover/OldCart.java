@@ -61,7 +61,7 @@ final class OldCart
     return newEventHandlerBuilder().forAnyState().onAnyEvent(OldCart::after);
   }
 
-  private static SortedMap<String, Integer> after(SortedMap<String, Integer> items, Event event) {
+  static SortedMap<String, Integer> after(SortedMap<String, Integer> items, Event event) {
     SortedMap<String, Integer> now = new TreeMap<>(items);
     if (event instanceof Added added) {
       now.merge(added.item(), added.quantity(), Integer::sum);

@@ -1,5 +1,6 @@
 package dev.converge.examples.takeover;
 
+import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
 import java.io.InputStream;
@@ -37,6 +38,7 @@ final class OldShop implements AutoCloseable {
         profile = "slick.jdbc.H2Profile$"
         db { driver = "org.h2.Driver", url = "%s", user = "%s", password = "" }
       }
+      jdbc-read-journal.slick = ${jdbc-journal.slick}
       """;
 
   private final ActorSystem<Void> system;
@@ -45,16 +47,18 @@ final class OldShop implements AutoCloseable {
   /** Starts the application on a new database. */
   OldShop(String url) throws SQLException, IOException {
     createTables(url);
-    system =
-        ActorSystem.create(
-            Behaviors.empty(),
-            "shop",
-            ConfigFactory.parseString(SETTINGS.formatted(url, USER))
-                .withFallback(ConfigFactory.load()));
+    system = ActorSystem.create(Behaviors.empty(), "shop", settings(url));
+  }
+
+  /** Returns the settings of an actor system whose journal is in this database. */
+  static Config settings(String url) {
+    return ConfigFactory.parseString(SETTINGS.formatted(url, USER))
+        .resolve()
+        .withFallback(ConfigFactory.load());
   }
 
   /** Creates the tables with the script that ships with the journal plugin. */
-  private static void createTables(String url) throws SQLException, IOException {
+  static void createTables(String url) throws SQLException, IOException {
     try (InputStream script = OldShop.class.getResourceAsStream("/schema/h2/h2-create-schema.sql");
         Connection connection = DriverManager.getConnection(url, USER, "");
         Statement statement = connection.createStatement()) {

@@ -10,6 +10,18 @@ import org.junit.jupiter.api.Test;
 @Tag("integration")
 class TakeOverTest {
   @Test
+  void aRunningClusterMovesItsDataOnce() {
+    Run run = Run.of(new SideBySide());
+
+    assertThat(run.lines())
+        .containsSubsequence(
+            "   Visits on Pekko: {home=3}",
+            "   Cart on Pekko: Removed[item=milk] {tea=2}",
+            "   node-3: visits {home=6}, cart {bread=3, tea=2}");
+    assertThat(run.exit()).isZero();
+  }
+
+  @Test
   void aNodeHasTheHistoriesOfTheOldApplicationAndGoesOn() {
     Run run = Run.of(new TakeOver());
 
