@@ -12,7 +12,6 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -118,22 +117,21 @@ final class CsvRows implements RowSource {
     // Without --footer-rows, one row is held back to see whether it is a row of totals.
     int held = footerRows == null ? 1 : footerRows;
     Deque<Origin> last = new ArrayDeque<>();
-    AtomicLong count = new AtomicLong();
+    TotalsCheck totals = new TotalsCheck(footerRows);
     table.read(
         row -> {
           if (isData(row.cells())) {
-            count.incrementAndGet();
+
             last.addLast(row);
             if (last.size() > held) {
+              totals.add(last.getFirst());
               noteSubtotal(last.getFirst());
               consumer.accept(last.removeFirst());
             }
           }
         });
-    if (footerRows == null && count.get() > 0) {
-      if (count.get() > 1) {
-        requireNoTotals(last.getLast());
-      }
+    if (footerRows == null && !last.isEmpty()) {
+      totals.requireData(last.getLast());
       consumer.accept(last.getLast());
     }
   }
@@ -145,7 +143,7 @@ final class CsvRows implements RowSource {
         && !(cells.size() == 1 && Cells.isCodeFence(cells.get(0)));
   }
 
-  private static String labelOf(Origin row) {
+  static String labelOf(Origin row) {
     return row.cells().stream().filter(cell -> !cell.isEmpty()).findFirst().orElse("");
   }
 
@@ -157,16 +155,6 @@ final class CsvRows implements RowSource {
           (row.capitalizedPlace() + " starts with " + quoted(labelOf(row)))
               + " and may contain subtotals. Such rows are imported; remove them from the file if"
               + " they are not data.");
-    }
-  }
-
-  private static void requireNoTotals(Origin row) {
-    String label = labelOf(row);
-    if (Cells.TOTAL.matcher(label).matches()) {
-      throw new TransferException(
-          ("The last row, on " + row.place() + ", starts with " + quoted(label))
-              + " and may contain totals. Pass --footer-rows 1 to omit it, or --footer-rows 0 to"
-              + " import it.");
     }
   }
 

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** The rows of CouchDB's dumps and of {@code mongoexport}, as ordinary rows. Pure. */
 final class DatabaseDumps {
@@ -27,6 +28,14 @@ final class DatabaseDumps {
           "bookmark",
           "warning",
           "execution_stats");
+
+  /** The fields of a row of a view, and of {@code _changes}, with {@code include_docs=true}. */
+  private static final Set<Set<String>> WRAPPERS =
+      Set.of(
+          Set.of("id", "key", "value", "doc"),
+          Set.of("seq", "id", "changes", "doc"),
+          Set.of("seq", "id", "changes", "deleted", "doc"));
+
   private static final Pattern REVISION = Pattern.compile("(\\d{1,9})-\\w+");
 
   /** Sorts the rows of one document so that the revision that CouchDB shows is the last. */
@@ -61,6 +70,28 @@ final class DatabaseDumps {
     return row.set("doc", value);
   }
 
+  /** Returns a row of a view or of {@code _changes} as {@code _all_docs} lists its document. */
+  static JsonNode fromView(JsonNode row, boolean isInEnvelope) {
+    if (isListed(row)
+        || !WRAPPERS.contains(
+            row.propertyStream().map(Map.Entry::getKey).collect(Collectors.toSet()))) {
+      return row;
+    }
+    JsonNode document =
+        row.path("doc").isNull() && isInEnvelope
+            ? listed(Json.object().put("_id", row.path("id").asText()).put("_deleted", true), true)
+            : listed(row.path("doc"), false);
+    return isListed(document) ? document : row;
+  }
+
+  /** Returns MongoDB's {@code _id}, which may be any number or an object, as an id. */
+  static JsonNode id(JsonNode id) {
+    if (id.isFloatingPointNumber() && Math.abs((long) id.decimalValue().scale()) < 100) {
+      return Json.text(id.decimalValue().stripTrailingZeros().toPlainString());
+    }
+    return id.isObject() || id.isBoolean() ? Json.text(ExactJson.show(id)) : id;
+  }
+
   /** Returns whether a value is a row of {@code _all_docs}. */
   static boolean isListed(JsonNode row) {
     return row.has("key") && row.path("id").equals(row.path("key")) && row.path("value").has("rev");
@@ -92,7 +123,8 @@ final class DatabaseDumps {
       }
       return document;
     }
-    if (row.has("_id")) {
+    boolean isExported = row.size() == 2 && row.has("id") && row.has("state");
+    if (!isExported) {
       unwrapped(row);
     }
     return row;
@@ -127,7 +159,7 @@ final class DatabaseDumps {
 
   private static JsonNode uuid(JsonNode binary, JsonNode otherwise) {
     String encoded = binary.path("base64").asText();
-    if (!binary.path("subType").asText().matches("0?4")
+    if (!binary.path("subType").asText().matches("0?[34]")
         || !encoded.matches("[A-Za-z0-9+/]{22}==")) {
       return otherwise;
     }

@@ -93,7 +93,10 @@ final class HeaderSearch {
         .orElse(0);
   }
 
-  /** Returns the index, unless that row has values: taking it for the header would lose it. */
+  /**
+   * Returns the index, unless that row has values or follows a possible header: taking it for the
+   * header would lose rows.
+   */
   static int requireNames(List<Origin> rows, int index, String file) {
     Origin row = rows.get(index);
     for (String cell : row.cells()) {
@@ -101,6 +104,24 @@ final class HeaderSearch {
         throw new TransferException(
             (row.capitalizedPlace() + " of " + file + " should be the header, but has the value ")
                 + (quoted(cell) + ". Add a header, or name its line with --header-line."));
+      }
+    }
+    // An empty line ends the titles.
+    int first = index;
+    while (first > 0 && rows.get(first - 1).line() + 1 == rows.get(first).line()) {
+      first--;
+    }
+    for (Origin above : rows.subList(first, index)) {
+      // The upper row of a merged header repeats the first name.
+      boolean isTitle =
+          isComment(above)
+              || filled(above) < 2
+              || (row.isOfSheet() && firstValue(above).equals(firstValue(row)));
+      if (!isTitle && (above.line() + 1 == row.line() || 2 * filled(above) > width(row))) {
+        throw new TransferException(
+            "The header of %s may be on %s, %s, or on %s, %s. Pass --header-line."
+                .formatted(
+                    file, above.place(), quoted(text(above)), row.place(), quoted(text(row))));
       }
     }
     return index;

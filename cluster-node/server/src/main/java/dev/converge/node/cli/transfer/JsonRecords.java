@@ -8,6 +8,7 @@ import dev.converge.node.cli.transfer.RowSource.OriginConsumer;
 import dev.converge.node.cli.transfer.format.JsonElements;
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.Reader;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
@@ -38,9 +39,13 @@ record JsonRecords(
     }
     List<Long> lines = new ArrayList<>();
     JsonElements.read(
-        file.path(), file.open(), array, (line, json) -> lines.add(line) && lines.size() < 3);
+        file.path(), open(file), array, (line, json) -> lines.add(line) && lines.size() < 3);
     boolean shareLines = lines.stream().distinct().count() < lines.size();
     return new JsonRecords(file, false, array, shareLines ? "element" : "line", notices);
+  }
+
+  private static Reader open(InputFile file) throws IOException {
+    return isBackup(file) ? new ResumedBackup(file.open(), file.open()) : file.open();
   }
 
   private static boolean isBackup(InputFile file) throws IOException {
@@ -81,7 +86,7 @@ record JsonRecords(
       AtomicLong elements = new AtomicLong();
       JsonElements.read(
           file.path(),
-          file.open(),
+          open(file),
           array,
           (line, json) -> {
             if (!DatabaseDumps.isBackupMetadata(json)) {
@@ -165,9 +170,12 @@ record JsonRecords(
       boolean isDocument = "docs".equals(records.array());
       try {
         if (!records.isLines() && (isDocument || json.contains("\"_rev\""))) {
-          return DatabaseDumps.listed(ExactJson.parse(json), isDocument);
+          return DatabaseDumps.listed(
+              DatabaseDumps.fromView(ExactJson.parse(json), records.array() != null), isDocument);
         }
-        return json.contains("\"rev\"") ? ExactJson.parse(json) : MissingNode.getInstance();
+        return json.contains("\"rev\"") || json.contains("\"doc\"")
+            ? DatabaseDumps.fromView(ExactJson.parse(json), records.array() != null)
+            : MissingNode.getInstance();
       } catch (InvalidRowException e) {
         return MissingNode.getInstance(); // rejected when it is parsed again
       }

@@ -60,7 +60,8 @@ final class JsonRows implements RowSource {
     }
     // The id of a CouchDB row is its document's _id, even if that has a field named id.
     String idField = object != row && options.id.equals("id") ? "_id" : idField(object);
-    JsonNode id = object.path(idField);
+    JsonNode id =
+        idField.equals("_id") ? DatabaseDumps.id(object.path(idField)) : object.path(idField);
     if (object.has("_id")) {
       requireSameIdField(idField, origin);
     }

@@ -10,6 +10,7 @@ final class Origin {
   private final List<String> cells;
   private final List<Kind> kinds;
   private final String id;
+  private boolean hasTotal;
 
   /** Creates a row with its CSV cells, or with a line of JSON as the only cell. */
   Origin(long line, List<String> cells) {
@@ -33,6 +34,16 @@ final class Origin {
 
   Origin withId(String generated) {
     return new Origin(unit, line, cells, kinds, generated);
+  }
+
+  /** Records whether a formula of this row combines other rows. */
+  Origin withTotal(boolean isTotal) {
+    hasTotal = isTotal;
+    return this;
+  }
+
+  boolean hasTotal() {
+    return hasTotal;
   }
 
   String id() {

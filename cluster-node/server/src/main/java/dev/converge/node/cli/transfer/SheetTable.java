@@ -118,7 +118,7 @@ record SheetTable(Workbook book, Sheet sheet, CsvHeader header) implements Table
       cells.set(kinds.size(), Cells.strip(cell.text()));
       kinds.add(cell.kind());
     }
-    return new Origin("row", row.number(), cells, kinds, "");
+    return new Origin("row", row.number(), cells, kinds, "").withTotal(row.hasTotal());
   }
 
   @Override

@@ -108,4 +108,49 @@ class JsonImportTest {
     assertThat(read("[{'_id':" + uuid + ",'n':{'$numberLong':'9007199254740993'}}]").steps())
         .containsExactly(replace("00000000-0000-0000-0000-000000000005", "'n':9007199254740993"));
   }
+
+  @Test
+  void extended_json_needs_no_id_of_mongodb_but_an_export_stays_exact() throws IOException {
+    String price = "'price':{'$numberDecimal':'19.99'}";
+    assertThat(read("{'sku':'a'," + price + "}", "--id", "sku").steps())
+        .containsExactly(replace("a", "'price':19.99"));
+    assertThat(read("{'id':'a','state':{'deleted':false,'fields':{" + price + "}}}").steps().get(0))
+        .contains(json(price));
+  }
+
+  @Test
+  void every_id_of_mongodb_becomes_a_string() throws IOException {
+    assertThat(
+            read("{'_id':1.0}\n{'_id':1.5}\n{'_id':{'shop':'a','day':1}}\n{'_id':{'$binary':{'base64':'AAAAAAAAAAAAAAAAAAAABQ==','subType':'03'}}}")
+                .steps())
+        .containsExactly(
+            replace("1", ""),
+            replace("1.5", ""),
+            replace("{'shop':'a','day':1}", ""),
+            replace("00000000-0000-0000-0000-000000000005", ""));
+  }
+
+  @Test
+  void views_and_changes_of_couchdb_give_their_documents() throws IOException {
+    String doc = "'doc':{'_id':'a','_rev':'1-x','n':1}";
+    for (String dump :
+        List.of(
+            "{'total_rows':2,'rows':[{'id':'a','key':[1],'value':null,DOC},{'id':'b','key':2,'value':1,'doc':null}]}",
+            "{'id':'a','key':'k','value':1,DOC}",
+            "{'results':[{'seq':'1','id':'a','changes':[{'rev':'1-x'}],DOC}],'last_seq':'1','pending':0}")) {
+      assertThat(read(dump.replace("DOC", doc)).steps())
+          .as(dump)
+          .containsExactly(replace("a", "'n':1"));
+    }
+  }
+
+  @Test
+  void a_resumed_backup_is_read_without_its_torn_line() throws IOException {
+    String start =
+        "{'name':'@cloudant/couchbackup','version':'2.11.0'}\n[{'_id':'a','_rev':'1-x'}]\n[{'_id':'b','_rev':'1-x'},{'_i";
+    String rest = "\r\n[{'_id':'b','_rev':'1-x'},{'_id':'c','_rev':'1-x'}]\n";
+    assertThat(read(start + "{'marker':'@cloudant/couchbackup:resume'}" + rest).steps())
+        .containsExactly(replace("a", ""), replace("b", ""), replace("c", ""));
+    assertThatThrownBy(() -> read(start + rest)).hasMessageContaining("cannot be read as JSON");
+  }
 }

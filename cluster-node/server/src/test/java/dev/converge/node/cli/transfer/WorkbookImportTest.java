@@ -10,13 +10,18 @@ import dev.converge.node.cli.transfer.Fixtures.Reading;
 import dev.converge.node.entity.CartType;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -90,6 +95,17 @@ class WorkbookImportTest {
         "[Red]#,##0 \"days\"|12|12",
         "00000\\-0000|5011234|'00501-1234'",
         "000|12345|'12345'",
+        "[&lt;=999]000;[&lt;=9999]000\\-00;000\\-0000|600001|'060-0001'",
+        "[&lt;=999]000;[&lt;=9999]000\\-00;000\\-0000|60|'060'",
+        "\"INV-\"0000|42|'INV-0042'",
+        "\"A0;\"00\"/X\"|7|'A0;07/X'",
+        "[&lt;=9999999]###\\-####;\\(###\\)\\ ###\\-####|2125550100|'(212) 555-0100'",
+        "0#\" \"##\" \"##|12345|'01 23 45'",
+        "00000_);\\(00000\\)|501|'00501'",
+        "\"$\"00|5|5",
+        "00\" kg\"|5|5",
+        "#\\ ##0|1234|1234",
+        "\"EUR \"0|5|5",
         "000|1.5|1.5",
         "@|42|'42'",
         "yyyy-mm-dd|59|'1900-02-28'",
@@ -209,5 +225,94 @@ class WorkbookImportTest {
     assertStops(book(references, Stream.of(megabyte), "", ""), "1000 times");
     assertStops(book(row("id"), row("<c t='s'><v>7</v></c>")), "damaged", "missing string");
     assertStops(book(row("id"), "<row>"), "damaged");
+  }
+
+  private static String number(String formula, int value) {
+    return "<c>" + (formula.isEmpty() ? "" : "<f>" + formula + "</f>") + "<v>" + value + "</v></c>";
+  }
+
+  private Path withFormula(String formula, String later) throws IOException {
+    return book(
+        Workbooks.row("id", "v"),
+        Workbooks.row("a", number("", 1)),
+        Workbooks.row("b", number("", 2)),
+        Workbooks.row("合計", number(formula, 3)),
+        later);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "SUBTOTAL(109,B2:B3)",
+        "SUM($B$2:$B$3)",
+        "B2+B3",
+        "ROUND(AVERAGE(B2:B3),0)",
+        "SUBTOTAL(109,Sales[v])",
+        "SUMPRODUCT(C2:C3,D2:D3)"
+      })
+  void a_formula_identifies_a_row_of_totals_in_any_language(String formula) throws IOException {
+    assertStops(withFormula(formula, ""), "Row 4", "--footer-rows 1");
+    assertThat(Fixtures.read(NOTE, withFormula(formula, ""), "--footer-rows", "1").steps())
+        .hasSize(2);
+    Path subtotal = withFormula(formula, Workbooks.row("c", number("", 9)));
+    assertThatThrownBy(() -> Fixtures.read(NOTE, subtotal, "--footer-rows", "1"))
+        .hasMessageContaining("Row 4");
+    assertThat(Fixtures.read(NOTE, subtotal, "--footer-rows", "0").steps()).hasSize(4);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "B3+1",
+        "MAX(B$2:B3)+1",
+        "SUM(C4:F4)",
+        "C4/SUM(C2:C9)",
+        "SUM(Other!B2:B3)",
+        "Sales[[#This Row],[n]]/SUBTOTAL(109,Sales[n])",
+        "IF(B3=0,1,B3+1)"
+      })
+  void other_formulas_are_data(String formula) throws IOException {
+    assertThat(Fixtures.read(NOTE, withFormula(formula, "")).steps()).hasSize(3);
+  }
+
+  @Test
+  void without_formulas_the_sums_identify_a_row_of_totals() throws IOException {
+    String rows = "id;v;n\na;1.200,50;1\nb;2;1\nc;0,5;1\n";
+    assertStops(
+        Files.writeString(folder.resolve("t.csv"), rows + "Итог;1.203,00;\n"),
+        "Line 5",
+        "--footer-rows 1");
+    assertThat(
+            Fixtures.read(NOTE, Files.writeString(folder.resolve("t.csv"), rows + "d;7;3\n"))
+                .steps())
+        .hasSize(4);
+  }
+
+  @Test
+  void a_header_with_an_empty_cell_is_not_taken_for_a_title() throws IOException {
+    List<String> lines = List.of("name,city,", "Ada,Oslo,", "Bob,Rome,vip", "Cy,Bern,new");
+    for (Path file :
+        List.of(
+            Files.write(folder.resolve("h.csv"), lines),
+            book(lines.stream().map(it -> Workbooks.row(it.split(","))).toArray(String[]::new)))) {
+      assertThatThrownBy(() -> Fixtures.read(NOTE, file, "--generate-ids"))
+          .hasMessageContainingAll("name,city", "--header-line");
+    }
+  }
+
+  @Test
+  void the_names_of_parts_may_have_backslashes() throws IOException {
+    Path plain = saved("gnumeric.xlsx");
+    Map<String, Stream<String>> parts = new HashMap<>();
+    try (ZipFile zip = new ZipFile(plain.toFile())) {
+      for (ZipEntry entry : zip.stream().toList()) {
+        parts.put(
+            entry.getName().replace('/', '\\'),
+            Stream.of(
+                new String(zip.getInputStream(entry).readAllBytes(), StandardCharsets.UTF_8)));
+      }
+    }
+    assertThat(Fixtures.read(NOTE, Workbooks.zip(folder.resolve("b.xlsx"), parts)).steps())
+        .isEqualTo(Fixtures.read(NOTE, plain).steps());
   }
 }

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.format.DateTimeFormatter;
+import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -15,10 +16,10 @@ import org.jspecify.annotations.Nullable;
  * What a cell's format says about its number. A workbook stores dates, times and postal codes as
  * numbers, and only the format tells them apart. Pure.
  *
- * @param digits for a code, its pattern, such as {@code 00000-0000}
+ * @param patterns for a code, its sections; none if it is formatted as text
  */
-record NumberFormat(Meaning meaning, String digits) {
-  static final NumberFormat GENERAL = new NumberFormat(Meaning.NUMBER, "");
+record NumberFormat(Meaning meaning, List<CodePattern> patterns) {
+  static final NumberFormat GENERAL = new NumberFormat(Meaning.NUMBER, List.of());
 
   /** Spreadsheets calculate in binary, and hide the error by showing this many digits. */
   private static final MathContext SHOWN = new MathContext(15);
@@ -58,21 +59,19 @@ record NumberFormat(Meaning meaning, String digits) {
     String parts = NO_DATE_PART.matcher(symbols).replaceAll("");
     boolean hasTime = parts.contains("h") || parts.contains("s");
     if (ELAPSED.matcher(symbols).find()) {
-      return new NumberFormat(Meaning.DURATION, "");
+      return new NumberFormat(Meaning.DURATION, List.of());
     }
     // An unquoted unit, as in "0 days", is not a date.
     if (!parts.replaceAll("s[.,]0+", "s").matches(".*[0#?].*")) {
       if (parts.contains("y") || parts.contains("d") || (parts.contains("m") && !hasTime)) {
-        return new NumberFormat(hasTime ? Meaning.DATE_TIME : Meaning.DATE, "");
+        return new NumberFormat(hasTime ? Meaning.DATE_TIME : Meaning.DATE, List.of());
       } else if (hasTime) {
-        return new NumberFormat(Meaning.TIME, "");
+        return new NumberFormat(Meaning.TIME, List.of());
       }
     }
-    String digits = code.replaceAll("\\[[^]]*]|[\\\\\"]|;@$", "");
-    if (digits.equals("@") || digits.matches("[(]?00(?:[0 ()/-]*0)?")) {
-      return new NumberFormat(Meaning.CODE, digits.replace("@", ""));
-    }
-    return GENERAL;
+    List<CodePattern> patterns = CodePattern.of(code);
+    boolean isText = code.replaceAll("\\[[^]]*]|;@$", "").equals("@");
+    return isText || !patterns.isEmpty() ? new NumberFormat(Meaning.CODE, patterns) : GENERAL;
   }
 
   /**
@@ -95,7 +94,7 @@ record NumberFormat(Meaning meaning, String digits) {
     if (meaning == Meaning.CODE) {
       boolean isCode = shown.signum() >= 0 && shown.scale() <= 0;
       return new SheetCell(
-          isCode || digits.isEmpty() ? Kind.TEXT : Kind.NUMBER, isCode ? padded(text) : text);
+          isCode || patterns.isEmpty() ? Kind.TEXT : Kind.NUMBER, isCode ? padded(text) : text);
     }
     return moment(number.doubleValue(), text, is1904);
   }
@@ -109,16 +108,12 @@ record NumberFormat(Meaning meaning, String digits) {
     }
   }
 
-  /** Fills the zeros of the pattern from the right. */
   private String padded(String number) {
-    StringBuilder text = new StringBuilder(digits);
-    int rest = number.length();
-    for (int i = text.length() - 1; i >= 0 && rest > 0; i--) {
-      if (text.charAt(i) == '0') {
-        text.setCharAt(i, number.charAt(--rest));
-      }
-    }
-    return text.insert(Math.max(0, digits.indexOf('0')), number, 0, rest).toString();
+    return patterns.stream()
+        .filter(it -> it.condition().test(Double.parseDouble(number)))
+        .findFirst()
+        .map(it -> it.show(number))
+        .orElse(number);
   }
 
   private SheetCell moment(double days, String text, boolean is1904) {

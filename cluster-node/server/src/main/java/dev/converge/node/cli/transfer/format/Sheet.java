@@ -32,8 +32,9 @@ public final class Sheet {
    * @param number from 1
    * @param cells from column A to the last value
    * @param isContinued whether a cell is merged with the one above it, whose value it has
+   * @param hasTotal whether a formula combines other rows
    */
-  public record Row(int number, List<SheetCell> cells, boolean isContinued) {}
+  public record Row(int number, List<SheetCell> cells, boolean isContinued, boolean hasTotal) {}
 
   /** Receives rows. */
   public interface RowConsumer {
@@ -124,7 +125,7 @@ public final class Sheet {
             open.put(column, new Merged(cells.get(column), (int) (ranges[next] >> 21 & 0x1FFFFF)));
           }
         }
-        if (!consumer.accept(new Row(pass.number, cells, isContinued))) {
+        if (!consumer.accept(new Row(pass.number, cells, isContinued, pass.hasTotal))) {
           return;
         }
       }
@@ -177,6 +178,7 @@ public final class Sheet {
     private int rows;
     private int width;
     private int hiddenRows;
+    private boolean hasTotal;
 
     Pass(XmlPart xml) throws IOException {
       this.xml = xml;
@@ -194,6 +196,7 @@ public final class Sheet {
         throw xml.damaged("row " + given + " follows row " + number);
       }
       number = given;
+      hasTotal = false;
       boolean isHiddenRow = xml.flag("hidden");
       List<SheetCell> cells = new ArrayList<>();
       int column = -1;
@@ -202,7 +205,7 @@ public final class Sheet {
         if (xml.name().equals("c")) {
           String address = xml.attribute("r");
           column = address.isEmpty() ? checkedColumn(column + 1, xml) : columnOf(address, xml);
-          SheetCell cell = cell();
+          SheetCell cell = cell(column);
           characters += cell.text().length();
           if (characters > MAX_ROW_CHARACTERS) {
             throw xml.beyondLimit(
@@ -231,7 +234,7 @@ public final class Sheet {
       }
     }
 
-    private SheetCell cell() throws IOException {
+    private SheetCell cell(int column) throws IOException {
       String type = xml.attribute("t");
       int style = xml.attribute("s").isEmpty() ? 0 : xml.integer(xml.attribute("s"));
       boolean isFormula = false;
@@ -240,7 +243,10 @@ public final class Sheet {
         switch (xml.name()) {
           case "v" -> value = XmlPart.unescaped(xml.text());
           case "is" -> value = xml.richText();
-          case "f" -> isFormula = true;
+          case "f" -> {
+            isFormula = true;
+            hasTotal |= Formulas.isTotal(xml.text(), number, column);
+          }
           default -> {}
         }
       }

@@ -130,7 +130,7 @@ public final class Workbook implements Closeable {
       throw new FormatException(zip.getName() + " is an OpenDocument file (.ods)." + REMEDY);
     }
     String main =
-        zip.getEntry("_rels/.rels") == null
+        entry("_rels/.rels") == null
             ? ""
             : String.join("", partsOf("officeDocument", relations("")));
     if (main.endsWith(".bin")) {
@@ -202,7 +202,12 @@ public final class Workbook implements Closeable {
     ZipEntry exact = zip.getEntry(name);
     return exact != null
         ? exact
-        : zip.stream().filter(one -> one.getName().equalsIgnoreCase(name)).findFirst().orElse(null);
+        : zip.stream()
+            .filter(
+                one ->
+                    one.getName().replace('\\', '/').replaceFirst("^/", "").equalsIgnoreCase(name))
+            .findFirst()
+            .orElse(null);
   }
 
   XmlPart part(String name) throws IOException {
