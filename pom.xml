@@ -92,6 +92,8 @@
     <nimbus.version>10.11.1</nimbus.version>
     <cel.version>0.15.0</cel.version>
     <json-schema-validator.version>2.0.8</json-schema-validator.version>
+    <!-- Lucene 10 needs Java 21. If an update changes a filter, increase Words.VERSION. -->
+    <lucene.version>9.12.3</lucene.version>
     <caffeine.version>3.2.2</caffeine.version>
     <!-- Also in package.json, for its types, and in the class Console. -->
     <preact.version>10.26.4</preact.version>

@@ -112,6 +112,17 @@
       <artifactId>bcpkix-jdk18on</artifactId>
       <optional>true</optional>
     </dependency>
+    <!-- The spellings that a text index treats as equal. Not optional, since all nodes must agree on them. -->
+    <dependency>
+      <groupId>org.apache.lucene</groupId>
+      <artifactId>lucene-core</artifactId>
+      <version>${lucene.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.lucene</groupId>
+      <artifactId>lucene-analysis-common</artifactId>
+      <version>${lucene.version}</version>
+    </dependency>
     <!-- The bounded caches of the devices' gateway. -->
     <dependency>
       <groupId>com.github.ben-manes.caffeine</groupId>

@@ -22,7 +22,8 @@ class CoreClassPathTest {
       """
       HikariCP caffeine commonmark commonmark-ext-gfm-tables commonmark-ext-heading-anchor config
       jackson-annotations jackson-core jackson-databind jackson-dataformat-cbor
-      jackson-datatype-jdk8 jackson-datatype-jsr310 jspecify netty-buffer netty-codec-base
+      jackson-datatype-jdk8 jackson-datatype-jsr310 jspecify lucene-analysis-common lucene-core
+      netty-buffer netty-codec-base
       netty-codec-compression netty-codec-http netty-common netty-handler netty-resolver
       netty-transport netty-transport-native-unix-common opentelemetry-api opentelemetry-common
       opentelemetry-context pekko-actor-typed_2.13 pekko-actor_2.13 pekko-persistence_2.13

@@ -112,7 +112,7 @@ final class CandidateSearch {
         Slice.Entry hit = Slice.Entry.of(entry, state.get(), query, true);
         hits.add(new Hit(entry.id(), hit.state()));
         bytes += hit.bytes();
-        cursor = Optional.of(entry.cursor());
+        cursor = Optional.of(query.cursorAfter(entry));
       }
       if (first.size() <= query.maxHits()) {
         return new IndexPage(hits, Optional.empty(), unreadable);

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -54,6 +55,12 @@ public final class IndexDefinition {
     this.keys = keys;
     String code = " revision " + type.revision() + " state " + StoredStates.stateFingerprint(type);
     String version = paths.isEmpty() ? "" : " keys " + IndexKeys.VERSION;
+    if (paths.stream()
+        .map(IndexColumn::parse)
+        .anyMatch(
+            it -> it.kind() == IndexColumn.Kind.TEXT || it.kind() == IndexColumn.Kind.LOWER)) {
+      version += " words " + Words.VERSION;
+    }
     this.id = type.key(name) + code + " " + Json.tree(this.paths) + version;
   }
 
@@ -69,15 +76,25 @@ public final class IndexDefinition {
       Map<String, Map<String, List<String>>> settings,
       List<EntityType<?, ?, ?>> types,
       List<HostedType<?, ?, ?>> served) {
+    return declared(settings, types, served, LOG::warn);
+  }
+
+  /** Returns the declared indexes, and passes on the warnings instead of logging them. */
+  public static List<IndexDefinition> declared(
+      Map<String, Map<String, List<String>>> settings,
+      List<EntityType<?, ?, ?>> types,
+      List<HostedType<?, ?, ?>> served,
+      Consumer<String> warnings) {
     List<IndexDefinition> all = new ArrayList<>();
     for (Map.Entry<String, Map<String, List<String>>> ofType : settings.entrySet()) {
       String typeName = ofType.getKey();
       Optional<EntityType<?, ?, ?>> type =
           types.stream().filter(each -> each.name().equals(typeName)).findFirst();
       if (type.isEmpty()) {
-        LOG.warn(
-            "converge.indexes.{} is ignored because this node hosts no entity type of that name",
-            typeName);
+        warnings.accept(
+            "converge.indexes."
+                + typeName
+                + " is ignored because this node hosts no entity type of that name");
         continue;
       }
       Function<Object, JsonNode> json = Json::tree;
@@ -89,7 +106,7 @@ public final class IndexDefinition {
         }
       }
       for (Map.Entry<String, List<String>> index : ofType.getValue().entrySet()) {
-        IndexPaths.check(type.get(), shown, index.getKey(), index.getValue());
+        IndexPaths.check(type.get(), shown, index.getKey(), index.getValue(), warnings);
         boolean isDocument = shown instanceof DocumentType;
         all.add(byPaths(type.get(), index.getKey(), index.getValue(), json, isDocument));
       }

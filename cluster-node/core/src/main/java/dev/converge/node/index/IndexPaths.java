@@ -18,10 +18,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Finds the paths of an index that no state has, because such an index would silently match
@@ -29,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * serializer.
  */
 final class IndexPaths {
-  private static final Logger LOG = LoggerFactory.getLogger(IndexPaths.class);
+
   private static final ObjectMapper MAPPER = new ObjectMapper();
 
   private IndexPaths() {}
@@ -44,7 +43,8 @@ final class IndexPaths {
       EntityType<?, ?, ?> type,
       @Nullable HostedType<?, ?, ?> served,
       String name,
-      List<String> paths) {
+      List<String> paths,
+      Consumer<String> warnings) {
     for (String path : paths) {
       List<String> steps = IndexColumn.parse(path).steps();
       String setting = "converge.indexes.%s.%s has the path %s".formatted(type.name(), name, path);
@@ -58,7 +58,8 @@ final class IndexPaths {
         // A schema that was written by hand can be incomplete, so it proves nothing.
         JsonNode fields = served.stateSchema().path("properties");
         if (!fields.isEmpty() && !fields.has(steps.get(0))) {
-          LOG.warn("{}, which the schema of the state lacks; the index may match nothing", setting);
+          warnings.accept(
+              setting + ", which the schema of the state lacks; the index may match nothing");
         }
       }
     }

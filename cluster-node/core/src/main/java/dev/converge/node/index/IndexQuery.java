@@ -9,6 +9,7 @@ import dev.converge.node.json.Json;
 import dev.converge.pekko.SessionToken;
 import dev.converge.pekko.remote.Wire;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -33,6 +34,12 @@ public final class IndexQuery {
   static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(10);
 
   private static final int MAX_LIMIT = 1_000;
+
+  /**
+   * Starts an addition to an id or to a list of prefixes. No id has it, so release 4 is not
+   * affected by it.
+   */
+  private static final String EXTRA = "\0";
 
   private final String index;
 
@@ -264,6 +271,27 @@ public final class IndexQuery {
       throw new IllegalArgumentException(
           "the cursor is not that of a search; pass 'next' of the previous page unchanged");
     }
+    if (parts.cursor != null
+        && parts.cursor.id().contains(EXTRA)
+        && !parts.cursor.id().endsWith(mark())) {
+      throw new IllegalArgumentException(
+          "the cursor is that of another search, and would skip matches; start without a cursor when the search changes");
+    }
+  }
+
+  /**
+   * Returns the cursor after an entry. That of a search identifies it, since its order depends on
+   * it.
+   */
+  String cursorAfter(Position entry) {
+    return new Position(entry.key(), entry.id() + mark()).cursor();
+  }
+
+  private String mark() {
+    TextQuery text = parts.text;
+    return text == null
+        ? ""
+        : EXTRA + Integer.toHexString(List.of(index, text.match().name(), text.words()).hashCode());
   }
 
   /** Returns the part of a range that follows the cursor. */
@@ -324,7 +352,12 @@ public final class IndexQuery {
     out.writeBoolean(parts.isDescending).writeVarint(parts.limit).writeBoolean(parts.hasStates);
     Position cursor = parts.cursor;
     out.writeString(cursor == null ? "" : cursor.cursor());
-    Wire.STRING.list().write(out, parts.prefixes);
+    List<String> prefixes = new ArrayList<>(parts.prefixes);
+    prefixes.removeIf(it -> it.startsWith(EXTRA));
+    if (text != null && !text.grouping().isEmpty()) {
+      prefixes.add(EXTRA + text.grouping());
+    }
+    Wire.STRING.list().write(out, prefixes);
     SessionToken session = parts.session;
     out.writeBoolean(session != null);
     if (session != null) {
@@ -345,11 +378,7 @@ public final class IndexQuery {
     String index = in.readString();
     Parts parts = new Parts();
     byte[] equal = in.readBytes();
-    if (equal.length > 0 && equal[0] == IndexKeys.TEXT) {
-      parts.text = TextQuery.decode(equal);
-    } else {
-      parts.equal = equal;
-    }
+
     parts.equalColumns = in.readInt(Integer.MAX_VALUE);
     parts.lower = in.readBoolean() ? new Bound(in.readBytes(), in.readBoolean()) : null;
     parts.upper = in.readBoolean() ? new Bound(in.readBytes(), in.readBoolean()) : null;
@@ -359,6 +388,14 @@ public final class IndexQuery {
     String cursor = in.readString();
     parts.cursor = cursor.isEmpty() ? null : Position.parse(cursor);
     parts.prefixes = Wire.STRING.list().read(in);
+    if (equal.length > 0 && equal[0] == IndexKeys.TEXT) {
+      String grouping =
+          parts.prefixes.stream().filter(it -> it.startsWith(EXTRA)).findFirst().orElse(EXTRA);
+      parts.prefixes = parts.prefixes.stream().filter(it -> !it.startsWith(EXTRA)).toList();
+      parts.text = TextQuery.decode(equal, grouping.substring(1));
+    } else {
+      parts.equal = equal;
+    }
     if (in.readBoolean()) {
       parts.session = SessionToken.parse(in.readString());
       parts.timeout = Duration.ofMillis(in.readZigZag());

@@ -12,7 +12,10 @@ record LocalIndexes(HostedIndexes hosted, PartitionLayout layout, Executor queri
     implements IndexPlacement {
   @Override
   public CompletionStage<IndexPage> page(Search search, boolean isRaw) {
-    return run(search, false, views -> in(views, search).slice(isRaw, Slice.PAGE_BYTES).page());
+    return run(
+        search,
+        false,
+        views -> in(views, search).slice(isRaw, Slice.PAGE_BYTES).page(search.query()));
   }
 
   @Override

@@ -38,7 +38,7 @@ final class RegionSearch {
         .thenApplyAsync(
             pages -> {
               List<Slice> slices = pages.stream().map(page -> page.slice(isRaw)).toList();
-              return Slice.merge(slices, query).page();
+              return Slice.merge(slices, query).page(query);
             },
             parsing);
   }

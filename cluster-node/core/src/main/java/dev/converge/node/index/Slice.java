@@ -56,8 +56,8 @@ record Slice(List<Entry> entries, Optional<Position> next, long unreadable) {
     return new Slice(all.subList(0, used), next, unreadable);
   }
 
-  IndexPage page() {
+  IndexPage page(IndexQuery query) {
     List<Hit> hits = entries.stream().map(it -> new Hit(it.position.id(), it.state)).toList();
-    return new IndexPage(hits, next.map(Position::cursor), unreadable);
+    return new IndexPage(hits, next.map(query::cursorAfter), unreadable);
   }
 }

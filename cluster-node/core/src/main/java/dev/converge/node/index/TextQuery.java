@@ -4,17 +4,45 @@ import dev.converge.node.index.IndexQuery.Match;
 import dev.converge.node.index.KeyRange.Position;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.StringJoiner;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * The words that a search requires. It is evaluated in two ways, which must agree: by FTS5 for a
  * whole index, and here for one entity. Pure.
+ *
+ * @param terms the parts that must each occur in some column, in one of their spellings
  */
-record TextQuery(Match match, List<String> words) {
+record TextQuery(Match match, List<Words.Group> groups, List<List<Phrase>> terms) {
   private static final int MAX_CHARS = 1_000;
   private static final int MAX_WORDS = 32;
+
+  /** Words that follow each other, of which the last may be a prefix. */
+  record Phrase(List<String> words, boolean isPrefix) {
+    String inColumn(int column) {
+      return column + String.join(" " + column, words);
+    }
+
+    boolean occursIn(String spaced, int column) {
+      return spaced.contains(" " + inColumn(column) + (isPrefix ? "" : " "));
+    }
+
+    int letters() {
+      return words.get(0).codePointCount(0, words.get(0).length());
+    }
+
+    Phrase indexed() {
+      String word = words.get(0);
+      int end = word.offsetByCodePoints(0, Math.min(TextTables.INDEXED_PREFIX, letters()));
+      return isPrefix ? new Phrase(List.of(word.substring(0, end)), true) : this;
+    }
+  }
 
   /**
    * Splits what a user has typed.
@@ -22,42 +50,67 @@ record TextQuery(Match match, List<String> words) {
    * @throws IllegalArgumentException if that is too long
    */
   static TextQuery of(String text, Match match) {
-    List<String> words = text.length() > MAX_CHARS ? null : Words.of(text);
-    if (words == null || words.size() > MAX_WORDS) {
+    List<Words.Group> groups = text.length() > MAX_CHARS ? null : Words.of(text);
+    if (groups == null
+        || groups.stream().mapToInt(it -> it.isRun() ? 1 : it.words().size()).sum() > MAX_WORDS) {
       throw new IllegalArgumentException(
           "a search is limited to %d words and %d characters; shorten it"
               .formatted(MAX_WORDS, MAX_CHARS));
     }
-    return new TextQuery(match, words);
+    return of(groups, match);
   }
 
-  /** Returns the parts that must each occur in some column: single words, or the whole phrase. */
-  private List<List<String>> terms() {
-    return match == Match.PHRASE
-        ? List.of(words)
-        : words.stream().distinct().map(List::of).toList();
+  private static TextQuery of(List<Words.Group> groups, Match match) {
+    List<String> words = wordsOf(groups);
+    if (match == Match.PHRASE) {
+      List<String> joined =
+          groups.stream()
+              .flatMap(it -> it.joined().map(Stream::of).orElse(it.words().stream()))
+              .toList();
+      return new TextQuery(
+          match,
+          groups,
+          List.of(Stream.of(words, joined).distinct().map(it -> new Phrase(it, false)).toList()));
+    }
+    // One letter alone would match most of the index, so it counts as a word.
+    boolean isPrefix = match == Match.PREFIX && String.join("", words).codePoints().count() > 1;
+    Set<List<Phrase>> terms = new LinkedHashSet<>();
+    for (Words.Group group : groups) {
+      if (group.isRun()) {
+        terms.add(List.of(new Phrase(group.words(), false)));
+        continue;
+      }
+      for (String word : group.words()) {
+        terms.add(
+            Stream.concat(Stream.of(word), group.joined().stream())
+                .map(it -> new Phrase(List.of(it), isPrefix))
+                .toList());
+      }
+    }
+    return new TextQuery(match, groups, List.copyOf(terms));
   }
 
-  /** One letter would match most of the index, so it counts as a word. */
-  private boolean isPrefix(List<String> term) {
-    String word = term.get(0);
-    return match == Match.PREFIX && word.codePointCount(0, word.length()) > 1;
+  List<String> words() {
+    return wordsOf(groups);
   }
 
-  /** Returns a query with at least these matches, whose prefixes are all indexed. */
+  private static List<String> wordsOf(List<Words.Group> groups) {
+    return groups.stream().flatMap(it -> it.words().stream()).toList();
+  }
+
+  /**
+   * Returns a query with at least these matches, whose prefixes are indexed if that is possible.
+   */
   TextQuery withIndexedPrefixes() {
-    return match == Match.PREFIX
-        ? new TextQuery(match, words.stream().map(TextQuery::indexedPrefix).toList())
-        : this;
-  }
-
-  private static String indexedPrefix(String word) {
-    int letters = Math.min(TextTables.INDEXED_PREFIX, word.codePointCount(0, word.length()));
-    return word.substring(0, word.offsetByCodePoints(0, letters));
-  }
-
-  private static String inColumn(int column, List<String> term) {
-    return column + String.join(" " + column, term);
+    if (match != Match.PREFIX) {
+      return this;
+    }
+    List<List<Phrase>> indexed =
+        terms.stream()
+            .filter(term -> term.stream().noneMatch(it -> it.isPrefix() && it.letters() == 1))
+            .map(term -> term.stream().map(Phrase::indexed).toList())
+            .toList();
+    return indexed.isEmpty() ? this : new TextQuery(match, groups, indexed);
   }
 
   /** Returns the FTS5 expression for the matches of one tier. There must be a word. */
@@ -68,10 +121,12 @@ record TextQuery(Match match, List<String> words) {
   /** Returns the FTS5 expression for the matches of all tiers up to this one. */
   String upTo(int tier) {
     StringJoiner all = new StringJoiner(" AND ");
-    for (List<String> term : terms()) {
+    for (List<Phrase> term : terms) {
       StringJoiner any = new StringJoiner(" OR ", "(", ")");
       for (int column = 0; column <= tier; column++) {
-        any.add('"' + inColumn(column, term) + '"' + (isPrefix(term) ? "*" : ""));
+        for (Phrase phrase : term) {
+          any.add('"' + phrase.inColumn(column) + '"' + (phrase.isPrefix() ? "*" : ""));
+        }
       }
       all.add(any.toString());
     }
@@ -80,17 +135,17 @@ record TextQuery(Match match, List<String> words) {
 
   /** Returns an entity's position among the matches, given its {@linkplain Words#in words}. */
   Optional<Position> position(String id, String text, int columns) {
-    if (words.isEmpty()) {
+    if (groups.isEmpty()) {
       return Optional.empty();
     }
     String spaced = " " + text + " ";
     int tier = 0;
-    for (List<String> term : terms()) {
-      String end = isPrefix(term) ? "" : " ";
-      int column = 0;
-      while (column < columns && !spaced.contains(" " + inColumn(column, term) + end)) {
-        column++;
-      }
+    for (List<Phrase> term : terms) {
+      int column =
+          IntStream.range(0, columns)
+              .filter(at -> term.stream().anyMatch(it -> it.occursIn(spaced, at)))
+              .findFirst()
+              .orElse(columns);
       if (column == columns) {
         return Optional.empty();
       }
@@ -101,14 +156,30 @@ record TextQuery(Match match, List<String> words) {
 
   /** Encodes the query for another worker. The first byte starts no ordinary column. */
   byte[] encode() {
-    List<String> parts = new ArrayList<>(words);
+    List<String> parts = new ArrayList<>(words());
     parts.add(0, match.name());
     byte[] text = String.join(" ", parts).getBytes(StandardCharsets.UTF_8);
     return IndexKeys.concat(IndexKeys.tag(IndexKeys.TEXT), text);
   }
 
-  static TextQuery decode(byte[] bytes) {
+  /** Returns the sizes of the groups, negative for runs; empty if each has one word. */
+  String grouping() {
+    return groups.size() == words().size()
+        ? ""
+        : groups.stream()
+            .map(it -> (it.isRun() ? "-" : "") + it.words().size())
+            .collect(Collectors.joining(" "));
+  }
+
+  static TextQuery decode(byte[] bytes, String grouping) {
     List<String> parts = List.of(Words.in(bytes).split(" "));
-    return new TextQuery(Match.valueOf(parts.get(0)), parts.subList(1, parts.size()));
+    String[] sizes = grouping.split(" ");
+    List<Words.Group> groups = new ArrayList<>();
+    for (int at = 1; at < parts.size(); ) {
+      int size = grouping.isEmpty() ? 1 : Integer.parseInt(sizes[groups.size()]);
+      groups.add(new Words.Group(parts.subList(at, at + Math.abs(size)), size < 0));
+      at += Math.abs(size);
+    }
+    return of(groups, Match.valueOf(parts.get(0)));
   }
 }

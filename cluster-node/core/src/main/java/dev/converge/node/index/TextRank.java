@@ -33,7 +33,8 @@ final class TextRank {
   static long of(String id, String words) {
     int first = 0;
     int all = 0;
-    for (int i = 0; i < words.length(); i++) {
+    int joined = words.indexOf(Words.JOINED);
+    for (int i = 0; i < (joined < 0 ? words.length() : joined); i++) {
       if ((i == 0 || words.charAt(i - 1) == ' ') && !words.startsWith(Words.GAP, i)) {
         first += words.charAt(i) == '0' ? 1 : 0;
         all++;

@@ -5,9 +5,11 @@ import dev.converge.node.config.IndexColumn;
 import java.nio.charset.StandardCharsets;
 import java.text.Normalizer;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.regex.Pattern;
+import java.util.Optional;
+import java.util.Set;
 
 /**
  * Splits strings into the words that a text index compares. Documents and queries both pass through
@@ -22,14 +24,29 @@ final class Words {
 
   private static final int MAX_WORD_CHARS = 100;
 
+  /** Changes whenever the same string gets other words or another lower case. */
+  static final int VERSION = 2;
+
+  /** Precedes the joined forms of an entity's words, which do not count for its length. */
+  static final String JOINED = " " + GAP + " " + GAP;
+
+  /** An apostrophe, a hyphen and the zero-width non-joiner, which people often leave out. */
+  private static final String JOINERS = "'`-\u200c";
+
   /**
-   * The accents of Latin, Greek and Cyrillic, the optional vowels of Hebrew and Arabic, soft
-   * hyphens and variation selectors. The marks of other scripts tell words apart.
+   * Words that were written together.
+   *
+   * @param isRun true for the characters of a script without spaces, and false for a word or the
+   *     parts of a compound
    */
-  private static final Pattern IGNORED =
-      Pattern.compile(
-          "[\\x{ad}\\x{300}-\\x{36f}\\x{591}-\\x{5bd}\\x{5bf}\\x{5c1}\\x{5c2}\\x{640}"
-              + "\\x{64b}-\\x{65f}\\x{670}\\x{fe00}-\\x{fe0f}]");
+  record Group(List<String> words, boolean isRun) {
+    /** Returns a compound as one word: {@code obrien} for O'Brien. */
+    Optional<String> joined() {
+      return isRun || words.size() == 1
+          ? Optional.empty()
+          : Optional.of(String.join("", words)).filter(it -> it.length() <= MAX_WORD_CHARS);
+    }
+  }
 
   private Words() {}
 
@@ -39,9 +56,11 @@ final class Words {
       return text.toLowerCase(Locale.ROOT);
     }
     // Upper case expands letters such as ß. The form of a sigma must not depend on what follows.
+    // The lower case of İ has a second dot.
     String upper = text.toLowerCase(Locale.ROOT).toUpperCase(Locale.ROOT);
     return Normalizer.normalize(
-        upper.toLowerCase(Locale.ROOT).replace('ς', 'σ'), Normalizer.Form.NFC);
+        upper.toLowerCase(Locale.ROOT).replace('ς', 'σ').replace("i\u0307", "i"),
+        Normalizer.Form.NFC);
   }
 
   private static boolean isAscii(String text) {
@@ -49,45 +68,44 @@ final class Words {
   }
 
   /** Returns the words of a string, in lower case and without accents. */
-  static List<String> of(String text) {
-    String folded = isAscii(text) ? lowerCase(text) : withoutAccents(text);
-    List<String> words = new ArrayList<>();
-    StringBuilder word = new StringBuilder();
-    for (int i = 0; i < folded.length() && words.size() <= MAX_WORDS; ) {
-      int c = folded.codePointAt(i);
-      i += Character.charCount(c);
-      boolean isPart = Character.isLetterOrDigit(c) || isMark(c);
-      boolean isAlone = isPart && isWrittenWithoutSpaces(c);
-      if (!isPart || isAlone) {
-        end(word, words);
+  static List<Group> of(String text) {
+    String folded = isAscii(text) ? lowerCase(text) : Spellings.fold(text);
+    List<Group> groups = new ArrayList<>();
+    Group last = null;
+    int lastEnd = 0;
+    for (int at = 0, count = 0; at < folded.length() && count <= MAX_WORDS; ) {
+      int start = at;
+      int first = folded.codePointAt(start);
+      at += Character.charCount(first);
+      if (!isPart(first)) {
+        continue;
       }
-      if (isAlone) {
-        words.add(Character.toString(c));
-      } else if (isPart && word.length() < MAX_WORD_CHARS) {
-        word.appendCodePoint(c);
+      boolean isRun = isWrittenWithoutSpaces(first);
+      int kept = at;
+      while (!isRun
+          && at < folded.length()
+          && isPart(folded.codePointAt(at))
+          && !isWrittenWithoutSpaces(folded.codePointAt(at))) {
+        at = folded.offsetByCodePoints(at, 1);
+        kept = kept - start < MAX_WORD_CHARS ? at : kept;
       }
+      boolean adjoins =
+          isRun
+              ? start == lastEnd
+              : start == lastEnd + 1 && JOINERS.indexOf(folded.charAt(lastEnd)) >= 0;
+      if (last == null || last.isRun() != isRun || !adjoins) {
+        last = new Group(new ArrayList<>(1), isRun);
+        groups.add(last);
+      }
+      last.words().add(folded.substring(start, kept));
+      lastEnd = at;
+      count++;
     }
-    end(word, words);
-    return words;
+    return groups;
   }
 
-  private static void end(StringBuilder word, List<String> words) {
-    if (!word.isEmpty()) {
-      words.add(word.toString());
-      word.setLength(0);
-    }
-  }
-
-  private static String withoutAccents(String text) {
-    String split = Normalizer.normalize(text, Normalizer.Form.NFKD);
-    // Unicode does not decompose these letters, but people type them without their strokes.
-    return lowerCase(IGNORED.matcher(split).replaceAll(""))
-        .replace('ø', 'o')
-        .replace('ł', 'l')
-        .replace('đ', 'd')
-        .replace('ħ', 'h')
-        .replace("æ", "ae")
-        .replace("œ", "oe");
+  private static boolean isPart(int c) {
+    return Character.isLetterOrDigit(c) || isMark(c);
   }
 
   private static boolean isMark(int c) {
@@ -99,7 +117,7 @@ final class Words {
     return c >= 0xE00
         && switch (Character.UnicodeScript.of(c)) {
           case HAN, HIRAGANA, KATAKANA, THAI, LAO, KHMER, MYANMAR -> true;
-          default -> false;
+          default -> c == 'ー' || c == '〆'; // Unicode assigns these to no script
         };
   }
 
@@ -112,10 +130,12 @@ final class Words {
    */
   static List<byte[]> keys(JsonNode state, List<IndexColumn> columns) {
     List<String> all = new ArrayList<>();
+    Set<String> joined = new LinkedHashSet<>();
     for (int column = 0; column < columns.size(); column++) {
-      collect(state, columns.get(column).steps(), column, all);
+      collect(state, columns.get(column).steps(), column, all, joined);
     }
-    byte[] words = String.join(" ", all).getBytes(StandardCharsets.UTF_8);
+    String compounds = joined.isEmpty() ? "" : JOINED + " " + String.join(" " + GAP + " ", joined);
+    byte[] words = (String.join(" ", all) + compounds).getBytes(StandardCharsets.UTF_8);
     return all.isEmpty()
         ? List.of()
         : List.of(IndexKeys.concat(IndexKeys.tag(IndexKeys.TEXT), words));
@@ -126,20 +146,36 @@ final class Words {
     return new String(key, 1, key.length - 1, StandardCharsets.UTF_8);
   }
 
-  private static void collect(JsonNode node, List<String> path, int column, List<String> all) {
+  private static void collect(
+      JsonNode node, List<String> path, int column, List<String> all, Set<String> joined) {
     if (node.isArray()) {
-      node.forEach(element -> collect(element, path, column, all));
+      node.forEach(element -> collect(element, path, column, all, joined));
     } else if (!path.isEmpty()) {
-      collect(node.path(path.get(0)), path.subList(1, path.size()), column, all);
-    } else if (node.isTextual() || node.isIntegralNumber()) {
-      List<String> words = of(node.asText());
-      if (!words.isEmpty() && !all.isEmpty()) {
+      collect(node.path(path.get(0)), path.subList(1, path.size()), column, all, joined);
+    } else {
+      List<Group> groups = of(textOf(node));
+      if (!groups.isEmpty() && !all.isEmpty()) {
         all.add(GAP);
       }
-      words.forEach(word -> all.add(column + word));
+      for (Group group : groups) {
+        group.words().forEach(word -> all.add(column + word));
+        group.joined().ifPresent(word -> joined.add(column + word));
+      }
       if (all.size() > MAX_WORDS) {
         throw new IllegalArgumentException("it has more than " + MAX_WORDS + " words");
       }
     }
+  }
+
+  /** Returns a string, or an integer in any notation, such as 1200.0. */
+  private static String textOf(JsonNode value) {
+    if (value.isTextual() || value.isIntegralNumber()) {
+      return value.asText();
+    }
+    return value.isNumber()
+            && Double.isFinite(value.doubleValue())
+            && value.canConvertToExactIntegral()
+        ? value.decimalValue().stripTrailingZeros().toPlainString()
+        : "";
   }
 }

@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.converge.crdt.binary.BinaryReader;
+import dev.converge.crdt.binary.BinaryWriter;
+import dev.converge.crdt.binary.DecodingLimits;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.node.index.IndexQuery.Match;
 import dev.converge.node.index.KeyRange.Position;
@@ -14,6 +17,7 @@ import dev.converge.pekko.entity.StateReader.Reading;
 import dev.converge.pekko.journal.JournalGroup;
 import dev.converge.pekko.partition.PartitionLayout;
 import java.io.IOException;
+import java.math.BigDecimal;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.ResultSet;
@@ -211,7 +215,10 @@ class TextIndexTest {
   }
 
   private static String text(Random random, int most) {
-    List<String> words = List.of("a", "ab", "abc", "abcd", "abcde", "b", "жж", "жжж", "жжжж", "10");
+    List<String> words =
+        List.of(
+            "a", "ab", "abc", "abcd", "abcde", "b", "жж", "жжж", "жжжж", "10", "a-b", "ab-cd", "上海",
+            "海");
     return random
         .ints(random.nextInt(most + 1), 0, words.size())
         .mapToObj(words::get)
@@ -315,5 +322,93 @@ class TextIndexTest {
     open(IndexFileTest.index("plain", "a"));
     assertThat(values("SELECT format FROM progress")).containsExactly("1");
     assertThat(values("SELECT name FROM sqlite_master WHERE name GLOB '[tw]*_1*'")).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      quoteCharacter = '"',
+      value = {
+        "Intel® Core™ i7, intel core i7",
+        "Заказ №123, 123",
+        "エラー404, 404",
+        "5㎏袋, kg",
+        "ｴﾗｰ, エラー",
+        "มหาวิทยาลัยเทคโนโลยีพระจอมเกล้าธนบุรี, มหาวิทยาลัยเทคโนโลยีพระจอมเกล้าธนบุรี",
+        "كتاب, کتاب",
+        "علي, علی",
+        "١٢٣, 123",
+        "१२३, ۱۲۳",
+        "мʼясо, м'ясо",
+        "O’Brien, obrien",
+        "O'Brien, brien",
+        "OBrien, o'brien",
+        "AB-1234, AB1234",
+        "AB1234, ab-1234",
+        "AB-1234 kit, ab 1234 kit",
+        "Hawaiʻi, hawaii",
+        "Þór, thor"
+      })
+  void ordinarySpellingsMatchInEveryMode(String stored, String typed) throws SQLException {
+    put("x", stored, "");
+    put("other", "ab 12 o core", "");
+    for (Match match : Match.values()) {
+      assertThat(find(typed, match)).as("%s", match).containsExactly("x");
+      assertThat(
+              file.<List<Position>>read(it -> reads(typed, match).among(it, List.of("x", "other"))))
+          .hasSize(1);
+    }
+  }
+
+  @Test
+  void eachTypedRunOfCharactersIsOnePhrase() throws SQLException {
+    put("sea", "海上运输", "ステーキ");
+    put("city", "我在上海工作", "スキー場 北京的大学很多");
+    for (String typed : List.of("上海", "スキー", "北京 大学")) {
+      assertThat(find(typed, Match.WORDS)).containsExactly("city");
+      assertThat(find(typed, Match.PREFIX)).containsExactly("city");
+    }
+  }
+
+  @Test
+  void resultsStayWhileTheUserTypes() throws SQLException {
+    put("x", "Crème Brûlée O'Brien", new BigDecimal("1200.0"));
+    put("y", "Crème fraîche", "");
+    String typed = "creme brulee o'brien 1200";
+    for (int length = 7; length <= typed.length(); length++) {
+      assertThat(find(typed.substring(0, length), Match.PREFIX))
+          .as("%d", length)
+          .containsExactly("x");
+    }
+  }
+
+  @Test
+  void aLowerCaseColumnIgnoresTheDotOfACapitalI() {
+    assertThat(Stream.of("İZMİR", "İzmir", "ızmır").map(Words::lowerCase)).containsOnly("izmir");
+  }
+
+  @Test
+  void aCursorFitsOnlyItsSearchAlsoAtAnotherWorker() throws SQLException {
+    put("x", "上海 AB1234", "");
+    put("y", "上海 AB-1234", "");
+    IndexQuery query = IndexQuery.by("words").search("上海 ab-1234", Match.WORDS);
+    TextReads reads = reads("上海 ab-1234", Match.WORDS);
+    Position first = file.read(it -> reads.scan(it, null, 1)).get(0);
+    IndexQuery next = query.cursor(query.cursorAfter(first));
+    IndexQuery sent =
+        IndexQuery.read(
+                new BinaryReader(
+                    next.writeTo(new BinaryWriter()).toByteArray(), DecodingLimits.DEFAULT))
+            .checkedFor(WORDS.paths());
+
+    assertThat(sent.text()).isEqualTo(query.text());
+    assertThat(sent.idPrefixes()).containsExactly("");
+    assertThat(file.<List<Position>>read(it -> reads.scan(it, sent.after(), 9)))
+        .extracting(Position::id)
+        .containsExactly("y");
+    assertThatThrownBy(() -> next.search("ab", Match.WORDS).checkedFor(WORDS.paths()))
+        .hasMessageContaining("another search");
+    assertThat(query.cursor(first.cursor()).checkedFor(WORDS.paths()).after().id())
+        .as("a released cursor")
+        .isEqualTo("x");
   }
 }

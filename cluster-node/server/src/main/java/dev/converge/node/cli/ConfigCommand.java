@@ -1,6 +1,7 @@
 package dev.converge.node.cli;
 
 import dev.converge.node.config.ConfigLoader;
+import dev.converge.node.config.IndexSettings;
 import dev.converge.node.config.InvalidConfigException;
 import dev.converge.node.config.LoadedConfig;
 import dev.converge.node.config.NodeConfig;
@@ -14,6 +15,7 @@ import dev.converge.node.entity.CrdtTypes;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.entity.Plugins;
 import dev.converge.node.entity.ReadyMadeTypes;
+import dev.converge.node.index.IndexDefinition;
 import dev.converge.node.lifecycle.StartupException;
 import dev.converge.node.security.access.AccessRules;
 import dev.converge.node.security.access.AccessRulesProvider;
@@ -21,11 +23,13 @@ import dev.converge.node.storage.DatabaseCheck;
 import dev.converge.node.storage.Finding;
 import dev.converge.node.telemetry.TelemetryService;
 import dev.converge.node.webhook.Webhook;
+import dev.converge.pekko.EntityType;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -68,9 +72,10 @@ final class ConfigCommand implements Callable<Integer> {
     LoadedConfig loaded = ConfigLoader.load(file, warnings::add);
     NodeConfig node = loaded.node();
     String rules = compile(RuleSettings.from(loaded.raw(), node), node).hash();
-    checkWebhooks(loaded);
+    List<String> typeWarnings = checkTypes(loaded);
     PrintWriter out = spec.commandLine().getOut();
-    warnings.forEach(warning -> out.println("Warning: " + warning));
+    Stream.concat(warnings.stream(), typeWarnings.stream())
+        .forEach(warning -> out.println("Warning: " + warning));
     DatabaseCheck check =
         new DatabaseCheck(
             node,
@@ -83,7 +88,8 @@ final class ConfigCommand implements Callable<Integer> {
       out.flush();
       return 1;
     }
-    boolean hasWarnings = !warnings.isEmpty() || has(findings, Finding.Kind.WARNING);
+    boolean hasWarnings =
+        !warnings.isEmpty() || !typeWarnings.isEmpty() || has(findings, Finding.Kind.WARNING);
     out.println(
         file
             + (hasWarnings ? " is valid, with warnings: " : " is valid: ")
@@ -138,20 +144,30 @@ final class ConfigCommand implements Callable<Integer> {
         .compile(settings, node.documents(), served(node), () -> false);
   }
 
-  private void checkWebhooks(LoadedConfig loaded) throws StartupException {
+  /** Checks the webhooks and indexes against the entity types, and returns the warnings. */
+  private List<String> checkTypes(LoadedConfig loaded) throws StartupException {
     List<WebhookSettings> webhooks = WebhookSettings.from(loaded.raw());
-    if (webhooks.isEmpty()) {
-      return;
+    var indexes = IndexSettings.from(loaded.raw(), loaded.node());
+    List<String> warnings = new ArrayList<>();
+    if (webhooks.isEmpty() && indexes.isEmpty()) {
+      return warnings;
     }
     List<HostedType<?, ?, ?>> served = new ArrayList<>(served(loaded.node()));
     TelemetryService.addType(served, List.of());
-    for (WebhookSettings settings : webhooks) {
-      try {
+    try {
+      for (WebhookSettings settings : webhooks) {
         var unused = new Webhook(settings, served);
-      } catch (IllegalArgumentException e) {
-        throw new StartupException(file + ": " + e.getMessage(), e);
       }
+      var unused =
+          IndexDefinition.declared(
+              indexes,
+              served.stream().<EntityType<?, ?, ?>>map(HostedType::type).toList(),
+              served,
+              warnings::add);
+    } catch (IllegalArgumentException e) {
+      throw new StartupException(file + ": " + e.getMessage(), e);
     }
+    return warnings;
   }
 
   private static List<HostedType<?, ?, ?>> served(NodeConfig node) throws StartupException {

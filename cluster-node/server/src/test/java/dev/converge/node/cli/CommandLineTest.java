@@ -191,4 +191,16 @@ class CommandLineTest {
     line.setErr(new PrintWriter(err, true));
     return line.execute(args);
   }
+
+  @Test
+  void checkingAConfigurationChecksItsIndexesAsAStartDoes() throws Exception {
+    Path file =
+        Files.writeString(
+            folder.resolve("a.conf"), "converge { node.name = a, indexes.crat.x = [items] }");
+    assertThat(run("config", "--check", file.toString())).isZero();
+    assertThat(out.toString()).contains("converge.indexes.crat is ignored", "with warnings");
+    Files.writeString(file, "converge { node.name = a, indexes.counter.x = [vlaue] }");
+    assertThat(run("config", "--check", file.toString())).isZero();
+    assertThat(out.toString()).contains("vlaue", "may match nothing");
+  }
 }
