@@ -9,12 +9,18 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.codec.http2.Http2CodecUtil;
+import io.netty.handler.codec.http2.Http2Error;
+import io.netty.handler.codec.http2.Http2Exception;
+import io.netty.handler.codec.http2.Http2FrameCodec;
 import io.netty.handler.codec.http2.Http2FrameCodecBuilder;
 import io.netty.handler.codec.http2.Http2MultiplexHandler;
+import io.netty.handler.codec.http2.Http2ResetFrame;
 import io.netty.handler.codec.http2.Http2Settings;
+import io.netty.handler.codec.http2.Http2Stream;
 import io.netty.handler.codec.http2.Http2StreamChannel;
 import io.netty.handler.codec.http2.Http2StreamFrameToHttpObjectCodec;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLEngine;
 
 /**
@@ -61,13 +67,17 @@ final class Http2 extends ByteToMessageDecoder {
         new Http2Settings()
             .maxConcurrentStreams(MAX_STREAMS)
             .maxHeaderListSize(shared.settings().maxUri() + shared.settings().maxHeaderBytes());
+    Http2FrameCodec codec =
+        Http2FrameCodecBuilder.forServer()
+            .initialSettings(settings)
+            .gracefulShutdownTimeoutMillis(-1) // the connection has its own deadline
+            .decoderEnforceMaxRstFramesPerWindow(0, 0) // see ResetLimit
+            .build();
     context
         .pipeline()
         .addLast(
-            Http2FrameCodecBuilder.forServer()
-                .initialSettings(settings)
-                .gracefulShutdownTimeoutMillis(-1) // the connection has its own deadline
-                .build(),
+            codec,
+            new ResetLimit(codec),
             new Http2MultiplexHandler(
                 new ChannelInitializer<Http2StreamChannel>() {
                   @Override
@@ -98,5 +108,44 @@ final class Http2 extends ByteToMessageDecoder {
   @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable error) {
     Connection.failed(context, error);
+  }
+
+  /**
+   * Ends a connection that keeps cancelling requests before their response, which evades the limit
+   * on streams. Netty's own limit would also count the closing of event streams.
+   */
+  private static final class ResetLimit extends ChannelInboundHandlerAdapter {
+    private static final int MAX_RESETS = 200;
+    private static final long WINDOW_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+    private final Http2FrameCodec codec;
+    private long since = System.nanoTime();
+    private int resets;
+
+    ResetLimit(Http2FrameCodec codec) {
+      this.codec = codec;
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object frame) {
+      Http2Stream stream =
+          frame instanceof Http2ResetFrame reset
+              ? codec.connection().stream(reset.stream().id())
+              : null;
+      boolean counts = stream != null && !stream.isHeadersSent();
+      context.fireChannelRead(frame);
+      if (counts && System.nanoTime() - since > WINDOW_NANOS) {
+        since = System.nanoTime();
+        resets = 0;
+      }
+      if (counts && ++resets == MAX_RESETS + 1) {
+        codec.onError(
+            context.pipeline().context(codec),
+            true,
+            Http2Exception.connectionError(
+                Http2Error.ENHANCE_YOUR_CALM, "too many requests were cancelled"));
+        context.pipeline().context(codec).flush();
+      }
+    }
   }
 }

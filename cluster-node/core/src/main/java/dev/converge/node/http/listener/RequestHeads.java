@@ -160,13 +160,13 @@ final class RequestHeads {
     return new HttpHeader(line.getKey().toString(), value);
   }
 
-  /** Netty has turned each byte into a character. */
-  private static String utf8(String bytes) throws MalformedException {
+  /**
+   * Netty has read each byte as Latin-1, which is right for clients such as fetch unless it is
+   * UTF-8.
+   */
+  private static String utf8(String bytes) {
     String text = new String(bytes.getBytes(ISO_8859_1), UTF_8);
-    if (!new String(text.getBytes(UTF_8), ISO_8859_1).equals(bytes)) {
-      throw new MalformedException("a header value is not valid UTF-8");
-    }
-    return text;
+    return new String(text.getBytes(UTF_8), ISO_8859_1).equals(bytes) ? text : bytes;
   }
 
   private static String only(HttpHeader header, String before) throws MalformedException {

@@ -29,6 +29,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.net.http.WebSocket;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -432,14 +433,12 @@ class HttpListenerTest {
         Arguments.of(400, line + "\r\n"),
         Arguments.of(400, start + "Host: there\r\n\r\n"),
         Arguments.of(400, start + "Name : secret\r\n\r\n"),
-        Arguments.of(400, start + "Name: secret\u00ff\r\n\r\n"),
         Arguments.of(400, start + "Name: secret\r\n".repeat(64) + "\r\n"),
         Arguments.of(400, start + "Content-Length: 1\r\nContent-Length: 2\r\n\r\nab"),
         Arguments.of(
             400, start + "Content-Length: 5\r\nTransfer-Encoding: chunked\r\n\r\n0\r\n\r\n"),
         Arguments.of(400, start + "Transfer-Encoding: gzip\r\n\r\n"),
         Arguments.of(400, post("/secret%zz", "")),
-        Arguments.of(400, post("/?secret={", "")),
         Arguments.of(400, post("http://there/secret", "")),
         Arguments.of(414, post("/" + "secret".repeat(100_000), "")),
         Arguments.of(431, start + "Name: " + "secret".repeat(6_000) + "\r\n\r\n"),
@@ -625,6 +624,53 @@ class HttpListenerTest {
           .contains("Server: shop", "more than 1 headers");
     } finally {
       configured.terminate();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"/who HTTP/1.1\r\nX-User: Jörg", "/who?id=auth0|123&where={[^`\\]} HTTP/1.1"})
+  void whatFetchSendsIsAccepted(String head) throws Exception {
+    try (Server server = new Server(system, PLAIN);
+        Socket socket = server.connect()) {
+      send(socket, "GET " + head + "\r\nHost: here\r\n\r\n");
+      assertThat(nextBody(socket)).startsWith("http from");
+    }
+  }
+
+  /** Skips frames until headers (1) or the end of the connection (7), and returns that type. */
+  private static int nextHeadersOrGoAway(Socket socket) throws IOException {
+    DataInputStream in = new DataInputStream(socket.getInputStream());
+    int type = 0;
+    while (type != 1 && type != 7) {
+      int lengthAndType = in.readInt();
+      in.skipNBytes(5 + (lengthAndType >>> 8));
+      type = lengthAndType & 0xFF;
+    }
+    return type;
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void onlyResetsOfStreamsWithoutAResponseEndAConnection(boolean responds) throws Exception {
+    try (Server server = new Server(system, PLAIN);
+        Socket socket = server.connect()) {
+      if (responds) {
+        server.slow.complete(
+            HttpResponse.create().withBody(Body.chunked("text/plain", Source.<ByteString>never())));
+      }
+      send(socket, "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\4\0\0\0\0\0");
+      for (int i = 0; i <= (responds ? 250 : 200); i++) {
+        String stream = new String(ByteBuffer.allocate(4).putInt(2 * i + 1).array(), ISO_8859_1);
+        send(socket, "\0\0\17\1\5" + stream + "\202\206\4\5/slow\1\4here");
+        if (responds) {
+          assertThat(nextHeadersOrGoAway(socket)).isEqualTo(1);
+        }
+        send(socket, "\0\0\4\3\0" + stream + "\0\0\0\10");
+      }
+      if (!responds) {
+        assertThat(nextHeadersOrGoAway(socket)).isEqualTo(7);
+      }
     }
   }
 }
