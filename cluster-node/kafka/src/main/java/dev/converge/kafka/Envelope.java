@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.net.URLEncoder;
 import java.time.Instant;
+import java.util.List;
 import java.util.Locale;
 
 /** The CloudEvent of a feed entry. {@code cloudevents.json} fixes it, for webhooks too. */
@@ -31,6 +32,9 @@ final class Envelope {
     String replica = entry.at("/dot/replica").asText();
     String suffix = hasDot ? replica + ":" + entry.at("/dot/seq").asLong() : sortable;
 
+    if (entry.has("incarnation")) {
+      suffix += "@" + entry.path("incarnation").asText();
+    }
     ObjectNode envelope =
         Json.object()
             .put("specversion", "1.0")
@@ -45,6 +49,30 @@ final class Envelope {
     data.set("event", entry.get(entry.hasNonNull("replacement") ? "replacement" : "event"));
     data.set("state", entry.get("state"));
     return envelope;
+  }
+
+  /**
+   * Returns the envelope with as much of its data as fits. Failing instead would hold up all later
+   * changes.
+   *
+   * @param isOfStates whether consumers need the state more than the event
+   */
+  static String within(int bytes, JsonNode entry, boolean isOfStates) {
+    String text = of(entry).toString();
+    boolean needsState = isOfStates || entry.path("decision").asText().equals("state");
+    String needed = needsState ? "state" : "event";
+    for (String omitted : List.of(needsState ? "event" : "state", needed, "event state")) {
+      if (text.getBytes(UTF_8).length <= bytes) {
+        break;
+      }
+      ObjectNode envelope = of(entry).put("omitted", omitted);
+      envelope.withObjectProperty("data").remove(List.of(omitted.split(" ")));
+      if (omitted.contains(needed)) {
+        envelope.put("type", "dev.converge.oversized");
+      }
+      text = envelope.toString();
+    }
+    return text;
   }
 
   /** Encodes all but the unreserved characters of RFC 3986. */

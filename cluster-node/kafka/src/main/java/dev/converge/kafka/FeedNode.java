@@ -92,7 +92,7 @@ final class FeedNode implements AutoCloseable {
     String problem =
         "%s responded with %d (%s)"
             .formatted(url, status, body.path("detail").asText("not a node's response"));
-    if (status >= 500 || status == 408 || status == 429) {
+    if (status >= 500 || status == 408 || status == 429 || !body.path("detail").isTextual()) {
       throw new IOException(problem);
     }
     throw refusal(type, problem, remedy(status, body.path("parameter").asText()));
@@ -121,7 +121,7 @@ final class FeedNode implements AutoCloseable {
     }
   }
 
-  /** A proxy's error page is not JSON; its status still decides what happens. */
+  /** A proxy's error page is not JSON, and says nothing about the node behind it. */
   private static JsonNode parsed(byte[] body) {
     try {
       return Json.read(body);

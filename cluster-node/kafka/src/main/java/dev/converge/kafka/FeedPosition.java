@@ -89,7 +89,9 @@ final class FeedPosition {
     if (isGone && settings.hasTombstones()) {
       return record(entry.path("cursor").asText(), settings.topic(type), id, null);
     }
-    String value = Envelope.of(entry).toString();
+    String value =
+        Envelope.within(
+            settings.maxRecordBytes() - id.getBytes(UTF_8).length, entry, settings.hasTombstones());
     int size = id.getBytes(UTF_8).length + value.getBytes(UTF_8).length;
     if (size > settings.maxRecordBytes()) {
       throw unpublishable(

@@ -60,7 +60,7 @@ final class Settings {
             ConfigDef.Type.LIST,
             NO_DEFAULT_VALUE,
             listOf(
-                "URLs such as https://node-1:8551, without credentials or a query",
+                "URLs such as https://node-1:8551, without credentials, a query, or an underscore in the host name",
                 Settings::isUrl),
             Importance.HIGH,
             "The URLs of the nodes of one cluster.")
@@ -159,7 +159,7 @@ final class Settings {
         all.add(
             invalid(
                 name,
-                properties.get(name),
+                null, // Connect would cast a value to a class
                 "set %s to %s in the connector's configuration; records are already serialized, and another converter would encode them again"
                     .formatted(name, STRING_CONVERTER)));
       }

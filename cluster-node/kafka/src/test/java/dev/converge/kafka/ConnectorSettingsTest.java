@@ -120,4 +120,14 @@ class ConnectorSettingsTest {
     assertThat(example).containsEntry("connector.class", ConvergeSourceConnector.class.getName());
     assertThat(errors(example)).isEmpty();
   }
+
+  @Test
+  void connect_can_render_the_advice_on_a_converter() {
+    Map<String, String> properties = new HashMap<>(valid("http://node-1:8551", "order"));
+    properties.put("value.converter", "org.apache.kafka.connect.json.JsonConverter");
+    assertThat(new ConvergeSourceConnector().validate(properties).configValues())
+        .filteredOn(it -> it.name().equals("value.converter"))
+        .singleElement()
+        .satisfies(it -> ConfigDef.convertToString(it.value(), ConfigDef.Type.CLASS));
+  }
 }

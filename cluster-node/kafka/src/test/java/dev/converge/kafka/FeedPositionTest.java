@@ -8,7 +8,9 @@ import static org.assertj.core.api.Assertions.tuple;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.junit.jupiter.api.Test;
@@ -119,15 +121,46 @@ class FeedPositionTest {
   }
 
   @Test
-  void an_oversized_record_fails_with_the_settings_to_raise() throws IOException {
+  void a_large_change_loses_what_does_not_fit_and_stops_nothing() throws IOException {
+    String half = "'" + "ü".repeat(255_000) + "'";
+    String whole = "'" + "ü".repeat(500_000) + "'";
+    String change = "'decision':'applied','hasEffect':true,'event':%s,'state':%s";
     JsonNode page =
         json(
             page(
-                "c1",
-                entry(1, "'decision':'state','event':null,'state':'" + "ü".repeat(500_000) + "'")));
-    assertThatThrownBy(() -> position().advance(page, NOW))
-        .hasMessageContainingAll(
-            "order/o1", "the limit is 1000000", "max.record.bytes", "max.message.bytes");
-    assertThat(position("max.record.bytes", "2000000").advance(page, NOW)).hasSize(1);
+                "c4",
+                entry(1, change.formatted(half, half)),
+                entry(2, change.formatted(1, whole)),
+                entry(3, change.formatted(whole, whole)),
+                entry(4, APPLIED)));
+
+    assertThat(contents(position("payload", "states").advance(page, NOW)))
+        .containsExactly(
+            "event [state] event",
+            "oversized [event] state",
+            "oversized [] event state",
+            "event [event, state] ");
+    assertThat(contents(position("payload", "events").advance(page, NOW)))
+        .containsExactly(
+            "event [event] state",
+            "event [event] state",
+            "oversized [] event state",
+            "event [event, state] ");
+    assertThat(contents(position("max.record.bytes", "3000000").advance(page, NOW)))
+        .containsOnly("event [event, state] ");
+  }
+
+  private static List<String> contents(List<SourceRecord> records) throws IOException {
+    List<String> contents = new ArrayList<>();
+    for (SourceRecord record : records) {
+      JsonNode envelope = json((String) record.value());
+      contents.add(
+          envelope.path("type").asText().replace("dev.converge.", "")
+              + " "
+              + envelope.path("data").propertyStream().map(Map.Entry::getKey).toList()
+              + " "
+              + envelope.path("omitted").asText());
+    }
+    return contents;
   }
 }

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Failover between nodes that a real cluster does not become on demand. */
 class TypeReaderTest {
@@ -118,7 +119,7 @@ class TypeReaderTest {
           400 | {'detail':'bad','parameter':'from'}      | reset its offsets
           400 | {'detail':'unknown','parameter':'type'}  | Correct converge.types
           401 | {'detail':'expired'}                     | Set converge.token
-          200 | <html>Welcome</html>                     | Check that converge.urls
+          404 | {'detail':'no route'}                    | Check that converge.urls
           """)
   void a_refusal_fails_the_task_with_its_remedy(int status, String body, String remedy)
       throws IOException {
@@ -134,5 +135,12 @@ class TypeReaderTest {
     String number = "9".repeat(1_000) + "." + "1".repeat(999) + "0";
     node(200, page("c1", entry(1, "'decision':'state','event':null,'state':" + number)));
     assertThat((String) reader().next().get(0).value()).contains("\"state\":" + number + "}");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {200, 302, 403, 404})
+  void the_page_of_a_proxy_fails_no_task(int status) throws Exception {
+    node(status, "<html>Maintenance</html>");
+    assertThat(reader().next()).isEmpty();
   }
 }

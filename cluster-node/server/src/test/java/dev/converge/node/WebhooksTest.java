@@ -211,4 +211,42 @@ class WebhooksTest {
           .hasMessageContaining("converge.webhooks.billing.types names 'countr'");
     }
   }
+
+  @Test
+  void eventsAfterTwoRestoresOfOneBackupHaveDifferentIds() throws Exception {
+    try (ClockedCluster cluster = cluster(1)) {
+      cluster.start(deployment(""), 0);
+      Path backup = cluster.backUp(0);
+      for (int restores = 1; restores <= 2; restores++) {
+        int expected = restores;
+        cluster.forgetAcknowledgements();
+        cluster.restore(backup, deployment(""));
+        cluster.write(0, "counter/a", INCREMENT).expect(200);
+        await("the delivery").until(() -> billing.accepted("a").size() == expected);
+      }
+      String incarnation = cluster.get(0, "/v1/feed").body().at("/events/0/incarnation").asText();
+      assertThat(billing.accepted("a").stream().map(it -> it.envelope().path("id").asText()))
+          .doesNotHaveDuplicates()
+          .last()
+          .asString()
+          .endsWith(":1@" + incarnation);
+    }
+  }
+
+  @Test
+  void aReceiverThatIsGoneGetsNoRequestUntilARetry() {
+    try (ClockedCluster cluster = cluster(1)) {
+      cluster.start(deployment(""), 0);
+      billing.respondWith(410);
+      cluster.write(0, "counter/a", INCREMENT).expect(200);
+      await("the failure").until(() -> hooks(cluster).path("total").asInt() == 1);
+      billing.respondWith(200);
+      cluster.write(0, "counter/b", INCREMENT).expect(200);
+      await("the next event")
+          .until(() -> hooks(cluster).path("total").asInt() == 2 || !billing.accepted().isEmpty());
+      assertThat(billing.accepted()).isEmpty();
+      retry(cluster);
+      await("the delivery").until(() -> billing.accepted().size() == 2);
+    }
+  }
 }

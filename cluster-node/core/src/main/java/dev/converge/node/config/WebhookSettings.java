@@ -76,7 +76,7 @@ public record WebhookSettings(
         section.text(
             "url",
             WebhookSettings::isUrl,
-            "must be an http or https URL without a user name or password",
+            "must be an http or https URL without a user name or password, whose host name has no underscore",
             "http://invalid");
     String rule = "must be a list of one or more entity types";
     List<String> types = section.texts("types", type -> type.matches("[A-Za-z0-9._-]{1,64}"), rule);

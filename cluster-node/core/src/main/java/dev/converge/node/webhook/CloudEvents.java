@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.crdt.clock.HybridTimestamp;
+import dev.converge.node.storage.Incarnations;
 import dev.converge.pekko.entity.ChangeReceiver.Change;
 import java.net.URLEncoder;
 import java.time.Instant;
@@ -26,7 +27,16 @@ final class CloudEvents {
         JsonNodeFactory.instance
             .objectNode()
             .put("specversion", "1.0")
-            .put("id", type + "/" + encoded(id) + "/" + change.replica() + ":" + change.sequence())
+            .put(
+                "id",
+                type
+                    + "/"
+                    + encoded(id)
+                    + "/"
+                    + change.replica()
+                    + ":"
+                    + change.dot().sequence()
+                    + Incarnations.publicId(change.dot().replica()).map(it -> "@" + it).orElse(""))
             .put("source", "/converge/" + type)
             .put("type", change.event() == null ? "dev.converge.erasure" : "dev.converge.event")
             .put("subject", id)

@@ -18,6 +18,7 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -41,6 +42,7 @@ public final class Webhook implements ChangeReceiver {
   private final WebhookSettings settings;
   private final Map<String, HostedType<?, ?, ?>> types = new TreeMap<>();
   private final HttpClient client;
+  private final Pause pause = new Pause();
 
   /**
    * Creates a webhook.
@@ -96,7 +98,16 @@ public final class Webhook implements ChangeReceiver {
   }
 
   @Override
+  public void retried() {
+    pause.end();
+  }
+
+  @Override
   public CompletionStage<?> receive(Change change) {
+    String reason = pause.reason(Instant.now());
+    if (reason != null) {
+      return CompletableFuture.failedFuture(new IOException(settings + " " + reason));
+    }
     byte[] body = Json.show(envelope(type(change.type()), change));
     // Not the node's clock, which a test may replace: receivers reject a time that is not current.
     String seconds = Long.toString(System.currentTimeMillis() / 1000);
@@ -112,7 +123,14 @@ public final class Webhook implements ChangeReceiver {
     CompletableFuture<HttpResponse<Void>> sent =
         client.sendAsync(request, BodyHandlers.discarding());
     // The request's own timeout would end at the response's headers.
-    return sent.thenApply(HttpResponse::statusCode)
+    return sent.thenApply(
+            response -> {
+              pause.after(
+                  response.statusCode(),
+                  response.headers().firstValue("Retry-After").orElse(""),
+                  Instant.now());
+              return response.statusCode();
+            })
         .orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
         .handle(
             (status, error) -> {

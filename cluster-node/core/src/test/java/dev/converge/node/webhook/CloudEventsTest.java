@@ -3,7 +3,9 @@ package dev.converge.node.webhook;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
+import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.node.json.Json;
 import dev.converge.pekko.entity.ChangeReceiver.Change;
 import java.io.IOException;
@@ -30,7 +32,11 @@ class CloudEventsTest {
               input.path("type").asText(),
               input.path("id").asText(),
               input.at("/dot/replica").asText(),
-              input.at("/dot/seq").asLong(),
+              new Dot(
+                  new ReplicaId(
+                      "any",
+                      Long.parseLong(input.path("incarnation").asText("1"), Character.MAX_RADIX)),
+                  input.at("/dot/seq").asLong()),
               new HybridTimestamp(
                   input.at("/time/millis").asLong(), input.at("/time/counter").asInt()),
               "key",

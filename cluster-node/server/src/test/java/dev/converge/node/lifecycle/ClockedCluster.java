@@ -243,7 +243,7 @@ public final class ClockedCluster implements AutoCloseable {
     restore(backUp(from), deployment);
   }
 
-  Path backUp(int from) throws Exception {
+  public Path backUp(int from) throws Exception {
     Path file = folder.resolve("cluster-" + names.addAndGet(1) + ".backup");
     Files.createDirectories(folder);
     HttpRequest backup = request(from, "/v1/backup?complete=true").build();
@@ -251,7 +251,7 @@ public final class ClockedCluster implements AutoCloseable {
     return file;
   }
 
-  void restore(Path file, Deployment deployment) throws Exception {
+  public void restore(Path file, Deployment deployment) throws Exception {
     close();
     storage.clear();
     NodeConfig first = config(0, deployment);

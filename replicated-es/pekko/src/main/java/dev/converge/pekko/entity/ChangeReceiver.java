@@ -1,5 +1,6 @@
 package dev.converge.pekko.entity;
 
+import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +22,9 @@ public interface ChangeReceiver {
   /** Handles a change; if the stage fails, the call is retried later. */
   CompletionStage<?> receive(Change change);
 
+  /** Signals that an operator has asked for a retry. */
+  default void retried() {}
+
   /**
    * An event that has an effect, or an erasure.
    *
@@ -33,7 +37,7 @@ public interface ChangeReceiver {
       String type,
       String id,
       String replica,
-      long sequence,
+      Dot dot,
       HybridTimestamp time,
       String key,
       @Nullable Object event,

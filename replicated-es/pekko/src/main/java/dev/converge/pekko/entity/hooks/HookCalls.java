@@ -141,7 +141,7 @@ final class HookCalls {
         Keys.typeOf(entry.key()),
         Keys.idOf(entry.key()),
         names.apply(entry.dot().replica()),
-        entry.dot().sequence(),
+        entry.dot(),
         entry.time(),
         key,
         event,

@@ -1,5 +1,6 @@
 package dev.converge.pekko.entity.hooks;
 
+import dev.converge.pekko.entity.ChangeReceiver;
 import dev.converge.pekko.entity.EntityRuntime;
 import dev.converge.pekko.wire.Keys;
 import java.time.Duration;
@@ -75,9 +76,16 @@ public final class HookControl {
   /** Retries an entity now; returns false if it is not on a list. */
   public boolean retry(String key) {
     boolean isListed = false;
-    for (OriginHooks log : logs()) {
-      isListed |= log.with(queue -> queue.failing().retry(key, runtime.nanoTime()));
-      log.turn();
+    for (Hooks hooks : groups) {
+      ChangeReceiver receiver = hooks.group().receiver();
+      for (OriginHooks log : hooks.logs()) {
+        boolean isFailing = log.with(queue -> queue.failing().retry(key, runtime.nanoTime()));
+        if (isFailing && receiver != null) {
+          receiver.retried();
+        }
+        isListed |= isFailing;
+        log.turn();
+      }
     }
     return isListed;
   }
