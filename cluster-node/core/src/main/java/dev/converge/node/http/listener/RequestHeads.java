@@ -170,10 +170,16 @@ final class RequestHeads {
   }
 
   private static String only(HttpHeader header, String before) throws MalformedException {
-    if (!before.isEmpty() && (header.is("Host") || !before.equalsIgnoreCase(header.value()))) {
+    if (!before.isEmpty()
+        && (header.is("Host")
+            || !withoutUtf8(before).equalsIgnoreCase(withoutUtf8(header.value())))) {
       throw new MalformedException("the header '" + header.name() + "' must be given once");
     }
     return header.value();
+  }
+
+  private static String withoutUtf8(String mediaType) {
+    return mediaType.replaceFirst("(?i); ?charset=\"?utf-8\"?$", "");
   }
 
   private static long length(HttpHeader header, long before) throws MalformedException {

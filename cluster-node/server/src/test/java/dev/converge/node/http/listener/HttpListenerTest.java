@@ -629,8 +629,12 @@ class HttpListenerTest {
 
   @ParameterizedTest
   @ValueSource(
-      strings = {"/who HTTP/1.1\r\nX-User: Jörg", "/who?id=auth0|123&where={[^`\\]} HTTP/1.1"})
-  void whatFetchSendsIsAccepted(String head) throws Exception {
+      strings = {
+        "/who HTTP/1.1\r\nX-User: Jörg",
+        "/who HTTP/1.1\r\nContent-Type: application/json\r\nContent-Type: application/json; charset=UTF-8",
+        "/who?id=auth0|123&where={[^`\\]} HTTP/1.1"
+      })
+  void whatOrdinaryClientsSendIsAccepted(String head) throws Exception {
     try (Server server = new Server(system, PLAIN);
         Socket socket = server.connect()) {
       send(socket, "GET " + head + "\r\nHost: here\r\n\r\n");
