@@ -44,15 +44,16 @@ import org.jspecify.annotations.Nullable;
  * <p>Events are ordered by hybrid timestamp, replica and log sequence number, which is the fold
  * order within an entity. The feed pauses at an event that this node cannot read until the node is
  * upgraded: an event written by newer code, or one of a type that only other nodes host. The feed
- * has no storage of its own. It reads the journal, so it reaches back only as far as compaction
+ * has no copy of the events. It reads the journal, so it reaches back only as far as compaction
  * allows; a new read model begins with {@link #firstStates}.
  *
  * <p>With several partitions, the feed merges their events in the same order, up to the lowest
  * final time. It can therefore lag a second or two behind the feed of one {@link #partition}, and
  * reads fail with {@link EntityUnavailableException} while any partition is unavailable.
  *
- * <p>Thread-safe and non-blocking. Reading a page reads its rows and folds the entities that are
- * not in memory. The first page after a node starts also reads the timestamps of all rows.
+ * <p>Thread-safe and non-blocking. Reading a page reads its rows and their outcomes, which the
+ * first reader computes and stores. The first page after a node starts also reads the timestamps of
+ * all rows.
  */
 @SuppressWarnings("deprecation") // the wiring is deprecated for applications only
 public final class FinalFeed {

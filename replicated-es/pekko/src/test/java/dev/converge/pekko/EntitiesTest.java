@@ -480,7 +480,7 @@ class EntitiesTest {
     EntityAnswer<List<String>> answer = append(n1, "x");
     notes(n1).awaitFinal(answer.version(), Duration.ofSeconds(20));
     assertFails(
-        n1.get(NOTES, "b").get(),
+        n1.get(NOTES, "b").run(new Notes.Append("y")),
         EntityUnavailableException.class,
         "entities in memory is reached and all are busy");
   }

@@ -437,7 +437,7 @@ class EntityTroubleTest {
     TestCluster.Node n3 = cluster.start("n3", Board.TYPE);
     join(n2.get(Board.TYPE, "b").run(Board.Command.pin("e1", "here")));
     join(n3.get(Board.TYPE, "b").run(Board.Command.pin("e1", "there")));
-    CompletionStage<?> asked = n1.get(type, "b").get();
+    CompletionStage<?> asked = n1.get(type, "b").run(Board.Command.pin("a"));
     loads.await();
     cluster.ship(n2, n1);
     cluster.ship(n3, n1);

@@ -5,6 +5,7 @@ import static dev.converge.pekko.TestCluster.join;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.pekko.Notes.Append;
+import dev.converge.pekko.feed.FeedCursor;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -50,6 +51,40 @@ class EvictionTest {
       assertThat(loads).containsEntry("hot", 1);
       assertThat(join(node.get(type, "cold-0").get()).state()).containsExactly("x");
       assertThat(loads).containsEntry("cold-0", 2);
+    }
+  }
+
+  @Test
+  void only_a_repeated_read_makes_an_entity_live() {
+    try (TestCluster cluster = new TestCluster(folder)) {
+      TestCluster.Node writer = cluster.start("n1", type);
+      TestCluster.Node node = cluster.start("n2", type);
+      List<String> ids = IntStream.range(0, 50).mapToObj(i -> "e" + i).toList();
+      ids.forEach(id -> join(writer.get(type, id).run(new Append(id))));
+      cluster.settle();
+      join(writer.get(type, "e0").run(new Append("not final")));
+      cluster.shipAll();
+
+      for (String id : ids) {
+        assertThat(join(node.get(type, id).get())).isEqualTo(join(writer.get(type, id).get()));
+      }
+      assertThat(join(node.get(type, "missing").get()).state()).isEmpty();
+      assertThat(join(node.entities.feed().page(FeedCursor.START, 100)).events()).hasSize(50);
+      assertThat(node.entities.status().live()).isZero();
+
+      join(node.get(type, "e49").get());
+      assertThat(node.entities.status().live()).isOne();
+    }
+  }
+
+  @Test
+  void a_read_sees_the_command_that_its_sender_did_not_wait_for() {
+    try (TestCluster cluster = new TestCluster(folder)) {
+      TestCluster.Node node = cluster.start("n1", type);
+      for (int i = 0; i < 200; i++) {
+        node.get(type, "e" + i).run(new Append("x"));
+        assertThat(join(node.get(type, "e" + i).get()).state()).containsExactly("x");
+      }
     }
   }
 

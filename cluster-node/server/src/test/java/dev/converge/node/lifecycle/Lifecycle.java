@@ -411,10 +411,14 @@ final class Lifecycle implements AutoCloseable {
   private void newReadModel() {
     StatesReader reader = new StatesReader(cluster, "ledger");
     reader.begin(0);
-    for (String ledger : workload.writable(Workload.LEDGERS, oracle.everything())) {
-      write(1, ledger, workload.addition(ledger, versions[1]), oracle.everything());
+    for (int round = 0; round < 6; round++) {
+      for (String ledger : workload.writable(Workload.LEDGERS, oracle.everything())) {
+        write(1, ledger, workload.addition(ledger, versions[1]), oracle.everything());
+      }
     }
     cluster.settle();
+    // The first reader stores the results of its folds, and the second gets only those.
+    reader.copy(1).verify(2, oracle.states("ledger", versions[2]));
     reader.verify(2, oracle.states("ledger", versions[2]));
   }
 

@@ -14,6 +14,7 @@ final class StatesReader {
   private final String type;
   private final Map<String, JsonNode> states = new HashMap<>();
   private String cursor = "states";
+  private int pageSize = 1_000;
 
   StatesReader(ClockedCluster cluster, String type) {
     this.cluster = cluster;
@@ -30,11 +31,20 @@ final class StatesReader {
             });
   }
 
+  /** Returns a reader at the same position, with pages of another size. */
+  StatesReader copy(int pageSize) {
+    StatesReader copy = new StatesReader(cluster, type);
+    copy.states.putAll(states);
+    copy.cursor = cursor;
+    copy.pageSize = pageSize;
+    return copy;
+  }
+
   /** Continues at any node until the read model has these states, by id. */
   void verify(int node, Map<String, JsonNode> expected) {
     await("the read model of " + type)
         .until(
-            () -> readPage(node, 1_000) ? Map.copyOf(states) : Map.<String, JsonNode>of(),
+            () -> readPage(node, pageSize) ? Map.copyOf(states) : Map.<String, JsonNode>of(),
             expected::equals);
   }
 

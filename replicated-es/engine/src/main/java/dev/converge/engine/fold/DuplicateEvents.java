@@ -8,6 +8,7 @@ import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.conflict.Resolution;
 import dev.converge.engine.event.ReplicatedEvent;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -87,20 +88,33 @@ final class DuplicateEvents {
   <E> ReplicatedEvent<E> seenBy(ReplicatedEvent<E> event) {
     CausalContext context = event.context();
     CausalContext seen = context;
-    if (FoldRules.seesRepeated(event)) {
-      Map.Entry<Dot, TreeSet<Dot>> next = repeats.firstEntry();
-      while (next != null) {
-        Dot dot = next.getKey();
-        long covered = context.vector().get(dot.replica());
-        if (covered >= dot.sequence()) {
-          dot = new Dot(dot.replica(), covered);
-        } else if (next.getValue().stream().anyMatch(context::contains)) {
-          seen = seen.with(dot);
-        }
-        next = repeats.higherEntry(dot);
+    if (!isEmpty() && FoldRules.seesRepeated(event)) {
+      List<RepeatedEvent> alone = new ArrayList<>();
+      addSeenAlone(context, alone);
+      for (RepeatedEvent one : alone) {
+        seen = seen.with(one.counted());
       }
     }
     return seeing(event, seen);
+  }
+
+  /** Collects the duplicates in a context whose originals are beyond its vector. */
+  void addSeenAlone(CausalContext context, Collection<RepeatedEvent> to) {
+    Map.Entry<Dot, TreeSet<Dot>> next = repeats.firstEntry();
+    while (next != null) {
+      Dot dot = next.getKey();
+      long covered = context.vector().get(dot.replica());
+      if (covered >= dot.sequence()) {
+        dot = new Dot(dot.replica(), covered);
+      } else {
+        for (Dot duplicate : next.getValue()) {
+          if (context.contains(duplicate)) {
+            to.add(new RepeatedEvent(duplicate, dot));
+          }
+        }
+      }
+      next = repeats.higherEntry(dot);
+    }
   }
 
   /**

@@ -245,6 +245,10 @@ public final class IndexedFold<S, E> {
     return new Eviction<>(this, tail, released, conflicts);
   }
 
+  DuplicateEvents repeated() {
+    return repeated;
+  }
+
   /** Returns a fold of the released events alone. */
   IndexedFold<S, E> ofReleased() {
     IndexedFold<S, E> copy = new IndexedFold<>(model, options, checkpoint());

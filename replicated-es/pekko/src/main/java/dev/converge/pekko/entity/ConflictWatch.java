@@ -79,6 +79,10 @@ final class ConflictWatch {
     return List.copyOf(conflicted);
   }
 
+  boolean isConflicted(String key) {
+    return conflicted.contains(key);
+  }
+
   /** Records whether a live entity has open conflicts. */
   void conflicts(String key, boolean open) {
     if (open ? conflicted.add(key) : conflicted.remove(key)) {

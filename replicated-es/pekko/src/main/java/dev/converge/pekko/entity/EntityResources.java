@@ -2,9 +2,7 @@ package dev.converge.pekko.entity;
 
 import dev.converge.pekko.EntityRef;
 import dev.converge.pekko.EntityType;
-import dev.converge.pekko.entity.memory.FoldLimits;
-import dev.converge.pekko.entity.storage.OldEventCache;
-import dev.converge.pekko.entity.storage.OldEvents;
+import dev.converge.pekko.entity.storage.ReaderStates;
 import dev.converge.pekko.memory.MemoryBudget;
 import dev.converge.pekko.memory.SharedAccount;
 import dev.converge.pekko.partition.PartitionId;
@@ -50,7 +48,7 @@ public final class EntityResources implements AutoCloseable {
   private final ExecutorService largeLoadPool;
   private final ExecutorService hookPool = Daemon.onDemand("converge-hooks");
   private final SharedAccount hookAccount = new SharedAccount();
-  private final OldEventCache allOldEvents;
+  private final ReaderStates readerStates;
   private final EntityCacheGroup caches = new EntityCacheGroup();
   private final Map<Duration, Ticker> tickers = new ConcurrentHashMap<>();
   private final AtomicLong openings = new AtomicLong();
@@ -75,8 +73,8 @@ public final class EntityResources implements AutoCloseable {
     this.foldPool = Daemon.pool("converge-fold", LONG_FOLDS + spare);
     this.longLoadPool = Daemon.pool("converge-fold", LONG_FOLDS + spare);
     this.largeLoadPool = Daemon.pool("converge-load", largeLoadLimit + spare);
-    this.allOldEvents =
-        new OldEventCache(System::nanoTime, FoldLimits.DEFAULT, OldEvents.SPACING, budget);
+    this.readerStates =
+        new ReaderStates(System::nanoTime, budget.bytes(MemoryBudget.Cache.OLD_EVENTS));
   }
 
   /** Sets how reactions reach other partitions. Call it before a partition opens. */
@@ -92,6 +90,10 @@ public final class EntityResources implements AutoCloseable {
 
   MemoryBudget budget() {
     return budget;
+  }
+
+  ReaderStates readerStates() {
+    return readerStates;
   }
 
   EntityCacheGroup caches() {
@@ -124,7 +126,6 @@ public final class EntityResources implements AutoCloseable {
     final TaskGroup longLoads;
     final TaskGroup largeLoads;
     public final TaskGroup hookThreads;
-    final OldEventCache oldEvents;
 
     /** The number of hook calls in flight. */
     public final AtomicLong hookCalls = new AtomicLong();
@@ -147,7 +148,6 @@ public final class EntityResources implements AutoCloseable {
       this.longLoads = group(name, longLoadPool, LONG_FOLDS);
       this.largeLoads = group(name, largeLoadPool, largeLoadLimit);
       this.hookThreads = group(name, hookPool, HOOK_CALLS);
-      this.oldEvents = allOldEvents.viewFor(name);
     }
 
     /** Returns the reactions of the node's configuration. */
@@ -195,7 +195,6 @@ public final class EntityResources implements AutoCloseable {
       cancellations.forEach(Runnable::run);
       List.of(longFolds, longLoads, largeLoads, hookThreads).forEach(TaskGroup::close);
       hookAccount.leave(hookCalls);
-      oldEvents.forgetAll();
     }
   }
 

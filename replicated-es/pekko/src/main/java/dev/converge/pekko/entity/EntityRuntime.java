@@ -6,22 +6,20 @@ import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.event.OriginId;
-import dev.converge.engine.fold.Folded;
-import dev.converge.engine.replica.EntityReplica;
 import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityErasedException;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.Erasure;
 import dev.converge.pekko.entity.command.WaitingLimit;
-import dev.converge.pekko.entity.memory.EntityMemory;
+import dev.converge.pekko.entity.memory.FoldLimits;
 import dev.converge.pekko.entity.memory.UnreadableException;
 import dev.converge.pekko.entity.storage.EntityErrors;
 import dev.converge.pekko.entity.storage.EntityStorage;
-import dev.converge.pekko.entity.storage.HistoryFold.Position;
-import dev.converge.pekko.entity.storage.HistoryFold.Wanted;
+import dev.converge.pekko.entity.storage.HistoryFold;
 import dev.converge.pekko.entity.storage.JournalFold;
-import dev.converge.pekko.entity.storage.OldEventCache;
+import dev.converge.pekko.entity.storage.OldEvents;
+import dev.converge.pekko.entity.storage.ReaderStates;
 import dev.converge.pekko.journal.JournalException;
 import dev.converge.pekko.journal.ReplicaLog;
 import dev.converge.pekko.memory.MemoryBudget;
@@ -37,15 +35,16 @@ import dev.converge.pekko.trace.WriteTraces;
 import dev.converge.pekko.value.HandlerChecks;
 import dev.converge.pekko.wire.Erased;
 import dev.converge.pekko.wire.EventRecord;
+import dev.converge.pekko.wire.EventRecordCodec;
 import dev.converge.pekko.wire.Keys;
 import dev.converge.pekko.wire.LogEntry;
 import dev.converge.pekko.wire.LogRow;
 import dev.converge.pekko.wire.LoggedEvent;
+import dev.converge.pekko.wire.WireException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -106,7 +105,9 @@ public final class EntityRuntime implements EntityHost {
 
   private final ConflictWatch conflicts;
   private final Preloader preloader;
-  private final OldEventCache oldEvents;
+  private final ReaderStates readerStates;
+  private final OldEvents oldEvents;
+  private final ColdReads coldReads = new ColdReads(this);
   private final StateReader stateReader = new StateReader(this);
 
   /** Null if no type has a hook. */
@@ -133,7 +134,14 @@ public final class EntityRuntime implements EntityHost {
     this.executor = system.executionContext();
     this.originalTimes = new OriginalTimes(parts.replicas(), Scheduler.on(executor));
     this.wakeups = new Wakeups(Scheduler.on(executor).delayed(QUIET));
-    this.oldEvents = shared.oldEvents;
+    this.readerStates = resources.readerStates();
+    this.oldEvents =
+        new OldEvents(
+            parts.checkpoints(),
+            this::isRefolding,
+            readerStates,
+            FoldLimits.DEFAULT,
+            HistoryFold.SPACING);
     this.directory =
         new Registry.Directory(
             WaitingLimit.of(system.settings().config()),
@@ -184,7 +192,7 @@ public final class EntityRuntime implements EntityHost {
 
   private void tick() {
     conflicts.tick();
-    oldEvents.forgetIdle();
+    readerStates.expire();
     if (hooks != null) {
       hooks.tick();
     }
@@ -237,8 +245,9 @@ public final class EntityRuntime implements EntityHost {
       if (row.entry() instanceof LogEntry.Event event) {
         if (isErased(event.key())) {
           conflicts.conflicts(event.key(), false);
-          oldEvents.forget(event.key());
           directory.failing.remove(event.key());
+        } else if (!row.origin().equals(self()) && isTooLate(event)) {
+          oldEvents.invalidate(event.key());
         }
         EntityHandle handle = directory.slots.get(event.key());
         if (handle != null) {
@@ -259,6 +268,18 @@ public final class EntityRuntime implements EntityHost {
     }
     if (dispatchProgress.add(rows)) {
       tellFrontier();
+    }
+  }
+
+  /** Returns whether an event precedes final ones, because its replica broke its watermark. */
+  private boolean isTooLate(LogEntry.Event event) {
+    EventRecord known = event.known();
+    try {
+      HybridTimestamp time =
+          known != null ? known.time() : EventRecordCodec.timeOf(event.encoded());
+      return time.compareTo(frontier().finalTime()) <= 0;
+    } catch (WireException unreadable) {
+      return false; // the entity reports it when it is loaded
     }
   }
 
@@ -448,7 +469,7 @@ public final class EntityRuntime implements EntityHost {
 
   /** Evicts live entities, so that they are folded again from storage. */
   public void reload() {
-    oldEvents.forgetAll();
+    oldEvents.dataChanged();
     stateReader.replaced();
     tell(new Registry.Replaced());
     actors.allChanged();
@@ -480,43 +501,26 @@ public final class EntityRuntime implements EntityHost {
         shared.blocking);
   }
 
+  OldEvents oldEvents() {
+    return oldEvents;
+  }
+
+  ColdReads coldReads() {
+    return coldReads;
+  }
+
+  boolean isConflicted(String key) {
+    return conflicts.isConflicted(key);
+  }
+
   /**
-   * Runs a query on events that have left memory. Blocks.
+   * Runs a read of the {@link #oldEvents}. Blocks.
    *
-   * @param wanted the events to read
-   * @param gone the end of what has left memory
-   * @param query runs on the wanted events, and possibly more; its result must not depend on later
-   *     events
    * @throws EntityUnavailableException if the journal cannot be read now
    * @throws EntityErasedException if the entity is erased
    * @throws dev.converge.pekko.EntityDamagedException if one of its rows is damaged
    */
-  <C, E, S, A> A queryOldEvents(
-      EntityType<C, E, S> type,
-      String key,
-      Wanted wanted,
-      Position gone,
-      Function<EntityReplica<S, E>, A> query) {
-    return queryOldMemory(type, key, wanted, gone, memory -> query.apply(memory.replica()));
-  }
-
-  /** Works like {@link #queryOldEvents}, for a query that also needs the events' positions. */
-  <C, E, S, A> A queryOldMemory(
-      EntityType<C, E, S> type,
-      String key,
-      Wanted wanted,
-      Position gone,
-      Function<EntityMemory<S, E>, A> query) {
-    return readOld(type, key, storage -> oldEvents.lookAtMemory(storage, wanted, gone, query));
-  }
-
-  /** Returns the outcomes of events that have left memory; blocks. */
-  <C, E, S> Map<Dot, Folded<E>> oldOutcomes(
-      EntityType<C, E, S> type, String key, Set<Dot> dots, Position gone) {
-    return readOld(type, key, storage -> oldEvents.outcomes(storage, dots, gone));
-  }
-
-  private <C, E, S, A> A readOld(
+  <C, E, S, A> A readOld(
       EntityType<C, E, S> type, String key, Function<EntityStorage<S, E>, A> read) {
     EntityStorage<S, E> archive = EntityStorage.of(type, key, log(), checkpoints());
     try {
@@ -541,7 +545,7 @@ public final class EntityRuntime implements EntityHost {
   /** Signals that an entity's rows have been repaired. */
   public CompletableFuture<Done> repaired(String key) {
     CompletableFuture<Done> done = new CompletableFuture<>();
-    oldEvents.forget(key);
+    oldEvents.dataChanged();
     if (!tell(new Registry.Repaired(key, done))) {
       done.complete(Done.getInstance());
     }

@@ -17,13 +17,14 @@ import dev.converge.pekko.WriteLevelNotReachedException;
 import dev.converge.pekko.entity.command.LiveEntity;
 import dev.converge.pekko.entity.memory.EntityMemory;
 import dev.converge.pekko.entity.storage.HistoryFold.Position;
-import dev.converge.pekko.entity.storage.HistoryFold.Wanted;
+import dev.converge.pekko.entity.storage.PastEvent;
 import dev.converge.pekko.threads.Failures;
 import dev.converge.pekko.value.Copies;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -124,35 +125,43 @@ final class FinalWrite<C, E, S> {
 
   private Found<E, S> withReleased(Found<E, S> newer, List<Dot> dots) {
     List<Dot> released = dots.subList(0, dots.size() - newer.events().size());
-    Found<E, S> older =
-        runtime.queryOldMemory(
+    List<PastEvent<S, E>> older =
+        runtime.readOld(
             type,
             key,
-            Wanted.events(released),
-            newer.gone(),
-            old -> find(old, released, newer.gone()));
-    if (older.events().size() < released.size()) {
+            storage -> runtime.oldEvents().find(storage, Set.copyOf(released), true, newer.gone()));
+    if (older.size() < released.size()) {
       throw new EntityUnavailableException(
           "its events have been compacted (converge.entities.retention), so read the entity instead",
           null);
     }
-    List<Folded<E>> events = new ArrayList<>(older.events());
+    List<Folded<E>> events = new ArrayList<>();
+    older.forEach(one -> events.add(asFinal(one.outcome())));
     events.addAll(newer.events());
-    return new Found<>(events, newer.after() == null ? older.after() : newer.after(), newer.gone());
+    PastEvent<S, E> last = older.get(older.size() - 1);
+    EntityAnswer<S> after =
+        newer.after() != null
+            ? newer.after()
+            : after(
+                last.outcome().event(),
+                Objects.requireNonNull(last.state()),
+                last.version(),
+                last.lsns(),
+                dots);
+    return new Found<>(events, after, newer.gone());
+  }
+
+  /** A fold marks its events lazily. */
+  private static <E> Folded<E> asFinal(Folded<E> it) {
+    return Copies.ofOutcome(
+        new Folded<>(it.event(), it.decision(), it.concurrentWith(), it.duplicateOf(), true));
   }
 
   private Found<E, S> find(EntityMemory<S, E> memory, List<Dot> dots, Position gone) {
     IndexedFold<S, E> fold = memory.replica().fold();
     List<Folded<E>> events = new ArrayList<>();
     for (Dot dot : dots) {
-      // A fold marks its events lazily.
-      fold.find(dot)
-          .map(
-              it ->
-                  new Folded<>(
-                      it.event(), it.decision(), it.concurrentWith(), it.duplicateOf(), true))
-          .map(Copies::ofOutcome)
-          .ifPresent(events::add);
+      fold.find(dot).map(FinalWrite::asFinal).ifPresent(events::add);
     }
     return new Found<>(events, after(memory, dots), gone);
   }
@@ -165,21 +174,26 @@ final class FinalWrite<C, E, S> {
       version = version.with(event.dot().replica(), event.dot().sequence());
       if (event.dot().equals(last)) {
         VersionVector seen = memory.positions().lsnsOf(version);
-        VersionVector place = VersionVector.empty().with(last.replica(), seen.get(last.replica()));
-        return new EntityAnswer<>(
-            written.id(),
-            Copies.of(fold.stateAfter(last).orElseThrow()),
-            version,
-            true,
-            SessionToken.of(seen),
-            dots,
-            0,
-            SessionToken.of(place),
-            event.time(),
-            null);
+        return after(event, fold.stateAfter(last).orElseThrow(), version, seen, dots);
       }
     }
     return null;
+  }
+
+  private EntityAnswer<S> after(
+      ReplicatedEvent<E> last, S state, VersionVector version, VersionVector seen, List<Dot> dots) {
+    VersionVector place = VersionVector.empty().with(last.replica(), seen.get(last.replica()));
+    return new EntityAnswer<>(
+        written.id(),
+        Copies.of(state),
+        version,
+        true,
+        SessionToken.of(seen),
+        dots,
+        0,
+        SessionToken.of(place),
+        last.time(),
+        null);
   }
 
   private static <E, S> Outcome<E, S> outcomeOf(Found<E, S> found) {

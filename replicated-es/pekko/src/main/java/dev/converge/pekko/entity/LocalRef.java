@@ -27,7 +27,7 @@ import dev.converge.pekko.entity.command.Guardable;
 import dev.converge.pekko.entity.command.LiveEntity;
 import dev.converge.pekko.entity.command.OrderedRef;
 import dev.converge.pekko.entity.storage.HistoryFold.Position;
-import dev.converge.pekko.entity.storage.HistoryFold.Wanted;
+import dev.converge.pekko.entity.storage.PastEvent;
 import dev.converge.pekko.journal.MissingData;
 import dev.converge.pekko.journal.ReplicaLog;
 import dev.converge.pekko.partition.PartitionId;
@@ -466,21 +466,23 @@ public final class LocalRef<C, E, S>
 
   /** Returns a page that reaches back into released history. */
   private HistoryPage<E> old(int from, int limit, long maxBytes, InMemory<E> live) {
-    HistoryPage<E> old =
-        runtime.queryOldEvents(
+    List<PastEvent<S, E>> old =
+        runtime.readOld(
             type,
             key,
-            Wanted.page(from, limit, maxBytes),
-            live.gone(),
-            replica -> replica.history(from, limit));
-    List<Folded<E>> events = new ArrayList<>(old.events());
+            storage -> runtime.oldEvents().page(storage, from, limit, maxBytes, live.gone()));
     HistoryPage<E> newer = live.page();
+    if (old.isEmpty()) {
+      return newer;
+    }
+    List<Folded<E>> events = new ArrayList<>(old.stream().map(PastEvent::outcome).toList());
+    int start = Math.toIntExact(old.get(0).index());
     // A page that ended early does not reach the events in memory.
-    int first = old.next() - newer.from();
+    int first = start + old.size() - newer.from();
     for (int i = first; first >= 0 && i < newer.events().size() && events.size() < limit; i++) {
       events.add(newer.events().get(i));
     }
-    return new HistoryPage<>(events, old.from(), Math.max(old.total(), newer.total()));
+    return new HistoryPage<>(events, start, newer.total());
   }
 
   @Override
@@ -597,6 +599,8 @@ public final class LocalRef<C, E, S>
       EntityMsg.Work work, CompletableFuture<A> response, Deadline deadline) {
     if (batch != null && work instanceof EntityMsg.Write write) {
       batch.accept(write);
+    } else if (work instanceof EntityMsg.Query<?> query) {
+      runtime.coldReads().read(type, key, query);
     } else {
       runtime.give(key, work);
     }

@@ -1,6 +1,7 @@
 package dev.converge.pekko.entity;
 
 import dev.converge.crdt.clock.Dot;
+import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.fold.FoldException;
 import dev.converge.engine.fold.Folded;
 import dev.converge.engine.fold.UserCode;
@@ -11,18 +12,21 @@ import dev.converge.pekko.EntityType;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.entity.command.LiveEntity;
 import dev.converge.pekko.entity.storage.HistoryFold.Position;
-import dev.converge.pekko.entity.storage.HistoryFold.Wanted;
+import dev.converge.pekko.entity.storage.OldEvents;
+import dev.converge.pekko.entity.storage.PastEvent;
 import dev.converge.pekko.value.Copies;
 import java.util.Collection;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
-/** A look-up of event outcomes, from the live entity or else from a fold of old events. */
+/** A look-up of event outcomes, from the live entity or else from the journal. */
 public final class Outcomes {
   private final EntityRuntime runtime;
 
@@ -42,7 +46,7 @@ public final class Outcomes {
    * The result of a look-up with states.
    *
    * @param states the state after each event that has an outcome
-   * @param stateBytes the estimated heap of the entity's present state
+   * @param stateBytes the estimated heap of one of the entity's states
    */
   public record WithStates<E, S>(Found<E> found, Map<Dot, S> states, long stateBytes) {}
 
@@ -65,9 +69,13 @@ public final class Outcomes {
   private <C, E, S> CompletionStage<WithStates<E, S>> lookUp(
       EntityType<C, E, S> type, String key, Collection<Dot> dots, boolean needsStates) {
     CompletableFuture<InMemory<E, S>> found = new CompletableFuture<>();
-    runtime.give(
-        key,
-        new EntityMsg.Query<>(live -> Outcomes.<E, S>inMemory(live, dots, needsStates), found));
+    runtime
+        .coldReads()
+        .read(
+            type,
+            key,
+            new EntityMsg.Query<>(live -> Outcomes.<E, S>inMemory(live, dots, needsStates), found),
+            cold -> withoutActor(cold, Set.copyOf(dots), needsStates));
     return found
         .thenCompose(
             live ->
@@ -80,6 +88,37 @@ public final class Outcomes {
                 runtime.isErased(key)
                     ? CompletableFuture.completedFuture(Outcomes.<E, S>empty(0))
                     : CompletableFuture.failedFuture(error));
+  }
+
+  /** Returns null if the entity needs its actor. */
+  private <E, S> @Nullable InMemory<E, S> withoutActor(
+      ColdReads.Entity<?, E, S> cold, Set<Dot> dots, boolean needsStates) {
+    OldEvents.Unloaded<S, E> lookUp =
+        runtime.oldEvents().unloaded(cold.storage(), dots, needsStates);
+    List<PastEvent<S, E>> stored = lookUp.stored();
+    if (stored.size() == dots.size()) {
+      return new InMemory<>(
+          with(stored, Outcomes.<E, S>empty(0)), Set.of(), Position.of(VersionVector.empty()));
+    }
+    LiveEntity<?, E, S> loaded = cold.load();
+    if (loaded == null) {
+      return null;
+    }
+    InMemory<E, S> found = inMemory(loaded, dots, needsStates);
+    lookUp.loaded(loaded.memory());
+    return found;
+  }
+
+  private static <E, S> WithStates<E, S> with(List<PastEvent<S, E>> old, WithStates<E, S> known) {
+    long stateBytes = known.stateBytes();
+    for (PastEvent<S, E> one : old) {
+      known.found().outcomes().put(one.outcome().dot(), Copies.ofOutcome(one.outcome()));
+      if (one.state() != null) {
+        known.states().put(one.outcome().dot(), Copies.of(one.state()));
+      }
+      stateBytes = Math.max(stateBytes, one.stateBytes());
+    }
+    return new WithStates<>(known.found(), known.states(), stateBytes);
   }
 
   private static <E, S> WithStates<E, S> empty(long stateBytes) {
@@ -106,9 +145,6 @@ public final class Outcomes {
     // the journal then has the states in their order.
     boolean isUnordered =
         needsStates && live.memory().isTentative() && replica.fold().eviction().late() > 0;
-    if (isUnordered) {
-      gone = new Position(Position.of(live.version()).events(), live.version(), gone.finalTime());
-    }
     for (Dot dot : dots) {
       boolean isFound = !isUnordered && add(replica, dot, needsStates, known);
       if (!isFound && gone.dots().contains(dot)) {
@@ -135,20 +171,13 @@ public final class Outcomes {
   private <C, E, S> WithStates<E, S> old(
       EntityType<C, E, S> type, String key, InMemory<E, S> live, boolean needsStates) {
     try {
-      if (!needsStates) {
-        Map<Dot, Folded<E>> old = runtime.oldOutcomes(type, key, live.others(), live.gone());
-        old.forEach((dot, it) -> live.known().found().outcomes().put(dot, Copies.ofOutcome(it)));
-        return live.known();
-      }
-      return runtime.queryOldEvents(
-          type,
-          key,
-          Wanted.events(live.others()),
-          live.gone(),
-          replica -> {
-            live.others().forEach(dot -> add(replica, dot, true, live.known()));
-            return live.known();
-          });
+      List<PastEvent<S, E>> old =
+          runtime.readOld(
+              type,
+              key,
+              storage ->
+                  runtime.oldEvents().find(storage, live.others(), needsStates, live.gone()));
+      return with(old, live.known());
     } catch (EntityUnavailableException
         | EntityDamagedException
         | EntityErasedException

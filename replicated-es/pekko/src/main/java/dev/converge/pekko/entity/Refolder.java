@@ -36,7 +36,7 @@ final class Refolder<S, E> {
    * A load that meets a larger event or snapshot continues in the background. Decoding one can take
    * a hundred times its size, so only a few are decoded at a time, and small loads do not wait.
    */
-  private static final int SMALL_BYTES = 64 << 10;
+  static final int SMALL_BYTES = 64 << 10;
 
   private enum Phase {
     IDLE,

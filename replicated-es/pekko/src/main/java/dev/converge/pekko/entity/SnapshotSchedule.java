@@ -3,8 +3,8 @@ package dev.converge.pekko.entity;
 import dev.converge.engine.fold.UserCode;
 import dev.converge.pekko.entity.memory.EntityKind;
 import dev.converge.pekko.entity.memory.EntityMemory;
+import dev.converge.pekko.entity.storage.HistoryFold;
 import dev.converge.pekko.entity.storage.JournalFold;
-import dev.converge.pekko.entity.storage.OldEvents;
 import dev.converge.pekko.entity.storage.TentativeSnapshots;
 import dev.converge.pekko.memory.DecodedSize;
 import dev.converge.pekko.replication.ReplicaState.Frontier;
@@ -142,9 +142,9 @@ final class SnapshotSchedule<S, E> {
     try {
       byte[] bytes = UserCode.call("the state codec", () -> snapshotCodec.encode(snapshot));
       memory.stateSize().measured(DecodedSize.of(bytes));
-      if (covered - marked >= OldEvents.spacing(bytes, OldEvents.SPACING)) {
+      if (covered - marked >= HistoryFold.spacing(bytes, HistoryFold.SPACING)) {
         marked = covered;
-        host.checkpoints().saveMark(key, OldEvents.markOf(snapshot), bytes);
+        host.checkpoints().saveMark(key, HistoryFold.markOf(snapshot), bytes);
       }
       host.checkpoints()
           .save(key, snapshot.position(), bytes)

@@ -17,6 +17,7 @@ import dev.converge.pekko.journal.history.ExportedPage;
 import dev.converge.pekko.journal.history.HistoryMark;
 import dev.converge.pekko.journal.history.JournalArchive;
 import dev.converge.pekko.journal.history.LogTimes;
+import dev.converge.pekko.journal.history.ResultRow;
 import dev.converge.pekko.journal.history.SnapshotRule;
 import dev.converge.pekko.journal.history.StoredSnapshot;
 import dev.converge.pekko.journal.history.TimeSpan;
@@ -374,6 +375,11 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
   }
 
   @Override
+  public List<LogRow> entityRowsAt(String key, long[] positions) {
+    return read("the rows of " + key, () -> reader.entityRowsAt(key, positions));
+  }
+
+  @Override
   public boolean mayHave(String key) {
     return keys.mayHave(key);
   }
@@ -509,6 +515,21 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
     CompletableFuture<Void> done = new CompletableFuture<>();
     commits.submit(new Job.Mark(persistenceId, mark, content, done));
     return done;
+  }
+
+  /** See {@link ResultSql#replace}. Does not block. */
+  public CompletionStage<Void> replaceResults(
+      String key, long from, long to, List<ResultRow> rows) {
+    CompletableFuture<Void> done = new CompletableFuture<>();
+    commits.submit(new Job.Results(key, from, to, rows, done));
+    return done;
+  }
+
+  /** See {@link ResultSql#find}. */
+  public Optional<byte[]> results(String key, long index, List<Long> stamps) {
+    return isErased(key)
+        ? Optional.empty()
+        : read("the history of " + key, () -> snapshots.results(key, index, stamps));
   }
 
   /** Returns the history marks of an entity, oldest first. */

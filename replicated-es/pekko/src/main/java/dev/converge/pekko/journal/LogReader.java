@@ -215,6 +215,14 @@ final class LogReader {
     return inLogs(rows(key, afterPosition + 1, Long.MAX_VALUE, maxRows, maxBytes));
   }
 
+  /** See {@link ReplicaLog#entityRowsAt}. */
+  List<LogRow> entityRowsAt(String key, long[] positions) throws SQLException {
+    try (Connection connection = source.getConnection()) {
+      List<StoredRow> rows = at(connection, positions, Long.MAX_VALUE);
+      return inLogs(rows.stream().filter(row -> row.key().equals(key)).toList());
+    }
+  }
+
   /** See {@link ReplicaLog#log}. */
   List<LogRow> log(ReplicaId origin, long after, int maxRows, long maxBytes) throws SQLException {
     Integer number = replicas.all().get(origin);

@@ -7,6 +7,7 @@ import dev.converge.engine.frontier.Promise;
 import dev.converge.pekko.wire.EventRecord;
 import dev.converge.pekko.wire.LogEntry;
 import dev.converge.pekko.wire.LogRow;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -125,6 +126,14 @@ public interface ReplicaLog {
    */
   default List<LogRow> entityRows(String key, long afterPosition, int maxRows, long maxBytes) {
     return entityRows(key, afterPosition, maxRows);
+  }
+
+  /** Returns the rows that an entity has at one or more ascending positions. */
+  default List<LogRow> entityRowsAt(String key, long[] positions) {
+    return Arrays.stream(positions)
+        .boxed()
+        .flatMap(at -> entityRows(key, at - 1, 1).stream().filter(row -> row.position() == at))
+        .toList();
   }
 
   /**

@@ -4,6 +4,7 @@ import dev.converge.pekko.journal.database.Statements;
 import dev.converge.pekko.journal.database.WriteAccess;
 import dev.converge.pekko.journal.history.HistoryMark;
 import dev.converge.pekko.journal.history.MarkSql;
+import dev.converge.pekko.journal.history.ResultSql;
 import dev.converge.pekko.journal.history.SnapshotSql;
 import dev.converge.pekko.journal.history.StoredSnapshot;
 import dev.converge.pekko.journal.row.RowChecksum;
@@ -15,6 +16,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -84,6 +86,13 @@ final class Snapshots {
   List<HistoryMark> marks(String persistenceId) throws SQLException {
     try (Connection connection = source.getConnection()) {
       return MarkSql.marks(connection, persistenceId);
+    }
+  }
+
+  /** See {@link ResultSql#find}. */
+  Optional<byte[]> results(String key, long index, List<Long> stamps) throws SQLException {
+    try (Connection connection = source.getConnection()) {
+      return ResultSql.find(connection, key, index, stamps);
     }
   }
 

@@ -38,7 +38,7 @@ public record MemoryBudget(long bytes) {
 
   /** The parts of {@link Share#CACHES}, which add up to the whole share. */
   public enum Cache {
-    /** The folds of events that have left memory. */
+    /** The last states of those who read events that have left memory. */
     OLD_EVENTS(2),
     /** The Bloom filters of stored keys. */
     STORED_KEYS(2),

@@ -3,10 +3,12 @@ package dev.converge.pekko.snapshot;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.pekko.journal.JournalDatabase;
 import dev.converge.pekko.journal.history.HistoryMark;
+import dev.converge.pekko.journal.history.ResultRow;
 import dev.converge.pekko.journal.history.StoredSnapshot;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
@@ -56,6 +58,17 @@ public interface CheckpointStore {
   /** Returns the checkpoint of a mark, if it is there. May block on the database. */
   Optional<byte[]> checkpoint(String persistenceId, HistoryMark mark);
 
+  /** See {@link JournalDatabase#replaceResults}. A store need not keep results. */
+  default CompletionStage<Void> replaceResults(
+      String key, long from, long to, List<ResultRow> rows) {
+    return CompletableFuture.allOf();
+  }
+
+  /** See {@link JournalDatabase#results}. May block on the database. */
+  default Optional<byte[]> results(String key, long index, List<Long> stamps) {
+    return Optional.empty();
+  }
+
   /** Returns the store in a node's database. */
   static CheckpointStore in(JournalDatabase database) {
     return new CheckpointStore() {
@@ -98,6 +111,17 @@ public interface CheckpointStore {
       @Override
       public Optional<byte[]> checkpoint(String persistenceId, HistoryMark mark) {
         return database.content(persistenceId, mark);
+      }
+
+      @Override
+      public CompletionStage<Void> replaceResults(
+          String key, long from, long to, List<ResultRow> rows) {
+        return database.replaceResults(key, from, to, rows);
+      }
+
+      @Override
+      public Optional<byte[]> results(String key, long index, List<Long> stamps) {
+        return database.results(key, index, stamps);
       }
     };
   }

@@ -84,7 +84,9 @@ public final class BoardVariant extends ReplicatedEntity<Board.Command, Board.Ev
       places.put(context.dot().toString(), event.text());
     } else {
       String before = places.getOrDefault(event.place(), "");
-      places.put(event.place(), String.valueOf((before + event.text()).hashCode()));
+      List<Object> read =
+          List.of(before, event.text(), context.dependencies().size(), context.concurrent());
+      places.put(event.place(), String.valueOf(read.hashCode()));
     }
     return new Board.State(places, List.of());
   }

@@ -25,7 +25,10 @@ import dev.converge.pekko.Erasure;
 import dev.converge.pekko.journal.history.HistoryMark;
 import dev.converge.pekko.journal.history.JournalArchive;
 import dev.converge.pekko.journal.history.MarkSql;
+import dev.converge.pekko.journal.history.ResultRow;
+import dev.converge.pekko.journal.history.ResultSql;
 import dev.converge.pekko.journal.index.ErasedEntities;
+import dev.converge.pekko.wire.CborRecords;
 import dev.converge.pekko.wire.Erased;
 import dev.converge.pekko.wire.EventRecord;
 import dev.converge.pekko.wire.LogEntry;
@@ -137,6 +140,43 @@ class ErasureTest {
     }
     assertThat(contents(tables)).isOne();
     tables.open().close();
+    assertThat(contents(tables)).isZero();
+  }
+
+  @ParameterizedTest
+  @EnumSource(TestDatabase.Kind.class)
+  void stored_results_are_read_only_if_current_and_intact_and_are_erased(TestDatabase.Kind kind)
+      throws Exception {
+    TestDatabase tables = TestDatabase.create(kind, folder);
+    byte[] first = "event 0".getBytes(StandardCharsets.UTF_8);
+    byte[] second = "event 64".getBytes(StandardCharsets.UTF_8);
+    List<ResultRow> rows =
+        List.of(new ResultRow(0, 0, 1, first), new ResultRow(64, 64, Long.MAX_VALUE, second));
+    List<Long> both = List.of(1L, Long.MAX_VALUE);
+    try (JournalDatabase database = tables.open()) {
+      await(database.replaceResults(KEY, 0, 128, rows));
+      await(database.replaceResults(KEY, 0, 64, rows.subList(0, 1)));
+      assertThat(database.results(KEY, 63, both)).hasValue(first);
+      assertThat(database.results(KEY, 64, both)).hasValue(second);
+      assertThat(database.results(KEY, ResultSql.END, List.of(1L))).hasValue(first);
+      assertThat(database.marks(KEY)).isEmpty();
+    }
+    try (Connection connection = tables.connect();
+        Statement statement = connection.createStatement()) {
+      statement.execute("UPDATE \"history_mark\" SET \"crc\" = 0 WHERE \"position\" = 0");
+      // Older releases parse this column of every row.
+      try (ResultSet row = statement.executeQuery("SELECT MAX(\"dots\") FROM \"history_mark\"")) {
+        row.next();
+        assertThat(CborRecords.vector(row.getString(1)).entries()).hasSize(1);
+      }
+    }
+    try (JournalDatabase database = tables.open()) {
+      assertThat(database.results(KEY, 63, both)).isEmpty();
+      await(database.write(KEY, List.of(record(SELF, 1, 3_000))));
+      assertThat(database.results(KEY, 64, both)).isEmpty();
+      awaitErased(database);
+      await(database.replaceResults(KEY, 0, 128, rows));
+    }
     assertThat(contents(tables)).isZero();
   }
 

@@ -273,8 +273,11 @@ public final class LiveEntity<C, E, S> {
     return replica().fold().released();
   }
 
-  /** Returns the end of what has left memory. */
+  /** Returns the end of a prefix of the history that includes all that has left memory. */
   public HistoryFold.Position gone() {
+    if (memory.isTentative() && replica().fold().eviction().late() > 0) {
+      return new HistoryFold.Position(released() + replica().fold().size(), version(), finalTime);
+    }
     return new HistoryFold.Position(
         released(),
         replica().fold().releasedVector(),

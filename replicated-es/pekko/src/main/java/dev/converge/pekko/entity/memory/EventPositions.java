@@ -140,6 +140,11 @@ public final class EventPositions {
     return line == null ? 0 : line.lsn(event.sequence());
   }
 
+  /** Returns the journal position of an event in memory. */
+  public long positionOf(Dot event) {
+    return line(event.replica()).position(event.sequence());
+  }
+
   /** Returns the LSNs of the events that {@link #release} would drop. */
   Map<Dot, Long> leaving(VersionVector released) {
     Map<Dot, Long> lsns = new HashMap<>();

@@ -108,23 +108,15 @@ public final class EntityStorage<S, E> {
    * @throws IncompatibleDataException if the deployed code cannot rebuild it
    */
   public JournalFold<S, E> load(Load load) {
-    StoredSnapshot stored = snapshotStore.newest(key).orElse(null);
-    if (stored != null && stored.bytes().length > load.maxBytes()) {
-      throw new JournalFold.TooLongException(false);
-    }
+    StoredSnapshot stored = newest(load);
     EntitySnapshot<S, E> newest = stored == null ? nothing() : usable(stored);
     JournalFold<S, E> fold = null;
     if (newest != null && load.needs().isEmpty()) {
       // With few rows to fold, a tentative snapshot is not worth a query.
-      fold = new JournalFold<>(this, newest, null, List.of(), load.limits());
       int few = Math.min(load.limits().fewEvents(), OrderedRows.FIRST_PAGE - 1);
-      if (runIfShort(fold, load, few)) {
-        fold.memory().stateSize().loadedFrom(stored == null ? 0 : DecodedSize.of(stored.bytes()));
-      } else {
-        fold = null;
-      }
+      fold = foldIfShort(stored, newest, load, few);
     }
-    if (fold == null || !fold.wants().isEmpty()) {
+    if (fold == null) {
       List<HistoryMark> tentative =
           snapshotStore.marks(key).stream().filter(TentativeSnapshots::isTentative).toList();
       fold =
@@ -134,6 +126,33 @@ public final class EntityStorage<S, E> {
     if (newest != null) {
       fold.memory().knowsFinal(newest.fold());
     }
+    return fold;
+  }
+
+  /** Works like {@link #load(Load)} from the newest final snapshot; null if that is not enough. */
+  public @Nullable EntityMemory<S, E> loadIfShort(Load load) {
+    StoredSnapshot stored = newest(load);
+    EntitySnapshot<S, E> start = stored == null ? nothing() : usable(stored);
+    JournalFold<S, E> fold =
+        start == null ? null : foldIfShort(stored, start, load, load.maxRows());
+    return fold == null ? null : fold.finish();
+  }
+
+  private @Nullable StoredSnapshot newest(Load load) {
+    StoredSnapshot stored = snapshotStore.newest(key).orElse(null);
+    if (stored != null && stored.bytes().length > load.maxBytes()) {
+      throw new JournalFold.TooLongException(false);
+    }
+    return stored;
+  }
+
+  private @Nullable JournalFold<S, E> foldIfShort(
+      @Nullable StoredSnapshot stored, EntitySnapshot<S, E> start, Load load, long maxRows) {
+    JournalFold<S, E> fold = new JournalFold<>(this, start, null, List.of(), load.limits());
+    if (!runIfShort(fold, load, maxRows) || !fold.wants().isEmpty()) {
+      return null;
+    }
+    fold.memory().stateSize().loadedFrom(stored == null ? 0 : DecodedSize.of(stored.bytes()));
     return fold;
   }
 

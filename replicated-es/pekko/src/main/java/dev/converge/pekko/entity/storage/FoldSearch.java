@@ -53,6 +53,9 @@ final class FoldSearch<S, E> {
   private final List<Candidate> candidates = new ArrayList<>();
   private final Set<RefoldNeed> needs;
 
+  /** The decoded size of the snapshot that is being tried. */
+  private int startBytes;
+
   /**
    * Prepares a search.
    *
@@ -103,9 +106,9 @@ final class FoldSearch<S, E> {
         continue;
       }
       try {
+        startBytes = DecodedSize.of(bytes);
         JournalFold<S, E> fold = from(start, attempt, false);
         if (fold != null) {
-          fold.memory().stateSize().loadedFrom(DecodedSize.of(bytes));
           return fold;
         }
       } catch (UnreadableException | IllegalArgumentException | FoldException e) {
@@ -115,6 +118,7 @@ final class FoldSearch<S, E> {
         LOG.debug("skipping a history mark of {}: {}", storage.key(), e.getMessage());
       }
     }
+    startBytes = 0;
     return fromEarliest(storage.earliest(snapshots), attempt);
   }
 
@@ -142,6 +146,7 @@ final class FoldSearch<S, E> {
     while (true) {
       JournalFold<S, E> fold = attempt.create(start, needs);
       fold.memory().acceptWithoutTail(withoutTail);
+      fold.memory().stateSize().loadedFrom(startBytes);
       attempt.run(fold, start);
       List<RefoldNeed> wants = fold.wants();
       if (wants.isEmpty()) {

@@ -3,22 +3,52 @@ package dev.converge.pekko.entity.storage;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.engine.fold.Folded;
+import dev.converge.engine.fold.IndexedFold;
+import dev.converge.engine.fold.UserCode;
 import dev.converge.pekko.entity.memory.EntityMemory;
 import dev.converge.pekko.entity.memory.FoldLimits;
+import dev.converge.pekko.entity.memory.RefoldNeed;
+import dev.converge.pekko.journal.history.HistoryMark;
+import dev.converge.pekko.journal.history.StoredSnapshot;
+import dev.converge.pekko.snapshot.EntitySnapshot;
+import dev.converge.pekko.snapshot.SnapshotCodec;
+import dev.converge.pekko.wire.CborRecords;
+import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Set;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * A fold of an entity's released events, which advances from one position in its history towards
- * another as events are requested.
+ * One fold of an entity's released events, in bounded memory. It finds some wanted events, and
+ * stores the results of all that it passes, and snapshots as history marks.
  *
- * @param begin where the fold started
- * @param end the position after its last event
- * @param nextMark the number of events from which another mark is due
+ * <p>A fold that starts at a snapshot gives the following events the same outcomes as a complete
+ * fold. If an event had not seen enough of what the snapshot covers, an older snapshot is used.
+ *
+ * <p>Single-threaded; blocks on the database and propagates its errors unchanged.
  */
-public record HistoryFold<S, E>(
-    JournalFold<S, E> fold, Position begin, Position end, AtomicLong nextMark) {
+public final class HistoryFold<S, E> {
+  private static final Logger LOG = LoggerFactory.getLogger(HistoryFold.class);
+
+  /** The least number of events between two marks. */
+  public static final int SPACING = 1_000;
+
+  /**
+   * A reader with at most so many events ahead of it folds again, which costs less than a commit.
+   */
+  static final int FEW_AHEAD = 3;
+
+  /** Larger marks are farther apart, in proportion. */
+  private static final int MARK_BYTES = 32_000;
+
+  /** The most heap for events that stay only so that a mark retains their conflicting events. */
+  private static final long MAX_STAYING_BYTES = 4 << 20;
+
+  /** The events that stay for that purpose at the end of the fold. */
+  private static final int LAST_STAYING = 16;
+
   /**
    * A position in a history.
    *
@@ -35,105 +65,206 @@ public record HistoryFold<S, E>(
     }
   }
 
-  /** A selection of events to read. */
-  public interface Wanted {
-    /** Returns whether all wanted events come after {@code position}. */
-    boolean isAfter(Position position);
+  /**
+   * What to fold.
+   *
+   * @param gone the end of what has left memory
+   * @param spacing at least so many events lie between two marks
+   */
+  record Task<S, E>(
+      EntityStorage<S, E> storage,
+      ResultStore.View results,
+      WantedEvents wanted,
+      boolean needsStates,
+      Position gone,
+      FoldLimits limits,
+      int spacing) {}
 
-    /**
-     * Returns whether all wanted events come before {@code position}.
-     *
-     * @param begin where the history begins; wanted events before it are lost
-     */
-    boolean isBefore(Position position, Position begin);
+  private final Task<S, E> task;
+  private final JournalFold<S, E> journal;
+  private final EntityMemory<S, E> memory;
+  private final IndexedFold<S, E> fold;
+  private final ResultWriter<S, E> writer;
+  private final Position begin;
+  private final Position end;
+  private final List<PastEvent<S, E>> found = new ArrayList<>();
+  private long foundBytes;
+  private long nextMark;
 
-    /**
-     * Returns whether the selection starts at or before an event, given that no earlier event is
-     * wanted.
-     */
-    boolean startsAt(long index, Dot event);
+  /** Prepares a fold that ends at the first mark after the wanted events. */
+  private HistoryFold(
+      Task<S, E> task,
+      EntitySnapshot<S, E> start,
+      Collection<RefoldNeed> needs,
+      List<Position> marks,
+      boolean hasSnapshot) {
+    Position first = Position.of(start.fold().vector());
+    this.task = task;
+    this.begin = first;
+    this.end =
+        marks.stream()
+            .filter(
+                mark -> mark.dots().covers(first.dots()) && task.wanted().areBefore(mark, first))
+            .findFirst()
+            .orElse(task.gone());
+    FoldLimits limits =
+        task.limits().withBatch(Math.min(task.limits().batch(), ResultWriter.BLOCK));
+    this.journal = new JournalFold<>(task.storage(), start, end.dots(), needs, limits);
+    this.memory = journal.memory();
+    this.fold = memory.replica().fold();
+    this.writer =
+        new ResultWriter<>(
+            task.storage().kind(),
+            memory,
+            task.results(),
+            task.needsStates(),
+            hasSnapshot,
+            end.events() - first.events());
+    this.nextMark = first.events() + task.spacing();
+  }
 
-    /**
-     * Returns whether the events in memory are enough although some wanted ones are missing.
-     *
-     * @param end the number of events up to the last one in memory
-     * @param bytes their encoded size
-     */
-    default boolean isFull(long end, long bytes) {
+  /** Returns the wanted events that the journal still has, in the total order. */
+  static <S, E> List<PastEvent<S, E>> run(Task<S, E> task) {
+    EntityStorage<S, E> storage = task.storage();
+    VersionVector gone = task.gone().dots();
+    List<HistoryMark> marks = storage.snapshotStore().marks(storage.key());
+    List<StoredSnapshot> snapshots = storage.snapshotStore().checkpoints(storage.key());
+    List<Position> ends =
+        marks.stream()
+            .filter(mark -> !TentativeSnapshots.isTentative(mark))
+            .map(mark -> Position.of(CborRecords.vector(mark.dots())))
+            .filter(position -> gone.covers(position.dots()))
+            .toList();
+    List<HistoryFold<S, E>> tried = new ArrayList<>(1);
+    new FoldSearch<>(storage, snapshots, marks, List.of())
+        .find(
+            position -> gone.covers(position.dots()) && task.wanted().areAfter(position),
+            new FoldSearch.Attempt<>() {
+              @Override
+              public JournalFold<S, E> create(
+                  EntitySnapshot<S, E> start, Collection<RefoldNeed> needs) {
+                tried.clear();
+                tried.add(new HistoryFold<>(task, start, needs, ends, !snapshots.isEmpty()));
+                return tried.get(0).journal;
+              }
+
+              @Override
+              public void run(JournalFold<S, E> fold, EntitySnapshot<S, E> start) {
+                tried.get(0).findWanted();
+              }
+            });
+    return tried.get(0).finish();
+  }
+
+  private void findWanted() {
+    journal.scan(Long.MAX_VALUE, () -> true);
+    WantedEvents wanted = task.wanted();
+    for (boolean more = true; more; ) {
+      more =
+          foundBytes <= wanted.maxBytes()
+              && !wanted.areBefore(Position.of(memory.replica().vector()), begin)
+              && step();
+    }
+  }
+
+  private List<PastEvent<S, E>> finish() {
+    List<PastEvent<S, E>> result = List.copyOf(found);
+    // A request for compacted events can never be served from stored results.
+    if (result.isEmpty() || !task.wanted().areAfter(begin)) {
+      return result;
+    }
+    try {
+      foldAhead();
+    } catch (Throwable e) {
+      UserCode.rethrowIfFatal(e);
+      LOG.debug("cannot fold {} beyond the events that were requested", task.storage().key(), e);
+    }
+    long ahead = folded() - 1 - result.get(result.size() - 1).index();
+    if (ahead > FEW_AHEAD || folded() - begin.events() >= task.limits().fewEvents()) {
+      writer.flush();
+    }
+    return result;
+  }
+
+  /** Goes far enough to pay for the start and the scan, which the next fold would repeat. */
+  private void foldAhead() {
+    long cost = Math.max(folded() - begin.events(), (end.events() - folded()) / 4);
+    long until = folded() + Math.max(2L * task.spacing(), cost);
+    for (boolean more = true; more; ) {
+      more = folded() < until && step();
+    }
+    if (end == task.gone()
+        && journal.wants().isEmpty()
+        && folded() - begin.events() >= task.limits().fewEvents() + LAST_STAYING) {
+      journal.trim(fold.size() - LAST_STAYING);
+      journal.tentative().writeForReaders(memory, journal.position(), task.results());
+    }
+  }
+
+  private long folded() {
+    return fold.released() + fold.size();
+  }
+
+  /** Folds the next events; returns false if there are none, or their outcomes are not exact. */
+  private boolean step() {
+    long first = folded();
+    VersionVector version = memory.replica().vector();
+    if (!journal.step() || !journal.wants().isEmpty()) {
       return false;
     }
-
-    /** Returns a page of a history. */
-    static Wanted page(int from, int limit) {
-      return page(from, limit, Long.MAX_VALUE);
+    // No further than it has folded, or the next events would count as having come too late.
+    HybridTimestamp latest = memory.replica().latestTime();
+    HybridTimestamp finalTime = memory.heldBack(end.finalTime());
+    fold.markFinal(latest.compareTo(finalTime) < 0 ? latest : finalTime);
+    List<Folded<E>> events = fold.history(Math.toIntExact(first), ResultWriter.BLOCK).events();
+    writer.add(events);
+    for (int i = 0; i < events.size(); i++) {
+      Dot dot = events.get(i).dot();
+      version = version.with(dot.replica(), dot.sequence());
+      if (foundBytes <= task.wanted().maxBytes() && task.wanted().contains(first + i, dot, begin)) {
+        S state = task.needsStates() ? fold.stateAfter(dot).orElseThrow() : null;
+        found.add(
+            new PastEvent<>(
+                events.get(i),
+                state,
+                version,
+                memory.positions().lsnsOf(version),
+                memory.stateSize().bytes()));
+        foundBytes += memory.trimmer().payloadBytes() / fold.size();
+      }
     }
-
-    /** Returns a page of a history that may end once it has {@code maxBytes}. */
-    static Wanted page(int from, int limit, long maxBytes) {
-      return new Wanted() {
-        @Override
-        public boolean isFull(long end, long bytes) {
-          return end > from && bytes > maxBytes;
-        }
-
-        @Override
-        public boolean isAfter(Position position) {
-          return position.events() <= from;
-        }
-
-        @Override
-        public boolean isBefore(Position position, Position begin) {
-          return position.events() >= Math.max(begin.events(), from) + limit;
-        }
-
-        @Override
-        public boolean startsAt(long index, Dot event) {
-          return index >= from;
-        }
-      };
+    long staying =
+        Math.min(task.limits().batch(), 1 + MAX_STAYING_BYTES / memory.trimmer().eventBytes());
+    if (fold.size() >= 2 * staying) {
+      journal.trim((int) (fold.size() - staying));
+      markIfDue();
     }
+    return true;
+  }
 
-    /** Selects events by dot. */
-    static Wanted events(Collection<Dot> dots) {
-      Set<Dot> all = Set.copyOf(dots);
-      return new Wanted() {
-        @Override
-        public boolean isAfter(Position position) {
-          return all.stream().noneMatch(position.dots()::contains);
-        }
-
-        @Override
-        public boolean isBefore(Position position, Position begin) {
-          return all.stream().allMatch(position.dots()::contains);
-        }
-
-        @Override
-        public boolean startsAt(long index, Dot event) {
-          return all.contains(event);
-        }
-      };
+  private void markIfDue() {
+    SnapshotCodec<S, E> snapshotCodec = task.storage().kind().snapshotCodec();
+    if (snapshotCodec == null
+        || fold.released() < nextMark
+        || fold.eviction().time().compareTo(end.finalTime()) > 0
+        || !memory.parked().isEmpty()
+        || !memory.mayStoreSnapshot()) {
+      return;
     }
+    EntitySnapshot<S, E> snapshot = memory.thinSnapshot(journal.position());
+    byte[] bytes = UserCode.call("the state codec", () -> snapshotCodec.encode(snapshot));
+    nextMark = fold.released() + spacing(bytes, task.spacing());
+    task.results().saveMark(markOf(snapshot), bytes);
   }
 
-  EntityMemory<S, E> memory() {
-    return fold.memory();
+  /** Returns the history mark of a snapshot. */
+  public static HistoryMark markOf(EntitySnapshot<?, ?> snapshot) {
+    return new HistoryMark(
+        snapshot.fold().size(), snapshot.position(), CborRecords.vector(snapshot.fold().vector()));
   }
 
-  /** Returns the number of events that it has released; -1 if a wanted one is among them. */
-  long progressTowards(Wanted wanted) {
-    Position released = Position.of(memory().replica().fold().releasedVector());
-    return wanted.isAfter(released) ? released.events() : -1;
-  }
-
-  /** Returns whether all that is wanted lies ahead, or up to the end of what is released. */
-  boolean reaches(Wanted wanted, Position gone) {
-    return progressTowards(wanted) >= 0
-        && (wanted.isBefore(end, begin) || end.dots().equals(gone.dots()));
-  }
-
-  /** Returns whether no event that arrived since it was started can precede what it has folded. */
-  boolean isCurrent(Position gone) {
-    return end.dots().equals(gone.dots())
-        || memory().replica().latestTime().compareTo(end.finalTime()) <= 0;
+  /** Returns the number of events to leave between this mark and its neighbours. */
+  public static int spacing(byte[] mark, int least) {
+    return (int) Math.max(least, (long) least * mark.length / MARK_BYTES);
   }
 }

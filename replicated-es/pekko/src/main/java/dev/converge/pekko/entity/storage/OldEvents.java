@@ -1,179 +1,193 @@
 package dev.converge.pekko.entity.storage;
 
+import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
+import dev.converge.engine.fold.Folded;
 import dev.converge.engine.fold.IndexedFold;
-import dev.converge.engine.fold.UserCode;
-import dev.converge.engine.replica.EntityReplica;
+import dev.converge.pekko.entity.memory.EntityMemory;
 import dev.converge.pekko.entity.memory.FoldLimits;
-import dev.converge.pekko.entity.memory.RefoldNeed;
-import dev.converge.pekko.entity.memory.Trimmer;
 import dev.converge.pekko.entity.storage.HistoryFold.Position;
-import dev.converge.pekko.entity.storage.HistoryFold.Wanted;
-import dev.converge.pekko.journal.history.HistoryMark;
-import dev.converge.pekko.snapshot.EntitySnapshot;
-import dev.converge.pekko.snapshot.SnapshotCodec;
-import dev.converge.pekko.wire.CborRecords;
-import java.util.ArrayList;
-import java.util.Collection;
+import dev.converge.pekko.snapshot.CheckpointStore;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the events of an entity that have left memory, with their outcomes, in bounded memory.
- *
- * <p>A fold that starts at a snapshot gives the following events the same outcomes as a complete
- * fold. If an event had not seen enough of what the snapshot covers, an older snapshot is used. A
- * fold stores snapshots of final events as history marks, so that the next fold is short.
- *
- * <p>Blocks on the database and propagates its errors unchanged.
+ * Reads the events that have left memory, with their outcomes and states, for one journal. The
+ * first reader folds them and stores the results; later ones join those with the rows. Thread-safe;
+ * reads block on the database and propagate its errors unchanged.
  */
-public final class OldEvents<S, E> {
-  /** The least number of events between two marks. */
-  public static final int SPACING = 1_000;
-
-  /** Larger marks are farther apart, in proportion. */
-  private static final int MARK_BYTES = 32_000;
-
-  /**
-   * The most heap for events that are not wanted, and stay only as conflicting events for a mark.
-   */
-  private static final long MAX_STAYING_BYTES = 4 << 20;
-
-  private final EntityStorage<S, E> storage;
+public final class OldEvents {
+  private final ResultStore store;
+  private final ReaderStates states;
   private final FoldLimits limits;
-  private final int least;
+  private final int spacing;
+
+  /** The last look-up of each entity that is being read. */
+  private final Map<String, CompletableFuture<Boolean>> turns = new ConcurrentHashMap<>();
 
   /**
-   * Creates a reader.
+   * Creates the reader.
    *
-   * @param spacing at least so many events lie between two marks
+   * @param isRepairing tells by an entity's key whether its snapshots are being replaced
+   * @param spacing at least so many events lie between two history marks
    */
-  OldEvents(EntityStorage<S, E> storage, FoldLimits limits, int spacing) {
-    this.storage = storage;
+  public OldEvents(
+      CheckpointStore snapshots,
+      Predicate<String> isRepairing,
+      ReaderStates states,
+      FoldLimits limits,
+      int spacing) {
+    this.store = new ResultStore(snapshots, isRepairing);
+    this.states = states;
     this.limits = limits.withBatch(Math.min(limits.batch(), spacing));
-    this.least = spacing;
+    this.spacing = spacing;
   }
 
   /**
-   * Returns a fold that has all wanted events in memory that the journal still has.
+   * Returns those of the events that the journal still has, in the total order.
    *
-   * @param kept an earlier result, to continue with if possible
    * @param gone the end of what has left memory
    */
-  HistoryFold<S, E> read(@Nullable HistoryFold<S, E> kept, Wanted wanted, Position gone) {
-    HistoryFold<S, E> found = kept != null && kept.reaches(wanted, gone) ? kept : null;
-    if (found != null) {
-      advance(found, wanted);
-    }
-    if (found == null || !found.fold().wants().isEmpty() || !found.isCurrent(gone)) {
-      found = search(wanted, gone);
-    }
-    EntityReplica<S, E> replica = found.memory().replica();
-    HybridTimestamp finalTime =
-        found
-            .end()
-            .finalTime()
-            .max(found.end().dots().equals(gone.dots()) ? gone.finalTime() : HybridTimestamp.ZERO);
-    // No further than it has folded, or the next events would count as having come too late.
-    HybridTimestamp latest = replica.latestTime();
-    replica.fold().markFinal(latest.compareTo(finalTime) < 0 ? latest : finalTime);
-    return found;
+  public <S, E> List<PastEvent<S, E>> find(
+      EntityStorage<S, E> storage, Set<Dot> dots, boolean needsStates, Position gone) {
+    return inTurn(
+        storage.key(),
+        () -> {
+          ResultStore.View results = store.open(storage, gone.dots());
+          ReaderStates.Of<S> previous = previous(storage, results, needsStates);
+          List<PastEvent<S, E>> found =
+              new ResultReader<>(storage, results, gone.finalTime()).events(dots, previous);
+          if (found.size() < dots.size()) {
+            Set<Dot> left = new HashSet<>(dots);
+            found.forEach(one -> left.remove(one.outcome().dot()));
+            found.addAll(fold(storage, results, new WantedEvents.ByDot(left), needsStates, gone));
+            found.sort(Comparator.comparingLong(PastEvent::index));
+            if (previous != null && !found.isEmpty()) {
+              previous.put(found.get(found.size() - 1), null);
+            }
+          }
+          return found;
+        });
   }
 
-  private HistoryFold<S, E> search(Wanted wanted, Position gone) {
-    String key = storage.key();
-    List<HistoryMark> marks = storage.snapshotStore().marks(key);
-    List<Position> ends =
-        marks.stream()
-            .filter(mark -> !TentativeSnapshots.isTentative(mark))
-            .map(mark -> Position.of(CborRecords.vector(mark.dots())))
-            .filter(position -> gone.dots().covers(position.dots()))
-            .toList();
-    List<HistoryFold<S, E>> tried = new ArrayList<>(1);
-    new FoldSearch<>(storage, storage.snapshotStore().checkpoints(key), marks, List.of())
-        .find(
-            position -> gone.dots().covers(position.dots()) && wanted.isAfter(position),
-            new FoldSearch.Attempt<>() {
-              @Override
-              public JournalFold<S, E> create(
-                  EntitySnapshot<S, E> start, Collection<RefoldNeed> needs) {
-                Position begin = Position.of(start.fold().vector());
-                Position end =
-                    ends.stream()
-                        .filter(
-                            position ->
-                                position.dots().covers(begin.dots())
-                                    && wanted.isBefore(position, begin))
-                        .findFirst()
-                        .orElse(gone);
-                JournalFold<S, E> fold =
-                    new JournalFold<>(storage, start, end.dots(), needs, limits);
-                tried.clear();
-                tried.add(
-                    new HistoryFold<>(fold, begin, end, new AtomicLong(begin.events() + least)));
-                return fold;
-              }
-
-              @Override
-              public void run(JournalFold<S, E> fold, EntitySnapshot<S, E> start) {
-                fold.scan(Long.MAX_VALUE, () -> true);
-                advance(tried.get(0), wanted);
-              }
-            });
-    return tried.get(0);
+  /**
+   * Returns a page of the history up to {@code gone}. It begins later if events were compacted, and
+   * may end once it has {@code maxBytes}.
+   */
+  public <S, E> List<PastEvent<S, E>> page(
+      EntityStorage<S, E> storage, int from, int limit, long maxBytes, Position gone) {
+    return inTurn(
+        storage.key(),
+        () -> {
+          ResultStore.View results = store.open(storage, gone.dots());
+          ResultReader<S, E> reader = new ResultReader<>(storage, results, gone.finalTime());
+          long end = Math.min((long) from + limit, gone.events());
+          List<PastEvent<S, E>> found = reader.page(from, end, maxBytes);
+          long next = (long) from + found.size();
+          if (next < end && reader.bytesRead() <= maxBytes) {
+            WantedEvents wanted =
+                new WantedEvents.Page(next, limit - found.size(), maxBytes - reader.bytesRead());
+            List<PastEvent<S, E>> rest = fold(storage, results, wanted, false, gone);
+            if (found.isEmpty() || (!rest.isEmpty() && rest.get(0).index() == next)) {
+              found.addAll(rest);
+            }
+          }
+          return found;
+        });
   }
 
-  /** Folds on until the wanted events are in memory, and evicts those before them. */
-  private void advance(HistoryFold<S, E> history, Wanted wanted) {
-    EntityReplica<S, E> replica = history.memory().replica();
-    IndexedFold<S, E> fold = replica.fold();
-    Trimmer<S, E> trimmer = history.memory().trimmer();
-    boolean isFull = false;
-    while (!isFull
-        && !wanted.isBefore(Position.of(replica.vector()), history.begin())
-        && history.fold().step()) {
-      int unwanted = 0;
-      // The last batch stays, so that a mark retains the conflicting events of the events that
-      // follow it.
-      long staying = Math.min(limits.batch(), 1 + MAX_STAYING_BYTES / trimmer.eventBytes());
-      while (unwanted < fold.size() - staying
-          && !wanted.startsAt(fold.released() + unwanted, fold.eviction().dotAt(unwanted))) {
-        unwanted++;
+  /** Begins a look-up in an entity that is not in memory. */
+  public <S, E> Unloaded<S, E> unloaded(
+      EntityStorage<S, E> storage, Set<Dot> dots, boolean needsStates) {
+    return new Unloaded<>(storage, dots, needsStates);
+  }
+
+  /** A look-up of final events that loads the entity only if their results are not stored. */
+  public final class Unloaded<S, E> {
+    private final EntityStorage<S, E> storage;
+    private final Set<Dot> dots;
+    private final boolean needsStates;
+    private final ResultStore.View results;
+
+    private Unloaded(EntityStorage<S, E> storage, Set<Dot> dots, boolean needsStates) {
+      this.storage = storage;
+      this.dots = dots;
+      this.needsStates = needsStates;
+      this.results = store.open(storage, null);
+    }
+
+    /** Returns those of the events whose results are stored. */
+    public List<PastEvent<S, E>> stored() {
+      return new ResultReader<>(storage, results, HybridTimestamp.ZERO)
+          .events(dots, previous(storage, results, needsStates));
+    }
+
+    /** Stores the final results of an exact load, if the reader is likely to need more of them. */
+    public void loaded(EntityMemory<S, E> memory) {
+      IndexedFold<S, E> fold = memory.replica().fold();
+      List<Folded<E>> events =
+          fold.history(0, Integer.MAX_VALUE).events().stream().takeWhile(Folded::isFinal).toList();
+      long ahead =
+          events.stream()
+              .map(Folded::dot)
+              .dropWhile(dot -> !dots.contains(dot))
+              .filter(dot -> !dots.contains(dot))
+              .count();
+      if (ahead > HistoryFold.FEW_AHEAD) {
+        ResultWriter<S, E> writer =
+            new ResultWriter<>(
+                storage.kind(), memory, results, needsStates, fold.released() > 0, events.size());
+        writer.add(events);
+        writer.flush();
       }
-      history.fold().trim(unwanted);
-      markIfDue(history);
-      isFull = wanted.isFull(fold.released() + fold.size(), trimmer.payloadBytes());
     }
   }
 
-  private void markIfDue(HistoryFold<S, E> history) {
-    SnapshotCodec<S, E> snapshotCodec = storage.kind().snapshotCodec();
-    JournalFold<S, E> fold = history.fold();
-    IndexedFold<S, E> events = fold.memory().replica().fold();
-    if (snapshotCodec == null
-        || events.released() < history.nextMark().get()
-        || events.eviction().time().compareTo(history.end().finalTime()) > 0
-        || fold.memory().hasDeferred()
-        || !fold.memory().parked().isEmpty()
-        || !fold.memory().mayStoreSnapshot()) {
-      return;
+  private <S> ReaderStates.@Nullable Of<S> previous(
+      EntityStorage<S, ?> storage, ResultStore.View results, boolean needsStates) {
+    return needsStates ? states.of(results.generation, storage.key()) : null;
+  }
+
+  private <S, E> List<PastEvent<S, E>> fold(
+      EntityStorage<S, E> storage,
+      ResultStore.View results,
+      WantedEvents wanted,
+      boolean needsStates,
+      Position gone) {
+    return HistoryFold.run(
+        new HistoryFold.Task<>(storage, results, wanted, needsStates, gone, limits, spacing));
+  }
+
+  /** Concurrent readers of an entity take turns, so that only the first one folds. */
+  private <A> A inTurn(String key, Supplier<A> read) {
+    CompletableFuture<Boolean> own = new CompletableFuture<>();
+    CompletableFuture<Boolean> earlier = turns.put(key, own);
+    try {
+      if (earlier != null) {
+        earlier.join();
+      }
+      return read.get();
+    } finally {
+      turns.remove(key, own);
+      own.complete(true);
     }
-    EntitySnapshot<S, E> snapshot = fold.memory().thinSnapshot(fold.position());
-    byte[] bytes = UserCode.call("the state codec", () -> snapshotCodec.encode(snapshot));
-    history.nextMark().set(events.released() + spacing(bytes, least));
-    // Not awaited: a mark is only a cache.
-    storage.snapshotStore().saveMark(storage.key(), markOf(snapshot), bytes);
   }
 
-  /** Returns the history mark of a snapshot. */
-  public static HistoryMark markOf(EntitySnapshot<?, ?> snapshot) {
-    return new HistoryMark(
-        snapshot.fold().size(), snapshot.position(), CborRecords.vector(snapshot.fold().vector()));
+  /** Reports that a repair or an import, which deletes stored results itself, changes the data. */
+  public void dataChanged() {
+    store.renew();
   }
 
-  /** Returns the number of events to leave between this mark and its neighbours. */
-  public static int spacing(byte[] mark, int least) {
-    return (int) Math.max(least, (long) least * mark.length / MARK_BYTES);
+  /** Deletes the results of an entity whose final events have changed. Does not block. */
+  public void invalidate(String key) {
+    store.delete(key);
   }
 }

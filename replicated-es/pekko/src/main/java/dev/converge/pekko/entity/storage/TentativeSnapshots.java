@@ -8,6 +8,8 @@ import dev.converge.pekko.memory.DecodedSize;
 import dev.converge.pekko.snapshot.EntitySnapshot;
 import dev.converge.pekko.snapshot.SnapshotCodec;
 import dev.converge.pekko.wire.CborRecords;
+import java.util.Objects;
+import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -32,6 +34,9 @@ public final class TentativeSnapshots<S, E> {
    * most this many bytes. A restart would otherwise fold a full spacing for each of many entities.
    */
   private static final int CHEAP_BYTES_AN_EVENT = 4;
+
+  /** Beyond the slots that the number of events selects. */
+  private static final int READERS_SLOT = Long.SIZE;
 
   private final EntityStorage<S, E> storage;
   private final FoldLimits limits;
@@ -82,28 +87,52 @@ public final class TentativeSnapshots<S, E> {
     }
   }
 
+  /** Writes the snapshot from which a reader of the newest history continues. */
+  void writeForReaders(EntityMemory<S, E> memory, long position, ResultStore.View results) {
+    if (storage.kind().snapshotCodec() != null && memory.mayStoreSnapshot()) {
+      write(
+          memory,
+          position,
+          READERS_SLOT,
+          (mark, bytes) -> {
+            if (fresh(memory) >= bytes.length / BYTES_AN_EVENT) {
+              results.saveMark(mark, bytes);
+            }
+          });
+    }
+  }
+
   private long fresh(EntityMemory<S, E> memory) {
     return memory.replica().fold().released() - covered;
   }
 
   private @Nullable EntitySnapshot<S, E> write(EntityMemory<S, E> memory, long position) {
-    SnapshotCodec<S, E> snapshotCodec = storage.kind().snapshotCodec();
     // A deferred event is known to make it useless.
-    if (snapshotCodec == null || memory.hasDeferred() || !storage.mayStore(memory)) {
+    if (storage.kind().snapshotCodec() == null
+        || memory.hasDeferred()
+        || !storage.mayStore(memory)) {
       return null;
     }
     long size = memory.replica().fold().released();
     int slot = Long.SIZE - 1 - Long.numberOfLeadingZeros(size ^ covered);
     covered = size;
+    return write(memory, position, slot, this::save);
+  }
+
+  private void save(HistoryMark mark, byte[] bytes) {
+    storage.snapshotStore().saveMark(storage.key(), mark, bytes);
+  }
+
+  private @Nullable EntitySnapshot<S, E> write(
+      EntityMemory<S, E> memory, long position, int slot, BiConsumer<HistoryMark, byte[]> save) {
+    SnapshotCodec<S, E> snapshotCodec = Objects.requireNonNull(storage.kind().snapshotCodec());
     try {
       EntitySnapshot<S, E> snapshot = memory.thinSnapshot(position).tentative();
       byte[] bytes = UserCode.call("the state codec", () -> snapshotCodec.encode(snapshot));
       lastBytes = bytes.length;
       memory.stateSize().measured(DecodedSize.of(bytes));
       String dots = CborRecords.vector(snapshot.fold().vector());
-      storage
-          .snapshotStore()
-          .saveMark(storage.key(), new HistoryMark(-1L - slot, snapshot.position(), dots), bytes);
+      save.accept(new HistoryMark(-1L - slot, snapshot.position(), dots), bytes);
       return snapshot;
     } catch (RuntimeException e) {
       LOG.warn("cannot create a snapshot of {}: {}", storage.key(), e.getMessage());

@@ -24,6 +24,7 @@ import java.util.stream.Stream;
  *       on a log has no holes.
  *   <li>{@code snapshot} has the snapshots of entities and of ordinary actors.
  *   <li>{@code history_mark} has positions from which old history can be read; see {@code MarkSql}.
+ *       It also has the results of folds; see {@code ResultSql}.
  *   <li>{@code erased_entity} says which entities are erased, and how far that is.
  *   <li>{@code converge_state} has small named values.
  * </ul>

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Statements on the table {@code history_mark}: a cache, of which any row may go at any time. */
 public final class MarkSql {
-  private static final String INSERT =
+  static final String INSERT =
       "INSERT INTO \"history_mark\" (\"persistence_id\", \"events\", \"position\", \"dots\","
           + " \"content\", \"crc\") VALUES (?, ?, ?, ?, ?, ?)";
 
@@ -44,8 +44,9 @@ public final class MarkSql {
     try (PreparedStatement query =
         connection.prepareStatement(
             "SELECT \"events\", \"position\", \"dots\" FROM \"history_mark\""
-                + " WHERE \"persistence_id\" = ? ORDER BY \"events\"")) {
+                + " WHERE \"persistence_id\" = ? AND \"events\" > ? ORDER BY \"events\"")) {
       query.setString(1, persistenceId);
+      query.setLong(2, ResultSql.FIRST_KEY);
       try (ResultSet rows = query.executeQuery()) {
         List<HistoryMark> marks = new ArrayList<>();
         while (rows.next()) {

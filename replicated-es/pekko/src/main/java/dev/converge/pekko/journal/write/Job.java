@@ -5,6 +5,8 @@ import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.frontier.Promise;
 import dev.converge.pekko.journal.history.HistoryMark;
 import dev.converge.pekko.journal.history.MarkSql;
+import dev.converge.pekko.journal.history.ResultRow;
+import dev.converge.pekko.journal.history.ResultSql;
 import dev.converge.pekko.journal.history.SnapshotSql;
 import dev.converge.pekko.journal.row.EntryColumns;
 import dev.converge.pekko.journal.row.Snapshot;
@@ -188,6 +190,29 @@ public interface Job {
     public Runnable plan(Batch batch) {
       if (!batch.isErased(persistenceId)) {
         batch.also(connection -> MarkSql.save(connection, persistenceId, mark, content));
+      }
+      return () -> done.complete(null);
+    }
+  }
+
+  /** See {@link ResultSql#replace}. Nothing is stored for an erased entity. */
+  record Results(String key, long from, long to, List<ResultRow> rows, CompletableFuture<Void> done)
+      implements Job {
+    @Override
+    public String what() {
+      return "the outcomes of " + key;
+    }
+
+    @Override
+    public long bytes() {
+      return rows.stream().mapToLong(row -> row.content().length).sum();
+    }
+
+    @Override
+    @SuppressWarnings("NullAway") // null is the only value of Void
+    public Runnable plan(Batch batch) {
+      if (!batch.isErased(key)) {
+        batch.also(connection -> ResultSql.replace(connection, key, from, to, rows));
       }
       return () -> done.complete(null);
     }

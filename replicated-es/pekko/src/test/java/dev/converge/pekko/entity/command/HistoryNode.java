@@ -9,10 +9,8 @@ import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.event.OriginId;
 import dev.converge.engine.event.ReplicatedEvent;
 import dev.converge.engine.fold.Folded;
-import dev.converge.engine.fold.HistoryPage;
 import dev.converge.engine.fold.NaiveFold;
 import dev.converge.engine.frontier.Promise;
-import dev.converge.engine.replica.EntityReplica;
 import dev.converge.pekko.Board;
 import dev.converge.pekko.Choice;
 import dev.converge.pekko.CommandRefusedException;
@@ -27,11 +25,11 @@ import dev.converge.pekko.entity.memory.RefoldNeed;
 import dev.converge.pekko.entity.memory.RefoldNeededException;
 import dev.converge.pekko.entity.storage.EntityStorage;
 import dev.converge.pekko.entity.storage.HistoryFold;
-import dev.converge.pekko.entity.storage.HistoryFold.Wanted;
 import dev.converge.pekko.entity.storage.JournalFold;
-import dev.converge.pekko.entity.storage.OldEventCache;
+import dev.converge.pekko.entity.storage.OldEvents;
+import dev.converge.pekko.entity.storage.PastEvent;
+import dev.converge.pekko.entity.storage.ReaderStates;
 import dev.converge.pekko.entity.storage.TentativeSnapshots;
-import dev.converge.pekko.memory.MemoryBudget;
 import dev.converge.pekko.replication.ReplicaState.Frontier;
 import dev.converge.pekko.snapshot.EntitySnapshot;
 import dev.converge.pekko.snapshot.SnapshotCodec;
@@ -43,11 +41,14 @@ import dev.converge.pekko.wire.LoggedEvent;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
-import java.util.function.Function;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -80,7 +81,9 @@ public final class HistoryNode {
   private final EntityKind<Board.Command, Board.Event, Board.State> kind;
   private final EntityStorage<Board.State, Board.Event> archive;
   private final FoldLimits limits;
-  private OldEventCache whole;
+  private OldEvents old;
+  private final AtomicLong nanos = new AtomicLong();
+  private final ReaderStates readerStates = new ReaderStates(nanos::get, 1 << 20);
   private TentativeSnapshots<Board.State, Board.Event> tentative;
 
   public LiveEntity<Board.Command, Board.Event, Board.State> live;
@@ -111,7 +114,7 @@ public final class HistoryNode {
 
   private void load(Collection<RefoldNeed> needs, boolean mayDefer) {
     live = new LiveEntity<>(kind, "b", entity, fold(needs, mayDefer), clock, () -> level);
-    whole = new OldEventCache(() -> 0, limits, 3, MemoryBudget.ofHeap());
+    old = new OldEvents(log, key -> false, readerStates, limits, 3);
   }
 
   private EntityMemory<Board.State, Board.Event> fold(
@@ -348,6 +351,9 @@ public final class HistoryNode {
     if (random.nextInt(3) == 0) {
       log.checkpoints.pollLastEntry();
     }
+    // A crash can lose any block of results.
+    Random crash = new Random(log.rows.size());
+    log.results.values().removeIf(row -> crash.nextInt(4) == 0);
     load(List.of(), true);
     take(List.of());
     if (live.released() > 0) {
@@ -378,37 +384,56 @@ public final class HistoryNode {
     HistoryFold.Position gone = live.gone();
     int from = 0;
     while (from < gone.events()) {
-      int first = from;
       int limit = 1 + naive.size() % 7;
-      HistoryPage<Board.Event> page = old(Wanted.page(from, limit), r -> r.history(first, limit));
-      assertThat(page.from()).isEqualTo(from);
-      List<Folded<Board.Event>> events = page.events();
+      List<Folded<Board.Event>> events = old(from, limit);
       assertThat(events).hasSizeGreaterThanOrEqualTo((int) Math.min(limit, gone.events() - from));
       for (int i = 0; i < events.size(); i++) {
         assertShows(events.get(i), naive.get(from + i), gone.finalTime());
       }
       Dot dot = events.get(events.size() - 1).dot();
-      if (gone.dots().contains(dot)) {
-        Folded<Board.Event> found =
-            old(Wanted.events(List.of(dot)), replica -> replica.eventByDot(dot).orElseThrow());
-        assertShows(found, naive.get(from + events.size() - 1), gone.finalTime());
-      }
       from += events.size();
+      assertShows(
+          old.find(archive, Set.of(dot), false, gone).get(0).outcome(),
+          naive.get(from - 1),
+          gone.finalTime());
+    }
+    checkOldStates(naive, gone);
+  }
+
+  /** Checks the states after some events, for readers with and without their previous state. */
+  private void checkOldStates(List<Folded<Board.Event>> naive, HistoryFold.Position gone) {
+    Random random = new Random(naive.size());
+    for (int at = random.nextInt(9); at < gone.events(); at += 1 + random.nextInt(9)) {
+      nanos.addAndGet(TimeUnit.MINUTES.toNanos(random.nextInt(2)));
+      readerStates.expire();
+      Set<Dot> dots =
+          new HashSet<>(List.of(naive.get(at).dot(), naive.get(random.nextInt(at + 1)).dot()));
+      var found = old.find(archive, dots, true, gone);
+      assertThat(found)
+          .extracting(one -> one.outcome().dot())
+          .hasSameElementsAs(dots)
+          .hasSameSizeAs(dots);
+      for (PastEvent<Board.State, Board.Event> one : found) {
+        var prefix = naive.stream().limit(one.index() + 1).map(Folded::event).toList();
+        assertShows(one.outcome(), naive.get((int) one.index()), gone.finalTime());
+        assertThat(one.state()).isEqualTo(NaiveFold.fold(kind.model(), prefix).state());
+        assertThat(log.rows)
+            .filteredOn(row -> row.lsn() <= one.lsns().get(row.origin()))
+            .hasSameSizeAs(prefix);
+      }
     }
   }
 
   /** Returns a page of what has left memory. */
   List<Folded<Board.Event>> old(int from, int limit) {
-    return old(Wanted.page(from, limit), replica -> replica.history(from, limit).events());
+    return old.page(archive, from, limit, Long.MAX_VALUE, live.gone()).stream()
+        .map(PastEvent::outcome)
+        .toList();
   }
 
-  /** Lets go what it keeps of old events. */
+  /** Loses the stored results. */
   void forget() {
-    whole.forgetAll();
-  }
-
-  private <A> A old(Wanted wanted, Function<EntityReplica<Board.State, Board.Event>, A> question) {
-    return whole.look(archive, wanted, live.gone(), question);
+    old.invalidate(KEY);
   }
 
   /** Checks an old event; only beyond the window may its list of rivals be abbreviated. */

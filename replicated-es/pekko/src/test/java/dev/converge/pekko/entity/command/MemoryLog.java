@@ -7,6 +7,7 @@ import dev.converge.engine.frontier.Promise;
 import dev.converge.pekko.journal.ReplicaLog;
 import dev.converge.pekko.journal.RowListener;
 import dev.converge.pekko.journal.history.HistoryMark;
+import dev.converge.pekko.journal.history.ResultRow;
 import dev.converge.pekko.journal.history.StoredSnapshot;
 import dev.converge.pekko.snapshot.CheckpointStore;
 import dev.converge.pekko.wire.EventRecord;
@@ -30,12 +31,14 @@ public class MemoryLog implements ReplicaLog, CheckpointStore {
   final TreeMap<Long, StoredSnapshot> checkpoints = new TreeMap<>();
   final TreeMap<HistoryMark, byte[]> marks =
       new TreeMap<>(Comparator.comparing(HistoryMark::events));
+  public final TreeMap<Long, ResultRow> results = new TreeMap<>();
   VersionVector held = VersionVector.empty();
 
   /** The most rows in a page. */
   int pageRows = Integer.MAX_VALUE;
 
   public int rowsRead;
+  public int resultsRead;
 
   public MemoryLog(ReplicaId self) {
     this.self = self;
@@ -97,6 +100,23 @@ public class MemoryLog implements ReplicaLog, CheckpointStore {
   @Override
   public Optional<byte[]> checkpoint(String persistenceId, HistoryMark mark) {
     return Optional.ofNullable(marks.get(mark));
+  }
+
+  @Override
+  public CompletionStage<Void> replaceResults(
+      String key, long from, long to, List<ResultRow> fresh) {
+    results.subMap(from, to).clear();
+    fresh.forEach(row -> results.put(row.first(), row));
+    return CompletableFuture.completedFuture(null);
+  }
+
+  @Override
+  public Optional<byte[]> results(String key, long index, List<Long> stamps) {
+    resultsRead++;
+    return results.headMap(index, true).descendingMap().values().stream()
+        .filter(row -> stamps.contains(row.stamp()))
+        .map(ResultRow::content)
+        .findFirst();
   }
 
   @Override

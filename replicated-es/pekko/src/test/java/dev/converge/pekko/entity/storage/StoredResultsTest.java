@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.engine.conflict.Decision;
+import dev.converge.engine.event.ReplicatedEvent;
 import dev.converge.engine.fold.Folded;
 import dev.converge.engine.fold.IndexedFold;
+import dev.converge.engine.fold.RepeatedEvent;
 import dev.converge.pekko.Board;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.entity.command.HistoryNode;
@@ -14,35 +17,38 @@ import dev.converge.pekko.entity.command.MemoryLog;
 import dev.converge.pekko.entity.memory.EntityKind;
 import dev.converge.pekko.entity.memory.FoldLimits;
 import dev.converge.pekko.entity.storage.HistoryFold.Position;
-import dev.converge.pekko.entity.storage.HistoryFold.Wanted;
-import dev.converge.pekko.memory.MemoryBudget;
+import dev.converge.pekko.journal.history.ResultRow;
 import dev.converge.pekko.wire.LogEntry;
 import dev.converge.pekko.wire.LogRow;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 import org.assertj.core.groups.Tuple;
 import org.junit.jupiter.api.Test;
 
 /** The history of an entity whose type stores no checkpoints, so that there are no marks. */
-class OldEventCacheTest {
+class StoredResultsTest {
   static final EntityKind<Board.Command, Board.Event, Board.State> KIND =
       EntityKind.of(
           EntityType.<Board.Command, Board.Event, Board.State>of(
               "board", Board.Event.class, id -> new Board()),
           new Board());
 
-  private final AtomicLong nanos = new AtomicLong();
-  private final OldEventCache cache =
-      new OldEventCache(nanos::get, FoldLimits.DEFAULT, 100, MemoryBudget.ofHeap());
   private final AtomicLong millis = new AtomicLong(1_000);
   private final HistoryNode here = new HistoryNode("n1", millis::incrementAndGet);
   private final HistoryNode there = new HistoryNode("n2", millis::incrementAndGet);
   private final MemoryLog journal = new MemoryLog(here.self);
+  private final ReaderStates states = new ReaderStates(() -> 0, 1 << 20);
+  private OldEvents old = reader(key -> false);
   private HybridTimestamp finalTime = HybridTimestamp.ZERO;
+
+  private OldEvents reader(Predicate<String> isRepairing) {
+    return new OldEvents(journal, isRepairing, states, FoldLimits.DEFAULT, 1_000);
+  }
 
   private EntityStorage<Board.State, Board.Event> storage() {
     return new EntityStorage<>(HistoryNode.KEY, KIND, journal, journal);
@@ -59,9 +65,9 @@ class OldEventCacheTest {
   }
 
   private List<Folded<Board.Event>> page(Position end, int from, int limit) {
-    return cache
-        .look(storage(), Wanted.page(from, limit), end, replica -> replica.history(from, limit))
-        .events();
+    return old.page(storage(), from, limit, Long.MAX_VALUE, end).stream()
+        .map(PastEvent::outcome)
+        .toList();
   }
 
   private static void write(HistoryNode node, Random random) {
@@ -70,7 +76,7 @@ class OldEventCacheTest {
   }
 
   @Test
-  void a_reader_of_consecutive_pages_has_the_journal_read_once() {
+  void a_reader_of_consecutive_pages_has_the_journal_folded_once() {
     Random random = new Random(1);
     for (int i = 0; i < 300; i++) {
       write(here, random);
@@ -83,16 +89,13 @@ class OldEventCacheTest {
       seen.addAll(page(end(), from, 10));
     }
     assertThat(seen).doesNotHaveDuplicates().hasSize(events);
-    assertThat(journal.rowsRead).isEqualTo(events);
-
-    nanos.addAndGet(TimeUnit.MINUTES.toNanos(1));
-    cache.forgetIdle();
-    assertThat(page(end(), 0, 10)).hasSize(10);
-    assertThat(journal.rowsRead).as("nobody had asked for long").isEqualTo(2 * events);
+    assertThat(journal.rowsRead)
+        .as("one fold, and the rows of the later pages")
+        .isEqualTo(2 * events - 10);
   }
 
   @Test
-  void readers_at_different_positions_each_have_the_journal_read_once() {
+  void readers_at_different_positions_share_one_fold() {
     Random random = new Random(1);
     while (here.log.rows.size() < 1_500) {
       write(here, random);
@@ -106,12 +109,12 @@ class OldEventCacheTest {
       }
     }
 
-    assertThat(journal.rowsRead).isLessThanOrEqualTo(3 * journal.rows.size());
+    assertThat(journal.rowsRead).isEqualTo(journal.rows.size() + 899);
   }
 
   /** Two nodes write beside each other; their rows come here by and by. */
   @Test
-  void a_cached_fold_says_what_the_whole_journal_says() {
+  void stored_results_say_what_the_whole_journal_says() {
     Random random = new Random(1);
     int ofHere = 0;
     int ofThere = 0;
@@ -159,12 +162,9 @@ class OldEventCacheTest {
         .containsExactly("n2", "n1");
   }
 
-  /** Returns the outcome of an event of this node, after the folds have left the cache. */
+  /** Returns the outcome of an event of this node. */
   private Folded<Board.Event> outcome(long sequence) {
-    nanos.addAndGet(TimeUnit.MINUTES.toNanos(1));
-    cache.forgetIdle();
-    Dot dot = new Dot(here.self, sequence);
-    return cache.outcomes(storage(), Set.of(dot), end()).get(dot);
+    return old.find(storage(), Set.of(new Dot(here.self, sequence)), false, end()).get(0).outcome();
   }
 
   private static void pin(HistoryNode node, int notes) {
@@ -174,9 +174,9 @@ class OldEventCacheTest {
   }
 
   @Test
-  void an_outcome_that_can_still_change_does_not_outlast_its_fold() {
+  void an_outcome_that_can_still_change_does_not_outlast_a_late_event() {
     pin(there, 1);
-    pin(here, 2);
+    pin(here, 9);
     here.log.rows.forEach(journal::add);
     assertThat(outcome(1).effect()).isPresent();
 
@@ -188,17 +188,109 @@ class OldEventCacheTest {
   @Test
   void a_final_outcome_outlasts_its_fold_but_not_a_repair() {
     pin(there, 1);
-    pin(here, 3);
+    pin(here, 9);
     here.log.rows.forEach(journal::add);
     finalTime = FoldLimits.END_OF_TIME;
     assertThat(outcome(1).effect()).isPresent();
     assertThat(outcome(2).effect()).isPresent();
-    assertThat(journal.rowsRead).isEqualTo(3);
+    assertThat(journal.rowsRead).isEqualTo(9 + 1);
 
     there.log.rows.forEach(journal::add);
-    cache.forget(HistoryNode.KEY);
+    old.dataChanged();
 
     assertThat(outcome(3).effect()).isEmpty();
+  }
+
+  @Test
+  void a_fold_during_a_repair_stores_nothing() {
+    pin(here, 9);
+    here.log.rows.forEach(journal::add);
+    old = reader(key -> true);
+
+    assertThat(outcome(1).effect()).isPresent();
+    assertThat(journal.results).isEmpty();
+  }
+
+  @Test
+  void results_that_cannot_be_decoded_are_replaced() {
+    pin(here, 9);
+    here.log.rows.forEach(journal::add);
+    Folded<Board.Event> expected = outcome(2);
+    journal.results.replaceAll(
+        (first, row) -> new ResultRow(first, row.position(), row.stamp(), new byte[] {1, 9}));
+
+    assertThat(List.of(outcome(2), outcome(2))).containsOnly(expected);
+    assertThat(journal.rowsRead).isEqualTo(9 + 9 + 1);
+  }
+
+  @Test
+  void an_event_is_found_with_few_queries_also_if_its_replica_began_late() {
+    for (int i = 0; i < 2_000; i++) {
+      (i < 1_500 ? there : here)
+          .run(new Board.Command("k" + i % 3 + i / 1_500, List.of("v")), null, new Random(2));
+    }
+    there.log.rows.forEach(journal::add);
+    here.log.rows.forEach(journal::add);
+    assertThat(page(end(), 0, 2_000)).hasSize(2_000);
+
+    for (int sequence = 1; sequence <= 500; sequence += 7) {
+      journal.rowsRead = 0;
+      journal.resultsRead = 0;
+      assertThat(outcome(sequence).dot().sequence()).isEqualTo(sequence);
+      assertThat(journal.rowsRead).isOne();
+      assertThat(journal.resultsRead).isLessThanOrEqualTo(10);
+    }
+  }
+
+  @Test
+  void the_first_format_stays_readable() {
+    Dot other = new Dot(there.self, 1);
+    ReplicatedEvent<Board.Event> event = outcomeOfOnePin().event();
+    List<Folded<Board.Event>> outcomes =
+        List.of(
+            new Folded<>(event, Decision.apply(), List.of(), null, true),
+            new Folded<>(
+                event, Decision.apply(), List.of(other, new Dot(there.self, 2)), null, true),
+            new Folded<>(event, new Decision.Apply<>("a"), List.of(), null, true),
+            new Folded<>(event, Decision.discard("d"), List.of(), other, true),
+            new Folded<>(event, Decision.replace(event.payload(), "r"), List.of(), null, true),
+            new Folded<>(event, Decision.escalateAndHold("e"), List.of(), null, true));
+    List<ResultBlock.Item> items = new ArrayList<>();
+    for (int i = 1; i <= outcomes.size(); i++) {
+      items.add(
+          new ResultBlock.Item(
+              new Dot(here.self, i),
+              2L * i,
+              3L * i,
+              OutcomeCodec.encode(KIND, outcomes.get(i - 1))));
+    }
+    ResultBlock block =
+        new ResultBlock(
+            VersionVector.empty().with(there.self, 2),
+            VersionVector.empty().with(there.self, 5),
+            true,
+            true,
+            new byte[] {7},
+            40,
+            List.of(new RepeatedEvent(new Dot(here.self, 4), other)),
+            items);
+    String stored =
+        "0102026e31000000026e320002050600020600000206090000026e320002020200020604010161000002"
+            + "060902016401026e320001000206290324bf65706c61636561646474657874646e6f74656764656369"
+            + "646573f665736964657380ff01720000020605040165000001026e310004026e3200010101280107";
+
+    assertThat(HexFormat.of().formatHex(block.toRow(1).content())).isEqualTo(stored);
+    ResultBlock read = ResultBlock.decode(HexFormat.of().parseHex(stored));
+    assertThat(read.toRow(1).content()).isEqualTo(block.toRow(1).content());
+    assertThat(read.items())
+        .map(item -> OutcomeCodec.decode(KIND.schema(), event, item.outcome(), true))
+        .isEqualTo(outcomes);
+  }
+
+  private Folded<Board.Event> outcomeOfOnePin() {
+    pin(here, 1);
+    here.log.rows.forEach(journal::add);
+    return outcome(1);
   }
 
   /** Carries all that a node has written, or half of it. */

@@ -1,0 +1,72 @@
+package dev.converge.engine.fold;
+
+import dev.converge.engine.event.ReplicatedEvent;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Applies consecutive events whose outcomes are known to the state before them. It needs neither
+ * the resolver nor earlier events. Single-threaded; internal to a node.
+ */
+public final class Reapplication<S, E> {
+  private final EntityModel<S, E> model;
+  private final Caller<S, E> user;
+  private final DuplicateEvents repeated;
+  private S state;
+  private boolean isShared = true;
+
+  /** Starts at a state, with the {@link #duplicatesFor duplicates for} the events that follow. */
+  public Reapplication(
+      EntityModel<S, E> model, FoldOptions options, S start, List<RepeatedEvent> duplicates) {
+    this.model = model;
+    this.user = new Caller<>(model, options);
+    this.state = start;
+    this.repeated = new DuplicateEvents(!model.commutes());
+    duplicates.forEach(one -> repeated.put(one.dot(), one.counted()));
+  }
+
+  /** Returns the duplicates that one of these events has seen without their original. */
+  public static <E> List<RepeatedEvent> duplicatesFor(
+      IndexedFold<?, E> fold, List<Folded<E>> events) {
+    Set<RepeatedEvent> found = new LinkedHashSet<>();
+    events.forEach(one -> fold.repeated().addSeenAlone(one.event().context(), found));
+    return new ArrayList<>(found);
+  }
+
+  /**
+   * Applies the next event.
+   *
+   * @param index the number of events before it
+   * @throws FoldException if the event handler throws
+   */
+  public void apply(Folded<E> outcome, long index) {
+    Optional<E> effect = outcome.effect();
+    if (!effect.isPresent()) {
+      return;
+    }
+    ReplicatedEvent<E> event = outcome.event();
+    S own = isShared ? user.copy(state) : state;
+    state =
+        user.apply(
+            own,
+            effect.get(),
+            () ->
+                new EventContext(
+                    repeated.seenBy(event),
+                    outcome.decision(),
+                    repeated.countedBy(event),
+                    outcome::concurrentWith,
+                    () -> EventContext.isConcurrent(model, event, index)),
+            true);
+    isShared = state != own; // it may be a constant, such as the empty state
+  }
+
+  /** Returns the state, which later events will not modify. */
+  public S state() {
+    isShared = true;
+    return state;
+  }
+}

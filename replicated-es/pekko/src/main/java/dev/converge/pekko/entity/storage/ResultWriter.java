@@ -1,0 +1,157 @@
+package dev.converge.pekko.entity.storage;
+
+import dev.converge.crdt.clock.VersionVector;
+import dev.converge.engine.fold.Folded;
+import dev.converge.engine.fold.IndexedFold;
+import dev.converge.engine.fold.Reapplication;
+import dev.converge.engine.fold.UserCode;
+import dev.converge.pekko.StateCodec;
+import dev.converge.pekko.entity.memory.EntityKind;
+import dev.converge.pekko.entity.memory.EntityMemory;
+import dev.converge.pekko.journal.history.ResultRow;
+import dev.converge.pekko.memory.DecodedSize;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Stores the results of one fold as it advances. A failure only ends the storing. Single-threaded;
+ * blocks on the database.
+ */
+final class ResultWriter<S, E> {
+  private static final Logger LOG = LoggerFactory.getLogger(ResultWriter.class);
+
+  /** The most events of a block. */
+  static final int BLOCK = 64;
+
+  /** The same for a reader of states, who may have to apply all earlier events of the block. */
+  private static final int STATES_BLOCK = 16;
+
+  /** About the bytes of a journal row without its payload. */
+  private static final int ROW_BYTES = 100;
+
+  private static final int COMMIT_BYTES = 256 << 10;
+
+  private final EntityKind<?, E, S> kind;
+  private final EntityMemory<S, E> memory;
+  private final ResultStore.View results;
+  private final boolean isForStates;
+  private final @Nullable StateCodec<S> states;
+  private final boolean hasSnapshot;
+  private final List<ResultRow> pending = new ArrayList<>();
+  private long pendingBytes;
+  private boolean hasFailed;
+
+  /** The dots, the LSNs and the state before the next block. */
+  private VersionVector version;
+
+  private VersionVector lsns;
+  private @Nullable S state;
+
+  /** The bytes of rows since the last stored state, which pay for the next one. */
+  private long credit;
+
+  private long lastStateBytes;
+
+  /** Creates a writer for about {@code expected} events, from the first one in memory. */
+  ResultWriter(
+      EntityKind<?, E, S> kind,
+      EntityMemory<S, E> memory,
+      ResultStore.View results,
+      boolean isForStates,
+      boolean hasSnapshot,
+      long expected) {
+    this.credit = expected * ROW_BYTES; // without the first state, the first events stay unserved
+
+    this.kind = kind;
+    this.memory = memory;
+    this.results = results;
+    this.isForStates = isForStates;
+    this.states = isForStates && kind.states() != null ? kind.states().current() : null;
+    this.hasSnapshot = hasSnapshot && kind.states() != null;
+    this.version = memory.replica().fold().releasedVector();
+    this.lsns = memory.positions().covered();
+    this.state = states == null || version.isEmpty() ? null : memory.replica().checkpoint().state();
+  }
+
+  /** Adds the next events, which are in memory and whose outcomes are exact. */
+  void add(List<Folded<E>> events) {
+    int most = states == null ? BLOCK : STATES_BLOCK;
+    int from = 0;
+    for (int to = 1; to <= events.size() && !hasFailed; to++) {
+      if (to == events.size()
+          || to - from == most
+          || events.get(to).isFinal() != events.get(from).isFinal()) {
+        try {
+          addBlock(events.subList(from, to));
+        } catch (Throwable e) {
+          UserCode.rethrowIfFatal(e);
+          LOG.debug("cannot encode the outcomes of an entity of type {}", kind.type().name(), e);
+          hasFailed = true;
+        }
+        from = to;
+      }
+    }
+    if (pendingBytes > COMMIT_BYTES) {
+      flush();
+    }
+  }
+
+  private void addBlock(List<Folded<E>> events) {
+    IndexedFold<S, E> fold = memory.replica().fold();
+    List<ResultBlock.Item> items = new ArrayList<>(events.size());
+    for (Folded<E> one : events) {
+      long position = memory.positions().positionOf(one.dot());
+      items.add(
+          new ResultBlock.Item(
+              one.dot(), memory.lsnOf(one.dot()), position, OutcomeCodec.encode(kind, one)));
+    }
+    long payloadBytes = events.size() * memory.trimmer().payloadBytes() / fold.size();
+    credit += payloadBytes + (long) ROW_BYTES * events.size();
+    byte[] encoded = stateIfDue(payloadBytes);
+    ResultBlock block =
+        new ResultBlock(
+            version,
+            lsns,
+            events.get(0).isFinal(),
+            isForStates,
+            encoded,
+            memory.stateSize().bytes(),
+            isForStates ? Reapplication.duplicatesFor(fold, events) : List.of(),
+            items);
+    ResultRow row = results.stamped(block, hasSnapshot && memory.isComplete());
+    pending.add(row);
+    pendingBytes += row.content().length;
+    version = block.after();
+    lsns = block.lsnsAt(items.size());
+    state =
+        states == null ? null : fold.stateAfter(items.get(items.size() - 1).dot()).orElseThrow();
+  }
+
+  /** A state takes at most half as much space as the rows that pay for it. */
+  private byte @Nullable [] stateIfDue(long payloadBytes) {
+    if (states == null || state == null || credit < 2 * lastStateBytes) {
+      return null;
+    }
+    byte[] bytes = states.encode(state);
+    lastStateBytes = bytes.length;
+    memory.stateSize().measured(Math.toIntExact(DecodedSize.of(bytes) + payloadBytes));
+    if (credit < 2 * lastStateBytes) {
+      lastStateBytes += lastStateBytes / 2; // or a growing state would be encoded for every block
+      return null;
+    }
+    credit = 0;
+    return bytes;
+  }
+
+  /** Stores the blocks that were added. */
+  void flush() {
+    if (!pending.isEmpty()) {
+      results.save(List.copyOf(pending), HistoryFold.Position.of(version).events());
+      pending.clear();
+      pendingBytes = 0;
+    }
+  }
+}
