@@ -161,8 +161,13 @@ public final class Eviction<S, E> {
    * seen. Its checkpoint is small even while this fold retains many rivals for events to come.
    */
   public IndexedFold<S, E> thinCopy(ConflictingEventNeeds needs) {
+    return thinCopy(seenByAll(), needs);
+  }
+
+  /** Works like {@link #thinCopy(ConflictingEventNeeds)}, but omits the events up to a vector. */
+  public IndexedFold<S, E> thinCopy(VersionVector upTo, ConflictingEventNeeds needs) {
     IndexedFold<S, E> copy = fold.ofReleased();
-    copy.eviction().omit(seenByAll(), needs);
+    copy.eviction().omit(upTo, needs);
     return copy;
   }
 }

@@ -18,6 +18,7 @@ import dev.converge.pekko.journal.history.HistoryMark;
 import dev.converge.pekko.journal.history.JournalArchive;
 import dev.converge.pekko.journal.history.LogTimes;
 import dev.converge.pekko.journal.history.ResultRow;
+import dev.converge.pekko.journal.history.ResultSql;
 import dev.converge.pekko.journal.history.SnapshotRule;
 import dev.converge.pekko.journal.history.StoredSnapshot;
 import dev.converge.pekko.journal.history.TimeSpan;

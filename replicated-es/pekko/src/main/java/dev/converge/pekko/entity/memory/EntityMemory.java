@@ -1,5 +1,6 @@
 package dev.converge.pekko.entity.memory;
 
+import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
@@ -532,6 +533,11 @@ public final class EntityMemory<S, E> {
    */
   public EntitySnapshot<S, E> thinSnapshot(long unread) {
     return snapshot(eviction().thinCopy(trimmer.needs()), unread);
+  }
+
+  /** Works like {@link #thinSnapshot}, also for events to come that have these contexts. */
+  public EntitySnapshot<S, E> summary(long unread, List<CausalContext> contexts) {
+    return snapshot(eviction().thinCopy(trimmer.unlisted(contexts), trimmer.needs()), unread);
   }
 
   private EntitySnapshot<S, E> snapshot(IndexedFold<S, E> of, long unread) {

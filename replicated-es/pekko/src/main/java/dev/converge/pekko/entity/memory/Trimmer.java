@@ -7,6 +7,8 @@ import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.fold.ConflictingEventNeeds;
 import dev.converge.engine.fold.Eviction;
 import dev.converge.engine.fold.IndexedFold;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -115,6 +117,25 @@ public final class Trimmer<S, E> {
           }
         });
     return needs.covers(wanted) ? null : RefoldNeed.of(wanted, asksForOmitted);
+  }
+
+  /**
+   * Returns the released events that neither the events in memory nor those with these contexts
+   * list as conflicting, because they have seen them or have missed more than the window.
+   */
+  VersionVector unlisted(List<CausalContext> contexts) {
+    List<CausalContext> all = new ArrayList<>(contexts);
+    fold.eventsInMemory().forEach(event -> all.add(event.context()));
+    VersionVector unlisted = VersionVector.empty();
+    for (Map.Entry<ReplicaId, Long> last : fold.releasedVector().entries().entrySet()) {
+      long upTo = last.getValue();
+      for (CausalContext context : all) {
+        long seen = context.vector().get(last.getKey());
+        upTo = last.getValue() - seen <= window ? Math.min(upTo, seen) : upTo;
+      }
+      unlisted = unlisted.with(last.getKey(), upTo);
+    }
+    return unlisted;
   }
 
   /** Returns how many events must leave so that the others fit; half of them, to do it rarely. */

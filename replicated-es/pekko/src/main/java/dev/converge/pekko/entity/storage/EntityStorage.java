@@ -8,7 +8,6 @@ import dev.converge.pekko.entity.memory.EntityMemory;
 import dev.converge.pekko.entity.memory.FoldLimits;
 import dev.converge.pekko.entity.memory.RefoldNeed;
 import dev.converge.pekko.journal.ReplicaLog;
-import dev.converge.pekko.journal.history.HistoryMark;
 import dev.converge.pekko.journal.history.StoredSnapshot;
 import dev.converge.pekko.memory.DecodedSize;
 import dev.converge.pekko.snapshot.CheckpointStore;
@@ -117,11 +116,7 @@ public final class EntityStorage<S, E> {
       fold = foldIfShort(stored, newest, load, few);
     }
     if (fold == null) {
-      List<HistoryMark> tentative =
-          snapshotStore.marks(key).stream().filter(TentativeSnapshots::isTentative).toList();
-      fold =
-          new FoldSearch<>(this, snapshotStore.checkpoints(key), tentative, load.needs())
-              .find(position -> true, attempt(load, null));
+      fold = new LateWrites<>(this, load).fold();
     }
     if (newest != null) {
       fold.memory().knowsFinal(newest.fold());
@@ -192,10 +187,18 @@ public final class EntityStorage<S, E> {
   }
 
   private FoldSearch.Attempt<S, E> attempt(Load load, @Nullable VersionVector upTo) {
+    return attempt(load, upTo, Long.MAX_VALUE);
+  }
+
+  /** Returns a fold of the rows up to a journal position. */
+  FoldSearch.Attempt<S, E> attempt(Load load, @Nullable VersionVector upTo, long lastPosition) {
     return new FoldSearch.Attempt<>() {
       @Override
       public JournalFold<S, E> create(EntitySnapshot<S, E> start, Collection<RefoldNeed> needs) {
-        return new JournalFold<>(EntityStorage.this, start, upTo, needs, load.limits());
+        JournalFold<S, E> fold =
+            new JournalFold<>(EntityStorage.this, start, upTo, needs, load.limits());
+        fold.ignoreAfter(lastPosition);
+        return fold;
       }
 
       @Override

@@ -159,6 +159,11 @@ final class FoldSearch<S, E> {
     }
   }
 
+  /** Returns the given needs, and those that the attempts have found. */
+  Set<RefoldNeed> needs() {
+    return needs;
+  }
+
   private static boolean meets(EntitySnapshot<?, ?> start, Collection<RefoldNeed> needs) {
     return needs.stream().allMatch(need -> need.isMetBy(start));
   }

@@ -48,8 +48,10 @@ public final class FoldStart {
       return true;
     }
     // Compaction keeps the oldest snapshot, so each of them covers all that it removed.
+    List<VersionVector> all =
+        snapshots.stream().map(FoldStart::dotsOf).filter(Objects::nonNull).toList();
     VersionVector covered =
-        snapshots.stream().map(FoldStart::dotsOf).filter(Objects::nonNull).findFirst().orElse(null);
+        all.isEmpty() ? null : withFirstEvents(all.get(all.size() - 1), all.get(0));
     VersionVector present = VersionVector.empty();
     for (LoggedEvent row : rows) {
       Dot dot = dotOf(row);
@@ -65,6 +67,15 @@ public final class FoldStart {
     return covered == null
         ? present.entries().keySet().containsAll(compactedLogs.get())
         : present.covers(covered);
+  }
+
+  /** Compaction begins with a replica's first event, so the later ones need not be read. */
+  private static VersionVector withFirstEvents(VersionVector oldest, VersionVector newest) {
+    VersionVector dots = oldest;
+    for (ReplicaId replica : newest.entries().keySet()) {
+      dots = dots.with(replica, Math.max(1, oldest.get(replica)));
+    }
+    return dots;
   }
 
   private static Dot dotOf(LoggedEvent row) {

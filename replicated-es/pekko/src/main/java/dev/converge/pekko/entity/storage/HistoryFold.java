@@ -49,6 +49,9 @@ public final class HistoryFold<S, E> {
   /** The events that stay for that purpose at the end of the fold. */
   private static final int LAST_STAYING = 16;
 
+  /** Limits how long a reader waits for large events that it has not asked for. */
+  private static final long MAX_AHEAD_BYTES = 16 << 20;
+
   /**
    * A position in a history.
    *
@@ -188,8 +191,9 @@ public final class HistoryFold<S, E> {
 
   /** Goes far enough to pay for the start and the scan, which the next fold would repeat. */
   private void foldAhead() {
-    long cost = Math.max(folded() - begin.events(), (end.events() - folded()) / 4);
-    long until = folded() + Math.max(2L * task.spacing(), cost);
+    long cost = Math.max(folded() - begin.events(), (end.events() - folded()) / 8);
+    long least = Math.min(2L * task.spacing(), MAX_AHEAD_BYTES / memory.trimmer().eventBytes());
+    long until = folded() + Math.max(least, cost);
     for (boolean more = true; more; ) {
       more = folded() < until && step();
     }

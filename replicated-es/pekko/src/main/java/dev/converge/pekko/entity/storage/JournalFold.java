@@ -36,6 +36,8 @@ public final class JournalFold<S, E> {
   /** What every event that is known to be waiting has seen; null if none is. */
   private @Nullable VersionVector mayDrop;
 
+  private final long begin;
+  private boolean isPartial;
   private boolean mayDefer;
   private boolean hasBegun;
 
@@ -75,6 +77,7 @@ public final class JournalFold<S, E> {
       FoldLimits limits) {
     this.key = storage.key();
     this.limits = limits;
+    this.begin = start.fold().size();
     this.rows = new OrderedRows(storage.log(), key, start, upTo);
     this.memory = new EntityMemory<>(key, storage.log().self(), storage.kind(), start, limits);
     this.tentative = new TentativeSnapshots<>(storage, limits, start.fold().size());
@@ -96,6 +99,12 @@ public final class JournalFold<S, E> {
   /** Makes a scan throw a {@link TooLongException} at an event of more than so many bytes. */
   void limitEvents(int maxBytes) {
     rows.limitEvents(maxBytes);
+  }
+
+  /** Leaves out the rows after a journal position. */
+  void ignoreAfter(long position) {
+    isPartial = position < Long.MAX_VALUE;
+    rows.ignoreAfter(position);
   }
 
   /** Lets the fold continue without the events that its start does not serve. */
@@ -134,7 +143,9 @@ public final class JournalFold<S, E> {
     while (step()) {
       requireWanted(isWanted);
       trim(memory.trimmer().excess(limits.tailBytes()));
-      tentative.offer(memory, rows::position, rows.remaining());
+      if (!isPartial) {
+        tentative.offer(memory, rows::position, rows.remaining());
+      }
     }
   }
 
@@ -207,9 +218,13 @@ public final class JournalFold<S, E> {
     return rows.position();
   }
 
-  /** Returns the estimated heap of its memory and its buffers. */
-  long bytes() {
-    return memory.bytes() + rows.bytes();
+  /** Returns the number of events that it has folded. */
+  long folded() {
+    return memory.replica().fold().released() + memory.replica().fold().size() - begin;
+  }
+
+  List<AuthorPast<S, E>> pasts() {
+    return pasts;
   }
 
   public EntityMemory<S, E> memory() {

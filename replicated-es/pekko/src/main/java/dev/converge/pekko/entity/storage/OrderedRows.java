@@ -46,6 +46,7 @@ final class OrderedRows {
 
   private long scanned;
   private long end = Long.MAX_VALUE;
+  private long last = Long.MAX_VALUE;
   private long firstSkipped = Long.MAX_VALUE;
   private long remaining;
   private long rowsRead;
@@ -105,9 +106,14 @@ final class OrderedRows {
     end = position;
   }
 
+  void ignoreAfter(long position) {
+    end = position;
+    last = position;
+  }
+
   private void scanned(LogRow row) {
-    scanned = row.position();
-    if (!isUncovered(row)) {
+    scanned = Math.min(last, row.position());
+    if (row.position() > last || !isUncovered(row)) {
       return;
     }
     if (upTo != null) {
@@ -221,11 +227,6 @@ final class OrderedRows {
   /** Returns the number of scanned rows that were not returned yet. */
   long remaining() {
     return remaining;
-  }
-
-  /** Returns the estimated heap of the buffers. */
-  long bytes() {
-    return cursors.values().stream().mapToLong(cursor -> 2 * cursor.bytes).sum();
   }
 
   /** Returns the mean size of the rows read so far. */

@@ -1,5 +1,6 @@
 package dev.converge.pekko.entity.storage;
 
+import dev.converge.crdt.clock.CausalContext;
 import dev.converge.engine.fold.UserCode;
 import dev.converge.pekko.entity.memory.EntityMemory;
 import dev.converge.pekko.entity.memory.FoldLimits;
@@ -8,9 +9,11 @@ import dev.converge.pekko.memory.DecodedSize;
 import dev.converge.pekko.snapshot.EntitySnapshot;
 import dev.converge.pekko.snapshot.SnapshotCodec;
 import dev.converge.pekko.wire.CborRecords;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,6 +41,11 @@ public final class TentativeSnapshots<S, E> {
   /** Beyond the slots that the number of events selects. */
   private static final int READERS_SLOT = Long.SIZE;
 
+  private static final int SUMMARY_SLOT = READERS_SLOT + 1;
+
+  /** The number of slots after that one, for the positions of late authors. */
+  private static final int AUTHOR_SLOTS = 31;
+
   private final EntityStorage<S, E> storage;
   private final FoldLimits limits;
   private long covered;
@@ -57,6 +65,10 @@ public final class TentativeSnapshots<S, E> {
   /** Returns whether a mark is a tentative snapshot. */
   static boolean isTentative(HistoryMark mark) {
     return mark.events() < 0;
+  }
+
+  static boolean isSummary(HistoryMark mark) {
+    return mark.events() == -1L - SUMMARY_SLOT;
   }
 
   /**
@@ -92,14 +104,48 @@ public final class TentativeSnapshots<S, E> {
     if (storage.kind().snapshotCodec() != null && memory.mayStoreSnapshot()) {
       write(
           memory,
-          position,
+          () -> memory.thinSnapshot(position),
           READERS_SLOT,
-          (mark, bytes) -> {
-            if (fresh(memory) >= bytes.length / BYTES_AN_EVENT) {
-              results.saveMark(mark, bytes);
-            }
-          });
+          ifSmall(memory, results::saveMark));
     }
+  }
+
+  /** Writes the snapshot that serves late writes with these contexts; see {@link LateWrites}. */
+  void writeSummary(EntityMemory<S, E> memory, long position, List<CausalContext> contexts) {
+    if (mayWrite(memory)) {
+      covered = memory.replica().fold().released();
+      write(memory, () -> memory.summary(position, contexts), SUMMARY_SLOT, this::save);
+    }
+  }
+
+  /**
+   * Writes a snapshot at an author's position, if it is much quicker to read than to fold again.
+   */
+  void writeForAuthors(EntityMemory<S, E> memory, long position) {
+    if (mayWrite(memory)) {
+      long stretch = memory.replica().fold().released() / limits.batch();
+      write(
+          memory,
+          () -> memory.thinSnapshot(position),
+          SUMMARY_SLOT + 1 + (int) (stretch % AUTHOR_SLOTS),
+          ifSmall(memory, this::save));
+    }
+  }
+
+  private BiConsumer<HistoryMark, byte[]> ifSmall(
+      EntityMemory<S, E> memory, BiConsumer<HistoryMark, byte[]> save) {
+    return (mark, bytes) -> {
+      if (bytes.length <= fresh(memory) * BYTES_AN_EVENT) {
+        save.accept(mark, bytes);
+      }
+    };
+  }
+
+  private boolean mayWrite(EntityMemory<S, E> memory) {
+    // A deferred event is known to make it useless.
+    return storage.kind().snapshotCodec() != null
+        && !memory.hasDeferred()
+        && storage.mayStore(memory);
   }
 
   private long fresh(EntityMemory<S, E> memory) {
@@ -107,16 +153,13 @@ public final class TentativeSnapshots<S, E> {
   }
 
   private @Nullable EntitySnapshot<S, E> write(EntityMemory<S, E> memory, long position) {
-    // A deferred event is known to make it useless.
-    if (storage.kind().snapshotCodec() == null
-        || memory.hasDeferred()
-        || !storage.mayStore(memory)) {
+    if (!mayWrite(memory)) {
       return null;
     }
     long size = memory.replica().fold().released();
     int slot = Long.SIZE - 1 - Long.numberOfLeadingZeros(size ^ covered);
     covered = size;
-    return write(memory, position, slot, this::save);
+    return write(memory, () -> memory.thinSnapshot(position), slot, this::save);
   }
 
   private void save(HistoryMark mark, byte[] bytes) {
@@ -124,10 +167,13 @@ public final class TentativeSnapshots<S, E> {
   }
 
   private @Nullable EntitySnapshot<S, E> write(
-      EntityMemory<S, E> memory, long position, int slot, BiConsumer<HistoryMark, byte[]> save) {
+      EntityMemory<S, E> memory,
+      Supplier<EntitySnapshot<S, E>> make,
+      int slot,
+      BiConsumer<HistoryMark, byte[]> save) {
     SnapshotCodec<S, E> snapshotCodec = Objects.requireNonNull(storage.kind().snapshotCodec());
     try {
-      EntitySnapshot<S, E> snapshot = memory.thinSnapshot(position).tentative();
+      EntitySnapshot<S, E> snapshot = make.get().tentative();
       byte[] bytes = UserCode.call("the state codec", () -> snapshotCodec.encode(snapshot));
       lastBytes = bytes.length;
       memory.stateSize().measured(DecodedSize.of(bytes));

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -87,10 +88,54 @@ class EntityHistoriesTest {
     if (only == null && seeds >= 50) {
       assertThat(evicted).isGreaterThan(seeds);
       assertThat(tailsRead).isGreaterThan(seeds);
+
       if (kind != BoardVariant.Kind.COMMUTING) {
         assertThat(omitted).isGreaterThan(seeds);
         assertThat(inexactFolds).isPositive();
       }
+    }
+  }
+
+  /** Folds start from summaries, and authors' states are folded apart from the entity. */
+  @ParameterizedTest
+  @EnumSource(BoardVariant.Kind.class)
+  void the_same_holds_when_many_writes_have_very_old_contexts(BoardVariant.Kind kind) {
+    int foldedApart = 0;
+    int seeds = SEEDS / 4;
+    for (int seed = 0; seed < seeds; seed++) {
+      Random random = new Random(seed);
+      AtomicLong wall = new AtomicLong(1_000);
+      FoldLimits small =
+          new FoldLimits(6_000, seed % 3, 1 << 30, 1 + seed % 4, 4 + 80 * (seed % 2));
+      List<HistoryNode> nodes =
+          Stream.of("n1", "n2")
+              .map(
+                  name ->
+                      new HistoryNode(name, wall::incrementAndGet, new BoardVariant(kind), small))
+              .toList();
+      List<VersionVector> tokens = new ArrayList<>();
+      for (int step = 0; step < 60; step++) {
+        HistoryNode node = nodes.get(random.nextInt(2));
+        node.level = 2;
+        boolean isLate = step > 25 && random.nextBoolean();
+        node.run(
+            command(random, step), isLate ? tokens.get(random.nextInt(step - 8)) : null, random);
+        tokens.add(node.live.response().token().positions());
+        if (step % 4 == 0) {
+          node.promise();
+          spread(nodes, random);
+          node.advance(nodes);
+          node.checkpoint();
+        } else if (step % 10 == 9) {
+          node.restart(random);
+          nodes.forEach(HistoryNode::check);
+        }
+      }
+      foldedApart +=
+          nodes.stream().anyMatch(node -> node.log.marks.firstKey().events() < -66) ? 1 : 0;
+    }
+    if (kind != BoardVariant.Kind.LISTING) { // which no summary can serve
+      assertThat(foldedApart).isGreaterThanOrEqualTo(seeds / 2);
     }
   }
 
@@ -187,6 +232,7 @@ class EntityHistoriesTest {
       node.check();
       tailsRead += node.tailsRead;
       inexactFolds += node.inexactFolds;
+
       checkpointsUsed += node.checkpointsUsed;
       released += (int) node.live.released();
       marks += node.log.marks.size();

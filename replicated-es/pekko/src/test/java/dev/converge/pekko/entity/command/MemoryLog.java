@@ -146,7 +146,10 @@ public class MemoryLog implements ReplicaLog, CheckpointStore {
 
   @Override
   public List<LogRow> log(ReplicaId origin, long after, int maxRows, long maxBytes) {
-    throw new UnsupportedOperationException();
+    return rows.stream()
+        .filter(row -> row.origin().equals(origin) && row.lsn() > after)
+        .limit(maxRows)
+        .toList();
   }
 
   @Override
