@@ -117,6 +117,15 @@ class FeedBacklogTest {
     return handlerCalls.sum();
   }
 
+  /** Begins in the middle of a history of 60 events, where the reader needs a stored state. */
+  private void checkStates(Node node, int factor) {
+    FinalFeed feed = node.entities.feed();
+    FeedCursor middle = join(feed.read(FeedCursor.START, 40, entity -> false)).page().next();
+    assertThat(join(feed.readWithStates(middle, 1, entity -> true)).states())
+        .containsExactly(new Deploys.Balance(41L * factor));
+    readStates(node, 60, factor);
+  }
+
   @ParameterizedTest
   @ValueSource(ints = {40, 400})
   void the_handler_calls_for_an_event_do_not_grow_with_the_history(
@@ -151,7 +160,7 @@ class FeedBacklogTest {
       Node node = cluster.start("n1", type);
       Deploys.pay(node, type, 60);
       Deploys.checkpoint(cluster, node, type, 60);
-      readStates(node, 60, 1);
+      checkStates(node, 1);
 
       node.close();
       type = ledger(2);
@@ -163,11 +172,11 @@ class FeedBacklogTest {
 
       join(node.entities.repair(type, Deploys.ID));
       Deploys.checkpoint(cluster, node, type, 60);
-      readStates(node, 60, 2);
+      checkStates(node, 2);
 
       node = Deploys.deploy(cluster, node, ledger(3).revision(2));
       cluster.settle();
-      readStates(node, 60, 3);
+      checkStates(node, 3);
     }
   }
 
@@ -179,7 +188,7 @@ class FeedBacklogTest {
         try (Node node = cluster.start("n1", Entities.Settings.DEFAULT, type)) {
           Deploys.pay(node, type, factor == 1 ? 60 : 0);
           cluster.settle();
-          readStates(node, 60, factor);
+          checkStates(node, factor);
         }
       }
     }

@@ -11,6 +11,7 @@ import dev.converge.pekko.ReplicatedEntity;
 import dev.converge.pekko.entity.BoardVariant;
 import dev.converge.pekko.entity.memory.FoldLimits;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
@@ -137,6 +138,27 @@ class EntityHistoriesTest {
     if (kind != BoardVariant.Kind.LISTING) { // which no summary can serve
       assertThat(foldedApart).isGreaterThanOrEqualTo(seeds / 2);
     }
+  }
+
+  @Test
+  void old_states_count_the_original_of_a_duplicate_as_seen() {
+    Random random = new Random(1);
+    AtomicLong wall = new AtomicLong(1_000);
+    BoardVariant board = new BoardVariant(BoardVariant.Kind.ENDS);
+    List<HistoryNode> nodes =
+        Stream.of("n1", "n2")
+            .map(name -> new HistoryNode(name, wall::incrementAndGet, board, limits))
+            .toList();
+    for (HistoryNode node : nodes) {
+      node.level = 2;
+      node.request("twice", new Board.Command("a", List.of("t")), random);
+    }
+    HistoryNode second = nodes.get(1);
+    second.run(new Board.Command("a", Collections.nCopies(30, "u")), null, random);
+    spread(nodes, random);
+    second.live.memory().evict(32);
+
+    second.check();
   }
 
   @Test
