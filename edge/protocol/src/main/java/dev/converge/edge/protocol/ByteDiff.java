@@ -19,7 +19,8 @@ final class ByteDiff {
 
   private ByteDiff() {}
 
-  static ArrayNode between(byte[] before, byte[] after) {
+  /** Returns the steps for a part of the base that starts at {@code offset}. */
+  static ArrayNode between(byte[] before, int offset, byte[] after) {
     Map<ByteBuffer, Integer> blocks = new HashMap<>();
     for (int at = 0; at + BLOCK <= before.length; at += BLOCK) {
       blocks.putIfAbsent(ByteBuffer.wrap(before, at, BLOCK), at);
@@ -41,7 +42,7 @@ final class ByteDiff {
             && after[done] == before[done + shift]) {
           done++;
         }
-        steps.addArray().add(start + shift).add(done - start);
+        steps.addArray().add(offset + start + shift).add(done - start);
       }
     }
     insert(steps, after, done, after.length);

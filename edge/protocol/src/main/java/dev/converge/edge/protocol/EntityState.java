@@ -107,9 +107,14 @@ public record EntityState(
     if (state == null || base.state == null || base.form != form) {
       return this;
     }
-    StatePatch made = StatePatch.between(base.seen, base.state, state, form);
-    long size = FrameCodec.bytes(made.steps()).length + (long) base.seen.length();
-    return size * 10 < FrameCodec.bytes(state).length * 8L
+    return orPatch(
+        StatePatch.between(base.seen, base.state, state, form), FrameCodec.bytes(state).length);
+  }
+
+  /** Works like {@link #against} with a patch that is made already, for a state of that length. */
+  public EntityState orPatch(StatePatch made, int length) {
+    long size = FrameCodec.bytes(made.steps()).length + (long) made.base().length();
+    return size * 10 < length * 8L
         ? new EntityState(
             type, id, seen, time, null, form, version, null, made, false, null, groups, together)
         : this;
@@ -127,7 +132,11 @@ public record EntityState(
     if (base.state == null || base.form != form || !base.seen.equals(patch.base())) {
       throw new IllegalArgumentException("the patch is based on a different state");
     }
-    JsonNode whole = patch.apply(base.state, form);
+    return withState(patch.apply(base.state, form));
+  }
+
+  /** Returns a copy with a whole state. */
+  public EntityState withState(JsonNode whole) {
     return new EntityState(
         type, id, seen, time, whole, form, version, null, null, false, null, groups, together);
   }

@@ -1,6 +1,7 @@
 package dev.converge.edge.protocol;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import java.util.Base64;
 
@@ -14,10 +15,17 @@ import java.util.Base64;
 public record StatePatch(String base, JsonNode steps) {
   static StatePatch between(String base, JsonNode before, JsonNode after, int form) {
     return new StatePatch(
-        base,
-        form == 0
-            ? JsonDiff.between(before, after)
-            : ByteDiff.between(bytes(before), bytes(after)));
+        base, form == 0 ? steps(before, after) : steps(bytes(before), 0, bytes(after)));
+  }
+
+  /** Returns the steps between two states as JSON, which may both omit what is unchanged. */
+  public static ArrayNode steps(JsonNode before, JsonNode after) {
+    return JsonDiff.between(before, after);
+  }
+
+  /** Returns the steps that replace the bytes which the base has at an offset. */
+  public static ArrayNode steps(byte[] before, int offset, byte[] after) {
+    return ByteDiff.between(before, offset, after);
   }
 
   JsonNode apply(JsonNode before, int form) {

@@ -62,7 +62,7 @@ class DownloadVectorsTest {
       assertThat(JsonDiff.apply(before, sent)).isEqualTo(after);
       byte[] from = FrameCodec.bytes(before);
       byte[] to = FrameCodec.bytes(after);
-      assertThat(ByteDiff.apply(from, ByteDiff.between(from, to))).isEqualTo(to);
+      assertThat(ByteDiff.apply(from, ByteDiff.between(from, 0, to))).isEqualTo(to);
     }
   }
 

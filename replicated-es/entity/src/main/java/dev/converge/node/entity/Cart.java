@@ -66,6 +66,11 @@ public final class Cart extends ReplicatedEntity<CartEvent, CartEvent, Cart.Stat
     static final State EMPTY =
         new State(Collections.emptySortedMap(), Collections.emptySortedSet());
 
+    /** Copies the items, unless they are those of another state. */
+    public State {
+      items = SortedTree.of(items);
+    }
+
     /** Returns whether it is checked out. */
     public boolean checkedOut() {
       return !checkouts.isEmpty();
@@ -74,13 +79,17 @@ public final class Cart extends ReplicatedEntity<CartEvent, CartEvent, Cart.Stat
     /** Returns the quantity by item, sorted. */
     public SortedMap<String, BigInteger> quantities() {
       SortedMap<String, BigInteger> sums = new TreeMap<>();
-      items.keySet().forEach(item -> sums.put(item, quantity(item)));
+      items.forEach((item, contributions) -> sums.put(item, sum(contributions)));
       return sums;
     }
 
     /** Returns the quantity of one item. */
     BigInteger quantity(String item) {
-      return items.getOrDefault(item, Map.of()).values().stream()
+      return sum(items.getOrDefault(item, Map.of()));
+    }
+
+    static BigInteger sum(Map<Dot, Contribution> contributions) {
+      return contributions.values().stream()
           .map(Contribution::quantity)
           .reduce(BigInteger.ZERO, BigInteger::add);
     }
@@ -244,22 +253,17 @@ public final class Cart extends ReplicatedEntity<CartEvent, CartEvent, Cart.Stat
     } else if (event instanceof QuantitySet set) {
       set(contributions, set.quantity(), context);
     }
-    SortedMap<String, Map<Dot, Contribution>> items = new TreeMap<>(state.items());
-    put(items, item, contributions);
-    return new State(Collections.unmodifiableSortedMap(items), state.checkouts());
+    return new State(withItem(state.items(), item, contributions), state.checkouts());
   }
 
   private static State decided(State state, Decided decided, EventContext context) {
-    SortedMap<String, Map<Dot, Contribution>> items = new TreeMap<>(state.items());
-    decided
-        .quantities()
-        .forEach(
-            (item, quantity) -> {
-              Map<Dot, Contribution> contributions =
-                  new LinkedHashMap<>(items.getOrDefault(item, Map.of()));
-              set(contributions, quantity, context);
-              put(items, item, contributions);
-            });
+    SortedMap<String, Map<Dot, Contribution>> items = state.items();
+    for (Map.Entry<String, BigInteger> item : decided.quantities().entrySet()) {
+      Map<Dot, Contribution> contributions =
+          new LinkedHashMap<>(items.getOrDefault(item.getKey(), Map.of()));
+      set(contributions, item.getValue(), context);
+      items = withItem(items, item.getKey(), contributions);
+    }
     SortedSet<Dot> checkouts = new TreeSet<>(state.checkouts());
     if (decided.checkedOut() != null) {
       checkouts.removeIf(context.dependencies()::contains);
@@ -267,8 +271,7 @@ public final class Cart extends ReplicatedEntity<CartEvent, CartEvent, Cart.Stat
         checkouts.add(context.dot());
       }
     }
-    return new State(
-        Collections.unmodifiableSortedMap(items), Collections.unmodifiableSortedSet(checkouts));
+    return new State(items, Collections.unmodifiableSortedSet(checkouts));
   }
 
   private static void set(
@@ -281,15 +284,12 @@ public final class Cart extends ReplicatedEntity<CartEvent, CartEvent, Cart.Stat
     }
   }
 
-  private static void put(
+  private static SortedMap<String, Map<Dot, Contribution>> withItem(
       SortedMap<String, Map<Dot, Contribution>> items,
       String item,
       Map<Dot, Contribution> contributions) {
-    if (contributions.isEmpty()) {
-      items.remove(item);
-    } else {
-      items.put(item, Collections.unmodifiableMap(contributions));
-    }
+    return SortedTree.of(items)
+        .with(item, contributions.isEmpty() ? null : Collections.unmodifiableMap(contributions));
   }
 
   private static SortedSet<Dot> with(Set<Dot> dots, Dot dot) {

@@ -2,6 +2,7 @@ package dev.converge.node.entity;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.BigIntegerNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.node.json.BadInputException;
@@ -16,6 +17,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** {@code cart}: see {@link Cart}. */
 public final class CartType implements HostedType<CartEvent, CartEvent, Cart.State> {
@@ -23,6 +26,9 @@ public final class CartType implements HostedType<CartEvent, CartEvent, Cart.Sta
       new EntityType<CartEvent, CartEvent, Cart.State>("cart", new Events(), id -> new Cart())
           .withStates(new States())
           .withEscalation();
+
+  private static final Function<Map<Dot, Cart.Contribution>, JsonNode> SHOWN = CartType::quantity;
+  private static final Function<Map<Dot, Cart.Contribution>, JsonNode> STORED = States::form;
 
   /** CBOR. A partial removal is of version 2, so that nodes that do not know it park it. */
   private static final class Events implements EventCodec<CartEvent> {
@@ -86,8 +92,7 @@ public final class CartType implements HostedType<CartEvent, CartEvent, Cart.Sta
         }
         items.put(item.getKey(), Collections.unmodifiableMap(parts));
       }
-      return new Cart.State(
-          Collections.unmodifiableSortedMap(items), dots(part(form, "checkouts")));
+      return new Cart.State(items, dots(part(form, "checkouts")));
     }
   }
 
@@ -124,10 +129,24 @@ public final class CartType implements HostedType<CartEvent, CartEvent, Cart.Sta
   @Override
   public JsonNode state(Cart.State state) {
     ObjectNode items = Json.object();
-    state.quantities().forEach(items::put);
+    state.items().forEach((item, contributions) -> items.set(item, quantity(contributions)));
     ObjectNode node = Json.object();
     node.set("items", items);
     return node.put("checkedOut", state.checkedOut());
+  }
+
+  private static JsonNode quantity(Map<Dot, Cart.Contribution> contributions) {
+    return BigIntegerNode.valueOf(Cart.State.sum(contributions));
+  }
+
+  /** See {@link KeyedJson#of}. */
+  @Nullable KeyedJson<?> keyed(Cart.State state, boolean isCodec) {
+    if (state.items().size() < KeyedJson.MIN_MEMBERS) {
+      return null;
+    }
+    Cart.State empty = new Cart.State(SortedTree.empty(), state.checkouts());
+    JsonNode shell = isCodec ? new States().form(empty) : state(empty);
+    return new KeyedJson<>(shell, "items", SortedTree.of(state.items()), isCodec ? STORED : SHOWN);
   }
 
   @Override

@@ -29,6 +29,7 @@ import dev.converge.pekko.wire.DiscardingEntity;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Iterator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -36,6 +37,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,6 +60,11 @@ public final class Document
 
   private static final String EXISTS =
       NotLoaded.reason("the document already exists", "document", "change it");
+
+  private static final SortedTree.Measure<Field> AT_MOST =
+      (name, field) -> name.length() + maxCharacters(field.value());
+  private static final SortedTree.Measure<Field> CHARACTERS =
+      (name, field) -> (long) name.length() + field.value().toString().length();
 
   private final DocumentPolicy policy;
   private final DocumentPolicy first;
@@ -125,6 +132,33 @@ public final class Document
   public record State(Status status, SortedMap<String, Field> fields, SortedSet<Dot> deletions) {
     static final State ABSENT =
         new State(Status.ABSENT, Collections.emptySortedMap(), Collections.emptySortedSet());
+
+    /** Copies the fields, unless they are those of another state. */
+    public State {
+      fields = SortedTree.of(fields);
+    }
+
+    /** Returns the fields that can be seen. */
+    SortedTree<Field> visible() {
+      return status == Status.LIVE ? SortedTree.of(fields) : SortedTree.empty();
+    }
+
+    /** Returns whether the same values can be seen in both, without visiting shared fields. */
+    public boolean hasSameValues(State other) {
+      Set<String> names = visible().unsharedKeys(other.visible());
+      return valuesOf(names).equals(other.valuesOf(names));
+    }
+
+    private Map<String, JsonNode> valuesOf(Collection<String> names) {
+      Map<String, JsonNode> values = new TreeMap<>();
+      for (String name : names) {
+        Field field = visible().get(name);
+        if (field != null) {
+          values.put(name, field.value());
+        }
+      }
+      return values;
+    }
 
     /** Returns the values of the fields that can be seen, sorted by name. */
     public Map<String, JsonNode> values() {
@@ -199,23 +233,36 @@ public final class Document
     State base = isBlind ? state : seen;
     boolean creates = seen.status() != Status.LIVE;
     boolean isWhole = policy.resolver() == Resolver.LAST_WRITER_WINS;
-    Map<String, JsonNode> whole = (isWhole ? base : state).values();
+    State changing = isWhole ? base : state;
+    Set<String> names = namesIn(command);
+    Map<String, JsonNode> changed = changing.valuesOf(names);
     if (command instanceof Command.Edit edit) {
-      PathEdits.check(base.values(), edit.edits());
-      whole = PathEdits.apply(whole, edit.edits());
+      PathEdits.check(base.valuesOf(names), edit.edits());
+      changed = PathEdits.apply(changed, edit.edits());
     } else {
-      patch(whole, ((Command.Patch) command).fields());
+      patch(changed, ((Command.Patch) command).fields());
     }
-    requireRoom(whole);
+    requireRoom(changing.visible(), names, changed);
     if (isWhole) {
+      Map<String, JsonNode> whole = base.values();
+      whole.keySet().removeAll(names);
+      whole.putAll(changed);
       // Creations are merged, which would bring back a field that this write removes.
       boolean removes = isBlind && !whole.keySet().containsAll(state.fields().keySet());
       return Effect.persist(new Written(whole, creates && !removes));
     }
     return Effect.persist(
         command instanceof Command.Edit edit
-            ? edited(base, edit.edits(), creates)
+            ? edited(base, names, edit.edits(), creates)
             : new Patched(((Command.Patch) command).fields(), creates));
+  }
+
+  private static Set<String> namesIn(Command command) {
+    return command instanceof Command.Edit edit
+        ? edit.edits().stream()
+            .map(PathEdit::field)
+            .collect(Collectors.toCollection(LinkedHashSet::new))
+        : ((Command.Patch) command).fields().keySet();
   }
 
   private Effect<DocumentEvent> delete(State state, State seen, boolean isUnseen) {
@@ -241,7 +288,7 @@ public final class Document
 
   private Effect<DocumentEvent> replace(
       State state, State seen, Map<String, JsonNode> fields, boolean isBlind) {
-    requireRoom(fields);
+    requireRoom(SortedTree.empty(), Set.of(), fields);
     boolean creates = seen.status() != Status.LIVE;
     if (policy.resolver() == Resolver.LAST_WRITER_WINS) {
       return Effect.persist(new Written(fields, creates));
@@ -290,13 +337,11 @@ public final class Document
     return ordersByArrival() && (isFirst || creates) ? EXISTS : null;
   }
 
-  private DocumentEvent edited(State base, List<PathEdit> edits, boolean creates) {
+  private DocumentEvent edited(
+      State base, Set<String> names, List<PathEdit> edits, boolean creates) {
     // A side that a person chooses is written once more, which must not repeat an increment.
     return policy.resolver() == Resolver.MANUAL
-        ? assigned(
-            listOf(edits.stream().map(PathEdit::field).distinct()),
-            PathEdits.apply(base.values(), edits),
-            creates)
+        ? assigned(names, PathEdits.apply(base.valuesOf(names), edits), creates)
         : new Edited(edits, creates);
   }
 
@@ -308,15 +353,20 @@ public final class Document
   }
 
   /** Checks the size limit; concurrent writes to different fields may still exceed it together. */
-  private static void requireRoom(Map<String, JsonNode> values) {
-    long atMost = 0;
+  private static void requireRoom(
+      SortedTree<Field> old, Set<String> replaced, Map<String, JsonNode> values) {
+    long atMost = old.sum(AT_MOST);
     for (Map.Entry<String, JsonNode> field : values.entrySet()) {
       atMost += field.getKey().length() + maxCharacters(field.getValue());
     }
     if (atMost <= MAX_CHARACTERS) {
       return; // most documents are far below the limit, and need not be rendered to know that
     }
-    long characters = 0;
+    long characters = old.sum(CHARACTERS);
+    for (String name : replaced) {
+      Field field = old.get(name);
+      characters -= field == null ? 0 : CHARACTERS.of(name, field);
+    }
     for (Map.Entry<String, JsonNode> field : values.entrySet()) {
       characters += field.getKey().length() + field.getValue().toString().length();
     }
@@ -405,43 +455,41 @@ public final class Document
       return new State(
           Status.DELETED, state.fields(), Collections.unmodifiableSortedSet(deletions));
     }
-    SortedMap<String, Field> fields =
-        startsAfresh(state, write, context.dependencies(), sides)
-            ? new TreeMap<>()
-            : new TreeMap<>(state.fields());
-    if (write instanceof Written) {
-      fields.clear();
-    } else if (write instanceof Replaced) {
-      fields.values().removeIf(field -> context.dependencies().contains(field.dot()));
+    SortedTree<Field> fields =
+        write instanceof Written || startsAfresh(state, write, context.dependencies(), sides)
+            ? SortedTree.empty()
+            : SortedTree.of(state.fields());
+    if (write instanceof Replaced && !fields.isEmpty()) {
+      Map<String, Field> unseen = new TreeMap<>(fields);
+      unseen.values().removeIf(field -> context.dependencies().contains(field.dot()));
+      fields = SortedTree.of(unseen);
     }
     if (write instanceof Write values) {
-      put(values, context.dot(), fields);
+      fields = with(fields, values, context.dot());
     } else {
-      write.edits().forEach(edit -> put(edit, context.dot(), fields));
+      for (PathEdit edit : write.edits()) {
+        fields = with(fields, edit, context.dot());
+      }
     }
-    return new State(
-        Status.LIVE, Collections.unmodifiableSortedMap(fields), Collections.emptySortedSet());
+    return new State(Status.LIVE, fields, Collections.emptySortedSet());
   }
 
-  private static void put(PathEdit edit, Dot dot, Map<String, Field> fields) {
-    Field old = fields.remove(edit.field());
+  private static SortedTree<Field> with(SortedTree<Field> fields, PathEdit edit, Dot dot) {
+    Field old = fields.get(edit.field());
     JsonNode value = PathEdits.edited(old == null ? null : old.value(), edit, 1);
-    if (value != null) {
-      fields.put(edit.field(), new Field(value, dot));
-    }
+    return fields.with(edit.field(), value == null ? null : new Field(value, dot));
   }
 
-  private static void put(Write write, Dot dot, Map<String, Field> fields) {
-    write
-        .fields()
-        .forEach(
-            (name, value) -> {
-              if (value.isNull() && write instanceof Patched) {
-                fields.remove(name);
-              } else {
-                fields.put(name, new Field(value, dot));
-              }
-            });
+  private static SortedTree<Field> with(SortedTree<Field> fields, Write write, Dot dot) {
+    if (fields.isEmpty() && !(write instanceof Patched)) {
+      return SortedTree.of(write.fields(), value -> new Field(value, dot));
+    }
+    SortedTree<Field> after = fields;
+    for (Map.Entry<String, JsonNode> field : write.fields().entrySet()) {
+      boolean removes = field.getValue().isNull() && write instanceof Patched;
+      after = after.with(field.getKey(), removes ? null : new Field(field.getValue(), dot));
+    }
+    return after;
   }
 
   /**

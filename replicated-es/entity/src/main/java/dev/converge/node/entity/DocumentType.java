@@ -14,20 +14,24 @@ import dev.converge.node.json.Json;
 import dev.converge.node.json.Schemas;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.EventCodec;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** A document type under a policy of its own: see {@link Document}. */
 public final class DocumentType
     implements HostedType<Document.Command, DocumentEvent, Document.State> {
   private static final int MAX_EDITS = 10_000;
+  private static final Function<Document.Field, JsonNode> SHOWN = Document.Field::value;
+  private static final Function<Document.Field, JsonNode> STORED = DocumentType::stored;
 
   private final EntityType<Document.Command, DocumentEvent, Document.State> type;
   private final SealedFields sealed;
+  private final boolean isWrittenWhole;
 
   /** Creates the type of that name under these rules. */
   public DocumentType(String name, DocumentPolicy policy) {
@@ -47,6 +51,7 @@ public final class DocumentType
     EntityType<Document.Command, DocumentEvent, Document.State> stored =
         plain.withStates(new States(name));
     this.sealed = policy.sealed();
+    this.isWrittenWhole = policy.resolver() == Resolver.LAST_WRITER_WINS;
     this.type = escalates ? stored.withEscalation() : stored;
   }
 
@@ -84,11 +89,7 @@ public final class DocumentType
     @Override
     JsonNode form(Document.State state) {
       ObjectNode fields = Json.object();
-      state
-          .fields()
-          .forEach(
-              (name, field) ->
-                  fields.set(name, Json.array().add(field.dot().toString()).add(field.value())));
+      state.fields().forEach((name, field) -> fields.set(name, stored(field)));
       ObjectNode node = Json.object();
       node.put("status", state.status().name());
       node.set("deletions", dots(state.deletions()));
@@ -111,7 +112,7 @@ public final class DocumentType
       }
       return new Document.State(
           Document.Status.valueOf(text(part(form, "status"))),
-          Collections.unmodifiableSortedMap(fields),
+          fields,
           dots(part(form, "deletions")));
     }
   }
@@ -172,6 +173,21 @@ public final class DocumentType
     ObjectNode node = Json.object();
     node.set("fields", values);
     return node.put("deleted", state.status() == Document.Status.DELETED);
+  }
+
+  private static JsonNode stored(Document.Field field) {
+    return Json.array().add(field.dot().toString()).add(field.value());
+  }
+
+  /** See {@link KeyedJson#of}. */
+  @Nullable KeyedJson<?> keyed(Document.State state, boolean isCodec) {
+    if (isWrittenWhole || state.visible().size() < KeyedJson.MIN_MEMBERS) {
+      return null;
+    }
+    Document.State empty =
+        new Document.State(state.status(), SortedTree.empty(), state.deletions());
+    JsonNode shell = isCodec ? new States(type.name()).form(empty) : state(empty);
+    return new KeyedJson<>(shell, "fields", state.visible(), isCodec ? STORED : SHOWN);
   }
 
   @Override

@@ -13,7 +13,9 @@ public final class DecodedSize {
   /** Smaller documents are taken at their size, which spares the common case the count. */
   private static final int SMALL = 16 << 10;
 
-  private static final int BYTES_PER_VALUE = 24;
+  /** What each value counts for. */
+  public static final int BYTES_PER_VALUE = 24;
+
   private static final CBORFactory CBOR = new CBORFactory();
 
   private DecodedSize() {}
@@ -23,13 +25,20 @@ public final class DecodedSize {
     return encoded.length <= SMALL ? encoded.length : size(encoded, values(encoded, true));
   }
 
+  /** Returns the size of a document whose length and whose values' bytes are known. */
+  public static int ofCounted(int length, long valueBytes) {
+    return length <= SMALL
+        ? length
+        : (int) Math.min(Integer.MAX_VALUE, Math.max(length, valueBytes));
+  }
+
   /** Works like {@link #of} for what will be read as JSON, whatever it begins with. */
   public static int ofJson(byte[] json) {
     return json.length <= SMALL ? json.length : size(json, jsonValues(json));
   }
 
   private static int size(byte[] encoded, long values) {
-    return (int) Math.min(Integer.MAX_VALUE, Math.max(encoded.length, BYTES_PER_VALUE * values));
+    return ofCounted(encoded.length, BYTES_PER_VALUE * values);
   }
 
   private static long values(byte[] encoded, boolean opensNested) {

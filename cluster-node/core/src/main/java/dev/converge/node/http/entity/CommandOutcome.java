@@ -50,7 +50,7 @@ final class CommandOutcome<S> implements Predicate<EntityAnswer<S>> {
         return "created";
       }
       // Unlike the other built-in types, a document stores an event for equal values too.
-      boolean isEqual = was.status() == is.status() && was.values().equals(is.values());
+      boolean isEqual = was.status() == is.status() && was.hasSameValues(is);
       return isEqual ? "unchanged" : "changed";
     }
     return before.version().isEmpty() ? "created" : "changed";

@@ -16,6 +16,7 @@ import dev.converge.engine.fold.UserCodeException;
 import dev.converge.node.changes.LogPositions;
 import dev.converge.node.changes.RecentChanges;
 import dev.converge.node.entity.HostedType;
+import dev.converge.node.entity.KeyedJson;
 import dev.converge.node.security.access.AccessRules;
 import dev.converge.node.security.access.Chain;
 import dev.converge.node.sync.partition.DeviceTypes;
@@ -64,6 +65,7 @@ final class EncodedStates {
   /**
    * An entity, ready to be sent.
    *
+   * @param state may hold the placeholder of a {@link LargeState}
    * @param shown the state as HTTP shows it, for conditions; null if the entity is erased
    * @param size the {@link DecodedSize} of the state as JSON
    * @param isComplete false if there is no state, or this node cannot fold all of its events yet
@@ -344,37 +346,52 @@ final class EncodedStates {
     String seen = response.token().text();
     long time = response.time().millis();
     S state = response.state();
-    @Nullable StateCodec<S> codec = type.type().states();
-    if (!code || codec == null) {
+    StateCodec<S> codec = code ? type.type().states() : null;
+    KeyedJson<?> keyed = KeyedJson.of(type, state, codec != null);
+    Rendering sent = keyed == null ? render(type, codec, state) : defer(keyed, type, codec, state);
+    String version = codec == null ? null : SessionToken.of(response.version()).text();
+    int form = codec == null ? 0 : codec.version();
+    return new Encoded(
+        new EntityState(name, id, seen, time, sent.state(), form, version, null),
+        response.token(),
+        sent.shown(),
+        sent.size(),
+        response.parked() == 0);
+  }
+
+  /** The parts of an {@link Encoded} that depend on the form. */
+  record Rendering(JsonNode state, Supplier<JsonNode> shown, int size) {}
+
+  private static <S> Rendering defer(
+      KeyedJson<?> keyed, HostedType<?, ?, S> type, @Nullable StateCodec<S> codec, S state) {
+    LargeState<?> large =
+        new LargeState<>(keyed, codec != null, () -> render(type, codec, state).state());
+    return new Rendering(
+        large.placeholder(),
+        codec == null ? large::rendered : () -> type.state(state),
+        large.size());
+  }
+
+  /** Renders a whole state: as HTTP shows it if the codec is null. */
+  static <S> Rendering render(HostedType<?, ?, S> type, @Nullable StateCodec<S> codec, S state) {
+    if (codec == null) {
       JsonNode tree = type.state(state);
       requireReadable(tree, 1);
       byte[] text = FrameCodec.bytes(tree);
       JsonNode shown = RenderedState.of(tree, text);
-      return new Encoded(
-          EntityState.shown(name, id, seen, time, shown),
-          response.token(),
-          () -> shown,
-          DecodedSize.ofJson(text),
-          response.parked() == 0);
+      return new Rendering(shown, () -> shown, DecodedSize.ofJson(text));
     }
     String bytes;
     try {
       bytes = Base64.getEncoder().encodeToString(codec.encode(state));
     } catch (Throwable e) {
-      throw UserCode.failure("the state codec of type '" + name + "'", e);
+      throw UserCode.failure("the state codec of type '" + type.type().name() + "'", e);
     }
-    String version = SessionToken.of(response.version()).text();
-    return new Encoded(
-        new EntityState(
-            name, id, seen, time, TextNode.valueOf(bytes), codec.version(), version, null),
-        response.token(),
-        () -> type.state(state),
-        bytes.length(),
-        response.parked() == 0);
+    return new Rendering(TextNode.valueOf(bytes), () -> type.state(state), bytes.length());
   }
 
-  /** Refuses a state that would make devices refuse the whole message. */
-  private static void requireReadable(JsonNode value, int depth) {
+  /** Counts the values of a state, and refuses one that would make devices refuse the message. */
+  static long requireReadable(JsonNode value, int depth) {
     if (value.isContainerNode() && depth > MAX_DEPTH) {
       throw new IllegalStateException(
           "its state is nested more than " + MAX_DEPTH + " levels deep");
@@ -384,6 +401,10 @@ final class EncodedStates {
       throw new IllegalStateException(
           "its state contains a number with more than " + MAX_DIGITS + " digits");
     }
-    value.forEach(inner -> requireReadable(inner, depth + 1));
+    long values = 1;
+    for (JsonNode inner : value) {
+      values += requireReadable(inner, depth + 1);
+    }
+    return values;
   }
 }

@@ -40,7 +40,7 @@ final class ResponseStates {
    * @param whole whether the device has asked for the whole state
    */
   EntityState add(String key, Encoded next, boolean whole) {
-    EntityState smallest = smallest(key, next, whole);
+    EntityState smallest = LargeState.whole(smallest(key, next, whole));
     return open.who().user().isEmpty()
         ? smallest
         : smallest.withGroups(next.readers().stream().sorted().toList());
@@ -74,7 +74,7 @@ final class ResponseStates {
     if (base == null) {
       return known == null ? state : known;
     }
-    EntityState smallest = state.against(base);
+    EntityState smallest = LargeState.against(state, base);
     StatePatch steps = smallest.patch();
     int size = steps == null ? next.size() : DecodedSize.ofJson(FrameCodec.bytes(steps.steps()));
     versions.put(patch, smallest, EncodedStates.heap(size));
