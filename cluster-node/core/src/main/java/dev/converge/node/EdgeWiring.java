@@ -35,6 +35,7 @@ record EdgeWiring(UserGroups groups, Optional<DeviceServices> edge) {
             config,
             partitions,
             types.hosted(),
+            types.indexes(),
             types.rules(),
             ReservedGroups.of(storage.system().settings().config()),
             storage.executor(),

@@ -10,11 +10,13 @@ import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * The SQLite file with one partition's (group, entity) and (user, group, source) entries, and the
- * {@link Links} from which the former are derived.
+ * {@link Links} from which the former are derived, and their {@link SortKeys}.
  *
  * <p>An entry carries the number of the <em>step</em> in which its entity last changed, and each
  * step the log positions that it reached. A cursor from any node thus maps to the last step that it
@@ -25,6 +27,9 @@ import java.util.function.Supplier;
  */
 final class GroupFile implements AutoCloseable {
   private static final int FORMAT = 3;
+
+  /** Release 4 replaces such a file. Otherwise it would leave outdated and erased keys in it. */
+  private static final int FORMAT_WITH_KEYS = 4;
 
   /** The value of {@link #buildAfter} once all entities are indexed; no key looks like it. */
   static final String BUILT = "*";
@@ -57,6 +62,7 @@ final class GroupFile implements AutoCloseable {
           "CREATE TABLE IF NOT EXISTS rewritten (grp TEXT NOT NULL, number INTEGER NOT NULL,"
               + " PRIMARY KEY (grp, number)) WITHOUT ROWID",
           "CREATE INDEX IF NOT EXISTS rewritten_by_number ON rewritten (number)",
+          "CREATE TABLE IF NOT EXISTS unscrubbed (number INTEGER PRIMARY KEY AUTOINCREMENT)",
           "CREATE TABLE IF NOT EXISTS unreadable (entity TEXT PRIMARY KEY) WITHOUT ROWID");
 
   /** The changes of one transaction. */
@@ -91,12 +97,18 @@ final class GroupFile implements AutoCloseable {
   private final String owner;
   private final Supplier<VersionVector> held;
 
+  private final int format;
+
+  /** The last request for a scrub that is met, but still stored; 0 if there is none. */
+  private final AtomicLong scrubbed = new AtomicLong();
+
   private Progress progress;
 
   /**
    * Opens or creates the file.
    *
    * @param rules the hash of the access rules
+   * @param indexes the ids of the indexes whose keys it holds
    * @param held returns the journal's present log positions
    * @throws SQLException also if the file is of another journal or other rules; delete it then
    */
@@ -104,21 +116,33 @@ final class GroupFile implements AutoCloseable {
       Path directory,
       ReplicaId self,
       String rules,
+      Set<String> indexes,
       Supplier<VersionVector> held,
       JournalGroup group)
       throws SQLException {
     this.owner = self.name() + '~' + self.incarnation() + ' ' + rules;
     this.held = held;
+    this.format = indexes.isEmpty() ? FORMAT : FORMAT_WITH_KEYS;
     this.progress = new Progress(held.get(), "", 0, false, VersionVector.empty());
-    this.tables = new DerivedTables(in(directory), TABLES, group);
+    this.tables =
+        new DerivedTables(
+            in(directory),
+            Stream.concat(TABLES.stream(), SortKeys.TABLES.stream()).toList(),
+            group);
     try {
       tables.write(
           connection -> {
             try (StatementCache sql = new StatementCache(connection)) {
               resume(sql);
+              sql.update("DELETE FROM progress"); // its key is the format, which may change
+              GroupWrites writes = new GroupWrites(sql, 0, new GroupChanges());
+              if (writes.sortKeys().define(indexes, progress.buildAfter().isEmpty())) {
+                writes.requireScrub(); // later erasures would not find these keys
+              }
               return save(sql, progress);
             }
           });
+      scrubIfRequired();
     } catch (SQLException | RuntimeException e) {
       tables.close();
       throw e;
@@ -138,7 +162,7 @@ final class GroupFile implements AutoCloseable {
     sql.query(
         "SELECT * FROM progress",
         row -> {
-          if (row.getInt("format") != FORMAT) {
+          if (row.getInt("format") != FORMAT && row.getInt("format") != FORMAT_WITH_KEYS) {
             throw new SQLException("it has format version " + row.getInt("format"));
           }
           if (!owner.equals(row.getString("owner"))) {
@@ -160,9 +184,13 @@ final class GroupFile implements AutoCloseable {
 
   /** Stores the progress. States may be newer than {@link #upTo}, but not newer than "seen". */
   private Progress save(StatementCache sql, Progress next) throws SQLException {
+    long met = scrubbed.getAndSet(0);
+    if (met > 0) {
+      sql.update("DELETE FROM unscrubbed WHERE number <= ?", met);
+    }
     sql.update(
         "REPLACE INTO progress VALUES (?, ?, ?, ?, ?, ?, ?)",
-        FORMAT,
+        format,
         owner,
         SessionToken.of(next.upTo()).text(),
         SessionToken.of(held.get()).text(),
@@ -250,13 +278,16 @@ final class GroupFile implements AutoCloseable {
               }
             });
     if (departures > 0) {
-      scrub(); // some may be of erased entities
+      var unused = tables.scrub(); // some may be of erased entities
     }
   }
 
-  /** Removes the bytes of deleted entries from the file, in the background. */
-  void scrub() {
-    var unused = tables.scrub();
+  /** Meets {@link GroupWrites#requireScrub}, in the background. */
+  void scrubIfRequired() throws SQLException {
+    long last = read(GroupReads::lastUnscrubbed);
+    if (last > 0) {
+      tables.scrub().thenRun(() -> scrubbed.accumulateAndGet(last, Math::max));
+    }
   }
 
   /** Runs queries on one snapshot of the file; fails once the file is closed. */

@@ -3,6 +3,7 @@ package dev.converge.node.access;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.node.derived.JournalFollower;
 import dev.converge.node.derived.ManagedFile;
+import dev.converge.node.index.IndexDefinition;
 import dev.converge.node.security.access.AccessRules;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.EntityUnavailableException;
@@ -14,6 +15,7 @@ import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -34,6 +36,7 @@ final class GroupFollower extends JournalFollower<GroupUpdater> {
   private final Path directory;
   private final AccessRules rules;
   private final NavigableMap<String, EntityType<?, ?, ?>> types;
+  private final Map<String, IndexDefinition> indexes;
   private final GroupNotifier notifier;
   private final GrantingRows granting;
 
@@ -41,12 +44,14 @@ final class GroupFollower extends JournalFollower<GroupUpdater> {
       Setup setup,
       AccessRules rules,
       NavigableMap<String, EntityType<?, ?, ?>> types,
+      Map<String, IndexDefinition> indexes,
       GroupNotifier notifier) {
     super(setup, DESCRIPTION, types.keySet(), notifier.executor());
     this.journal = setup.partition().database();
     this.directory = setup.file().directory();
     this.rules = rules;
     this.types = types;
+    this.indexes = indexes;
     this.notifier = notifier;
     this.granting = new GrantingRows(rules.grantingTypes(), notifier, REPORT_WAIT_MILLIS);
   }
@@ -55,9 +60,15 @@ final class GroupFollower extends JournalFollower<GroupUpdater> {
   protected GroupUpdater open() throws SQLException {
     GroupFile file =
         new GroupFile(
-            directory, Handover.journalIdOf(journal), rules.hash(), journal::held, journal.group());
+            directory,
+            Handover.journalIdOf(journal),
+            rules.hash(),
+            indexes.keySet(),
+            journal::held,
+            journal.group());
     notifier.reopened();
-    return new GroupUpdater(file, partition(), rules, types, () -> !isClosed(), notifier::changed);
+    return new GroupUpdater(
+        file, partition(), rules, types, indexes, () -> !isClosed(), notifier::changed);
   }
 
   @Override

@@ -6,6 +6,7 @@ import dev.converge.node.derived.DerivedFile;
 import dev.converge.node.derived.IndexHandover;
 import dev.converge.node.derived.JournalFollower.Setup;
 import dev.converge.node.entity.HostedType;
+import dev.converge.node.index.IndexDefinition;
 import dev.converge.node.security.access.AccessRules;
 import dev.converge.node.storage.NodeStorage;
 import dev.converge.pekko.EntityType;
@@ -19,6 +20,8 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
@@ -44,6 +47,7 @@ final class GroupFollowers implements AutoCloseable {
   private final AccessRules rules;
   private final Optional<Path> sharedDir;
   private final NavigableMap<String, EntityType<?, ?, ?>> types = new TreeMap<>();
+  private final Map<String, IndexDefinition> indexes = new HashMap<>();
   private final ThreadScheduler updates;
   private final ThreadScheduler queries;
   private final Map<Integer, GroupFollower> followers = new ConcurrentHashMap<>();
@@ -56,6 +60,7 @@ final class GroupFollowers implements AutoCloseable {
   GroupFollowers(
       NodeConfig config,
       Collection<HostedType<?, ?, ?>> hosted,
+      List<IndexDefinition> definitions,
       AccessRules rules,
       Optional<Path> sharedDir,
       CompletableFuture<Throwable> ended) {
@@ -68,6 +73,11 @@ final class GroupFollowers implements AutoCloseable {
     for (HostedType<?, ?, ?> type : hosted) {
       if (rules.types().contains(type.type().name())) {
         types.put(type.type().name(), type.type());
+      }
+    }
+    for (IndexDefinition index : definitions) {
+      if (index.isSorted() && types.containsKey(index.type().name())) {
+        indexes.put(index.id(), index);
       }
     }
   }
@@ -85,7 +95,7 @@ final class GroupFollowers implements AutoCloseable {
     }
     long pendingBytes = PENDING_BYTES / partition.id().count();
     Setup setup = new Setup(partition, file, handover, updates, pendingBytes);
-    GroupFollower follower = new GroupFollower(setup, rules, types, notifier);
+    GroupFollower follower = new GroupFollower(setup, rules, types, indexes, notifier);
     try {
       follower.takeOver(); // on the thread of the updates, the copy would delay other partitions
     } catch (IOException e) {
@@ -158,6 +168,9 @@ final class GroupFollowers implements AutoCloseable {
 
   /** A list of a type without parents is complete during any rewrite. */
   private boolean isOfTopTypes(GroupFile.Query<?> query) {
+    if (query instanceof SortedQuery sorted) {
+      return rules.parent(sorted.type()).isEmpty();
+    }
     return query instanceof GroupQuery.All all
         && Stream.concat(all.want().keys().stream(), all.want().prefixes().stream())
             .allMatch(key -> rules.parent(Keys.typeOf(key)).isEmpty());

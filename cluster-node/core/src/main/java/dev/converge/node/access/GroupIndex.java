@@ -2,6 +2,8 @@ package dev.converge.node.access;
 
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.node.changes.TimedPositions;
+import dev.converge.node.index.SortedCandidates;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /** The indexes of groups in all partitions. Thread-safe; nothing blocks. */
@@ -23,6 +25,9 @@ interface GroupIndex extends AutoCloseable {
 
   /** Queries the index of a partition as it is. */
   <T> CompletionStage<T> read(int partition, GroupQuery<T> query);
+
+  /** Works like {@link #read}; empty also if the host is of a release without sort keys. */
+  CompletionStage<Optional<SortedCandidates>> sorted(int partition, SortedQuery query);
 
   @Override
   default void close() {}

@@ -45,6 +45,15 @@ final class GroupReads {
     return new Links(sql);
   }
 
+  SortKeys sortKeys() {
+    return new SortKeys(sql);
+  }
+
+  /** Returns the number of the last open request for a scrub; 0 if there is none. */
+  long lastUnscrubbed() throws SQLException {
+    return sql.number("SELECT max(number) FROM unscrubbed");
+  }
+
   Grants grants(String user) throws SQLException {
     return new Grants(
         sql.texts("SELECT grp FROM granted WHERE user_id = ?", user),

@@ -8,16 +8,21 @@ import static dev.converge.pekko.remote.Wire.FIXED64;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.node.changes.TimedPositions;
 import dev.converge.node.changes.remote.SyncServices;
+import dev.converge.node.index.KeyRange;
+import dev.converge.node.index.SortedCandidates;
 import dev.converge.node.security.access.AccessRules;
 import dev.converge.pekko.Partition;
 import dev.converge.pekko.Partitions;
+import dev.converge.pekko.region.CallException;
 import dev.converge.pekko.region.Region;
 import dev.converge.pekko.region.Region.Delivery;
 import dev.converge.pekko.remote.Empty;
+import dev.converge.pekko.remote.ErrorMapping;
 import dev.converge.pekko.remote.Service;
 import dev.converge.pekko.remote.Wire;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -60,6 +65,27 @@ final class GroupServices {
           GroupQuery.WIRE,
           GroupServices::resultOf,
           SyncServices.ERRORS);
+
+  private static final Wire<KeyRange.Position> POSITION = Wire.of(KeyRange.Position.class);
+  private static final Wire<SortedCandidates.Scan> SCAN =
+      Wire.of(
+          SortedCandidates.Scan.class,
+          Wire.of(KeyRange.class, POSITION.at("after"), POSITION.at("before")).at("range"));
+
+  /** Fails with a {@link CallException} only if the host has refused it, as release 4 does. */
+  static final Service<SortedQuery, Optional<SortedCandidates>> SORTED =
+      SyncServices.query(
+              "groups-sorted/1",
+              Wire.of(SortedQuery.class, TEXT_SET.at("groups"), SCAN.at("scan")),
+              Wire.of(SortedCandidates.class, POSITION.list().at("entries")).optional())
+          .withTimeout(CATCH_UP_TIMEOUT)
+          .withErrors(
+              new ErrorMapping(
+                  SyncServices.ERRORS.outcome(),
+                  (service, partition, cause) ->
+                      cause instanceof CallException call && !call.isUnanswered()
+                          ? cause
+                          : SyncServices.unavailable(partition)));
 
   /** The components of the token, the page and its changes define the formats. */
   static final Service<GroupLog.Token, GroupLog.Page> CHANGES =
@@ -104,7 +130,8 @@ final class GroupServices {
     serve(CATCH_UP, (partition, log, none) -> catchUp(partition, log));
     serve(VERSION, (partition, log, none) -> version(partition, log));
     serve(HAS, (partition, log, stamp) -> has(partition, stamp));
-    serve(QUERY, (partition, log, query) -> query(partition, query));
+    serve(QUERY, (partition, log, query) -> query(partition, query).<Object>thenApply(it -> it));
+    serve(SORTED, (partition, log, query) -> query(partition, query));
     serve(CHANGES, (partition, log, token) -> changes(log, token));
   }
 
@@ -159,12 +186,11 @@ final class GroupServices {
   }
 
   /** The caller may have caught up with the former host, so an index that is new is waited for. */
-  private <T> CompletionStage<Object> query(int partition, GroupQuery<T> query) {
+  private <T> CompletionStage<T> query(int partition, GroupFile.Query<T> query) {
     return followers
         .of(partition)
         .catchUpWithGrants()
-        .thenCompose(upTo -> followers.read(partition, query))
-        .<Object>thenApply(result -> result);
+        .thenCompose(upTo -> followers.read(partition, query));
   }
 
   private CompletionStage<GroupLog.Page> changes(GroupLog log, GroupLog.Token token) {

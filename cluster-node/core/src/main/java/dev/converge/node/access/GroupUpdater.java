@@ -6,6 +6,7 @@ import dev.converge.node.changes.KeyPage;
 import dev.converge.node.derived.PendingChanges;
 import dev.converge.node.derived.Updater;
 import dev.converge.node.entity.Document.Status;
+import dev.converge.node.index.IndexDefinition;
 import dev.converge.node.security.access.AccessRules;
 import dev.converge.node.security.access.AccessRules.Parent;
 import dev.converge.node.security.access.Chain;
@@ -20,16 +21,19 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,6 +49,9 @@ final class GroupUpdater implements Updater {
   /** The work in a slice of {@link Rewrites}, which takes a few milliseconds. */
   private static final int SLICE = 600;
 
+  /** The entities in a step of building sort keys, which the requests of users wait for. */
+  private static final int SORT_PAGE = 100;
+
   /** Far longer than a session can be silent. A new session compares sums instead. */
   private static final Duration DEPARTURES_KEPT = Duration.ofHours(1);
 
@@ -52,14 +59,20 @@ final class GroupUpdater implements Updater {
    * The result of the rules for a state.
    *
    * @param link null if the state cannot be read
+   * @param sortKeys by the id of each index of its type
    */
   private record Judged(
-      String key, @Nullable Link link, Map<String, Set<String>> grants, boolean isComplete) {}
+      String key,
+      @Nullable Link link,
+      Map<String, Set<String>> grants,
+      boolean isComplete,
+      Map<String, List<byte[]>> sortKeys) {}
 
   private final GroupFile file;
   private final Partition partition;
   private final AccessRules rules;
   private final NavigableMap<String, EntityType<?, ?, ?>> types;
+  private final Map<String, IndexDefinition> indexes;
   private final BooleanSupplier isWanted;
   private final Consumer<GroupChanges> listener;
 
@@ -70,6 +83,7 @@ final class GroupUpdater implements Updater {
   private boolean hasPlanned = true;
 
   private boolean isRewriting;
+  private boolean isSorting = true;
 
   private OptionalLong prunedAt = OptionalLong.empty();
 
@@ -77,6 +91,7 @@ final class GroupUpdater implements Updater {
    * Creates the updater of an open file.
    *
    * @param types the types that have rules, by name
+   * @param indexes their sorted indexes, by id
    * @param listener is notified of each transaction, after its commit
    */
   GroupUpdater(
@@ -84,12 +99,14 @@ final class GroupUpdater implements Updater {
       Partition partition,
       AccessRules rules,
       NavigableMap<String, EntityType<?, ?, ?>> types,
+      Map<String, IndexDefinition> indexes,
       BooleanSupplier isWanted,
       Consumer<GroupChanges> listener) {
     this.file = file;
     this.partition = partition;
     this.rules = rules;
     this.types = types;
+    this.indexes = indexes;
     this.isWanted = isWanted;
     this.listener = listener;
   }
@@ -127,7 +144,59 @@ final class GroupUpdater implements Updater {
     if (retriedTo != null) {
       return Remaining.REQUIRED;
     }
-    return isRewriting ? Remaining.BACKGROUND : Remaining.NOTHING;
+    isSorting = isSorting && sortPage();
+    return isRewriting || isSorting ? Remaining.BACKGROUND : Remaining.NOTHING;
+  }
+
+  /** Stores a page of keys for an index that is newer than the file; false if there is none. */
+  private boolean sortPage() throws SQLException {
+    List<SortKeys.Build> builds = file.read(reads -> reads.sortKeys().builds());
+    if (builds.isEmpty()) {
+      return false;
+    }
+    SortKeys.Build build = builds.get(0);
+    EntityType<?, ?, ?> type = Objects.requireNonNull(indexes.get(build.index())).type();
+    List<String> ids = partition.entities().ids(type, "", build.after(), SORT_PAGE);
+    List<Judged> page =
+        ids.stream().map(id -> judge(type, Keys.key(type.name(), id), null)).toList();
+    file.write(
+        file.upTo(),
+        file.buildAfter(),
+        writes -> {
+          for (Judged entity : page) {
+            writes.sortKeys().set(entity.key(), entity.sortKeys());
+          }
+          for (SortKeys.Build each : builds) {
+            if (each.after().equals(build.after())
+                && indexesOf(type).anyMatch(index -> index.id().equals(each.index()))) {
+              writes
+                  .sortKeys()
+                  .advance(each.index(), ids.size() < SORT_PAGE ? "" : ids.get(SORT_PAGE - 1));
+            }
+          }
+        });
+    return true;
+  }
+
+  private Stream<IndexDefinition> indexesOf(EntityType<?, ?, ?> type) {
+    return indexes.values().stream().filter(index -> index.type().name().equals(type.name()));
+  }
+
+  /** Leaves every doubtful case to the index itself, which also reports it. */
+  private Map<String, List<byte[]>> sortKeys(
+      EntityType<?, ?, ?> type, @Nullable Object state, boolean isComplete) {
+    Map<String, List<byte[]>> keys = new HashMap<>();
+    for (IndexDefinition index : indexesOf(type).toList()) {
+      try {
+        keys.put(
+            index.id(),
+            !isComplete ? SortKeys.UNSORTED : state == null ? List.of() : index.sortKeys(state));
+      } catch (Throwable e) {
+        UserCode.rethrowIfFatal(e);
+        keys.put(index.id(), SortKeys.UNSORTED);
+      }
+    }
+    return keys;
   }
 
   @Override
@@ -183,11 +252,9 @@ final class GroupUpdater implements Updater {
       if (type == null) {
         continue;
       }
+      judged.add(judge(type, key, known.get(key)));
       if (partition.database().isErased(key)) {
         erased.add(key);
-        judged.add(new Judged(key, Link.none(key), Map.of(), true));
-      } else {
-        judged.add(judge(type, key, known.get(key)));
       }
     }
     if (judged.isEmpty() && buildAfter.equals(file.buildAfter())) {
@@ -202,9 +269,12 @@ final class GroupUpdater implements Updater {
               for (Judged entity : judged) {
                 store(entity, writes);
               }
+              if (!erased.isEmpty()) {
+                writes.requireScrub();
+              }
             }));
     if (!erased.isEmpty()) {
-      file.scrub();
+      file.scrubIfRequired();
     }
   }
 
@@ -213,25 +283,37 @@ final class GroupUpdater implements Updater {
     if (!isWanted.getAsBoolean()) {
       throw new CancellationException();
     }
-    String id = Keys.idOf(key);
-    // Such an entity has no children and no rules of its own, so its state need not be read.
-    if (rules.parent(type.name()).filter(Parent::isLike).filter(it -> !it.cascades()).isPresent()) {
-      Link link = rules.link(type.name(), id, null);
-      return new Judged(key, new Link(key, Status.LIVE, null, link.parent()), Map.of(), true);
+    if (partition.database().isErased(key)) {
+      return new Judged(key, Link.none(key), Map.of(), true, sortKeys(type, null, true));
     }
+    if (rules.parent(type.name()).filter(Parent::isLike).filter(it -> !it.cascades()).isEmpty()) {
+      return judgeState(type, key, known);
+    }
+    // Such an entity has no children and no rules of its own, so only an index needs its state.
+    String parent = rules.link(type.name(), Keys.idOf(key), null).parent();
+    Map<String, List<byte[]>> keys =
+        indexesOf(type).findAny().isEmpty() ? Map.of() : judgeState(type, key, known).sortKeys();
+    return new Judged(key, new Link(key, Status.LIVE, null, parent), Map.of(), true, keys);
+  }
+
+  private Judged judgeState(
+      EntityType<?, ?, ?> type, String key, PendingChanges.@Nullable Change known) {
+    String id = Keys.idOf(key);
     Reading<?> reading = known == null ? null : known.reading();
     try {
       if (reading == null) {
         reading = partition.entities().stateReader().read(type, id, isWanted);
       }
       Object state = reading.state();
+      Map<String, List<byte[]>> keys = sortKeys(type, state, reading.isComplete());
       return state == null
-          ? new Judged(key, Link.none(key), Map.of(), reading.isComplete())
+          ? new Judged(key, Link.none(key), Map.of(), reading.isComplete(), keys)
           : new Judged(
               key,
               rules.link(type.name(), id, state),
               rules.grants(type.name(), id, state),
-              reading.isComplete());
+              reading.isComplete(),
+              keys);
     } catch (Throwable e) {
       UserCode.rethrowIfFatal(e);
       if (e instanceof CancellationException
@@ -245,13 +327,14 @@ final class GroupUpdater implements Updater {
           type.name(),
           id,
           e.toString());
-      return new Judged(key, null, Map.of(), false);
+      return new Judged(key, null, Map.of(), false, sortKeys(type, null, false));
     }
   }
 
   private void store(Judged entity, GroupWrites writes) throws SQLException {
     String type = Keys.typeOf(entity.key());
     writes.setUnreadable(entity.key(), !entity.isComplete());
+    writes.sortKeys().set(entity.key(), entity.sortKeys());
     if (rules.grantingTypes().contains(type)) {
       writes.grant(entity.key(), entity.grants());
     }

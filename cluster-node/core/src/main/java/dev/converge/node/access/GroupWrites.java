@@ -25,6 +25,15 @@ final class GroupWrites {
     this.changes = changes;
   }
 
+  SortKeys sortKeys() {
+    return new SortKeys(sql);
+  }
+
+  /** Notes that deleted bytes must be scrubbed, even if the process ends first. */
+  void requireScrub() throws SQLException {
+    sql.update("INSERT INTO unscrubbed VALUES (NULL)");
+  }
+
   /** Returns the groups that an entity is in. */
   Set<String> readers(String key) throws SQLException {
     return new GroupReads(sql).readers(key);
@@ -76,12 +85,14 @@ final class GroupWrites {
         sql.update("UPDATE entry SET step = ? WHERE grp = ? AND entity = ?", step, group, key);
       } else {
         sql.update("REPLACE INTO entry VALUES (?, ?, ?, 0)", group, key, step);
+        sortKeys().move(key, group, false);
       }
       changes.groups().add(group);
     }
     for (String group : left) {
       sql.update(
           "REPLACE INTO entry VALUES (?, ?, ?, ?)", group, key, step, System.currentTimeMillis());
+      sortKeys().move(key, group, true);
       changes.groups().add(group);
       changes.departed().add(Keys.idOf(key));
     }
@@ -97,8 +108,10 @@ final class GroupWrites {
     Set<String> differing = new HashSet<>(readers);
     differing.addAll(present);
     differing.removeIf(group -> present.contains(group) && readers.contains(group));
+    int written = 0;
     for (String group : differing) {
       boolean leaves = present.contains(group);
+      written += 1 + sortKeys().move(key, group, leaves);
       sql.update(
           "INSERT INTO entry VALUES (?, ?, ?, ?) ON CONFLICT (grp, entity) DO UPDATE"
               + " SET step = max(step, excluded.step), left_at = excluded.left_at",
@@ -111,7 +124,7 @@ final class GroupWrites {
         changes.departed().add(Keys.idOf(key));
       }
     }
-    return differing.size();
+    return written;
   }
 
   /** Replaces the groups that an entity grants, by user. */

@@ -5,8 +5,10 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.node.access.GroupReads.Grants;
 import dev.converge.node.changes.TimedPositions;
+import dev.converge.node.index.SortedCandidates;
 import dev.converge.pekko.Partitions;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -77,6 +79,11 @@ final class LocalGroups implements GroupIndex {
 
   @Override
   public <T> CompletionStage<T> read(int partition, GroupQuery<T> query) {
+    return followers.read(partition, query);
+  }
+
+  @Override
+  public CompletionStage<Optional<SortedCandidates>> sorted(int partition, SortedQuery query) {
     return followers.read(partition, query);
   }
 }

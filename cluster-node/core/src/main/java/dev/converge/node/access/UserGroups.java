@@ -11,6 +11,8 @@ import dev.converge.node.changes.LogPositions;
 import dev.converge.node.changes.TimedPositions;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.entity.HostedType;
+import dev.converge.node.index.IndexDefinition;
+import dev.converge.node.index.SortedCandidates;
 import dev.converge.node.security.access.AccessRules;
 import dev.converge.node.security.access.ReservedGroups;
 import dev.converge.node.security.access.User;
@@ -68,12 +70,13 @@ public final class UserGroups implements AutoCloseable {
       NodeConfig config,
       Partitions partitions,
       Collection<HostedType<?, ?, ?>> hosted,
+      List<IndexDefinition> indexes,
       AccessRules rules,
       ReservedGroups reserved,
       Executor executor,
       CompletableFuture<Throwable> ended) {
     private GroupFollowers followers(Optional<Path> sharedDir) {
-      return new GroupFollowers(config, hosted, rules, sharedDir, ended);
+      return new GroupFollowers(config, hosted, indexes, rules, sharedDir, ended);
     }
   }
 
@@ -201,6 +204,18 @@ public final class UserGroups implements AutoCloseable {
               KeyPage::and);
     }
     return all.thenApply(found -> found.keys().stream().limit(limit).map(Keys::idOf).toList());
+  }
+
+  /** Works like {@link #ids} in the order of an index; empty unless all partitions know that. */
+  public CompletionStage<Optional<SortedCandidates>> sorted(
+      Set<String> groups, String type, SortedCandidates.Scan scan) {
+    SortedQuery query = new SortedQuery(groups, type, scan);
+    return scan.prefixes().stream()
+        .flatMap(prefix -> layout.partitionsOf(prefix).stream())
+        .distinct()
+        .map(number -> catchUp(number).thenCompose(upTo -> index.sorted(number, query)))
+        .reduce((some, more) -> some.thenCombine(more, (a, b) -> a.flatMap(it -> b.map(it::and))))
+        .orElse(completedFuture(Optional.empty()));
   }
 
   /** Works like {@link #ids} for the children of one entity, which share its partition. */

@@ -11,16 +11,22 @@ import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
- * The execution of a query among {@link Candidates}. It looks up the keys of each candidate instead
- * of scanning the index, so its cost does not depend on other entities. Every hit, and therefore
- * every cursor and count, is checked against the entity's present state. Single-threaded; blocks.
+ * The execution of a query among {@link Candidates}. It reads their entries in order where they are
+ * sorted, and otherwise looks up the keys of each, so its cost does not depend on other entities.
+ * Every hit, and therefore every cursor and count, is checked against the entity's present state.
+ * Single-threaded; blocks.
  */
 final class CandidateSearch {
   private static final int IDS_AT_ONCE = 1_000;
 
+  /** Looking up fewer candidates beats skipping the sorted entries outside their prefixes. */
+  private static final int FEW = 200;
+
   private final CandidateEntries index;
+  private final IndexDefinition definition;
   private final IndexQuery query;
   private final KeyRange range;
   private final Candidates candidates;
@@ -30,15 +36,16 @@ final class CandidateSearch {
 
   private long count;
 
-  CandidateSearch(CandidateEntries index, IndexQuery query, KeyRange range, Candidates candidates) {
+  CandidateSearch(CandidateEntries index, IndexPlacement.Search search, Candidates candidates) {
     this.index = index;
-    this.query = query;
-    this.range = range;
+    this.definition = search.index();
+    this.query = search.query();
+    this.range = search.range();
     this.candidates = candidates;
   }
 
   IndexCount count() {
-    visit(
+    visitAll(
         range,
         entries -> {
           Iterator<Optional<Present>> states = index.states(entries);
@@ -53,10 +60,10 @@ final class CandidateSearch {
    * Aggregates the present states of the candidates that have an entry in the range. Taking the
    * values from the entries would drop an entity from its sum while its value changes.
    */
-  IndexGroups aggregate(IndexDefinition definition, Totals totals) {
+  IndexGroups aggregate(Totals totals) {
     KeyRange remaining = Totals.remaining(query, range);
     long deadline = System.nanoTime() + query.timeout().toNanos();
-    visit(
+    visitAll(
         remaining,
         entries -> {
           if (System.nanoTime() - deadline > 0) {
@@ -70,15 +77,14 @@ final class CandidateSearch {
             states
                 .next()
                 .filter(it -> candidates.includes(entity.id(), it.state()))
-                .ifPresent(it -> add(definition, entity.id(), it, remaining, totals));
+                .ifPresent(it -> add(entity.id(), it, remaining, totals));
           }
         });
     totals.addUnreadable(unreadable);
     return totals.page();
   }
 
-  private void add(
-      IndexDefinition definition, String id, Present state, KeyRange within, Totals totals) {
+  private void add(String id, Present state, KeyRange within, Totals totals) {
     List<byte[]> keys;
     try {
       keys = definition.keys(state.state(), state.json());
@@ -124,8 +130,7 @@ final class CandidateSearch {
   /** Returns the first entries of a range: those of a page, and one more. */
   private List<Position> first(KeyRange within) {
     NavigableSet<Position> first = new TreeSet<>(query.order());
-    visit(
-        within,
+    Consumer<List<Position>> keep =
         entries -> {
           for (Position entry : entries) {
             first.add(entry);
@@ -133,24 +138,55 @@ final class CandidateSearch {
               first.remove(first.last());
             }
           }
-        });
+        };
+    sorted(within, query.maxHits() + 1).ifPresentOrElse(keep, () -> lookUpAll(within, keep));
     return List.copyOf(first);
   }
 
+  /** Passes all entries of a range to a visitor, those of one entity in the same batch. */
+  private void visitAll(KeyRange within, Consumer<List<Position>> visitor) {
+    // Between two sorted reads, an entity could move and be counted twice.
+    sorted(within, IDS_AT_ONCE)
+        .filter(entries -> entries.size() < IDS_AT_ONCE)
+        .ifPresentOrElse(visitor, () -> lookUpAll(within, visitor));
+  }
+
+  /** Returns at least the first entries of a range, unless each candidate must be looked up. */
+  private Optional<List<Position>> sorted(KeyRange within, int limit) {
+    List<String> prefixes = query.idPrefixes();
+    if (!definition.isSorted()
+        || (!prefixes.contains("") && candidates.ids("", FEW).size() < FEW)) {
+      return Optional.empty();
+    }
+    unreadable = 0;
+    return candidates
+        .sorted(
+            new SortedCandidates.Scan(
+                definition.id(), within, prefixes, query.isDescending(), limit))
+        .map(
+            found ->
+                Stream.concat(found.entries().stream(), lookUp(found.unsorted(), within).stream())
+                    .toList());
+  }
+
+  private List<Position> lookUp(List<String> ids, KeyRange within) {
+    List<Position> matching = new ArrayList<>();
+    for (Position entry : index.of(ids)) {
+      if (EntityEntries.UNREADABLE_MARKERS.contains(entry)) {
+        unreadable++;
+      } else if (within.contains(entry)) {
+        matching.add(entry);
+      }
+    }
+    return matching;
+  }
+
   /** Passes the candidates' entries within a range to a visitor, a batch at a time. */
-  private void visit(KeyRange within, Consumer<List<Position>> visitor) {
+  private void lookUpAll(KeyRange within, Consumer<List<Position>> visitor) {
     unreadable = 0;
     List<String> ids = candidates.ids("", IDS_AT_ONCE);
     while (!ids.isEmpty()) {
-      List<Position> matching = new ArrayList<>();
-      for (Position entry : index.of(ids)) {
-        if (EntityEntries.UNREADABLE_MARKERS.contains(entry)) {
-          unreadable++;
-        } else if (within.contains(entry)) {
-          matching.add(entry);
-        }
-      }
-      visitor.accept(matching);
+      visitor.accept(lookUp(ids, within));
       ids =
           ids.size() < IDS_AT_ONCE
               ? List.of()

@@ -1,9 +1,10 @@
 package dev.converge.node.index;
 
 import java.util.List;
+import java.util.Optional;
 
 /**
- * The entities to which a query is confined, such as those that one user may read. Both methods may
+ * The entities to which a query is confined, such as those that one user may read. All methods may
  * block.
  *
  * <p>For Converge's own modules; not part of the API.
@@ -16,6 +17,9 @@ public interface Candidates {
    * @param after empty to start at the beginning
    */
   List<String> ids(String after, int limit);
+
+  /** Returns their first entries in a range; empty if only {@link #ids} can tell. */
+  Optional<SortedCandidates> sorted(SortedCandidates.Scan scan);
 
   /** Returns whether an entity with this present state belongs to the set. */
   boolean includes(String id, Object state);

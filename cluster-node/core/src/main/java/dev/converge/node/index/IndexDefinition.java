@@ -156,7 +156,7 @@ public final class IndexDefinition {
         (state, tree) -> due.apply((S) state).stream().map(IndexKeys::time).toList());
   }
 
-  EntityType<?, ?, ?> type() {
+  public EntityType<?, ?, ?> type() {
     return type;
   }
 
@@ -165,7 +165,7 @@ public final class IndexDefinition {
   }
 
   /** Returns a string that changes whenever the index must be rebuilt. */
-  String id() {
+  public String id() {
     return id;
   }
 
@@ -175,6 +175,16 @@ public final class IndexDefinition {
 
   boolean isText() {
     return IndexColumn.areText(paths);
+  }
+
+  /** Returns whether queries read ranges of its keys, whose order depends on no query. */
+  public boolean isSorted() {
+    return isDeclared() && !isText();
+  }
+
+  /** Returns the keys that a state has in such an index; throws if they cannot be computed. */
+  public List<byte[]> sortKeys(Object state) {
+    return keys(state, json(state)).stream().filter(key -> !IndexKeys.isRepeat(key)).toList();
   }
 
   /** Returns whether this index comes from the configuration, and so can be queried. */

@@ -130,7 +130,7 @@ public final class IndexService implements Indexes, AutoCloseable {
   }
 
   /**
-   * Works like {@link #findForResponse} among candidates, in O(their number).
+   * Works like {@link #findForResponse} among candidates.
    *
    * @param among must lie within the query's prefixes
    */
@@ -163,7 +163,7 @@ public final class IndexService implements Indexes, AutoCloseable {
         () -> {
           Search search = search(type, query);
           Totals totals = new Totals(search.index(), query, groupBy);
-          return among(search, among, true, it -> it.aggregate(search.index(), totals));
+          return among(search, among, true, it -> it.aggregate(totals));
         });
   }
 
@@ -183,8 +183,7 @@ public final class IndexService implements Indexes, AutoCloseable {
     return placement.withEntries(
         search,
         mustBeCurrent,
-        entries ->
-            result.apply(new CandidateSearch(entries, search.query(), search.range(), among)));
+        entries -> result.apply(new CandidateSearch(entries, search, among)));
   }
 
   /**

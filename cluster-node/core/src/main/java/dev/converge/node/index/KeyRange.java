@@ -6,10 +6,14 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Comparator;
 
-/** The entries of an index that lie strictly between two positions. */
-record KeyRange(Position after, Position before) {
+/**
+ * The entries of an index that lie strictly between two positions.
+ *
+ * <p>For Converge's own modules; not part of the API.
+ */
+public record KeyRange(Position after, Position before) {
   /** Returns the range of the keys from {@code low} up to, but not including, {@code high}. */
-  static KeyRange of(byte[] low, byte[] high) {
+  public static KeyRange of(byte[] low, byte[] high) {
     return new KeyRange(new Position(low, ""), new Position(high, ""));
   }
 
@@ -41,7 +45,7 @@ record KeyRange(Position after, Position before) {
    * @param id the entity; empty for the position before all entries with the key
    */
   @SuppressWarnings("ArrayRecordComponent") // compared by ORDER only
-  record Position(byte[] key, String id) {
+  public record Position(byte[] key, String id) {
     static final Comparator<Position> ORDER =
         Comparator.comparing(Position::key, IndexKeys.ORDER)
             .thenComparing(Position::id, IdOrder.BY_CODE_POINT);

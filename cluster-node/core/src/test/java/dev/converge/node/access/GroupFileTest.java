@@ -48,7 +48,7 @@ class GroupFileTest {
   }
 
   private GroupFile open(Path folder, String rules) throws SQLException {
-    return new GroupFile(folder, SELF, rules, () -> at(held), group);
+    return new GroupFile(folder, SELF, rules, Set.of(), () -> at(held), group);
   }
 
   private GroupChanges write(GroupFile file, GroupFile.Change change) throws SQLException {

@@ -3,6 +3,7 @@ package dev.converge.node.http.rules;
 import dev.converge.node.access.UserGroups;
 import dev.converge.node.http.HostedTypes;
 import dev.converge.node.index.Candidates;
+import dev.converge.node.index.SortedCandidates;
 import dev.converge.node.security.access.AccessRules;
 import dev.converge.node.security.access.Chain;
 import dev.converge.node.security.access.User;
@@ -14,6 +15,7 @@ import dev.converge.pekko.wire.Keys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 
@@ -69,6 +71,11 @@ public final class ReadableEntities implements Candidates {
         .ids(user.groups(), type.name(), prefix, after, limit)
         .toCompletableFuture()
         .join();
+  }
+
+  @Override
+  public Optional<SortedCandidates> sorted(SortedCandidates.Scan scan) {
+    return groups.sorted(user.groups(), type.name(), scan).toCompletableFuture().join();
   }
 
   /** Passes the proposals after an id to a visitor, until that returns false. */
