@@ -8,6 +8,7 @@ import dev.converge.node.files.FileService;
 import dev.converge.node.health.Cause;
 import dev.converge.node.health.Health;
 import dev.converge.node.health.HealthMonitor;
+import dev.converge.node.health.StoreMemory;
 import dev.converge.node.index.IndexService;
 import dev.converge.node.metrics.NodeMetrics;
 import dev.converge.node.metrics.NodeStates;
@@ -15,6 +16,7 @@ import dev.converge.node.metrics.RegionStates;
 import dev.converge.node.region.RegionMember;
 import dev.converge.node.storage.NodeStorage;
 import dev.converge.node.store.NodeStore;
+import dev.converge.node.store.bucket.HeapCheck;
 import dev.converge.pekko.connection.AddressExchange;
 import dev.converge.pekko.connection.PeerConnections;
 import dev.converge.pekko.requests.NodeRequests;
@@ -100,6 +102,11 @@ record ServiceWiring(
                             number -> partitions.state(number).isFailure()))
                 .orElseGet(() -> HealthMonitor.Placement.local(partitions.layout())),
             store.condition(),
+            new StoreMemory(
+                store::heapBytes,
+                HeapCheck.capacity(),
+                storage.shared().budget(),
+                storage.shared().entities()::displace),
             lifetime.ended());
     lifetime.add("health", monitor::close);
     Supplier<Health> health =

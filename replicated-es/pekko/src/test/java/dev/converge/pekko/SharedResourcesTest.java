@@ -54,7 +54,7 @@ class SharedResourcesTest {
               .withFallback(ConfigFactory.load()));
 
   private final CompletableFuture<Throwable> ended = new CompletableFuture<>();
-  private final SharedResources shared = new SharedResources(LAYOUT, MemoryBudget.ofHeap(), ended);
+  private SharedResources shared = new SharedResources(LAYOUT, MemoryBudget.ofHeap(), ended);
   private final Map<String, Consumer<byte[]>> receivers = new ConcurrentHashMap<>();
   private final List<Replica> open = new ArrayList<>();
 
@@ -200,6 +200,22 @@ class SharedResourcesTest {
     first.close();
     second.load(MAX_LIVE + 5);
     eventually(() -> assertThat(second.entities.status().live()).isEqualTo(MAX_LIVE));
+  }
+
+  @Test
+  void idle_entities_make_room_for_other_data_and_return_when_it_is_gone(@TempDir Path folder) {
+    shared.close();
+    shared = new SharedResources(LAYOUT, new MemoryBudget(1 << 20), ended);
+    Replica replica = new Replica(folder, "n", 0);
+    replica.load(MAX_LIVE);
+    eventually(() -> assertThat(replica.entities.status().live()).isEqualTo(MAX_LIVE));
+
+    shared.entities().displace(1 << 20);
+    eventually(() -> assertThat(replica.entities.status().live()).isPositive().isLessThan(12));
+
+    shared.entities().displace(0);
+    replica.load(MAX_LIVE);
+    eventually(() -> assertThat(replica.entities.status().live()).isEqualTo(MAX_LIVE));
   }
 
   @Test

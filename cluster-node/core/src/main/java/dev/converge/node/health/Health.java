@@ -12,11 +12,13 @@ import java.util.TreeMap;
  * @param disk empty if the databases are on a server
  * @param unavailablePartitions the partitions that are closed or refuse writes, each with the
  *     details for an operator; always empty on a node with one partition
+ * @param largeStore the warning if the store takes most of the heap
  */
 public record Health(
     Map<Cause, String> causes,
     Optional<DiskSpace> disk,
-    Map<Integer, String> unavailablePartitions) {
+    Map<Integer, String> unavailablePartitions,
+    Optional<String> largeStore) {
   public Health {
     causes = Collections.unmodifiableMap(new TreeMap<>(causes));
     unavailablePartitions = Collections.unmodifiableMap(new TreeMap<>(unavailablePartitions));
@@ -24,7 +26,7 @@ public record Health(
 
   /** Creates the health of a node whose partitions are all available. */
   public Health(Map<Cause, String> causes, Optional<DiskSpace> disk) {
-    this(causes, disk, Map.of());
+    this(causes, disk, Map.of(), Optional.empty());
   }
 
   /** Returns the health of a node of which only the readiness is known. */

@@ -48,6 +48,7 @@ public final class HealthMonitor implements AutoCloseable {
   private final IntFunction<String> closedBecause;
   private final Placement placement;
   private final StoreCondition store;
+  private final StoreMemory memory;
   private final CompletableFuture<Throwable> ended;
   private final ThreadScheduler worker;
   private volatile Optional<DiskSpace> disk = Optional.empty();
@@ -99,17 +100,20 @@ public final class HealthMonitor implements AutoCloseable {
       IntFunction<String> closedBecause,
       Placement placement,
       StoreCondition store,
+      StoreMemory memory,
       CompletableFuture<Throwable> ended) {
     this.placement = placement;
     this.folder = folder;
     this.partitions = partitions;
     this.closedBecause = closedBecause;
     this.store = store;
+    this.memory = memory;
     this.ended = ended;
     this.worker = new ThreadScheduler("converge-health", 1, ended);
     sample();
     partitions.onOpen(partition -> partition.replicas().suspendWrites(refusal(isDiskFull)));
     worker.repeat(INTERVAL, INTERVAL, this::sample);
+    worker.repeat(INTERVAL, INTERVAL, memory::sample);
   }
 
   private void sample() {
@@ -169,7 +173,8 @@ public final class HealthMonitor implements AutoCloseable {
     if (isHeapFull) {
       causes.put(Cause.MEMORY_EXHAUSTED, Cause.MEMORY_EXHAUSTED.summary());
     }
-    return new Health(causes, space, placement.listsPartitions() ? unavailable : Map.of());
+    return new Health(
+        causes, space, placement.listsPartitions() ? unavailable : Map.of(), memory.warning());
   }
 
   /** Adds the causes that make the whole node unready, and returns the unavailable partitions. */

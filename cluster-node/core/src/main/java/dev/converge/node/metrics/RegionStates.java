@@ -155,7 +155,7 @@ public final class RegionStates {
     Health own = health.get();
     return new NodeState(
         total.self(),
-        new Health(own.causes(), own.disk(), unavailable),
+        new Health(own.causes(), own.disk(), unavailable, own.largeStore()),
         cluster.view(),
         total.held(),
         total.entities(),

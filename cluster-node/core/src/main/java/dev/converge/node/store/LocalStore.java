@@ -47,6 +47,7 @@ public final class LocalStore {
   private final IdleKeys idle;
   private final PeerTracker peerTracker;
   private final BooleanSupplier isFull;
+  private final StoreWeight weight;
 
   /** The existing keys. Changed under the lock of the key's bucket. */
   private final KeyIndex keys;
@@ -114,6 +115,7 @@ public final class LocalStore {
         IntStream.range(0, Buckets.COUNT)
             .mapToObj(i -> range.contains(i) ? new LocalBucket(limits, isDurable) : absent)
             .toList();
+    this.weight = new StoreWeight(buckets.stream().filter(it -> it != absent).toList());
     this.keys = new KeyIndex(this::addKeysTo);
     if (!idle.isEmpty()) {
       keys.inOrder(); // needed at each change, under the lock of a bucket, where none may be built
@@ -389,6 +391,11 @@ public final class LocalStore {
   /** Visits every key. */
   public void forEachKey(Consumer<String> action) {
     buckets.forEach(bucket -> bucket.state().keys().forEach(action));
+  }
+
+  /** Estimates the heap of all keys and values. O(buckets + changes since the last call). */
+  public long heapBytes() {
+    return weight.bytes(keys.size());
   }
 
   /** Returns the number of keys. */

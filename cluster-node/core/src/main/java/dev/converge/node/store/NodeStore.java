@@ -22,6 +22,9 @@ public interface NodeStore {
   /** Returns the number of keys in this process. */
   int size();
 
+  /** Estimates the heap that they take. */
+  long heapBytes();
+
   /** Returns the whole store; on a worker, that of its region. */
   StoreExport export();
 
@@ -60,6 +63,11 @@ public interface NodeStore {
       @Override
       public int size() {
         return whole.size();
+      }
+
+      @Override
+      public long heapBytes() {
+        return whole.local().heapBytes();
       }
 
       @Override

@@ -209,7 +209,7 @@ final class EntityCache {
   }
 
   private boolean isOverLimit() {
-    long allowed = group.bytes.allowance(directory.bytes, limits.bytes());
+    long allowed = group.bytes.allowance(directory.bytes, group.maxBytes(limits));
     return directory.bytes.get() - leavingBytes > allowed;
   }
 

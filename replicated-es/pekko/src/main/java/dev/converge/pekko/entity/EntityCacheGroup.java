@@ -16,6 +16,7 @@ final class EntityCacheGroup {
 
   private final List<EntityCache> members = new CopyOnWriteArrayList<>();
   private int[] evictedKeys = new int[0];
+  private volatile long displaced;
 
   void join(EntityCache member) {
     bytes.join(member.directory().bytes);
@@ -37,9 +38,23 @@ final class EntityCacheGroup {
     return evictedKeys;
   }
 
+  /** See {@link EntityResources#displace}. For one thread. */
+  void displace(long needed) {
+    boolean isMore = needed > displaced;
+    displaced = needed;
+    if (isMore) {
+      members.forEach(EntityCache::balanceIfOver);
+    }
+  }
+
+  /** Returns the present limit of the heap. An eighth always remains, so that entities can work. */
+  long maxBytes(EntityCache.Limits limits) {
+    return Math.max(limits.bytes() / 8, limits.bytes() - displaced);
+  }
+
   /** If the node is over a limit, asks the partitions that exceed their allowance to evict. */
   void reclaim(EntityCache.Limits limits) {
-    if (bytes.total() > limits.bytes() || live.total() > limits.maxLive()) {
+    if (bytes.total() > maxBytes(limits) || live.total() > limits.maxLive()) {
       members.forEach(EntityCache::balanceIfOver);
     }
   }

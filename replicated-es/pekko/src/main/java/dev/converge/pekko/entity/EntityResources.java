@@ -88,6 +88,11 @@ public final class EntityResources implements AutoCloseable {
     receivers = List.copyOf(all);
   }
 
+  /** Lowers the limit of the live entities by the bytes that other data needs; 0 restores it. */
+  public void displace(long bytes) {
+    caches.displace(bytes);
+  }
+
   MemoryBudget budget() {
     return budget;
   }
@@ -183,11 +188,16 @@ public final class EntityResources implements AutoCloseable {
     public <C, E, S> EntityRef<C, E, S> target(
         EntityRuntime own, EntityType<C, E, S> type, String id) {
       // A closing partition waits for its reactions, and is no longer found by the router.
-      if (partition.isWhole()
-          || (layout.isPartitioned() && layout.partitionOf(id) == partition.number())) {
+      if (isInPartition(id)) {
         return new LocalRef<>(own, partition, type, id);
       }
       return Objects.requireNonNull(router, "commands are not routed").get(type, id);
+    }
+
+    /** Returns whether an entity belongs to this view's partition. */
+    public boolean isInPartition(String id) {
+      return partition.isWhole()
+          || (layout.isPartitioned() && layout.partitionOf(id) == partition.number());
     }
 
     /** Releases everything. Blocking calls still run, so that their callers get a response. */

@@ -194,6 +194,7 @@ final class StatusRoutes {
           "disk-low",
           health.disk().orElseThrow() + "; free up space before writes are rejected");
     }
+    health.largeStore().ifPresent(detail -> add(alarms, "store-large", detail));
   }
 
   private static void addUnrecovered(ArrayNode alarms, ReplicasStatus set, Scopes scopes) {

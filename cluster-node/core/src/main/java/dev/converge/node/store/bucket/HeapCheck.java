@@ -4,6 +4,7 @@ import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
 import java.lang.management.MemoryType;
 import java.lang.management.MemoryUsage;
+import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
@@ -91,13 +92,25 @@ public final class HeapCheck implements BooleanSupplier {
     return isNowFull;
   }
 
+  /** Returns the bytes that long-lived objects can take, which some collectors limit. */
+  public static long capacity() {
+    return oldPools().stream()
+        .mapToLong(pool -> pool.getUsage().getMax())
+        .filter(max -> max > 0)
+        .max()
+        .orElse(Runtime.getRuntime().maxMemory());
+  }
+
+  private static List<MemoryPoolMXBean> oldPools() {
+    // Young generations have no such threshold.
+    return ManagementFactory.getMemoryPoolMXBeans().stream()
+        .filter(pool -> pool.getType() == MemoryType.HEAP && pool.isUsageThresholdSupported())
+        .toList();
+  }
+
   private static boolean isOldFull() {
-    for (MemoryPoolMXBean pool : ManagementFactory.getMemoryPoolMXBeans()) {
-      // Young generations have no such threshold.
-      MemoryUsage usage =
-          pool.getType() == MemoryType.HEAP && pool.isUsageThresholdSupported()
-              ? pool.getCollectionUsage()
-              : null;
+    for (MemoryPoolMXBean pool : oldPools()) {
+      MemoryUsage usage = pool.getCollectionUsage();
       if (usage != null && usage.getMax() > 0 && usage.getUsed() > MOST * usage.getMax()) {
         return true;
       }

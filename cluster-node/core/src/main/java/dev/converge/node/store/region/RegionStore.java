@@ -170,6 +170,11 @@ public final class RegionStore implements DistributedData, NodeStore, AutoClosea
     return shares.stores().mapToInt(ReplicatedStore::size).sum();
   }
 
+  @Override
+  public long heapBytes() {
+    return shares.heapBytes();
+  }
+
   /** Returns the size of the largest hosted replica set, and at least the configured regions. */
   @Override
   public int nodes() {

@@ -108,6 +108,10 @@ final class StoreShares implements AutoCloseable {
     return open.values().stream().map(StoreShare::store);
   }
 
+  long heapBytes() {
+    return open.values().stream().mapToLong(share -> share.local().heapBytes()).sum();
+  }
+
   StoreCondition condition() {
     return new StoreCondition(heap, this::failure, false);
   }

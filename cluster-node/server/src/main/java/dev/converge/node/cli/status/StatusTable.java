@@ -25,6 +25,7 @@ final class StatusTable {
           "disk-full",
           "database-unavailable",
           "memory-exhausted",
+          "store-large",
           "partition-unavailable",
           "layout-mismatch",
           "lost-commits",

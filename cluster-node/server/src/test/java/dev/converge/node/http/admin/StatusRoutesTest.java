@@ -51,7 +51,9 @@ class StatusRoutesTest {
           SELF,
           new Health(
               Map.of(Cause.DATABASE_UNAVAILABLE, "no route to db.internal"),
-              Optional.of(new DiskSpace(5, 100))),
+              Optional.of(new DiskSpace(5, 100)),
+              Map.of(),
+              Optional.of("the store takes about 300 of 512 MiB of heap")),
           new ClusterView("a", null, List.of(), List.of("b")),
           VersionVector.empty(),
           ENTITIES,
@@ -84,6 +86,7 @@ class StatusRoutesTest {
           .containsExactly(
               "database-unavailable",
               "disk-low",
+              "store-large",
               "damaged",
               "incompatible",
               "differing",
@@ -101,8 +104,8 @@ class StatusRoutesTest {
       JsonNode narrow = requests.call("GET", "/v1/status", "").body();
       assertThat(narrow.toString()).doesNotContain("db.internal", "scopes are not required");
       assertThat(narrow.findValuesAsText("kind"))
-          .containsExactly("database-unavailable", "disk-low", "damaged");
-      assertThat(narrow.at("/alarms/2"))
+          .containsExactly("database-unavailable", "disk-low", "store-large", "damaged");
+      assertThat(narrow.at("/alarms/3"))
           .hasToString(
               "{\"kind\":\"damaged\",\"detail\":\"row 3\",\"type\":\"cart\",\"id\":\"mine/1\"}");
     }

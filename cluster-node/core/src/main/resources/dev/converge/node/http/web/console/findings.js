@@ -78,6 +78,8 @@ function ofAlarm(node, server, { kind, detail, type, id, peer, partition, worker
     );
   if (kind === 'disk-low')
     return warning(`The disk of ${server} is almost full`, detail, 'troubleshooting.html#the-disk-is-full');
+  if (kind === 'store-large')
+    return warning(`The store fills half the heap of ${server}`, detail, 'troubleshooting.html#memory-is-exhausted');
   const [what, manual] = ALARMS[kind] ?? [kind, 'monitoring.html#logs'];
   if (kind === 'projection' && !type) return fault(`A projection is stuck on ${node}`, detail, manual);
   const title = [type, id, peer, what, 'on', node].filter(Boolean).join(' ');
