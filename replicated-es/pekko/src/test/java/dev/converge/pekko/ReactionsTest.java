@@ -15,12 +15,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Named reactions across deploys, compaction, outages and retirements. */
 @Tag("integration")
@@ -152,6 +156,48 @@ class ReactionsTest {
     cluster.settle();
     assertThat(join(last.entities.hooks().skip(new EntityKey("order", "stuck")))).isEqualTo(1);
     awaitState(last, stock, "stuck", "+1-1-2");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void nodesHandOverTheTurnWithoutMajorityReadsUnlessOneIsOfRelease4(boolean isMixed) {
+    EntityType<String, String, String> stock =
+        Deploys.type("stock", String.class, "", (log, line) -> log + line);
+    EntityType<Step, Step, Integer> order =
+        Deploys.type("order", Step.class, 0, (count, step) -> count + 1)
+            .onFinal("reserve", Placed.class, (placed, at) -> at.run(stock, "s", "+" + at.state()));
+    List<Node> nodes =
+        Stream.of("n1", "n2", "n3").map(name -> cluster.start(name, order, stock)).toList();
+    AtomicInteger notices = new AtomicInteger();
+    for (Node node : nodes) {
+      node.shipsAwaitedRows = true;
+      node.answerers.replaceAll(
+          (topic, answerer) ->
+              question -> {
+                notices.addAndGet(topic.startsWith("reaction-done/") ? 1 : 0);
+                return answerer.answer(question);
+              });
+    }
+    nodes.get(0).answerers.keySet().removeIf(topic -> isMixed && topic.startsWith("reaction-"));
+    // It also loses the notices that are sent to it, which costs a second each.
+    int events = isMixed ? 9 : 30;
+    StringBuilder expected = new StringBuilder();
+    for (int i = 1; i <= events; i++) {
+      join(nodes.get(i % 3).get(order, "o").run(new Placed(i)));
+      cluster.shipAll();
+      expected.append("+").append(i);
+    }
+
+    awaitState(nodes.get(0), stock, "s", expected.toString());
+
+    int reads = nodes.stream().mapToInt(node -> node.majorityReads.get()).sum();
+    if (isMixed) {
+      assertThat(reads).isGreaterThanOrEqualTo(6);
+    } else {
+      // The last two calls need not ask a node that has reported the end of its calls.
+      assertThat(reads).isLessThanOrEqualTo(2);
+      assertThat(notices).hasPositiveValue();
+    }
   }
 
   private static CompletionStage<?> failure() {

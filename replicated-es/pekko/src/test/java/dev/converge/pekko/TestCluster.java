@@ -28,6 +28,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -76,8 +77,13 @@ public final class TestCluster implements AutoCloseable {
     public volatile @Nullable String refusal;
     public volatile int level = 2;
     public volatile boolean holdsLevel;
+
+    /** Whether a write that waits for other nodes ships its rows to them. */
+    volatile boolean shipsAwaitedRows;
+
+    final AtomicInteger majorityReads = new AtomicInteger();
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
-    private final Map<String, PeerQuestions.Answerer> answerers = new ConcurrentHashMap<>();
+    final Map<String, PeerQuestions.Answerer> answerers = new ConcurrentHashMap<>();
     private final Map<ReplicaId, Promise> promises = new ConcurrentHashMap<>();
     private volatile Frontier frontier = Frontier.NONE;
 
@@ -153,6 +159,14 @@ public final class TestCluster implements AutoCloseable {
 
     @Override
     public CompletionStage<Void> heldBy(int replicas, VersionVector rows, Duration limit) {
+      if (shipsAwaitedRows) {
+        return CompletableFuture.runAsync(
+            () -> {
+              synchronized (nodes) {
+                shipAll();
+              }
+            });
+      }
       int wanted = replicas == 0 ? ids.size() / 2 + 1 : replicas;
       long have = nodes.values().stream().filter(n -> n.database.held().covers(rows)).count();
       return have >= wanted
@@ -162,6 +176,7 @@ public final class TestCluster implements AutoCloseable {
 
     @Override
     public CompletionStage<VersionVector> majorityHolds(Duration limit) {
+      majorityReads.incrementAndGet();
       VersionVector[] all = {VersionVector.empty()};
       nodes.values().forEach(node -> all[0] = all[0].merge(node.database.held()));
       return CompletableFuture.completedFuture(all[0]);

@@ -3,9 +3,11 @@ package dev.converge.pekko.entity.hooks;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.membership.ReplicaSet;
+import dev.converge.pekko.SessionToken;
 import dev.converge.pekko.entity.EntityRuntime;
 import dev.converge.pekko.entity.hooks.HookLedger.Report;
 import dev.converge.pekko.replication.PeerRequests;
+import dev.converge.pekko.threads.Failures;
 import dev.converge.pekko.wire.CborRecords;
 import dev.converge.pekko.wire.LogEntry;
 import dev.converge.pekko.wire.LogRow;
@@ -19,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -49,6 +52,7 @@ final class Hooks {
   private final String topic;
   private final HookLedger ledger;
   private final HookCalls calls;
+  private final TurnNotices notices;
   private final OriginHooks own;
   private final Map<ReplicaId, OriginHooks> logs = new ConcurrentHashMap<>();
   private final AtomicBoolean exchanging = new AtomicBoolean();
@@ -72,11 +76,16 @@ final class Hooks {
     this.calls = calls;
     this.group = calls.group();
     this.topic = group.isNamed() ? "reactions/" + group.id() : "final-hooks";
-    this.own = new OriginHooks(runtime, runtime.self(), calls, ledger);
+    this.notices =
+        new TurnNotices(
+            runtime.parts().peers(), runtime.self().name(), group.id(), this::isOpenHere);
+    this.own = new OriginHooks(runtime, runtime.self(), calls, ledger, notices);
     logs.put(runtime.self(), own);
     runtime.parts().peers().handle(topic, this::respond);
     if (group.isNamed()) {
-      runtime.parts().peers().handle(entityTopic(), this::respondForEntity);
+      runtime.parts().peers().handle(entityTopic(), bytes -> encoded(reportOn(bytes).entity()));
+      runtime.parts().peers().handle(turnTopic(), bytes -> encoded(reportOn(bytes)));
+      notices.serve();
     }
   }
 
@@ -87,6 +96,17 @@ final class Hooks {
    * The exact progress for that entity, and the group's {@linkplain HookLedger#targets targets}.
    */
   record EntityProgress(HookProgress progress, List<String> targets) {}
+
+  /**
+   * An entity's progress, with what a later call must have to follow the commands of those done.
+   *
+   * @param token covers these commands within this partition; null if others may have sent some
+   */
+  record TurnReport(EntityProgress entity, @Nullable String token) {}
+
+  private String turnTopic() {
+    return "reaction-turn/" + group.id();
+  }
 
   private String entityTopic() {
     return "reactions-of-entity/" + group.id();
@@ -118,31 +138,70 @@ final class Hooks {
    * Works like {@link #progressOf}, but asks the log's runner. If that is down or runs release 3,
    * the result is its last report, which may show calls as open that are done.
    */
-  CompletionStage<HookProgress> requestProgressOf(ReplicaId origin, String key) {
-    ReplicaSet set = runtime.parts().replicas().activeSet();
-    ReplicaId runner = set == null ? origin : runnerOf(origin, set);
-    if (logs.containsKey(origin) || runner.equals(runtime.self())) {
-      return CompletableFuture.completedFuture(progressOf(origin, key));
+  CompletionStage<TurnReport> requestProgressOf(ReplicaId origin, String key) {
+    ReplicaId runner = presentRunner(origin);
+    if (runner.equals(runtime.self())) {
+      return CompletableFuture.completedFuture(new TurnReport(known(origin, key), null));
     }
     byte[] request = CborRecords.write(new EntityRequest(origin.toString(), key));
-    return runtime
-        .parts()
-        .peers()
-        .ask(runner.name(), entityTopic(), request, ENTITY_LIMIT)
+    PeerRequests peers = runtime.parts().peers();
+    return peers
+        .ask(runner.name(), turnTopic(), request, ENTITY_LIMIT)
+        .thenApply(bytes -> CborRecords.readPartial(bytes, TurnReport.class))
+        .exceptionallyCompose(
+            error ->
+                // Release 4 refuses the topic.
+                Failures.cause(error) instanceof TimeoutException
+                    ? CompletableFuture.failedFuture(error)
+                    : peers
+                        .ask(runner.name(), entityTopic(), request, ENTITY_LIMIT)
+                        .thenApply(
+                            bytes ->
+                                new TurnReport(
+                                    CborRecords.read(bytes, EntityProgress.class), null)))
         .thenApply(
-            bytes -> {
-              EntityProgress response = CborRecords.read(bytes, EntityProgress.class);
-              ledger.addTargets(response.targets());
-              return response.progress();
+            report -> {
+              ledger.addTargets(report.entity().targets());
+              return report;
             })
-        .exceptionally(error -> progressOf(origin, key));
+        .exceptionally(error -> new TurnReport(known(origin, key), null));
   }
 
-  private CompletionStage<byte[]> respondForEntity(byte[] bytes) {
+  private ReplicaId presentRunner(ReplicaId origin) {
+    ReplicaSet set = runtime.parts().replicas().activeSet();
+    return logs.containsKey(origin) ? runtime.self() : set == null ? origin : runnerOf(origin, set);
+  }
+
+  private EntityProgress known(ReplicaId origin, String key) {
+    return new EntityProgress(progressOf(origin, key), List.copyOf(ledger.targets()));
+  }
+
+  private TurnReport reportOn(byte[] bytes) {
     EntityRequest request = CborRecords.read(bytes, EntityRequest.class);
-    HookProgress progress = progressOf(ReplicaId.parse(request.origin()), request.key());
-    return CompletableFuture.completedFuture(
-        CborRecords.write(new EntityProgress(progress, List.copyOf(ledger.targets()))));
+    ReplicaId origin = ReplicaId.parse(request.origin());
+    EntityProgress progress = known(origin, request.key());
+    // Read after the progress. A node that refuses writes may still be recovering its own.
+    boolean hasAll =
+        origin.equals(runtime.self()) && runtime.parts().replicas().refusesWrites() == null;
+    return new TurnReport(progress, hasAll ? SessionToken.of(runtime.log().held()).text() : null);
+  }
+
+  private static CompletionStage<byte[]> encoded(Record response) {
+    return CompletableFuture.completedFuture(CborRecords.write(response));
+  }
+
+  /** See {@link TurnNotices#await}. */
+  CompletionStage<Boolean> awaitDone(ReplicaId origin, HookQueue.Entry entry) {
+    return notices.await(
+        presentRunner(origin).name(),
+        new TurnNotices.Call(origin.toString(), entry.lsn()),
+        entry.key());
+  }
+
+  private boolean isOpenHere(TurnNotices.Watch watch) {
+    ReplicaId origin = ReplicaId.parse(watch.call().origin());
+    return logs.containsKey(origin)
+        && progressOf(origin, watch.key()).isOpen(watch.key(), watch.call().lsn());
   }
 
   HookGroup group() {
@@ -325,7 +384,7 @@ final class Hooks {
             "this node takes over {} of the former replica {}",
             group.isNamed() ? group.shown() : "the hooks",
             origin);
-        logs.put(origin, new OriginHooks(runtime, origin, calls, ledger));
+        logs.put(origin, new OriginHooks(runtime, origin, calls, ledger, notices));
       }
     }
     turn();

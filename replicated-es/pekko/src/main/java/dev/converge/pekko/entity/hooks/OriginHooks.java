@@ -35,6 +35,7 @@ final class OriginHooks {
   private final HookRows rows;
   private final HookCalls calls;
   private final HookLedger ledger;
+  private final TurnNotices notices;
   private final CompletableFuture<Void> drained = new CompletableFuture<>();
 
   /** Null if the group waits for finality instead. */
@@ -52,7 +53,13 @@ final class OriginHooks {
   private volatile long savedMark;
 
   /** Resumes from the ledger's progress. Blocks on the database. */
-  OriginHooks(EntityRuntime runtime, ReplicaId origin, HookCalls calls, HookLedger ledger) {
+  OriginHooks(
+      EntityRuntime runtime,
+      ReplicaId origin,
+      HookCalls calls,
+      HookLedger ledger,
+      TurnNotices notices) {
+    this.notices = notices;
     this.runtime = runtime;
     this.origin = origin;
     this.calls = calls;
@@ -178,13 +185,14 @@ final class OriginHooks {
       } else if (Failures.cause(error) instanceof ReactionOrder.Deferred deferred) {
         queue.deferred(
             entry, deferred.reason(), runtime.nanoTime(), runtime.clock().wallMillis().getAsLong());
-        turnAfter(RetrySchedule.FIRST_DEFERRAL_NANOS);
+        resume(entry.key(), deferred, RetrySchedule.FIRST_DEFERRAL_NANOS);
       } else {
         queue.failed(
             entry, describe(error), runtime.nanoTime(), runtime.clock().wallMillis().getAsLong());
         warn(entry.key(), entry, error);
       }
     }
+    announce(entry, error);
     next();
   }
 
@@ -223,17 +231,40 @@ final class OriginHooks {
       if (error == null) {
         queue.failing().done(retry, entry == null ? retry.last() : entry.lsn(), position, now);
       } else if (Failures.cause(error) instanceof ReactionOrder.Deferred deferred) {
-        turnAfter(queue.failing().deferred(retry, deferred.reason(), now));
+        resume(retry.key(), deferred, queue.failing().deferred(retry, deferred.reason(), now));
       } else if (queue.failing().failed(retry, entry, describe(error), now)) {
         warn(retry.key(), entry, error);
       }
     }
+    announce(entry, error);
     next();
   }
 
-  /** The tick of a second would be too slow for an entity whose events alternate between groups. */
-  private void turnAfter(long nanos) {
-    Scheduler.on(runtime.executor()).later(Duration.ofNanos(nanos), this::turn);
+  private void announce(@Nullable Entry entry, @Nullable Throwable error) {
+    if (entry != null && error == null) {
+      notices.done(new TurnNotices.Call(origin.toString(), entry.lsn()));
+    }
+  }
+
+  /** Repeats a deferred call at the notice of its turn; without one, after a pause. */
+  private void resume(String key, ReactionOrder.Deferred deferred, long pauseNanos) {
+    Runnable again =
+        () -> {
+          if (with(it -> it.failing().resume(key, runtime.nanoTime()))) {
+            turn();
+          }
+        };
+    // Not under this lock, because it takes that of another group.
+    CompletableFuture.completedFuture(deferred)
+        .thenComposeAsync(ReactionOrder.Deferred::notice, runtime.executor())
+        .thenAccept(
+            isDone -> {
+              if (isDone) {
+                runtime.executor().execute(again);
+              } else {
+                Scheduler.on(runtime.executor()).later(Duration.ofNanos(pauseNanos), again);
+              }
+            });
   }
 
   private static String describe(Throwable error) {

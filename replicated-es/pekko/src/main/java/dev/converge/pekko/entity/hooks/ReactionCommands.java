@@ -17,6 +17,7 @@ import dev.converge.pekko.threads.Backoff;
 import dev.converge.pekko.threads.Failures;
 import dev.converge.pekko.threads.Scheduler;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -39,7 +40,7 @@ final class ReactionCommands implements NamedReaction.Commands {
   /** The target types for which no earlier call is open. */
   private volatile Set<String> cleared = Set.of();
 
-  private volatile boolean isShared;
+  private volatile ReactionOrder.Turn granted = new ReactionOrder.Turn(false, Optional.empty());
   private volatile boolean hasEnded;
 
   /** Completes when the commands so far have been sent, so that they leave in order. */
@@ -74,10 +75,7 @@ final class ReactionCommands implements NamedReaction.Commands {
         .turn(source, group, entry, targets, sinceNanos)
         .thenApply(
             turn -> {
-              if (turn.waitsFor().isPresent()) {
-                throw new ReactionOrder.Deferred(turn.waitsFor().get());
-              }
-              isShared = turn.isShared();
+              granted = turn;
               cleared = targets;
               return true;
             });
@@ -103,12 +101,18 @@ final class ReactionCommands implements NamedReaction.Commands {
   }
 
   /** Another node's command is on a majority, which need not include this node. */
-  private CompletionStage<Boolean> catchUp(EntityRef<?, ?, ?> target) {
-    if (!isShared) {
+  private CompletionStage<Boolean> catchUp(EntityRef<?, ?, ?> target, String id) {
+    ReactionOrder.Turn turn = granted;
+    if (!turn.isShared()) {
       return completedFuture(true);
     }
+    ReadLevel level =
+        turn.token()
+            .filter(token -> runtime.shared().isInPartition(id))
+            .map(ReadLevel::session)
+            .orElse(ReadLevel.majority());
     return target
-        .get(ReadLevel.majority(), null)
+        .get(level, null)
         .thenApply(read -> true)
         .exceptionallyCompose(
             error ->
@@ -147,7 +151,7 @@ final class ReactionCommands implements NamedReaction.Commands {
     order.of(group).sendsTo(type.name());
     CompletionStage<CompletionStage<EntityAnswer<T>>> running =
         sent.thenCompose(earlier -> awaitTurn(type.name(), 0))
-            .thenCompose(turn -> catchUp(target))
+            .thenCompose(turn -> catchUp(target, id))
             .thenApply(caughtUp -> target.run(command, options));
     sent = running;
     return running.thenCompose(response -> response).thenApply(EntityAnswer::state);

@@ -7,12 +7,14 @@ import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.fold.Folded;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.NamedReaction;
+import dev.converge.pekko.SessionToken;
 import dev.converge.pekko.entity.EntityMsg;
 import dev.converge.pekko.entity.EntityRuntime;
 import dev.converge.pekko.entity.Outcomes;
 import dev.converge.pekko.entity.command.LiveEntity;
 import dev.converge.pekko.entity.hooks.HookQueue.Entry;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -20,6 +22,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the commands that one entity causes in the order of its events. Each group and each log has
@@ -45,8 +48,21 @@ final class ReactionOrder {
   static final class Deferred extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    Deferred(String reason) {
-      super(reason, null, false, false);
+    private final transient OpenCalls last;
+
+    private Deferred(OpenCalls first, OpenCalls last) {
+      super(
+          "its commands wait for %s of the earlier event %s"
+              .formatted(first.group().group().shown(), first.first().dot()),
+          null,
+          false,
+          false);
+      this.last = last;
+    }
+
+    /** See {@link TurnNotices#await}. */
+    CompletionStage<Boolean> notice() {
+      return last.group().awaitDone(last.log(), last.last());
     }
 
     String reason() {
@@ -55,12 +71,18 @@ final class ReactionOrder {
   }
 
   /**
-   * Whether a call may send commands.
+   * What must be on this node before a call sends its commands.
    *
-   * @param waitsFor the earlier call that is not done; empty if there is none
    * @param isShared whether other nodes may have sent this entity's earlier commands
+   * @param token covers those commands within this partition; empty if a sender has not told
    */
-  record Turn(Optional<String> waitsFor, boolean isShared) {}
+  record Turn(boolean isShared, Optional<SessionToken> token) {}
+
+  /** The earlier calls of one group in one log that are not done. */
+  private record OpenCalls(Hooks group, ReplicaId log, Entry first, Entry last) {}
+
+  /** The result of a {@link Check}; see {@link Turn#token}. */
+  private record Checked(Optional<OpenCalls> open, Optional<SessionToken> token) {}
 
   ReactionOrder(EntityRuntime runtime) {
     this.runtime = runtime;
@@ -75,7 +97,7 @@ final class ReactionOrder {
   }
 
   /**
-   * Checks the calls that precede one.
+   * Checks the calls that precede one, and fails with {@link Deferred} if any is open.
    *
    * @param targets the entity types to which the call may send commands
    * @param sinceNanos when it began to wait
@@ -88,7 +110,7 @@ final class ReactionOrder {
     return ends.thenComposeAsync(
         last -> {
           ReplicaId origin = entry.dot().replica();
-          CompletionStage<Optional<String>> found = completedFuture(Optional.empty());
+          List<CompletableFuture<Checked>> checks = new ArrayList<>();
           for (Hooks group : groups) {
             NamedReaction<E, S> reaction = group.group().reactionOf(type);
             for (ReplicaId log : last.entries().keySet()) {
@@ -97,16 +119,40 @@ final class ReactionOrder {
               if (reaction != null && !(isOwnLog && group.group().equals(own))) {
                 Check<E> check =
                     new Check<>(type, reaction, group, log, entry, targets, isInGracePeriod);
-                found =
-                    found.thenCompose(
-                        first -> first.isPresent() ? completedFuture(first) : run(check, end));
+                checks.add(run(check, end).toCompletableFuture());
               }
             }
           }
           boolean isShared = !Set.of(runtime.self()).containsAll(last.entries().keySet());
-          return found.thenApply(first -> new Turn(first, isShared));
+          return CompletableFuture.allOf(checks.toArray(new CompletableFuture<?>[0]))
+              .thenApply(
+                  done ->
+                      conclude(
+                          checks.stream().map(CompletableFuture::join).toList(), origin, isShared));
         },
         runtime.executor());
+  }
+
+  private Turn conclude(List<Checked> checks, ReplicaId origin, boolean isShared) {
+    List<OpenCalls> open = checks.stream().flatMap(check -> check.open().stream()).toList();
+    if (!open.isEmpty()) {
+      // The earliest is what an operator has to fix, and the latest normally ends last.
+      throw new Deferred(
+          open.stream().reduce((a, b) -> b.first().precedes(a.first()) ? b : a).orElseThrow(),
+          open.stream().reduce((a, b) -> a.last().precedes(b.last()) ? b : a).orElseThrow());
+    }
+    Optional<SessionToken> token = tokenOf(origin, null);
+    for (Checked check : checks) {
+      token = token.flatMap(some -> check.token().map(some::merge));
+    }
+    return new Turn(isShared, token);
+  }
+
+  /** The commands for this node's own log are here already. */
+  private Optional<SessionToken> tokenOf(ReplicaId log, @Nullable String reported) {
+    return log.equals(runtime.self())
+        ? Optional.of(SessionToken.EMPTY)
+        : Optional.ofNullable(reported).map(SessionToken::parse);
   }
 
   /** Returns {origin → LSN} of an entity's last events, or an upper bound while one is stored. */
@@ -134,36 +180,44 @@ final class ReactionOrder {
     }
   }
 
-  /** Returns the first open call; {@code end} is the last LSN that an earlier event can have. */
-  private <E> CompletionStage<Optional<String>> run(Check<E> check, long end) {
+  /** Finds the open calls; {@code end} is the last LSN that an earlier event can have. */
+  private <E> CompletionStage<Checked> run(Check<E> check, long end) {
     String key = check.entry().key();
     if (!check.matters() || check.group().progressOf(check.log(), key).doneUpTo(key) >= end) {
-      return completedFuture(Optional.empty());
+      return completedFuture(new Checked(Optional.empty(), tokenOf(check.log(), null)));
     }
-    HookRows rows = new HookRows(runtime.log(), check.log(), check.group().ledger(), false);
     return check
         .group()
         .requestProgressOf(check.log(), key)
         .thenCompose(
-            progress ->
-                progress.doneUpTo(key) >= end
-                    ? completedFuture(List.<Entry>of())
-                    : CompletableFuture.supplyAsync(
-                        () -> rows.openBefore(check.entry(), progress, MAX_EXAMINED),
-                        runtime.blocking()))
-        .thenCompose(open -> firstCalled(check, open))
-        .thenApply(
-            first ->
-                first.map(
-                    open ->
-                        "its commands wait for %s of the earlier event %s"
-                            .formatted(check.group().group().shown(), open.dot())));
+            report ->
+                openCalls(check, report.entity().progress(), end)
+                    .thenApply(open -> new Checked(open, tokenOf(check.log(), report.token()))));
   }
 
-  /** Returns the first of these events that the reaction is called for, or may be. */
-  private <E> CompletionStage<Optional<Entry>> firstCalled(Check<E> check, List<Entry> open) {
+  private <E> CompletionStage<Optional<OpenCalls>> openCalls(
+      Check<E> check, HookProgress progress, long end) {
+    if (progress.doneUpTo(check.entry().key()) >= end) {
+      return completedFuture(Optional.empty());
+    }
+    HookRows rows = new HookRows(runtime.log(), check.log(), check.group().ledger(), false);
+    return CompletableFuture.supplyAsync(
+            () -> rows.openBefore(check.entry(), progress, MAX_EXAMINED), runtime.blocking())
+        .thenCompose(open -> called(check, open))
+        .thenApply(
+            open ->
+                open.stream()
+                    .findFirst()
+                    .map(
+                        first ->
+                            new OpenCalls(
+                                check.group(), check.log(), first, open.get(open.size() - 1))));
+  }
+
+  /** Returns those of these events that the reaction is called for, or may be. */
+  private <E> CompletionStage<List<Entry>> called(Check<E> check, List<Entry> open) {
     if (open.isEmpty() || open.size() == MAX_EXAMINED) {
-      return completedFuture(open.stream().findFirst());
+      return completedFuture(open);
     }
     return new Outcomes(runtime)
         .of(check.type(), check.entry().key(), open.stream().map(Entry::dot).toList())
@@ -177,6 +231,6 @@ final class ReactionOrder {
                               ? found.parked().contains(one.dot())
                               : check.reaction().appliesTo(outcome);
                         })
-                    .findFirst());
+                    .toList());
   }
 }

@@ -108,7 +108,10 @@ final class RetrySchedule {
     return entity;
   }
 
-  /** Ends a retry whose event has to wait for other reactions; returns the pause. */
+  /**
+   * Ends a retry whose event has to wait for other reactions; returns the pause before {@link
+   * #resume} if no notice comes.
+   */
   long deferred(Retry retry, String reason, long now) {
     return defer(retry.entity(), reason, now);
   }
@@ -124,8 +127,14 @@ final class RetrySchedule {
     entity.isHealthy = true;
     // Doubling would be too coarse: each pause adds to the wait of all later calls of the entity.
     long pause = DEFERRAL_NANOS.bounded((now - entity.deferredAt) / 16);
-    schedule(entity, now + pause);
+    schedule(entity, now + TurnNotices.WAIT.toNanos() + pause);
     return pause;
+  }
+
+  /** Makes a deferred call due now; returns false if the entity has none. */
+  boolean resume(String key, long now) {
+    Entity entity = byKey.get(key);
+    return entity != null && entity.waitsFor != null && retry(key, now);
   }
 
   /** Returns {key → reason} of the entities whose next event has been deferred since a time. */

@@ -123,4 +123,20 @@ class HookFormatsTest {
     assertThat(joined.progress(N2).doneUpTo()).isEqualTo(10);
     assertThat(old.progress(N2).doneUpTo()).isEqualTo(10);
   }
+
+  @Test
+  void the_messages_that_hand_over_a_turn_keep_their_bytes() {
+    TurnNotices.Watch watch = new TurnNotices.Watch(new TurnNotices.Call("n2~2", 5), "a|b", "n1");
+    Hooks.TurnReport report =
+        new Hooks.TurnReport(new Hooks.EntityProgress(HookProgress.NONE, List.of("a")), "AQA");
+
+    assertThat(HexFormat.of().formatHex(CborRecords.write(watch)))
+        .isEqualTo(
+            "bf6463616c6cbf666f726967696e646e327e32636c736e05ff636b657963617c62646e6f6465626e"
+                + "31ff");
+    assertThat(HexFormat.of().formatHex(CborRecords.write(report)))
+        .isEqualTo(
+            "bf66656e74697479bf6870726f6772657373bf6873657175656e636500677363616e6e6564006770"
+                + "656e64696e6780676661696c696e6780ff6774617267657473816161ff65746f6b656e63415141ff");
+  }
 }
