@@ -162,6 +162,7 @@ export class Machine {
       if (isRetry) ledger.need(write);
       this.postponed.delete(write);
       session?.verified.delete(write);
+      if (session) session.backlog = undefined;
     }
     this.#soon();
   }
@@ -413,6 +414,7 @@ export class Machine {
       if (write.status === 'applied' && ageOf(write, now) > RESEND_UNSAFE_AFTER) session.verified.delete(write);
     }
     forgetSynced(this, session);
+    session.backlog = undefined;
     const isRegular = this.#isWanted || now.steady >= session.fullAt;
     if (isRegular) {
       session.fullAt = now.steady + settings.every;
@@ -477,6 +479,7 @@ export class Machine {
     this.notSynced = setAsideOf(this, session);
     this.due = now.steady + (this.#isWanted ? 0 : settings.every);
     session.isThrough = session.hasSynced = true;
+    session.backlog = undefined;
     ledger.advance({ lastSync: now.wall });
     if (this.#isDirty || ledger.untold.size) this.#soon();
     const open = ledger.queue.open();

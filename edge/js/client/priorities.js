@@ -7,6 +7,8 @@ import { Waiting } from './order.js';
 /** A write's rank is the index of its priority. */
 const PRIORITIES = ['critical', 'high', 'normal', 'low'];
 export const CRITICAL = 0;
+/** @param {Write} write */
+export const ownRank = (write) => PRIORITIES.indexOf(write.priority ?? 'normal');
 
 /** @param {Priority} priority */
 export function checkPriority(priority) {
@@ -19,18 +21,16 @@ export function checkPriority(priority) {
  * @param {Machine} machine @param {Session} session @returns {{ ranks: number[], of(write: Write): number }}
  */
 export function ranksOf({ ledger: { queue } }, session) {
-  /** @param {Write} write */
-  const own = (write) => PRIORITIES.indexOf(write.priority ?? 'normal');
   /** @type {Set<number>} */
   const used = new Set();
-  for (const write of queue.eachOpen()) used.add(own(write));
+  for (const write of queue.eachOpen()) used.add(ownRank(write));
   const ranks = [...used].sort();
-  if (ranks.length < 2) return { ranks, of: own };
+  if (ranks.length < 2) return { ranks, of: ownRank };
   const later = PRIORITIES.map(() => new Waiting(session));
   /** @type {Map<Write, number>} */
   const raised = new Map();
   /** @param {Write} write */
-  const of = (write) => Math.min(raised.get(write) ?? Infinity, own(write));
+  const of = (write) => Math.min(raised.get(write) ?? Infinity, ownRank(write));
   for (const write of queue.open().reverse()) {
     const parts = queue.partsOf(write);
     const rank = Math.min(...parts.map(of), ...ranks.filter((it) => parts.some((part) => later[it]?.has(part))));

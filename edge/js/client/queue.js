@@ -90,6 +90,7 @@ export const workingCopy = (write, fields) => Object.assign({}, write, fields);
 export function resend(session, write) {
   session.verified.delete(write);
   session.lacking.add(write);
+  session.backlog = undefined;
 }
 
 /** Returns the number of writes before a sequence number. @param {Write[]} writes @param {number} seq */
@@ -106,6 +107,12 @@ export class Queue {
   #isOpenSorted = true;
   /** The highest sequence number that the queue has had. */
   lastSeq = 0;
+  /** Counts the writes that were opened again or replaced. */
+  reopened = 0;
+  /** No open write has an earlier `tried`. */
+  earliestTry = Infinity;
+  /** @type {Map<string, number>} the sequence numbers of the writes that wait to be reported safe, by name */
+  #applied = new Map();
 
   /** @param {Write} write */
   put(write) {
@@ -118,19 +125,28 @@ export class Queue {
     this.lastSeq = Math.max(this.lastSeq, write.seq);
   }
 
-  /** Must follow each change of a write's `status` or `isIn`. @param {Write} write */
-  changed({ seq }) {
+  /** Must follow each change of a write's `status`, `isIn` or `tried`. @param {Write} write */
+  changed({ seq, name }) {
     const write = this.get(seq);
+    write?.status === 'applied' ? this.#applied.set(name, seq) : this.#applied.delete(name);
     if (!write || isDone(write)) return void this.#open.delete(seq);
     this.#isOpenSorted &&= seq >= this.lastSeq || this.#open.has(seq);
+    if (seq <= this.lastSeq && this.#open.get(seq) !== write) this.reopened++;
+    if (write.tried) this.earliestTry = Math.min(this.earliestTry, write.tried);
     this.#open.set(seq, write);
+  }
+
+  /** Returns the write with a name, if it is applied and not yet safe. @param {string} name */
+  appliedAs(name) {
+    const write = this.get(this.#applied.get(name) ?? 0);
+    return write?.name === name ? write : undefined;
   }
 
   /** @param {Write} write */
   remove(write) {
     const same = this.#same(write);
     if (this.#all.delete(write.seq)) same.splice(indexOf(same, write.seq), 1);
-    this.#open.delete(write.seq);
+    this.changed(write);
     if (!same.length) this.#byEntity.delete(keyOf(write));
   }
 
@@ -174,7 +190,7 @@ export class Queue {
       : [write];
   }
 
-  /** Iterates over the writes that are not done without copying them, for the scans that each message needs. */
+  /** Iterates over the writes that are not done without copying them. */
   eachOpen() {
     if (!this.#isOpenSorted) this.#open = new Map([...this.#open].sort(([a], [b]) => a - b));
     this.#isOpenSorted = true;

@@ -482,6 +482,8 @@ export interface Session {
   repeated: WeakSet<Write>;
   /** Writes that it must be sent, whatever other gateways said. */
   lacking: Set<Write>;
+  /** This round's `Backlog`. Dropped whenever a write that it has passed can be due again. */
+  backlog?: unknown;
   /** The writes that the gateway holds back for other nodes, and the round that may pass each. */
   passed: Map<Write, number>;
   /** Writes without a verdict, and their `tried` before this batch. */

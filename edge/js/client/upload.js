@@ -1,10 +1,11 @@
 /** @import { Machine } from './machine.js' */
 /** @import { Session, Write } from './types.js' */
+import { backlogOf } from './backlog.js';
 import { offers, versionProblem } from './handshake.js';
 import { stringify } from './json.js';
 import { awaitedBy, Waiting } from './order.js';
 import { LARGE_COMMAND, sendPiece } from './parts.js';
-import { CRITICAL, ranksOf } from './priorities.js';
+import { CRITICAL } from './priorities.js';
 import { beyond, hasFailed, keyOf, numberOf, runOf } from './queue.js';
 import { covers } from './tokens.js';
 
@@ -23,12 +24,12 @@ function lengthOf(machine, write) {
 
 /**
  * Picks the next writes, and a large one that needs its pieces first.
- * @param {Machine} machine @param {Session} session @param {(write: Write) => boolean} isDue
+ * @param {Machine} machine @param {Session} session @param {Iterable<Write>} due
  * @param {(write: Write) => boolean} isLater selects the writes that leave this message to more urgent ones
  */
-function pick(machine, session, isDue, isLater, horizon = machine.horizon) {
+function pick(machine, session, due, isLater, horizon = machine.horizon) {
   const { ledger, settings, now, suspects } = machine;
-  const { welcome, verified, slow, upload } = session;
+  const { welcome, slow, upload } = session;
   const most = Math.min(settings.batch, welcome.limits.items, slow?.items || 500);
   let left = Math.min(machine.room, welcome.limits.message / 4);
   let large;
@@ -36,8 +37,9 @@ function pick(machine, session, isDue, isLater, horizon = machine.horizon) {
   const batch = [];
   const waiting = new Waiting(session);
   let end = 0;
-  for (const write of ledger.queue.eachOpen()) {
-    if (write.seq < end || write.seq > horizon || verified.has(write) || !isDue(write)) continue;
+  for (const write of due) {
+    if (write.seq > horizon) break;
+    if (write.seq < end) continue;
     // The parts of a batch go or wait together, even those that are done.
     const parts = ledger.queue.partsOf(write);
     for (const part of parts) end = part.seq + 1;
@@ -70,20 +72,22 @@ function pick(machine, session, isDue, isLater, horizon = machine.horizon) {
 
 /**
  * Picks from the most urgent rank that has something to send.
- * @param {Machine} machine @param {Session} session @param {(write: Write) => boolean} isDue
+ * @param {Machine} machine @param {Session} session @param {import('./backlog.js').Test} isDue
  * @returns {{ batch: Write[], large?: Write } | undefined}
  */
 function pickByRank(machine, session, isDue) {
-  const { ranks, of } = ranksOf(machine, session);
+  const backlog = backlogOf(machine, session);
+  const { ranks, of } = backlog.ranking;
   // A write that was sent before is never held back: it needs its verdict, and may need to be stored again.
   /** @param {number} rank */
   const after = (rank) => (/** @type {Write} */ it) =>
     of(it) > (machine.isCriticalOnly && !it.lastTry ? CRITICAL : rank);
   for (const rank of ranks) {
-    const next = pick(machine, session, isDue, after(rank));
+    const next = pick(machine, session, backlog.upTo(rank, isDue), after(rank));
     if (!next.batch.length && !next.large) continue;
     // New critical writes interrupt an upload. They do not prolong one, or a stream of them would keep states from coming.
-    const urgent = ranks[0] === CRITICAL ? pick(machine, session, isDue, after(CRITICAL), Infinity) : next;
+    const urgent =
+      ranks[0] === CRITICAL ? pick(machine, session, backlog.upTo(CRITICAL, isDue), after(CRITICAL), Infinity) : next;
     return urgent.batch.length ? urgent : next;
   }
 }
@@ -91,20 +95,28 @@ function pickByRank(machine, session, isDue) {
 /** Sets aside writes whose names the cluster may have forgotten, as they could count twice. @param {Machine} machine @param {Session} session */
 export function expire(machine, session) {
   const { ledger, now } = machine;
-  for (const write of ledger.queue.eachOpen()) {
-    if (!write.tried || write.tried >= now.steady + session.lead - session.welcome.remember) continue;
+  const { queue } = ledger;
+  const oldest = now.steady + session.lead - session.welcome.remember;
+  if (queue.earliestTry >= oldest) return;
+  queue.earliestTry = Infinity;
+  for (const write of queue.eachOpen()) {
+    queue.earliestTry = Math.min(queue.earliestTry, write.tried || Infinity);
+    if (!write.tried || write.tried >= oldest) continue;
     if (write.place) ledger.update(write, { status: 'safe' });
     else machine.setAside(write, 'asked', 'forgotten', 'sent too long ago to retry');
   }
 }
 
+/** A held write must return to its place in the order, or later ones would keep it held. @param {Write} write @param {Session} session */
+const isMissing = (write, session) => !write.place || write.rule === 'held' || session.lacking.has(write);
+/** @param {Write} write */
+const isUnsafe = (write) => write.status !== 'safe';
+
 /** Sends the next batch or piece, and tells whether there was one. @param {Machine} machine @param {Session} session */
 export function sendNext(machine, session) {
   expire(machine, session);
-  // A held write must return to its place in the order, or later ones would keep it held.
-  const isMissing = (/** @type {Write} */ it) => !it.place || it.rule === 'held' || session.lacking.has(it);
   const { batch, large } = pickByRank(machine, session, isMissing) ??
-    pickByRank(machine, session, (write) => write.status !== 'safe') ?? { batch: [] };
+    pickByRank(machine, session, isUnsafe) ?? { batch: [] };
   if (batch[0]) sendBatch(machine, session, batch, runOf(batch[0]));
   else if (large) sendPiece(machine, session, large);
   return !!(batch[0] ?? large);

@@ -8,9 +8,11 @@ import { covers, NOTHING } from './tokens.js';
 /** @param {Machine} machine @param {Session} session @param {Frame} frame */
 export function takeVerdicts(machine, session, { batch, run, items, safe = [] }) {
   const open = new Map([...session.flying.keys()].map((write) => [write.name, write]));
-  for (const write of machine.ledger.queue.eachOpen()) if (write.status === 'applied') open.set(write.name, write);
-  /** @param {string | number} name */
-  const find = (name) => open.get(typeof name === 'number' ? `${run}.${name}` : name);
+  /** @param {string | number} given */
+  const find = (given) => {
+    const name = typeof given === 'number' ? `${run}.${given}` : given;
+    return open.get(name) ?? machine.ledger.queue.appliedAs(name);
+  };
   if (items[0]) {
     const room = machine.room * (items[0].rule === 'late-batch' ? 0.25 : 1.25);
     machine.room = Math.min(machine.settings.batchSize, Math.max(1024, room));
@@ -67,6 +69,7 @@ function postpone(machine, session, write, { is, rule, why, after = 0 }, wasAlon
   const { ledger, now, postponed } = machine;
   const times = postponed.get(write) ?? 0;
   postponed.set(write, times + 1);
+  if (write.place) session.backlog = undefined; // it may count as missing again
   const notBefore = now.steady + (after || (times && machine.backoff(times)));
   if (is === 'renamed') return ledger.update(write, { ...UNSENT, name: machine.self.nextName(), notBefore });
   const tried = rule === 'undecided' ? write.tried : session.flying.get(write);

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Ledger } from '../client/ledger.js';
-import { beyond, isBeyond, isDone, newWrite } from '../client/queue.js';
+import { beyond, isBeyond, isDone, lacksVerdict, newWrite, Queue } from '../client/queue.js';
 import { randomOf } from './random.js';
 import { addTag, World } from './world.js';
 
@@ -49,3 +49,25 @@ test('sending a write parses no more tokens after a hundred earlier writes to it
   assert.ok(client.queue().length > 100, 'synced writes are kept for a restore');
   assert.ok(Math.max(...counts.slice(-10)) <= 2 * Math.max(...counts.slice(0, 10)), `${counts}`);
 });
+
+for (const priorities of /** @type {const} */ ([['normal'], ['low', 'high', 'normal']])) {
+  test(`a longer queue with ${priorities.length} priorities is not scanned more often`, async (t) => {
+    const world = new World(t);
+    const scans = t.mock.method(Queue.prototype, 'eachOpen');
+    const counts = [];
+    for (const length of [30, 300]) {
+      const client = await world.open({ paused: true, settings: { batch: 5 } });
+      for (let at = 0; at < length; at++) {
+        const tags = client.entity('tags', `${length}-${at}`);
+        await tags.priority(priorities[at % priorities.length] ?? 'normal').write({ command: 'add', tag: 'x' });
+      }
+      scans.mock.resetCalls();
+      await client.resume();
+      assert.equal((await world.until(client.sync())).error, undefined);
+      assert.ok(!client.queue().some(lacksVerdict));
+      counts.push(scans.mock.callCount());
+      await client.close();
+    }
+    assert.ok(Math.max(...counts) <= 2 * Math.min(...counts), `${counts}`);
+  });
+}

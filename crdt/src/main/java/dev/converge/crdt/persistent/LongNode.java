@@ -3,6 +3,7 @@ package dev.converge.crdt.persistent;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.function.IntFunction;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -279,6 +280,23 @@ final class LongNode {
         forEach(child, under, branch.shift, action);
       }
     }
+  }
+
+  static boolean anyMatch(Object node, long prefix, int parentShift, Predicate<Object> test) {
+    LongNode branch = view(node, prefix, parentShift);
+    if (branch == null) {
+      return test.test(((Leaf) node).value);
+    }
+    int at = 0;
+    for (int rest = branch.bitmap; rest != 0; rest &= rest - 1) {
+      Object child = branch.slots[at++];
+      if (branch.shift == 0
+          ? test.test(child)
+          : anyMatch(child, branch.under(rest), branch.shift, test)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   static long lastKey(Object node, long prefix, int parentShift) {

@@ -3,6 +3,7 @@ package dev.converge.crdt.persistent;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.IntFunction;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -302,6 +303,11 @@ public final class PersistentLongMap<V> {
     if (root != null) {
       LongNode.forEach(root, 0, LongNode.NONE, (EntryConsumer<Object>) action);
     }
+  }
+
+  /** Tests the values in ascending key order, and stops at the first that passes. */
+  public boolean anyMatch(Predicate<? super V> test) {
+    return root != null && LongNode.anyMatch(root, 0, LongNode.NONE, (Predicate<Object>) test);
   }
 
   /**

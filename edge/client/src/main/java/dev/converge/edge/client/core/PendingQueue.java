@@ -5,6 +5,7 @@ import dev.converge.crdt.persistent.PersistentMap;
 import dev.converge.edge.protocol.WriteName;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,6 +17,7 @@ public final class PendingQueue {
   public static final PendingQueue EMPTY =
       new PendingQueue(
           PersistentLongMap.empty(),
+          PersistentMap.empty(),
           PersistentLongMap.empty(),
           PersistentMap.empty(),
           PersistentMap.empty(),
@@ -24,6 +26,7 @@ public final class PendingQueue {
   /** The writes that still need work, kept apart from the rest. */
   private final PersistentLongMap<Queued> open;
 
+  private final PersistentMap<Priority, PersistentLongMap<Queued>> openByPriority;
   private final PersistentLongMap<Queued> done;
   private final PersistentMap<EntityName, PersistentLongMap<Queued>> byEntity;
   private final PersistentMap<WriteName, Queued> byName;
@@ -31,12 +34,14 @@ public final class PendingQueue {
 
   private PendingQueue(
       PersistentLongMap<Queued> open,
+      PersistentMap<Priority, PersistentLongMap<Queued>> openByPriority,
       PersistentLongMap<Queued> done,
       PersistentMap<EntityName, PersistentLongMap<Queued>> byEntity,
       PersistentMap<WriteName, Queued> byName,
       PersistentLongMap<Batches.Position> parts) {
     this.parts = parts;
     this.open = open;
+    this.openByPriority = openByPriority;
     this.done = done;
     this.byEntity = byEntity;
     this.byName = byName;
@@ -52,6 +57,7 @@ public final class PendingQueue {
     }
     return new PendingQueue(
         write.isDone() ? open.remove(write.seq()) : open.put(write.seq(), write),
+        byPriority(before, write),
         write.isDone() ? done.put(write.seq(), write) : done.remove(write.seq()),
         byEntity.put(
             write.entity(),
@@ -67,15 +73,27 @@ public final class PendingQueue {
         same == null ? PersistentLongMap.empty() : same.remove(write.seq());
     return new PendingQueue(
         open.remove(write.seq()),
+        byPriority(get(write.seq()), null),
         done.remove(write.seq()),
         rest.isEmpty() ? byEntity.remove(write.entity()) : byEntity.put(write.entity(), rest),
         byName.remove(write.name()),
         parts.remove(write.seq()));
   }
 
+  private PersistentMap<Priority, PersistentLongMap<Queued>> byPriority(
+      @Nullable Queued before, @Nullable Queued after) {
+    PersistentMap<Priority, PersistentLongMap<Queued>> next = openByPriority;
+    Priority was = before == null ? null : before.handling().priority();
+    Priority is = after == null || after.isDone() ? null : after.handling().priority();
+    if (before != null && was != null && was != is) {
+      next = next.put(was, open(was).remove(before.seq()));
+    }
+    return after == null || is == null ? next : next.put(is, open(is).put(after.seq(), after));
+  }
+
   /** Marks a write as a part of a batch. */
   PendingQueue inBatch(long seq, Batches.Position position) {
-    return new PendingQueue(open, done, byEntity, byName, parts.put(seq, position));
+    return new PendingQueue(open, openByPriority, done, byEntity, byName, parts.put(seq, position));
   }
 
   /** Returns the position of a write in its batch; null for a single write. */
@@ -107,15 +125,22 @@ public final class PendingQueue {
   /** Returns the {@linkplain #unit units} with writes that still need work, in order. */
   List<List<Queued>> openUnits() {
     List<List<Queued>> units = new ArrayList<>();
-    long last = 0;
-    for (Queued write : open()) {
-      if (write.seq() > last) {
-        List<Queued> unit = unit(write);
-        units.add(unit);
-        last = unit.get(unit.size() - 1).seq();
-      }
-    }
+    visitOpenUnits(units::add);
     return units;
+  }
+
+  /** Passes those units to a visitor, until that returns false. */
+  void visitOpenUnits(Predicate<List<Queued>> visitor) {
+    long[] last = {0};
+    open.anyMatch(
+        write -> {
+          if (write.seq() <= last[0]) {
+            return false;
+          }
+          List<Queued> unit = unit(write);
+          last[0] = unit.get(unit.size() - 1).seq();
+          return !visitor.test(unit);
+        });
   }
 
   /** Returns the write with that number, or null. */
@@ -132,6 +157,12 @@ public final class PendingQueue {
   /** Returns the writes that still need work, in order. */
   public List<Queued> open() {
     return list(open);
+  }
+
+  /** Returns those of one priority, by number. */
+  PersistentLongMap<Queued> open(Priority priority) {
+    PersistentLongMap<Queued> writes = openByPriority.get(priority);
+    return writes == null ? PersistentLongMap.empty() : writes;
   }
 
   /** Returns the writes that are done: safe and confirmed, or failed. */

@@ -1,12 +1,11 @@
 package dev.converge.edge.client.core;
 
+import dev.converge.crdt.persistent.PersistentLongMap;
 import dev.converge.crdt.persistent.PersistentSet;
 import dev.converge.edge.client.core.value.TrackedEntity;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.Limits;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -39,14 +38,16 @@ final class Planner {
   /** Up to which write each entity has been looked at. */
   private final Map<EntityName, Long> reached = new HashMap<>();
 
+  /** The results of {@link #withPredecessors}, which reads the whole queue. */
+  private final Map<Priority, Set<Long>> due = new HashMap<>();
+
   private int size;
   private boolean isFull;
 
   /** False once the plan has reached the lower priorities. */
   private boolean isUrgent;
 
-  private Planner(
-      SyncStep step, Session session, Predicate<Queued> which, Predicate<Queued> isHeld) {
+  Planner(SyncStep step, Session session, Predicate<Queued> which, Predicate<Queued> isHeld) {
     this.isHeld = isHeld;
     this.step = step;
     this.session = session;
@@ -77,8 +78,8 @@ final class Planner {
 
   /**
    * Returns the next writes to send; none once the gateway has all that this sync covers and that
-   * can be sent now. Later writes are included, but do not keep the sync from ending. O(open
-   * writes).
+   * can be sent now. Later writes are included, but do not keep the sync from ending. It reads the
+   * queue only until the batch is full, unless writes of several priorities must keep an order.
    */
   static List<Queued> next(SyncStep step, Session session) {
     long horizon = step.schedule.horizon();
@@ -155,7 +156,7 @@ final class Planner {
         : first;
   }
 
-  private List<Queued> plan(Priority lowest) {
+  List<Queued> plan(Priority lowest) {
     for (Priority priority : EnumSet.range(Priority.CRITICAL, lowest)) {
       isUrgent = priority == Priority.CRITICAL;
       if (Groups.govern(step) || step.queue.hasBatches()) {
@@ -171,37 +172,64 @@ final class Planner {
   }
 
   private void takeByEntity(Priority priority) {
-    step.queue.forEachOpen(
-        (seq, write) -> {
-          if (!isFull
-              && write.handling().priority() == priority
-              && isToGo.test(write)
-              && isNew(write)) {
-            Queued next = lastLike(write);
-            while (next != null && isNew(next)) {
-              next = takeUpTo(next);
-            }
-          }
-        });
+    step.queue
+        .open(priority)
+        .anyMatch(
+            write -> {
+              if (isToGo.test(write) && isNew(write)) {
+                Queued next = lastLike(write);
+                while (next != null && isNew(next)) {
+                  next = takeUpTo(next);
+                }
+              }
+              return isFull;
+            });
   }
 
   private void takeInOrder(Priority priority) {
-    OrderedWrites waiting = new OrderedWrites(step);
-    for (List<Queued> unit : withPredecessors(priority)) {
-      if (unit.stream().anyMatch(write -> waiting.includes(write) || mustWait(write))) {
-        waiting.addWaiting(unit);
-      } else {
-        take(unit);
-      }
-      if (isFull) {
-        return;
-      }
+    PersistentLongMap<Queued> own = step.queue.open(priority);
+    if (!own.anyMatch(isToGo)) {
+      return;
     }
+    OrderedWrites waiting = new OrderedWrites(step);
+    long last = own.lastKey();
+    step.queue.visitOpenUnits(
+        unit -> {
+          if (unit.get(0).seq() > last) {
+            return false;
+          }
+          if (any(unit, isToGo) && isDue(unit, priority)) {
+            if (any(unit, write -> waiting.includes(write) || mustWait(write))) {
+              waiting.addWaiting(unit);
+            } else {
+              take(unit);
+            }
+          }
+          return !isFull;
+        });
   }
 
-  /** Returns the writes of a priority, and the earlier ones that they must not overtake. */
-  private Deque<List<Queued>> withPredecessors(Priority priority) {
-    Deque<List<Queued>> units = new ArrayDeque<>();
+  /** Unlike a stream, costs next to nothing for each of the sent writes that a plan passes. */
+  private static boolean any(List<Queued> unit, Predicate<Queued> test) {
+    for (int i = 0; i < unit.size(); i++) {
+      if (test.test(unit.get(i))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private boolean isDue(List<Queued> unit, Priority priority) {
+    return any(unit, write -> write.handling().priority() == priority)
+        || due.computeIfAbsent(priority, this::withPredecessors).contains(unit.get(0).seq());
+  }
+
+  /**
+   * Returns the first numbers of the units of a priority, and of the earlier ones that they must
+   * not overtake.
+   */
+  private Set<Long> withPredecessors(Priority priority) {
+    Set<Long> units = new HashSet<>();
     OrderedWrites later = new OrderedWrites(step);
     Set<Long> needed = new HashSet<>();
     Predicate<Queued> isDue =
@@ -213,7 +241,7 @@ final class Planner {
     for (int i = open.size() - 1; i >= 0; i--) {
       List<Queued> unit = open.get(i);
       if (unit.stream().anyMatch(isToGo) && unit.stream().anyMatch(isDue)) {
-        units.addFirst(unit);
+        units.add(unit.get(0).seq());
         for (Queued write : unit) {
           later.add(write);
           needed.add(write.handling().needs());
