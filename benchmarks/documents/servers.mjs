@@ -155,14 +155,14 @@ export async function start(name, command, args, env, isUp) {
 const isActive = async (url) => /"phase":"active"/.test(await request('GET', `${url}/v1/replicas`));
 
 /** Starts `converge local` with one node and its default JVM options, and any further options of both kinds. */
-export async function startConverge({ name = 'converge', options = [], javaOptions = '' } = {}) {
+export async function startConverge({ name = 'converge', options = [], javaOptions = '', command = launcher } = {}) {
   const [httpPort, remotePort] = [await freePort(), await freePort()];
   const url = `http://127.0.0.1:${httpPort}`;
   const data = path.join(folder, name);
   const gcLog = path.join(folder, 'gc.log');
   const args = ['local', '--nodes', '1', '--data', data, '--http-port', httpPort, '--remote-port', remotePort];
   const jvm = `${process.env.CONVERGE_JAVA_OPTS ?? ''} ${javaOptions} -Xlog:gc:file=${gcLog}::filecount=0`;
-  const supervisor = await start(name, launcher, [...args, ...options], { CONVERGE_JAVA_OPTS: jvm }, () =>
+  const supervisor = await start(name, command, [...args, ...options], { CONVERGE_JAVA_OPTS: jvm }, () =>
     isActive(url),
   );
   const [pid] = childrenOf(supervisor.pid);
@@ -287,8 +287,9 @@ export async function startCouchDb(name) {
   const url = `http://127.0.0.1:${port}`;
   const admin = `http://admin:benchmark@127.0.0.1:${port}`;
   const env = { COUCHDB_ARGS_FILE: vmArgs, COUCHDB_INI_FILES: `${defaults} ${ini}` };
+  const isNew = !fs.existsSync(data);
   const { pid } = await start(name, command, [], env, () => request('GET', `${url}/_up`));
-  await request('PUT', `${admin}/documents`);
+  if (isNew) await request('PUT', `${admin}/documents`);
   // Open to all, like the node: checking a password for each request would count against CouchDB.
   await request('PUT', `${admin}/documents/_security`, '{}');
   return { url, admin, pid };

@@ -77,7 +77,7 @@ export async function startPostgresql(...options) {
  * Starts a cluster with a heap of 512 MB for each node.
  *
  * @param options `partitions`; the number of `nodes`; `isOnPostgresql`, with a server for each node; the `command`;
- *   any further settings of `converge`, such as `documents`
+ *   its `env`; an operator's `headers`, if the nodes require a token; any further settings of `converge`, such as `documents`
  */
 export async function startNodes({ partitions, nodes = 1, isOnPostgresql = false, command = launcher, ...settings }) {
   const port = await freePorts(2 * nodes);
@@ -92,7 +92,7 @@ export async function startNodes({ partitions, nodes = 1, isOnPostgresql = false
   return Promise.all(all.map((self, i) => startNode(self, all, partitions, servers[i], command, settings)));
 }
 
-async function startNode(self, all, partitions, server, command, settings) {
+async function startNode(self, all, partitions, server, command, { headers, env, ...settings }) {
   const name = `${self.name}-${++started}`;
   const [data, config, gcLog] = [name, `${name}.conf`, `gc-${name}.log`].map((file) => path.join(folder, file));
   const converge = {
@@ -107,9 +107,10 @@ async function startNode(self, all, partitions, server, command, settings) {
   fs.writeFileSync(config, JSON.stringify({ converge }));
   const url = `http://127.0.0.1:${self.http.port}`;
   const options = `-Xmx512m -XX:+UseG1GC -Xlog:gc:file=${gcLog}::filecount=0 ${process.env.CONVERGE_JAVA_OPTS ?? ''}`;
-  const isActive = async () => /"phase":"active"/.test(await request('GET', `${url}/v1/replicas`));
+  const isActive = async () => /"phase":"active"/.test(await request('GET', `${url}/v1/replicas`, undefined, headers));
   const isUp = async () => (await request('GET', `${url}/health/ready`)) && isActive();
-  const launch = (log) => start(log, command, ['node', '--config', config], { CONVERGE_JAVA_OPTS: options }, isUp);
+  const launch = (log) =>
+    start(log, command, ['node', '--config', config], { ...env, CONVERGE_JAVA_OPTS: options }, isUp);
   let child = await launch(name);
   return {
     url,

@@ -4,14 +4,9 @@
 //   node benchmarks/releases/node-down.mjs [ENTITIES]    100000 by default
 //
 // BASELINE names the launcher of an existing checkout of the release, which saves building it.
-import { randomBytes } from 'node:crypto';
-import { once } from 'node:events';
-import fs from 'node:fs';
-import http from 'node:http';
-import path from 'node:path';
-import { json } from 'node:stream/consumers';
 import { setTimeout as pause } from 'node:timers/promises';
-import { checkOut, folder, launcher, request, run, stopAll } from '../documents/servers.mjs';
+import { checkOut, launcher, request, run, stopAll } from '../documents/servers.mjs';
+import { startWebhook } from '../documents/webhook.mjs';
 import { startNodes } from '../partitions/nodes.mjs';
 
 const ENTITIES = Number(process.argv[2] ?? 100_000);
@@ -123,20 +118,9 @@ async function measure(command, setting, webhook) {
   return rows;
 }
 
-async function startWebhook() {
-  const receiver = http.createServer(async (change, response) => {
-    delivered.add((await json(change)).subject);
-    response.writeHead(204).end();
-  });
-  await once(receiver.listen(0, '127.0.0.1'), 'listening');
-  const secret = path.join(folder, 'hook.key');
-  fs.writeFileSync(secret, randomBytes(32).toString('base64'));
-  return { url: `http://127.0.0.1:${receiver.address().port}/`, types: ['order'], 'secret-file': secret };
-}
-
 await run(async () => {
   if (!Number.isInteger(ENTITIES) || ENTITIES < 0) throw new Error('usage: node-down.mjs [ENTITIES]');
-  const webhook = await startWebhook();
+  const webhook = await startWebhook(['order'], (event) => delivered.add(event.subject));
   const theirs = await measure(checkOut('64047ab4'), 'retire-after', webhook);
   const ours = await measure(launcher, 'suspend-after', webhook);
   console.log('| Seconds | This checkout, `suspend-after` | 0.4.0, `retire-after` |\n| --- | --- | --- |');
