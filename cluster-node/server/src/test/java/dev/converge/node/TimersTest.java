@@ -124,11 +124,17 @@ class TimersTest {
     await("both attempts").until(() -> attempts("rejected") >= before + 2);
     passAnotherTimer("c", "second");
     passAnotherTimer("c", "third");
+    await("the alarms")
+        .untilAsserted(
+            () ->
+                assertThat(stuck().toString())
+                    .contains("c/rejects", "was rejected", "c/nothing", "left it set"));
     assertThat(attempts("rejected")).isEqualTo(before + 2);
 
     Alarms.run(cluster.node(0), "c/rejects", new Arm(at, Mode.RINGS));
     awaitRing("c/rejects");
     Alarms.run(cluster.node(0), "c/nothing", new Arm(0, Mode.RINGS));
+    await("the end of the alarms").until(() -> !stuck().toString().contains("alarm/c/"));
   }
 
   @Test

@@ -13,6 +13,7 @@ import dev.converge.pekko.codec.CborStates;
 import dev.converge.pekko.wire.Keys;
 import dev.converge.pekko.wire.TypeGraph;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -312,6 +313,26 @@ public record EntityType<C, E, S>(
   public <X extends E> EntityType<C, E, S> onStored(
       String name, Class<X> events, Reaction<X, S> reaction) {
     return withReaction(NamedReaction.<E, X, S>of(name, false, events, reaction));
+  }
+
+  /**
+   * Returns a copy in which a reaction is known to send commands to these entity types. Reactions
+   * to later events then wait for it even if it has never got as far as its first command.
+   *
+   * @throws IllegalArgumentException if the type has no such reaction
+   */
+  public EntityType<C, E, S> withTargets(String reaction, String... types) {
+    int index = reactions().indexOf(reaction);
+    if (index < 0) {
+      throw new IllegalArgumentException(
+          "entity type '"
+              + name
+              + "' has no reaction '"
+              + reaction
+              + "'; declare it before its targets");
+    }
+    return with(
+        Revision.of(factory).withBehavior(behavior().withTargets(index, Arrays.asList(types))));
   }
 
   private EntityType<C, E, S> withReaction(NamedReaction<E, S> reaction) {

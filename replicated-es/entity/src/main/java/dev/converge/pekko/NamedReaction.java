@@ -7,10 +7,12 @@ import dev.converge.engine.event.OriginId;
 import dev.converge.engine.fold.FoldException;
 import dev.converge.engine.fold.Folded;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -20,9 +22,14 @@ import org.jspecify.annotations.Nullable;
  * A reaction as its entity type declares it. For Converge's own modules; not part of the API.
  *
  * @param awaitsFinality false if it is due once a majority has stored the event
+ * @param targets the entity types to which it is declared to send commands
  */
 public record NamedReaction<E, S>(
-    String name, boolean awaitsFinality, Class<? extends E> events, Reaction<E, S> reaction) {
+    String name,
+    boolean awaitsFinality,
+    Class<? extends E> events,
+    Reaction<E, S> reaction,
+    Set<String> targets) {
   private static final int KEY_DIGITS = 32;
 
   /** The receiver of a reaction's commands. */
@@ -48,7 +55,7 @@ public record NamedReaction<E, S>(
     Objects.requireNonNull(events, "events");
     Objects.requireNonNull(reaction, "reaction");
     Reaction<E, S> widened = (event, at) -> reaction.react(events.cast(event), at);
-    return new NamedReaction<E, S>(name, awaitsFinality, events, widened);
+    return new NamedReaction<E, S>(name, awaitsFinality, events, widened, Collections.emptySet());
   }
 
   /** Returns the reactions of a type, in the order of their declaration. */

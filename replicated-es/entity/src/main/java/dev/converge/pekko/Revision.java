@@ -5,7 +5,9 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -86,6 +88,18 @@ record Revision<C, E, S>(
       List<NamedReaction<E, S>> more = new ArrayList<>(reactions);
       more.add(reaction);
       return new Behavior<>(List.copyOf(more), internal, commands);
+    }
+
+    Behavior<E, S> withTargets(int index, List<String> types) {
+      NamedReaction<E, S> old = reactions.get(index);
+      Set<String> targets = new TreeSet<>(old.targets());
+      targets.addAll(types);
+      List<NamedReaction<E, S>> changed = new ArrayList<>(reactions);
+      changed.set(
+          index,
+          new NamedReaction<>(
+              old.name(), old.awaitsFinality(), old.events(), old.reaction(), targets));
+      return new Behavior<>(List.copyOf(changed), internal, commands);
     }
 
     Behavior<E, S> withInternal(Class<?> command) {

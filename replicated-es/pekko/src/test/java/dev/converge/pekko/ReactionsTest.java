@@ -108,6 +108,33 @@ class ReactionsTest {
   record Cancelled(int number) implements Step {}
 
   @Test
+  @Tag("integration")
+  void aReactionWithDeclaredTargetsIsNotOvertakenBeforeItsFirstCommand() {
+    EntityType<String, String, String> stock =
+        Deploys.type("stock", String.class, "", (log, line) -> log + line);
+    AtomicBoolean isBroken = new AtomicBoolean(true);
+    EntityType<Step, Step, Integer> order =
+        Deploys.type("order", Step.class, 0, (count, step) -> count + 1)
+            .onFinal(
+                "reserve",
+                Placed.class,
+                (placed, at) -> isBroken.get() ? failure() : at.run(stock, at.id(), "+"))
+            .withTargets("reserve", "stock")
+            .onFinal("release", Cancelled.class, (cancelled, at) -> at.run(stock, at.id(), "-"));
+    Node node = cluster.start("n1", order, stock);
+    join(node.get(order, "other").run(new Cancelled(0)));
+    awaitState(node, stock, "other", "-");
+    List.of(new Placed(1), new Cancelled(1)).forEach(it -> join(node.get(order, "a").run(it)));
+    cluster.settle();
+
+    eventually(
+        () -> assertThat(node.entities.status().hookFailures()).containsKey("order/a (release)"));
+    isBroken.set(false);
+    node.entities.hooks().retry(new EntityKey("order", "a"));
+    awaitState(node, stock, "a", "+-");
+  }
+
+  @Test
   void aCommandWaitsForEarlierCommandsButNotIndefinitelyForAFailingMail() {
     EntityType<String, String, String> stock =
         Deploys.type("stock", String.class, "", (log, line) -> log + line);

@@ -144,6 +144,16 @@ record Firing<C, E, S>(EntityType<C, E, S> type, EntityTimer<C, S> timer, IndexD
     }
   }
 
+  /** Returns whether an entity still has the due time of an attempt. */
+  CompletionStage<Boolean> isStillDue(Partition partition, String id, Result attempted) {
+    return partition
+        .entities()
+        .get(type, id)
+        .get()
+        .thenApply(
+            read -> attempted.due().equals(timer.due().apply(read.state()).get(attempted.key())));
+  }
+
   private CompletionStage<Attempt> check(ItemFiring<C, E, S> firing, DueTimer entry) {
     List<TimerItem<Instant>> items = timer.items(firing.read().state());
     if (items.isEmpty()) {

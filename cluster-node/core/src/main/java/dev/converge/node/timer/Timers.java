@@ -51,6 +51,7 @@ public final class Timers implements AutoCloseable {
   private final TimerQueue queue;
   private final TimerLog log = new TimerLog();
   private final FailingTimers failing = new FailingTimers();
+  private final IdleTimers idle = new IdleTimers();
   private final Map<Integer, PartitionTimers> open = new HashMap<>();
 
   /**
@@ -135,8 +136,16 @@ public final class Timers implements AutoCloseable {
         read(one, Math.max(MIN_PARTITION_WINDOW, WINDOW / partitions));
       }
     }
+    idle.check(thread.millis(), this::isStillDue, thread);
     int expected = placement.expected(open.size(), partitions);
     report(expected - active, clockProblem);
+  }
+
+  private CompletionStage<Boolean> isStillDue(DueTimer due, Firing.Result result) {
+    PartitionTimers in = open.get(due.partition());
+    return in == null
+        ? CompletableFuture.completedFuture(false)
+        : bounded(() -> timers.of(due).isStillDue(in.partition, due.id(), result));
   }
 
   private void report(int paused, @Nullable String clockProblem) {
@@ -145,6 +154,7 @@ public final class Timers implements AutoCloseable {
             queue.earliest().map(this::secondsSince).orElse(0.0),
             failing.earliest().map(this::secondsSince).orElse(0.0));
     List<StuckWork.Alarm> alarms = new ArrayList<>(failing.alarms());
+    idle.alarms().limit(StuckWork.MOST_OF_A_KIND - alarms.size()).forEach(alarms::add);
     if (clockProblem != null) {
       log.clockPaused(clockProblem, thread.millis());
       alarms.add(new StuckWork.Alarm("timers-paused", null, clockProblem));
@@ -237,6 +247,7 @@ public final class Timers implements AutoCloseable {
   private void record(DueTimer due, Firing.Result result) {
     metrics.attempted(due.type(), due.timer(), result.outcome().label());
     log.attempted(due, result, thread.millis());
+    idle.attempted(due, result);
     if (result.outcome() == Outcome.FIRED) {
       metrics.fired(secondsSince(result.due()));
     } else if (result.outcome() == Outcome.WAITING) {

@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -176,7 +177,9 @@ final class ReactionOrder {
     boolean matters() {
       // A node that has never reported on its log may not have this reaction.
       return isInGracePeriod
-          || (!Collections.disjoint(group.ledger().targets(), targets) && group.isRunFor(log));
+          || (Stream.of(reaction.targets(), group.ledger().targets())
+                  .anyMatch(it -> !Collections.disjoint(it, targets))
+              && group.isRunFor(log));
     }
   }
 

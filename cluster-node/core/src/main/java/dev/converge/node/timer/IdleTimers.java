@@ -1,0 +1,92 @@
+package dev.converge.node.timer;
+
+import dev.converge.node.metrics.StuckWork;
+import dev.converge.pekko.EntityKey;
+import dev.converge.pekko.EntityUnavailableException;
+import dev.converge.pekko.threads.Failures;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.BiFunction;
+import java.util.stream.Stream;
+
+/**
+ * Timers that remain due although their command has run, because it was rejected or left the time
+ * set. They have left the index until their entity changes, so their states are read again here.
+ * Confined to the thread of the timers.
+ */
+final class IdleTimers {
+  private static final long RECHECK_MILLIS = 5_000;
+
+  private final Map<List<String>, Idle> all = new LinkedHashMap<>();
+
+  private static final class Idle {
+    final DueTimer timer;
+    final Firing.Result result;
+    long checkAt;
+
+    /** False at first, because a duplicate may only mean that another node has just fired. */
+    boolean isConfirmed;
+
+    Idle(DueTimer timer, Firing.Result result) {
+      this.timer = timer;
+      this.result = result;
+    }
+  }
+
+  void attempted(DueTimer timer, Firing.Result result) {
+    List<String> key = List.of(timer.type(), timer.timer(), timer.id(), result.key());
+    all.remove(key);
+    if ((result.outcome() == Outcome.REJECTED || result.outcome() == Outcome.DUPLICATE)
+        && all.size() < FailingTimers.CAPACITY) {
+      all.put(key, new Idle(timer, result));
+    }
+  }
+
+  /** Reads those that the status can show, and drops each that is no longer due. */
+  void check(
+      long nowMillis,
+      BiFunction<DueTimer, Firing.Result, CompletionStage<Boolean>> isDue,
+      Executor thread) {
+    for (List<String> key : all.keySet().stream().limit(StuckWork.MOST_OF_A_KIND).toList()) {
+      Idle idle = all.get(key);
+      if (idle != null && (idle.checkAt == 0 || nowMillis >= idle.checkAt)) {
+        idle.checkAt = nowMillis + RECHECK_MILLIS;
+        isDue
+            .apply(idle.timer, idle.result)
+            .whenCompleteAsync(
+                (due, error) -> {
+                  if (error == null && due) {
+                    idle.isConfirmed = true;
+                  } else if (error == null
+                      || !(Failures.cause(error) instanceof EntityUnavailableException)) {
+                    all.remove(key, idle);
+                  }
+                },
+                thread);
+      }
+    }
+  }
+
+  Stream<StuckWork.Alarm> alarms() {
+    return all.values().stream()
+        .limit(StuckWork.MOST_OF_A_KIND)
+        .filter(it -> it.isConfirmed)
+        .map(it -> alarm(it.timer, it.result));
+  }
+
+  private static StuckWork.Alarm alarm(DueTimer timer, Firing.Result result) {
+    Throwable cause = result.cause();
+    String detail =
+        "%s of %s/%s has been due since %s: its command %s; clear or move the due time"
+            .formatted(
+                result.shown(timer.timer()),
+                timer.type(),
+                timer.id(),
+                result.due(),
+                cause == null ? "has left it set" : "was rejected (" + cause.getMessage() + ")");
+    return new StuckWork.Alarm("timer", new EntityKey(timer.type(), timer.id()), detail);
+  }
+}
