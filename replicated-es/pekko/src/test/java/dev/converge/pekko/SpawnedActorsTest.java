@@ -40,6 +40,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.LongStream;
@@ -76,6 +77,7 @@ class SpawnedActorsTest {
   private volatile Runnable onRecovery = () -> {};
   private volatile Consumer<Added> onApplied = event -> {};
   private boolean backsOff;
+  private Optional<Integer> stashCapacity = Optional.of(2);
 
   @TempDir Path folder;
   private TestCluster cluster;
@@ -128,7 +130,7 @@ class SpawnedActorsTest {
 
     @Override
     protected Optional<Integer> stashCapacity() {
-      return Optional.of(2);
+      return stashCapacity;
     }
 
     @Override
@@ -522,5 +524,17 @@ class SpawnedActorsTest {
     assertThatThrownBy(
             () -> ReplicatedEventSourcing.entityType("x", id -> (Sum) type.factory().apply("a")))
         .hasMessageContainingAll("signals", "actorType");
+  }
+
+  @Test
+  void a_full_stash_does_not_keep_out_the_command_that_empties_it() {
+    stashCapacity = Optional.empty();
+    AtomicInteger handled = new AtomicInteger();
+    Do waiting =
+        sum -> handled.incrementAndGet() > 4_096 ? sum.effect().none() : sum.effect().stash();
+    Collections.nCopies(4_096, waiting).forEach(ref("a")::tell);
+    probe.awaitAssert(() -> assertThat(handled).hasValue(4_096));
+    join(entity().run(sum -> sum.effect().unstashAll()));
+    probe.awaitAssert(() -> assertThat(handled).hasValue(2 * 4_096));
   }
 }

@@ -99,7 +99,7 @@ final class ActorDirectory {
 
   private synchronized void enqueue(String key, Request request) {
     Link link = recipient(key);
-    if (link.open.size() >= runtime.directory().maxWaiting) {
+    if (link.open.size() - link.actor.stashed() >= runtime.directory().maxWaiting) {
       throw WaitingLimit.exceeded(key);
     }
     link.open.add(request);

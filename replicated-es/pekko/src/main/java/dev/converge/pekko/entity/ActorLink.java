@@ -35,6 +35,9 @@ public interface ActorLink {
     /** Queues a command that was not sent to the actor's mailbox. */
     void offer(Request request);
 
+    /** Returns the number of commands in its stash, which has a limit of its own. */
+    int stashed();
+
     /** Signals that the entity may have new events. */
     void changed();
 

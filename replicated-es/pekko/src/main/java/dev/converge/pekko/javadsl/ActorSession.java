@@ -9,7 +9,6 @@ import dev.converge.pekko.EntityType;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.entity.ActorLink;
 import dev.converge.pekko.entity.ActorLink.Request;
-import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Iterator;
 import java.util.Map;
@@ -17,6 +16,7 @@ import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.concurrent.LinkedBlockingDeque;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.pekko.actor.DeadLetter;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -47,7 +47,7 @@ final class ActorSession implements ActorLink.Actor {
   /** {@link Queued} commands, and the signals that must keep their place among them. */
   private final Deque<Object> waiting = new ConcurrentLinkedDeque<>();
 
-  private final Deque<Queued> stash = new ArrayDeque<>(0);
+  private final Deque<Queued> stash = new LinkedBlockingDeque<>();
   private int unstashing;
 
   final AtomicBoolean hasChanged = new AtomicBoolean();
@@ -138,6 +138,11 @@ final class ActorSession implements ActorLink.Actor {
   public void offer(Request request) {
     waiting.add(new Queued(request, false));
     wake();
+  }
+
+  @Override
+  public int stashed() {
+    return stash.size();
   }
 
   @Override
