@@ -1,1 +1,1 @@
-import{ag as o}from"./index.js";import{ir as h}from"./index.js";function c(t,r){return t.watch(o(t,(e,i)=>r(i,e)))}export{h as splicesBetween,c as watchSplices};
+import{se as o}from"./index.js";import{cr as h}from"./index.js";function c(t,r){return t.watch(o(t,(e,i)=>r(i,e)))}export{h as splicesBetween,c as watchSplices};

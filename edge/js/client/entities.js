@@ -189,6 +189,11 @@ export class SharedDocument extends Entity {
     return this.write({ command: 'delete' });
   }
 
+  /** Brings a deleted document back with its last fields, which the device need not have. */
+  restore() {
+    return this.write({ command: 'restore' });
+  }
+
   /**
    * Stores a file on the device, and appends its reference to the array `field`.
    * @param {string} field @param {Blob | FileBytes} file @returns {Promise<FileRef>}

@@ -38,6 +38,8 @@ const withItem = (cart, item, quantity) => ({
 const without = (set, element) => (set ?? []).filter((other) => !isEqual(other, element));
 
 const ABSENT = live({});
+/** The state under each pending deletion. After a confirmed one, only nodes have the fields. */
+const beforeDeletion = new WeakMap();
 const DOCUMENT = model(ABSENT, {
   patch(state, { fields }) {
     if (!Object.keys(live(fields).fields).length) refuse('a patch must have at least one field; null removes one');
@@ -49,7 +51,13 @@ const DOCUMENT = model(ABSENT, {
     edits.length && edits.length <= 10_000
       ? live(edits.reduce(edited, state.fields))
       : refuse('a command must have 1 to 10,000 edits'),
-  delete: (state) => (state === ABSENT ? state : { fields: {}, deleted: true }),
+  delete(state) {
+    if (state === ABSENT || state.deleted) return state;
+    const deleted = { fields: {}, deleted: true };
+    beforeDeletion.set(deleted, state);
+    return deleted;
+  },
+  restore: (state) => beforeDeletion.get(state) ?? state,
 });
 
 /** @satisfies {Handlers} */

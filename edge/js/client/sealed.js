@@ -178,6 +178,7 @@ export class Sealing {
       /** @param {Edit[]} edits */
       edit: (...edits) => write({ command: 'edit', edits }),
       delete: () => write({ command: 'delete' }),
+      restore: () => write({ command: 'restore' }),
       /** @param {(draft: JsonObject) => void} change called again if the document changes concurrently */
       update: (change) =>
         writeFrom(async (view) => {

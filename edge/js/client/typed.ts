@@ -80,7 +80,7 @@ export type InBatch<H> = {
     ? (write: Write) => InBatch<H>
     : K extends 'update' | 'detach'
       ? Returning<H[K], Promise<unknown>>
-      : K extends 'write' | 'patch' | 'replace' | 'edit' | 'delete' | 'do' | 'splice' | 'push'
+      : K extends 'write' | 'patch' | 'replace' | 'edit' | 'delete' | 'restore' | 'do' | 'splice' | 'push'
         ? Returning<H[K], void>
         : H[K];
 };

@@ -331,6 +331,19 @@ for (const transport of TRANSPORTS) {
       await eventually(() => fieldsAtNode(`${at}c`), { n: 3 });
     });
 
+    check('a deletion is undone by a device that does not have the document', async (at, open) => {
+      for (const id of 'ab') {
+        await patch(at + id, { n: 1 });
+        await atNode('profile', at + id, { command: 'delete' });
+      }
+      const client = await open({ paused: true });
+      await client.document('profile', `${at}a`).restore();
+      await client.document('profile', `${at}b`).replace({ n: 1 });
+      for (const id of 'ab') await client.document('profile', at + id).patch({ more: true });
+      await client.resume();
+      for (const id of 'ab') await eventually(() => fieldsAtNode(at + id), { n: 1, more: true });
+    });
+
     check('a large write goes in pieces behind small ones, and a large paste in several writes', async (at, open) => {
       const client = await open({ paused: true });
       const photo = await client.document('profile', `${at}a`).patch({ photo: 'é'.repeat(100_000) });

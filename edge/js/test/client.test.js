@@ -159,6 +159,14 @@ test('update rejects while a document is unknown, unless this device has written
   await assert.rejects(clear, { code: 'not-loaded' });
 });
 
+test('restore undoes a pending deletion at once', async () => {
+  const job = (await open()).document('job', 'a');
+  await job.patch({ n: 1 });
+  await job.delete();
+  await job.restore();
+  assert.deepEqual(job.view().value, { fields: { n: 1 }, deleted: false });
+});
+
 test('an update that only sets fields needs no loaded document', async () => {
   const job = (await open()).document('job', 'a');
   for (const change of [Object.keys, (/** @type {object} */ draft) => Reflect.deleteProperty(draft, 'n')])

@@ -54,4 +54,9 @@ public final class DocumentClient {
   public CompletionStage<Document> delete() {
     return Later.map(entities.run(id, Command.of("delete")), DocumentClient::document);
   }
+
+  /** Brings a deleted document back with its last fields. */
+  public CompletionStage<Document> restore() {
+    return Later.map(entities.run(id, Command.of("restore")), DocumentClient::document);
+  }
 }

@@ -10,6 +10,7 @@ import dev.converge.node.security.access.ReservedGroups;
 import dev.converge.node.storage.NodeStorage;
 import dev.converge.node.sync.DeviceServices;
 import dev.converge.node.timer.Cascades;
+import dev.converge.node.timer.Cycles;
 import dev.converge.node.timer.TimerPlacement;
 import dev.converge.pekko.Entities;
 import dev.converge.pekko.Partitions;
@@ -61,6 +62,16 @@ record EdgeWiring(UserGroups groups, Optional<DeviceServices> edge) {
           partitions,
           region.map(TimerPlacement::inRegion).orElse(TimerPlacement.LOCAL),
           TimerSettings.from(setup.raw()));
+    }
+    if (rules.types().stream().anyMatch(type -> rules.ancestorTypes(type).contains(type))) {
+      Cycles cycles =
+          new Cycles(
+              groups,
+              types.hosted(),
+              region.map(TimerPlacement::inRegion).orElse(TimerPlacement.LOCAL),
+              lifetime.ended());
+      lifetime.add("cycles", cycles::close);
+      cycles.start(partitions, TimerSettings.from(setup.raw()));
     }
     if (!config.edge().enabled()) {
       return new EdgeWiring(groups, Optional.empty());

@@ -1,5 +1,6 @@
 package dev.converge.node;
 
+import dev.converge.node.config.AccessSettings;
 import dev.converge.node.config.IndexSettings;
 import dev.converge.node.config.InvalidConfigException;
 import dev.converge.node.config.NodeConfig;
@@ -28,6 +29,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 
 /**
  * The entity types of a node, with their indexes, timers, webhooks and access rules.
@@ -53,7 +55,9 @@ record TypeWiring(
     NodeConfig config = setup.config();
     ClassLoader plugins = Plugins.in(config.entities().plugins());
     List<HostedType<?, ?, ?>> served =
-        new ArrayList<>(documents.applyTo(ReadyMadeTypes.with(config.documents(), plugins)));
+        new ArrayList<>(
+            documents.applyTo(
+                ReadyMadeTypes.with(config.documents(), plugins), nestedTypes(setup)));
     served.addAll(setup.servedTypes());
     TelemetryService.addType(served, setup.ownTypes());
     List<HostedType<?, ?, ?>> hosted =
@@ -80,6 +84,16 @@ record TypeWiring(
         timers,
         webhooks,
         rules);
+  }
+
+  /** Tells the types whose entities can be below others of the same type. */
+  private static Predicate<String> nestedTypes(NodeSetup setup) {
+    try {
+      AccessSettings access = AccessSettings.from(setup.raw(), setup.config());
+      return type -> access.ancestorsOf(type).contains(type);
+    } catch (InvalidConfigException e) {
+      return type -> false; // startRules reports it if the node needs the rules
+    }
   }
 
   /** Compiles the rules and schemas, which only HTTP callers and devices are subject to. */

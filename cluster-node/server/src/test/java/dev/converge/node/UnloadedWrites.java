@@ -78,6 +78,10 @@ final class UnloadedWrites {
         return new Cell(type, id, false, history, script.subList(1, 2))
             .isRight(List.of("merge"), state);
       }
+      if (!isLoaded && is("deleted") && verdicts.equals(List.of("refused not-loaded", "applied"))) {
+        // A replacement recreates the document, and would have overwritten the refused patch.
+        return script.get(1).contains("replace") && state.equals(after(history, script));
+      }
       if (verdicts.stream().anyMatch(it -> !it.matches("applied|no-effect|merge|conflict"))) {
         return false;
       }

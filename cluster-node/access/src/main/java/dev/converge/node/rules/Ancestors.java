@@ -7,14 +7,18 @@ import dev.converge.engine.fold.FoldException;
 import dev.converge.engine.fold.UserCodeException;
 import dev.converge.node.security.access.Chain;
 import dev.converge.node.security.access.EntitySource;
+import dev.converge.node.security.access.TreeIndex;
+import dev.converge.node.security.access.User;
 import dev.converge.pekko.CommandRefusedException;
 import dev.converge.pekko.EntityDamagedException;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.IncompatibleDataException;
+import dev.converge.pekko.ReadLevel;
 import dev.converge.pekko.threads.Failures;
 import dev.converge.pekko.wire.Keys;
 import java.util.Collection;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -33,6 +37,9 @@ final class Ancestors {
   private final RuleBook book;
   private final States states;
   private final EntitySource from;
+  private final TreeIndex index;
+  private final Map<String, CompletableFuture<Set<String>>> hiddenGrants =
+      new ConcurrentHashMap<>();
   private final Map<String, CompletableFuture<Content>> reads = new ConcurrentHashMap<>();
 
   /** The refusal of a guard that lacks an ancestor. */
@@ -47,7 +54,8 @@ final class Ancestors {
     }
   }
 
-  Ancestors(RuleBook book, States states, EntitySource from) {
+  Ancestors(RuleBook book, States states, EntitySource from, TreeIndex index) {
+    this.index = index;
     this.book = book;
     this.states = states;
     this.from = from;
@@ -62,14 +70,47 @@ final class Ancestors {
     return read.join();
   }
 
+  /**
+   * Returns a user with the groups that a document's deletion has withdrawn through its
+   * descendants, which may be all that allows undoing it. Throws like {@link #get}.
+   */
+  User beforeDeletion(User user, String key) {
+    if (!book.hasGrantsBelow(Keys.typeOf(key))) {
+      return user;
+    }
+    CompletableFuture<Set<String>> groups =
+        hiddenGrants.computeIfAbsent(
+            key,
+            first -> completedFuture(key).thenCompose(it -> index.hiddenGrants(user.id(), it)));
+    if (!groups.isDone() || groups.isCompletedExceptionally()) {
+      throw new Unread(key);
+    }
+    return user.with(book.grantable(groups.join()));
+  }
+
   /** Reads an entity and its ancestors, unless that was done before. */
   CompletionStage<Chain> load(String key) {
+    return hiddenGrants
+        .getOrDefault(key, completedFuture(Set.of()))
+        .thenCompose(groups -> link(key))
+        .thenCompose(link -> Chain.of(link).completeAsync(it -> withoutDetails(it, link(it))));
+  }
+
+  /** Returns the chain of an entity, without the contents that {@link #get} needs. */
+  CompletionStage<Chain> chain(String key) {
     return link(key).thenCompose(this::above);
   }
 
-  /** Reads the ancestors of a link. */
+  /** Works like {@link #chain} for one state of an entity. */
   CompletionStage<Chain> above(Chain.Link link) {
-    return Chain.of(link).completeAsync(key -> withoutDetails(key, link(key)));
+    return Chain.of(link)
+        .completeAsync(
+            key ->
+                index.link(
+                    key,
+                    level ->
+                        withoutDetails(key, states.read(key, from, level))
+                            .thenApply(content -> book.link(key, content))));
   }
 
   /** The reader of a child may not be a reader of an ancestor, whose error can quote its data. */
@@ -103,7 +144,8 @@ final class Ancestors {
 
   private CompletionStage<Chain.Link> link(String key) {
     return reads
-        .computeIfAbsent(key, first -> states.read(key, from).toCompletableFuture())
+        .computeIfAbsent(
+            key, first -> states.read(key, from, ReadLevel.local()).toCompletableFuture())
         .thenApply(content -> book.link(key, content));
   }
 

@@ -81,6 +81,9 @@ final class BatchGuards {
           old.status() == Status.LIVE
               ? Set.of()
               : book.granted(caller, Keys.typeOf(key), Keys.idOf(key), next);
+      if (old.status() == Status.DELETED && next.status() == Status.LIVE) {
+        granted = ancestors.beforeDeletion(caller, key).with(granted).groups();
+      }
     }
 
     @Override
@@ -111,6 +114,12 @@ final class BatchGuards {
         Check<Object> again = admitted(state, exists);
         check = again;
         steps.forEach(step -> step.accept(again));
+      }
+
+      @Override
+      public void deciding(@Nullable Object command) {
+        steps.add(again -> again.deciding(command));
+        check.deciding(command);
       }
 
       @Override
@@ -149,7 +158,7 @@ final class BatchGuards {
       outcome = null;
       granted = Set.of();
       EntityRules rules = new EntityRules(book, Keys.typeOf(key), Keys.idOf(key), this::ancestor);
-      return new WriteGuard<>(rules, states, isLagging, author(), this::changed)
+      return new WriteGuard<>(rules, states, ancestors, isLagging, author(), this::changed)
           .admit(state, exists);
     }
   }

@@ -9,6 +9,7 @@ import dev.converge.node.security.access.AccessDeniedException;
 import dev.converge.node.security.access.AccessRules;
 import dev.converge.node.security.access.Chain;
 import dev.converge.node.security.access.EntitySource;
+import dev.converge.node.security.access.TreeIndex;
 import dev.converge.node.security.access.User;
 import dev.converge.pekko.EntityRef;
 import dev.converge.pekko.entity.command.CommandGuard;
@@ -31,6 +32,7 @@ final class CelAccessRules implements AccessRules {
   private final States states;
   private final BooleanSupplier isLagging;
   private final Set<String> granting;
+  private volatile TreeIndex index = TreeIndex.NONE;
 
   CelAccessRules(RuleBook book, States states, BooleanSupplier isLagging) {
     this.book = book;
@@ -38,7 +40,7 @@ final class CelAccessRules implements AccessRules {
     this.isLagging = isLagging;
     this.granting =
         book.types().stream()
-            .filter(type -> book.rulesOf(type).has(RuleKind.GRANTS))
+            .filter(type -> book.rulesOf(type).has(RuleKind.GRANTS) || book.hasGrantsBelow(type))
             .collect(Collectors.toUnmodifiableSet());
   }
 
@@ -68,6 +70,23 @@ final class CelAccessRules implements AccessRules {
   }
 
   @Override
+  public void use(TreeIndex trees) {
+    index = trees;
+  }
+
+  @Override
+  public Set<String> ancestorTypes(String type) {
+    return book.ancestorTypes(type);
+  }
+
+  @Override
+  public boolean isPlaceField(String type, String field, boolean isTop) {
+    TypeRules own = book.rulesOf(type);
+    return own.reads(RuleKind.PARENT_ID, field)
+        || (isTop && !own.has(RuleKind.PARENT_INHERIT) && own.reads(RuleKind.READERS, field));
+  }
+
+  @Override
   public boolean isParent(String type) {
     return book.isParent(type);
   }
@@ -90,14 +109,14 @@ final class CelAccessRules implements AccessRules {
 
   @Override
   public Map<String, Set<String>> grants(String type, String id, Object state) {
-    return granting.contains(type)
+    return book.rulesOf(type).has(RuleKind.GRANTS)
         ? book.rulesOf(type).grants(id, states.of(type, state))
         : Map.of();
   }
 
   @Override
   public CompletionStage<Chain> chain(String type, String id, EntitySource from) {
-    return ancestors(from).load(Keys.key(type, id));
+    return ancestors(from).chain(Keys.key(type, id));
   }
 
   @Override
@@ -139,12 +158,12 @@ final class CelAccessRules implements AccessRules {
     if (user == null && !book.checksAll(name)) {
       return ref;
     }
-    if (user == null || book.parentOf(name) == null) {
-      CommandGuard<S> guard = guardOf(name, id, user, none -> Content.ABSENT);
+    if (user == null || (book.parentOf(name) == null && !book.hasGrantsBelow(name))) {
+      CommandGuard<S> guard = guardOf(name, id, user, ancestors(from));
       return Guardable.guard(ref, () -> completedFuture(guard));
     }
     return new ChildRef<>(
-        ref, Keys.key(name, id), () -> ancestors(from), read -> guardOf(name, id, user, read::get));
+        ref, Keys.key(name, id), () -> ancestors(from), read -> guardOf(name, id, user, read));
   }
 
   @Override
@@ -172,22 +191,18 @@ final class CelAccessRules implements AccessRules {
       if (batch != null) {
         guards.add(batch.add(key));
       } else {
-        guards.add(
-            book.checksAll(type)
-                ? guardOf(type, Keys.idOf(key), null, none -> Content.ABSENT)
-                : null);
+        guards.add(book.checksAll(type) ? guardOf(type, Keys.idOf(key), null, read) : null);
       }
     }
     return guards;
   }
 
   private Ancestors ancestors(EntitySource from) {
-    return new Ancestors(book, states, from);
+    return new Ancestors(book, states, from, index);
   }
 
-  private <S> CommandGuard<S> guardOf(
-      String type, String id, @Nullable User user, Function<String, Content> ancestors) {
-    EntityRules rules = new EntityRules(book, type, id, ancestors);
-    return new WriteGuard<>(rules, states, isLagging, user, (old, next) -> {});
+  private <S> CommandGuard<S> guardOf(String type, String id, @Nullable User user, Ancestors read) {
+    EntityRules rules = new EntityRules(book, type, id, read::get);
+    return new WriteGuard<>(rules, states, read, isLagging, user, (old, next) -> {});
   }
 }

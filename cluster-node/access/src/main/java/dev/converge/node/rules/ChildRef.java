@@ -23,7 +23,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An entity with a parent, whose writes are guarded with the {@link Ancestors} that they need.
+ * An entity in a tree, whose writes are guarded with the {@link Ancestors} that they need.
  *
  * @param sources gives each write ancestors of its own, so that none is older than the write
  */

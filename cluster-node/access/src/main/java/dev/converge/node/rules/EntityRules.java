@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
 import dev.converge.node.entity.Document.Status;
 import dev.converge.node.rules.Expression.Input;
+import dev.converge.node.rules.Expression.Place;
 import dev.converge.node.security.access.AccessDeniedException;
 import dev.converge.node.security.access.Chain;
 import dev.converge.node.security.access.InvalidDocumentException;
@@ -20,6 +21,9 @@ import org.jspecify.annotations.Nullable;
  * @param ancestors returns the content of an ancestor by its key, and may throw if it lacks that
  */
 record EntityRules(RuleBook book, String type, String id, Function<String, Content> ancestors) {
+  /** Limits where users put an entity. Its descendants may end up deeper, and stay readable. */
+  private static final int MAX_ANCESTORS = 64;
+
   boolean mayRead(User user, Content content) {
     return user.isInAny(chain(content).readers());
   }
@@ -45,8 +49,46 @@ record EntityRules(RuleBook book, String type, String id, Function<String, Conte
     if (deleted.status() != Status.DELETED) {
       return false;
     }
-    User former = user.with(book.granted(user, type, id, Content.live(deleted.doc())));
+    User former = former(user, deleted);
     return mayRead(former, deleted) && holds(own().recreation(), former, deleted);
+  }
+
+  /** Returns whether a user's write may bring a deleted document back with its old fields. */
+  boolean mayRevive(User user, Content deleted) {
+    return mayRecreate(user, deleted) || passesRestore(user, deleted);
+  }
+
+  /**
+   * Checks the command {@code restore}. Without its rule, it is only for a user who could read the
+   * last fields in the history and write them again.
+   */
+  void requireRestore(User user, Content deleted) {
+    Content live = Content.live(deleted.doc());
+    boolean isAllowed =
+        own().has(RuleKind.RESTORE)
+            ? passesRestore(user, deleted)
+            : mayReadHistory(user, deleted)
+                && (book.isLike(type) || mayCreate(user, live, live.changedSince(Content.ABSENT)));
+    if (!isAllowed) {
+      throw denied(former(user, deleted), deleted, type + ".restore");
+    }
+  }
+
+  /** The rule does not get the document's grants, or a removed lead could return as a lead. */
+  private boolean passesRestore(User user, Content deleted) {
+    return deleted.status() == Status.DELETED
+        && mayRead(former(user, deleted), deleted)
+        && holds(RuleKind.RESTORE, user, deleted);
+  }
+
+  private User former(User user, Content deleted) {
+    return user.with(book.granted(user, type, id, Content.live(deleted.doc())));
+  }
+
+  private boolean mayCreate(User user, Content next, List<String> changed) {
+    return next.status() == Status.LIVE
+        && (!own().has(RuleKind.PARENT_ID) || placeProblem(user, next) == null)
+        && holds(RuleKind.CREATE, user, Content.EMPTY, next.doc(), changed, place(next));
   }
 
   /**
@@ -62,7 +104,7 @@ record EntityRules(RuleBook book, String type, String id, Function<String, Conte
       if (!mayRead(user, old) || !followed.holds(RuleKind.UPDATE, user, followed.present())) {
         throw denied(user, old, followed.type + ".update");
       }
-    } else if (exists && !mayRead(user, old) && !mayRecreate(user, old)) {
+    } else if (exists && !mayRead(user, old) && !mayRevive(user, old)) {
       throw book.denied(type, id);
     }
   }
@@ -102,9 +144,7 @@ record EntityRules(RuleBook book, String type, String id, Function<String, Conte
   /** Checks only the condition for a write to a type with rules of its own. */
   void requireRule(User user, Content old, Content next, List<String> changed) {
     if (old.status() == Status.ABSENT) {
-      if (next.status() != Status.LIVE
-          || (isPlaced(old, next, changed) && placeProblem(user, next) != null)
-          || !holds(RuleKind.CREATE, user, old.doc(), next.doc(), changed, parent(next))) {
+      if (!mayCreate(user, next, changed)) {
         throw book.denied(type, id);
       }
       return;
@@ -116,7 +156,7 @@ record EntityRules(RuleBook book, String type, String id, Function<String, Conte
     if (isPlaced(old, next, changed)) {
       requireMove(user, old, next, changed);
     }
-    if (!holds(kind, user, old.doc(), next.doc(), changed, parent(old))) {
+    if (!holds(kind, user, old.doc(), next.doc(), changed, place(old))) {
       throw denied(user, old, type + "." + kind.key());
     }
   }
@@ -138,8 +178,8 @@ record EntityRules(RuleBook book, String type, String id, Function<String, Conte
     }
     JsonNode stayed = own().underParentOf(old.doc(), next.doc());
     JsonNode wasThere = own().underParentOf(next.doc(), old.doc());
-    JsonNode target = parent(next);
-    if (!holds(RuleKind.UPDATE, user, old.doc(), stayed, changed, parent(old))) {
+    Place target = place(next);
+    if (!holds(RuleKind.UPDATE, user, old.doc(), stayed, changed, place(old))) {
       throw denied(user, old, type + ".update under the old parent");
     }
     if (!holds(RuleKind.UPDATE, user, old.doc(), next.doc(), changed, target)
@@ -168,10 +208,10 @@ record EntityRules(RuleBook book, String type, String id, Function<String, Conte
     if (content.status() != Status.LIVE || !at(parent).mayRead(user, content)) {
       return Keys.shown(parent) + " does not exist, or you may not read it";
     }
-    return chain(next).isWhole()
+    Chain chain = chain(next);
+    return chain.isWhole() && chain.links().size() <= MAX_ANCESTORS + 1
         ? null
-        : "the entity would be its own ancestor, or have more than %d"
-            .formatted(Chain.MAX_ANCESTORS);
+        : "the entity would be its own ancestor, or have more than %d".formatted(MAX_ANCESTORS);
   }
 
   /** Names the rule that refused, if the user may know that the entity exists. */
@@ -179,24 +219,34 @@ record EntityRules(RuleBook book, String type, String id, Function<String, Conte
     return mayRead(user, old) ? AccessDeniedException.of(type, id, rule) : book.denied(type, id);
   }
 
-  private Chain chain(Content content) {
+  Chain chain(Content content) {
     return Chain.of(book.link(type, id, content))
         .complete(key -> book.link(key, ancestors.apply(key)));
   }
 
-  private JsonNode parent(Content content) {
-    String key = book.parentOf(type) == null ? null : book.link(type, id, content).parent();
-    return key == null ? NullNode.getInstance() : ancestors.apply(key).doc();
+  private Place place(Content content) {
+    if (book.parentOf(type) == null) {
+      return Place.NONE;
+    }
+    Chain chain = chain(content);
+    if (chain.links().size() == 1) {
+      return new Place(NullNode.getInstance(), content.doc(), id);
+    }
+    String root = chain.last().key();
+    return new Place(
+        ancestors.apply(chain.links().get(1).key()).doc(),
+        ancestors.apply(root).doc(),
+        Keys.idOf(root));
   }
 
   /** Evaluates a rule for a write that changes nothing. */
   private boolean holds(RuleKind kind, User user, Content content) {
-    return holds(kind, user, content.doc(), content.doc(), List.of(), parent(content));
+    return holds(kind, user, content.doc(), content.doc(), List.of(), place(content));
   }
 
   private boolean holds(
-      RuleKind kind, User user, JsonNode old, JsonNode doc, List<String> changed, JsonNode parent) {
-    return own().holds(kind, new Input(id, old, doc, changed, user, parent));
+      RuleKind kind, User user, JsonNode old, JsonNode doc, List<String> changed, Place place) {
+    return own().holds(kind, new Input(id, old, doc, changed, user, place));
   }
 
   private TypeRules own() {
@@ -205,7 +255,7 @@ record EntityRules(RuleBook book, String type, String id, Function<String, Conte
 
   /** Returns the rules of the entity that this one is like. */
   private EntityRules followed() {
-    return at(Keys.key(Objects.requireNonNull(book.parentOf(type)).type(), id));
+    return at(Keys.key(Objects.requireNonNull(book.parentOf(type)).followed(), id));
   }
 
   private EntityRules at(String key) {

@@ -38,20 +38,26 @@ final class Expression {
   private final boolean usesClaims;
 
   /**
-   * The values of a rule's variables.
+   * The place of an entity in its tree.
    *
    * @param parent a JSON null if the entity has none
+   * @param root the fields of its highest ancestor, or its own if it has none
    */
+  record Place(JsonNode parent, JsonNode root, String rootId) {
+    static final Place NONE = new Place(NullNode.getInstance(), NullNode.getInstance(), "");
+  }
+
+  /** The values of a rule's variables. */
   record Input(
       String id,
       JsonNode old,
       JsonNode doc,
       List<String> changed,
       @Nullable User user,
-      JsonNode parent) {
+      Place place) {
     /** Creates the input of a rule that depends only on the entity. */
     Input(String id, JsonNode doc) {
-      this(id, doc, doc, List.of(), null, NullNode.getInstance());
+      this(id, doc, doc, List.of(), null, Place.NONE);
     }
   }
 
@@ -97,9 +103,13 @@ final class Expression {
     if (usage.uses("id")) {
       arguments.add(input.id());
     }
+    if (usage.uses("rootId")) {
+      arguments.add(input.place().rootId());
+    }
     if (!addFields("doc", input.doc(), arguments)
         || !addFields("old", input.old(), arguments)
-        || (usage.uses("parent") && !addFields("parent", input.parent(), arguments))
+        || (usage.uses("parent") && !addFields("parent", input.place().parent(), arguments))
+        || (usage.uses("root") && !addFields("root", input.place().root(), arguments))
         || (usage.uses("changed") && !addTexts(input.changed(), arguments))) {
       return null;
     }
@@ -159,8 +169,12 @@ final class Expression {
       values.put("user", Map.of("id", user.id(), "groups", groups, "claims", claims));
     }
     if (usage.uses("parent")) {
-      values.put("parent", projected("parent", input.parent()));
+      values.put("parent", projected("parent", input.place().parent()));
     }
+    if (usage.uses("root")) {
+      values.put("root", projected("root", input.place().root()));
+    }
+    values.put("rootId", input.place().rootId());
     if (usage.uses("now")) {
       values.put("now", Instant.ofEpochMilli(wallMillis.getAsLong()));
     }

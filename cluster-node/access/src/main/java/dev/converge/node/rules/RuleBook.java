@@ -29,12 +29,16 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The compiled rules and schemas of all types, shared by nodes and the test kit. Thread-safe. */
@@ -43,6 +47,9 @@ final class RuleBook {
 
   private final Map<String, TypeRules> rules = new HashMap<>();
   private final Map<String, Parent> parents = new HashMap<>();
+  private final Map<String, Set<String>> ancestorTypes = new HashMap<>();
+  private final Set<String> aboveGrants = new HashSet<>();
+  private final Set<String> aboveOwnReaders = new HashSet<>();
   private final Set<String> parentTypes = new HashSet<>();
   private final Set<String> related = new HashSet<>();
   private final Map<String, DocumentSchema> schemas = new HashMap<>();
@@ -70,20 +77,16 @@ final class RuleBook {
         if (document != null && document.resolver() == Resolver.LAST_WRITER_WINS) {
           writtenWhole.add(type);
         }
-        String parent = AccessSettings.parentOf(entry.getValue());
-        boolean isLike = entry.getValue().containsKey(AccessSettings.LIKE);
-        if (parent != null) {
-          parents.put(type, new Parent(parent, isLike, settings.cascading().contains(type)));
-          parentTypes.add(parent);
-        }
-        if (parent != null && !isLike) {
-          related.addAll(List.of(type, parent));
-        }
-        SealedFields ofParent = parent == null ? null : sealed(documents.get(parent));
         rules.put(
             type,
             new TypeRules(
-                type, compile(compiler, entry.getValue(), sealed(document), ofParent, problems)));
+                type,
+                compile(
+                    compiler,
+                    entry.getValue(),
+                    sealedVariables(type, settings.access(), documents),
+                    problems)));
+        relate(type, entry.getValue(), settings);
       }
     }
     for (Map.Entry<String, Source> entry : settings.access().schemas().entrySet()) {
@@ -97,18 +100,72 @@ final class RuleBook {
     }
   }
 
+  private void relate(String type, Map<String, Source> sources, RuleSettings settings) {
+    List<String> above = AccessSettings.parentsOf(sources);
+    if (above.isEmpty()) {
+      return;
+    }
+    Parent parent =
+        new Parent(
+            above, sources.containsKey(AccessSettings.LIKE), settings.cascading().contains(type));
+    parents.put(type, parent);
+    parentTypes.addAll(above);
+    ancestorTypes.put(type, Set.copyOf(settings.access().ancestorsOf(type)));
+    if (!parent.isLike()) {
+      related.add(type);
+      related.addAll(above);
+    }
+    if (rulesOf(type).has(RuleKind.GRANTS)) {
+      aboveGrants.addAll(ancestorTypes(type));
+    }
+    if (!onlyInherits(type, parent)) {
+      aboveOwnReaders.addAll(ancestorTypes(type));
+    }
+  }
+
+  private static Map<String, SealedFields> sealedVariables(
+      String type, AccessSettings access, Map<String, DocumentTypeConfig> documents) {
+    Function<String, List<String>> above =
+        it -> AccessSettings.parentsOf(access.rules().getOrDefault(it, Map.of()));
+    SealedFields own = sealed(documents.get(type));
+    if (above.apply(type).isEmpty()) {
+      return Map.of("doc", own, "old", own);
+    }
+    Stream<String> tops =
+        access.ancestorsOf(type).stream()
+            .filter(it -> above.apply(it).stream().allMatch(it::equals));
+    return Map.of(
+        "doc",
+        own,
+        "old",
+        own,
+        "parent",
+        sealedInAny(above.apply(type).stream(), documents),
+        "root",
+        sealedInAny(tops, documents));
+  }
+
+  private static SealedFields sealedInAny(
+      Stream<String> types, Map<String, DocumentTypeConfig> documents) {
+    return new SealedFields(
+        types
+            .map(documents::get)
+            .filter(Objects::nonNull)
+            .flatMap(it -> it.sealed().stream())
+            .collect(Collectors.toSet()));
+  }
+
   private static Map<RuleKind, Expression> compile(
       RuleCompiler compiler,
       Map<String, Source> sources,
-      SealedFields sealed,
-      @Nullable SealedFields ofParent,
+      Map<String, SealedFields> sealed,
       Consumer<Problem> problems) {
     Map<RuleKind, Expression> compiled = new EnumMap<>(RuleKind.class);
     for (RuleKind kind : RuleKind.values()) {
       Source source = sources.get(kind.key());
       if (source != null) {
         try {
-          compiled.put(kind, compiler.compile(kind, source.text(), sealed, ofParent));
+          compiled.put(kind, compiler.compile(kind, source.text(), sealed));
         } catch (RuleException e) {
           problems.accept(source.problem(String.valueOf(e.getMessage())));
         }
@@ -129,6 +186,10 @@ final class RuleBook {
       hasher.putInt(rule.getKey().length()).putString(rule.getKey(), UTF_8);
       hasher.putInt(rule.getValue().length()).putString(rule.getValue(), UTF_8);
     }
+    // Release 4 gives parents another meaning, so neither may use the other's index of groups.
+    if (sources.values().stream().anyMatch(type -> type.containsKey(AccessSettings.PARENT_ID))) {
+      hasher.putInt(2);
+    }
     return hasher.hash().toString().substring(0, 16);
   }
 
@@ -148,21 +209,23 @@ final class RuleBook {
     return parentTypes.contains(type);
   }
 
-  boolean hasOwnReadersBelow(String type) {
-    for (Map.Entry<String, Parent> entry : parents.entrySet()) {
-      String child = entry.getKey();
-      if (entry.getValue().type().equals(type)
-          && !child.equals(type)
-          && (!inherits(child, entry.getValue()) || hasOwnReadersBelow(child))) {
-        return true;
-      }
-    }
-    return false;
+  Set<String> ancestorTypes(String type) {
+    return ancestorTypes.getOrDefault(type, Set.of());
   }
 
-  /** A type that is its own parent has {@code readers} only for the entities at the top. */
-  private boolean inherits(String type, Parent parent) {
-    return !rulesOf(type).has(RuleKind.READERS) || parent.type().equals(type);
+  boolean hasOwnReadersBelow(String type) {
+    return aboveOwnReaders.contains(type);
+  }
+
+  boolean hasGrantsBelow(String type) {
+    return aboveGrants.contains(type);
+  }
+
+  /** Without {@code parent.inherit}, a type that is its own parent has readers only at the top. */
+  private boolean onlyInherits(String type, Parent parent) {
+    TypeRules own = rulesOf(type);
+    return !own.has(RuleKind.READERS)
+        || (parent.types().contains(type) && !own.has(RuleKind.PARENT_INHERIT));
   }
 
   boolean isLike(String type) {
@@ -195,6 +258,11 @@ final class RuleBook {
     return Optional.ofNullable(schemas.get(type));
   }
 
+  /** Returns those of some groups that documents can grant. */
+  Set<String> grantable(Set<String> groups) {
+    return reserved.removedFrom(groups);
+  }
+
   /** Returns the groups that a document grants to one user. */
   Set<String> granted(User user, String type, String id, Content content) {
     return reserved.removedFrom(
@@ -209,21 +277,29 @@ final class RuleBook {
     if (parent == null) {
       return new Link(key, content.status(), own.readers(id, content), null);
     }
-    boolean inherits = inherits(type, parent);
+    boolean inherits = onlyInherits(type, parent);
     if (content.status() == Status.ABSENT
         && !(parent.isLike() || (inherits && own.findsParentById()))) {
       return Link.none(key);
     }
     try {
-      String above = parent.isLike() ? id : own.parentId(id, content);
+      String above =
+          parent.isLike()
+              ? Keys.key(parent.followed(), id)
+              : own.parentKey(id, content, parent.types());
       if (above.isEmpty()) {
         return new Link(key, content.status(), own.readers(id, content), null);
       }
-      if (!sharePartitionKey(id, above)) {
+      if (!sharePartitionKey(id, Keys.idOf(above))) {
         throw new RuleException("gives an id with another partition key");
       }
       Set<String> readers = inherits ? null : own.readers(id, content);
-      return new Link(key, content.status(), readers, Keys.key(parent.type(), above));
+      return new Link(
+          key,
+          content.status(),
+          readers,
+          above,
+          inherits || own.holds(RuleKind.PARENT_INHERIT, new Expression.Input(id, content.doc())));
     } catch (RuleException e) {
       own.report(RuleKind.PARENT_ID, id, e);
       return Link.none(key);
@@ -242,7 +318,9 @@ final class RuleBook {
   void requirePartitionKey(String type, String id, Content content) {
     String parent;
     try {
-      parent = rulesOf(type).parentId(id, content);
+      String key =
+          rulesOf(type).parentKey(id, content, Objects.requireNonNull(parentOf(type)).types());
+      parent = key.isEmpty() ? "" : Keys.idOf(key);
     } catch (RuleException e) {
       return; // it has no parent, which only an exempt caller may cause
     }
@@ -288,11 +366,12 @@ final class RuleBook {
     String hint = "";
     if (parent != null && parent.isLike()) {
       hint =
-          "; it needs an existing %s with the same id that you may read".formatted(parent.type());
+          "; it needs an existing %s with the same id that you may read"
+              .formatted(parent.followed());
     } else if (parent != null) {
       hint =
           "; besides passing the rule, it must name its parent, which must be an existing %s that you may read"
-              .formatted(parent.type());
+              .formatted(String.join(" or ", parent.types()));
       if (layout.isPartitioned()) {
         hint +=
             ", with the same partition key '%s' as the child, so start a child's id with its parent's key and '/'"

@@ -22,7 +22,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
 
 /** Compiles CEL expressions. Creating one loads the CEL library. Single-threaded. */
 final class RuleCompiler {
@@ -49,13 +48,11 @@ final class RuleCompiler {
   /**
    * Compiles a rule.
    *
-   * @param sealed the fields of the type that a node cannot read
-   * @param ofParent the same for the type of its parent; null if it has none
+   * @param sealed the fields that a node cannot read, for each variable that stands for an entity
    */
-  Expression compile(
-      RuleKind kind, String text, SealedFields sealed, @Nullable SealedFields ofParent)
+  Expression compile(RuleKind kind, String text, Map<String, SealedFields> sealed)
       throws RuleException {
-    List<String> variables = kind.variables(ofParent != null);
+    List<String> variables = kind.variables(sealed.containsKey("parent"));
     CelValidationResult result = compilers.computeIfAbsent(variables, this::compiler).compile(text);
     if (result.hasError()) {
       throw new RuleException(describe(variables, result));
@@ -67,7 +64,7 @@ final class RuleCompiler {
         throw kind.wrongResult();
       }
       Usage usage = new Usage(ast);
-      usage.check(sealed, ofParent == null ? SealedFields.NONE : ofParent);
+      usage.check(sealed);
       return new Expression(runtime.createProgram(ast), usage, wallMillis);
     } catch (CelException e) {
       throw new RuleException("is not a valid CEL expression: " + e.getMessage());
@@ -88,7 +85,7 @@ final class RuleCompiler {
 
   private static CelType typeOf(String variable) {
     return switch (variable) {
-      case "id" -> SimpleType.STRING;
+      case "id", "rootId" -> SimpleType.STRING;
       case "now" -> SimpleType.TIMESTAMP;
       case "changed" -> ListType.create(SimpleType.STRING);
       case "user" -> MapType.create(SimpleType.STRING, SimpleType.DYN);

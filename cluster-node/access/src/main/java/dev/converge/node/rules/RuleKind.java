@@ -9,10 +9,12 @@ enum RuleKind {
   READERS("id doc"),
   GRANTS("id doc"),
   PARENT_ID("id doc"),
+  PARENT_INHERIT("id doc"),
   CREATE("id doc changed user now"),
   UPDATE("id old doc changed user now"),
   DELETE("id old user now"),
   RECREATE("id old user now"),
+  RESTORE("id old user now"),
   HISTORY("id doc user");
 
   private final String variables;
@@ -26,10 +28,11 @@ enum RuleKind {
     return name().toLowerCase(Locale.ROOT).replace('_', '.');
   }
 
-  /** Returns the variables, among which the rules for writes to a child have its parent. */
+  /** Returns the variables, among which the rules for writes to a child have its place. */
   List<String> variables(boolean hasParent) {
     boolean isForWrites = variables.endsWith(" now");
-    return List.of((hasParent && isForWrites ? variables + " parent" : variables).split(" "));
+    return List.of(
+        (hasParent && isForWrites ? variables + " parent root rootId" : variables).split(" "));
   }
 
   CelKind result() {
@@ -37,7 +40,7 @@ enum RuleKind {
       case READERS -> CelKind.LIST;
       case GRANTS -> CelKind.MAP;
       case PARENT_ID -> CelKind.STRING;
-      case CREATE, UPDATE, DELETE, RECREATE, HISTORY -> CelKind.BOOL;
+      case PARENT_INHERIT, CREATE, UPDATE, DELETE, RECREATE, RESTORE, HISTORY -> CelKind.BOOL;
     };
   }
 
@@ -48,7 +51,8 @@ enum RuleKind {
           case READERS -> "must give a list of groups";
           case PARENT_ID -> "must give an id, or an empty string for no parent";
           case GRANTS -> "must give a map from user ids to lists of groups";
-          case CREATE, UPDATE, DELETE, RECREATE, HISTORY -> "must give true or false";
+          case PARENT_INHERIT, CREATE, UPDATE, DELETE, RECREATE, RESTORE, HISTORY ->
+              "must give true or false";
         });
   }
 }

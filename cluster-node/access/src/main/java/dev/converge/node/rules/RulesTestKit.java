@@ -15,6 +15,7 @@ import dev.converge.node.config.PublicLinkSettings;
 import dev.converge.node.config.RuleSettings;
 import dev.converge.node.entity.Document.Status;
 import dev.converge.node.json.Json;
+import dev.converge.node.security.access.Chain;
 import dev.converge.node.security.access.ReservedGroups;
 import dev.converge.node.security.access.User;
 import dev.converge.pekko.CommandRefusedException;
@@ -201,8 +202,21 @@ public final class RulesTestKit {
       return allows(type, id, new Content(Status.DELETED, stored(type, id).doc()));
     }
 
+    /** Returns whether the user may restore a deleted document with its last fields. */
+    public boolean mayRestore(String type, String id) {
+      Content old = stored(type, id);
+      User user = user(Keys.key(type, id));
+      try {
+        rulesOf(type, id).admit(user, old, true);
+        rulesOf(type, id).requireRestore(user, old);
+        return old.status() == Status.DELETED;
+      } catch (CommandRefusedException e) {
+        return false;
+      }
+    }
+
     private boolean allows(String type, String id, Content next) {
-      User user = user();
+      User user = user(Keys.key(type, id));
       Content old = stored(type, id);
       try {
         EntityRules rules = rulesOf(type, id);
@@ -216,10 +230,21 @@ public final class RulesTestKit {
     }
 
     private User user() {
+      return user("");
+    }
+
+    /** Also counts the grants that only the deletion of the written entity hides. */
+    private User user(String written) {
       List<String> granted = new ArrayList<>();
       entities.forEach(
-          (name, content) ->
-              granted.addAll(book.granted(withToken, name.type(), name.id(), content)));
+          (name, content) -> {
+            Chain chain = rulesOf(name.type(), name.id()).chain(content);
+            if (chain.showsChildren()
+                || (chain.last().status() == Status.DELETED
+                    && chain.last().key().equals(written))) {
+              granted.addAll(book.granted(withToken, name.type(), name.id(), content));
+            }
+          });
       return withToken.with(granted);
     }
   }

@@ -6,6 +6,7 @@ import dev.converge.node.entity.Document;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.security.access.EntitySource;
 import dev.converge.pekko.EntityErasedException;
+import dev.converge.pekko.ReadLevel;
 import dev.converge.pekko.threads.Failures;
 import dev.converge.pekko.wire.Keys;
 import java.util.HashSet;
@@ -52,14 +53,14 @@ final class States {
    * Reads the present content of an entity. An erased one is absent, and so is one that is like
    * another, since no rule depends on it.
    */
-  CompletionStage<Content> read(String key, EntitySource from) {
+  CompletionStage<Content> read(String key, EntitySource from, ReadLevel level) {
     HostedType<?, ?, ?> hosted = types.get(Keys.typeOf(key));
     if (hosted == null || book.isLike(Keys.typeOf(key))) {
       return completedFuture(Content.ABSENT);
     }
     // Inside the stage, so that a closed partition fails it instead of throwing.
     return completedFuture(Keys.idOf(key))
-        .thenCompose(same -> present(hosted, same, from))
+        .thenCompose(same -> present(hosted, same, from, level))
         .exceptionallyCompose(
             error ->
                 Failures.cause(error) instanceof EntityErasedException
@@ -68,12 +69,12 @@ final class States {
   }
 
   private <C, E, S> CompletionStage<Content> present(
-      HostedType<C, E, S> hosted, String id, EntitySource from) {
+      HostedType<C, E, S> hosted, String id, EntitySource from, ReadLevel level) {
     String type = hosted.type().name();
     // Elsewhere, rules apply to the empty state of a type that is no document.
     boolean mustExist = book.isRelated(type);
     return from.get(hosted.type(), id)
-        .get()
+        .get(level, null)
         .thenApply(
             answer ->
                 mustExist && answer.version().isEmpty()

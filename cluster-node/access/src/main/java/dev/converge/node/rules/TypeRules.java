@@ -6,6 +6,7 @@ import dev.converge.node.rules.Expression.Input;
 import dev.converge.node.security.access.AccessDeniedException;
 import dev.converge.node.store.Key;
 import dev.converge.node.store.StoreLimitException;
+import dev.converge.pekko.wire.Keys;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -65,11 +66,12 @@ final class TypeRules {
   }
 
   /**
-   * Returns the id of an entity's parent.
+   * Returns the key of an entity's parent.
    *
+   * @param types those that it can have
    * @return empty if it has none
    */
-  String parentId(String id, Content content) throws RuleException {
+  String parentKey(String id, Content content, List<String> types) throws RuleException {
     Expression rule = rules.get(RuleKind.PARENT_ID);
     Object value = rule == null ? "" : rule.evaluate(new Input(id, content.doc()));
     if (Expression.isNull(value) || value.equals("")) {
@@ -78,12 +80,22 @@ final class TypeRules {
     if (!(value instanceof String parent)) {
       throw RuleKind.PARENT_ID.wrongResult();
     }
+    String[] name = types.size() == 1 ? new String[] {types.get(0), parent} : parent.split("/", 2);
+    if (name.length < 2 || !types.contains(name[0])) {
+      throw new RuleException("must give TYPE/ID, with one of the types " + types);
+    }
     try {
-      Key.check(parent);
+      Key.check(name[1]);
     } catch (StoreLimitException e) {
       throw new RuleException("must give a valid id: " + e.getMessage());
     }
-    return parent;
+    return Keys.key(name[0], name[1]);
+  }
+
+  /** Returns whether a rule reads a field of {@code doc}. */
+  boolean reads(RuleKind kind, String field) {
+    Expression rule = rules.get(kind);
+    return rule != null && rule.dependsOn(List.of(field));
   }
 
   /** Returns whether an entity has a parent even before it exists. */
@@ -113,7 +125,7 @@ final class TypeRules {
   void requireGroups(String id, Content old, Content next, List<String> changed, boolean inherits) {
     // A move can make the readers apply for the first time.
     boolean isNew = old.status() != Status.LIVE || mayMove(changed);
-    for (RuleKind kind : List.of(RuleKind.READERS, RuleKind.GRANTS)) {
+    for (RuleKind kind : List.of(RuleKind.READERS, RuleKind.GRANTS, RuleKind.PARENT_INHERIT)) {
       Expression rule = rules.get(kind);
       if (rule == null
           || (kind == RuleKind.READERS && inherits)
@@ -121,8 +133,12 @@ final class TypeRules {
         continue;
       }
       try {
-        Object unused =
-            kind == RuleKind.READERS ? evaluateReaders(id, next) : evaluateGrants(id, next);
+        if (kind != RuleKind.PARENT_INHERIT) {
+          Object unused =
+              kind == RuleKind.READERS ? evaluateReaders(id, next) : evaluateGrants(id, next);
+        } else if (!(rule.evaluate(new Input(id, next.doc())) instanceof Boolean)) {
+          throw kind.wrongResult();
+        }
       } catch (RuleException e) {
         failures.report(kind, id, e);
         throw new AccessDeniedException(

@@ -65,14 +65,14 @@ final class Usage {
   }
 
   /** Rejects fields that could never make a rule hold. */
-  void check(SealedFields own, SealedFields ofParent) throws RuleException {
+  void check(Map<String, SealedFields> byVariable) throws RuleException {
     for (String field : checked("user")) {
       if (!List.of("id", "groups", "claims").contains(field)) {
         throw new RuleException("uses user." + field + ", but user has only id, groups and claims");
       }
     }
-    for (String variable : List.of("doc", "old", "parent")) {
-      SealedFields sealed = variable.equals("parent") ? ofParent : own;
+    for (String variable : List.of("doc", "old", "parent", "root")) {
+      SealedFields sealed = byVariable.getOrDefault(variable, SealedFields.NONE);
       for (String field : checked(variable)) {
         if (sealed.contains(field)) {
           throw new RuleException(

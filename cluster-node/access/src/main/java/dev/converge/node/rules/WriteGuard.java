@@ -6,6 +6,7 @@ import dev.converge.node.security.access.User;
 import dev.converge.pekko.CommandUser;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.entity.command.CommandGuard;
+import dev.converge.pekko.wire.Keys;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
@@ -15,19 +16,20 @@ import org.jspecify.annotations.Nullable;
 /**
  * Applies the rules and the schema to one caller's write.
  *
- * @param caller null for a caller who is not subject to the rules
+ * @param author null for a caller who is not subject to the rules
  * @param outcomes gets the contents before and after a write that is allowed; the last call counts
  */
 record WriteGuard<S>(
     EntityRules rules,
     States states,
+    Ancestors ancestors,
     BooleanSupplier isLagging,
-    @Nullable User caller,
+    @Nullable User author,
     BiConsumer<Content, Content> outcomes)
     implements CommandGuard<S> {
   @Override
   public Optional<CommandUser> user() {
-    return Optional.ofNullable(caller).map(it -> new CommandUser(it.id(), it.groups()));
+    return Optional.ofNullable(author).map(it -> new CommandUser(it.id(), it.groups()));
   }
 
   @Override
@@ -36,6 +38,11 @@ record WriteGuard<S>(
     String type = rules.type();
     boolean hasOwnRules = !book.isLike(type);
     Content old = exists ? states.of(type, state) : Content.ABSENT;
+    boolean isDeleted = old.status() == Status.DELETED;
+    User caller =
+        author != null && isDeleted
+            ? ancestors.beforeDeletion(author, Keys.key(type, rules.id()))
+            : author;
     if (caller != null) {
       if (isLagging.getAsBoolean()) {
         throw new EntityUnavailableException(
@@ -48,6 +55,16 @@ record WriteGuard<S>(
     return new Check<>() {
       private @Nullable S checked;
       private boolean sawLive;
+      private boolean isDecision;
+      private boolean isRestore;
+
+      @Override
+      public void deciding(@Nullable Object command) {
+        isDecision = command == null;
+        isRestore =
+            command instanceof Document.Command given
+                && given.undated() instanceof Document.Command.Restore;
+      }
 
       // A patch under last-writer-wins writes all that its author saw. A user can name any old
       // context, and would then read its values in the result.
@@ -69,9 +86,17 @@ record WriteGuard<S>(
 
       @Override
       public void persisting(Supplier<S> after) {
-        if (hasOwnRules || book.schemaOf(type).isPresent()) {
+        if (isRestore) {
+          if (caller != null) {
+            rules.requireRestore(caller, old);
+          }
+          outcomes.accept(old, Content.live(old.doc()));
+        } else if (hasOwnRules || book.schemaOf(type).isPresent()) {
           S next = after.get();
           Content content = states.of(type, next);
+          if (isDecision) {
+            checkRevival(next);
+          }
           rules.check(caller, baseOf(next), content);
           outcomes.accept(old, content);
           checked = next;
@@ -82,13 +107,25 @@ record WriteGuard<S>(
       // otherwise satisfy a rule with the part that is certain to lose.
       @Override
       public void resolved(S merged) {
+        checkRevival(merged);
         if (caller != null && hasOwnRules && !merged.equals(checked)) {
           Content next = states.of(type, merged);
-          if (!merged.equals(state)) {
+          if (!isRestore && !merged.equals(state)) {
             Content before = baseOf(merged);
             rules.requireRule(caller, before, next, next.changedSince(before));
           }
           outcomes.accept(old, next);
+        }
+      }
+
+      /** An update that loses to the deletion is harmless, so only the outcome is checked. */
+      private void checkRevival(S after) {
+        if (isDeleted
+            && caller != null
+            && hasOwnRules
+            && states.of(type, after).status() == Status.LIVE
+            && !rules.mayRevive(caller, old)) {
+          throw rules.denied(caller, old, type + "." + book.rulesOf(type).recreation().key());
         }
       }
 

@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.ConfigFactory;
+import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.config.InvalidConfigException;
+import dev.converge.node.config.LoadedConfig;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -142,6 +145,85 @@ class ParentsTest {
     assertThat(both.mayWrite("card", "c", json("{'board':null}"))).isFalse();
   }
 
+  private static RulesTestKit wiki() throws InvalidConfigException {
+    return kit("""
+            converge.access.folder {
+              parent { type = [board, folder], id = "doc.up", inherit = "!has(doc.private) || !doc.private" }
+              readers = "has(doc.guest) ? ['user:' + doc.guest] : []"
+              update = "'editor:' + rootId in user.groups && !has(root.archived)"
+              restore = "root.owner == user.id"
+            }
+            """)
+        .given("board", "a", json("{'owner':'ann'}"))
+        .given("board", "b", json("{'owner':'bob'}"))
+        .given("folder", "top", json("{'up':'board/a'}"))
+        .given("folder", "mid", json("{'up':'folder/top'}"))
+        .given("folder", "low", json("{'up':'folder/mid'}"));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      value = {
+        "'private':false | true | false",
+        "'guest':'gus' | true | true",
+        "'guest':'gus','private':true | false | true",
+        "'private':'invalid' | false | false"
+      })
+  void aFolderInheritsExtendsOrReplacesItsReaders(String fields, boolean owner, boolean guest)
+      throws Exception {
+    RulesTestKit wiki = wiki().given("folder", "mid", json("{'up':'folder/top'," + fields + "}"));
+    assertThat(wiki.as("ann").mayRead("folder", "low")).isEqualTo(owner);
+    assertThat(wiki.as("gus").mayRead("folder", "low")).isEqualTo(guest);
+    assertThat(wiki.as("gus").mayRead("folder", "top")).isFalse();
+  }
+
+  @Test
+  void writeRulesFollowTheRootOfAMovedTree() throws Exception {
+    RulesTestKit wiki = wiki();
+    RulesTestKit.Caller viewer = wiki.as("ann", "viewer:b");
+    String edit = json("{'title':'x'}");
+    assertThat(viewer.mayWrite("folder", "low", edit)).isTrue();
+    for (String refused :
+        new String[] {"'up':'board/b'", "'up':'card/a'", "'up':'a'", "'private':'invalid'"}) {
+      assertThat(viewer.mayWrite("folder", "low", json("{" + refused + "}"))).as(refused).isFalse();
+    }
+    wiki.given("folder", "top", json("{'up':'board/b'}"));
+    assertThat(viewer.mayWrite("folder", "low", edit)).isFalse();
+    assertThat(wiki.as("bob").mayWrite("folder", "low", edit)).isTrue();
+    wiki.given("board", "b", json("{'owner':'bob','archived':'yes'}"));
+    assertThat(wiki.as("bob").mayWrite("folder", "low", edit)).isFalse();
+  }
+
+  @Test
+  void restoringNeedsItsRuleOrTheRightsToDoItByHand() throws Exception {
+    RulesTestKit wiki =
+        wiki()
+            .givenDeleted("folder", "mid", json("{'up':'folder/top'}"))
+            .givenDeleted("card", "c", json("{'board':'a'}"));
+    assertThat(wiki.as("ann").mayRestore("folder", "mid")).isTrue();
+    assertThat(wiki.as("vic", "viewer:a").mayRestore("folder", "mid")).isFalse();
+    assertThat(wiki.as("ann").mayWrite("folder", "mid", json("{'up':'board/a'}"))).isFalse();
+    assertThat(wiki.as("ann").mayRestore("card", "c")).isTrue();
+    assertThat(wiki.as("vic", "viewer:a", "editor:a").mayRestore("card", "c")).isFalse();
+    wiki.givenDeleted("folder", "top", json("{'up':'board/a'}"));
+    assertThat(wiki.as("ann").mayRestore("folder", "mid")).isFalse();
+  }
+
+  @Test
+  void aDeletionPolicyWithoutEffectIsReported() throws Exception {
+    for (String policy : List.of("", "on-delete-update = delete-wins")) {
+      String settings =
+          "converge { node.name = a, documents.page { resolver = last-edit-wins, %s } }"
+              .formatted(policy);
+      LoadedConfig config = ConfigLoader.load(ConfigFactory.parseString(settings));
+      assertThat(ConfigLoader.warnings(config.node(), config.raw()))
+          .filteredOn(it -> it.toString().contains("has no effect with last-edit-wins"))
+          .hasSize(policy.isEmpty() ? 0 : 1);
+    }
+  }
+
   @Test
   void onlyAFolderAtTheTopNeedsTheFieldsOfItsReaders() {
     kit.given("folder", "top", json("{'owner':'ann'}"));
@@ -153,13 +235,13 @@ class ParentsTest {
   }
 
   @Test
-  void foldersInheritUpToFourLevelsAndNotInACycle() {
+  void foldersInheritAtAnyDepthButNotInACycle() {
     kit.given("folder", "f0", json("{'owner':'ann'}"));
-    for (int i = 1; i <= 5; i++) {
+    for (int i = 1; i <= 66; i++) {
       String folder = json("{'up':'f%d','owner':'bob'}".formatted(i - 1));
-      assertThat(ann.mayWrite("folder", "f" + i, folder)).isEqualTo(i <= 4);
+      assertThat(ann.mayWrite("folder", "f" + i, folder)).isEqualTo(i <= 64);
       kit.given("folder", "f" + i, folder);
-      assertThat(ann.mayRead("folder", "f" + i)).isEqualTo(i <= 4);
+      assertThat(ann.mayRead("folder", "f" + i)).isTrue();
       assertThat(bob.mayRead("folder", "f" + i)).isFalse();
     }
     assertThat(ann.mayWrite("folder", "f1", json("{'up':'f2'}"))).isFalse();
@@ -186,6 +268,9 @@ class ParentsTest {
           access.card.parent.id = null                 | must have a type and an id
           access.card.parent.type = boards             | has the parent type 'boards', which has no
           access.card.parent.type = comment            | or they form a cycle
+          access.folder.parent.type = [board, folder]  | set parent.inherit
+          access.card.parent.inherit = "true"          | has parent.inherit, and so needs readers
+          access.folder.parent.inherit = "id"          | must give true or false
           access.folder.readers = null                 | needs readers for the entities at the top
           access.board.delete = "parent.a"             | its variables are id, old, user, now
           access.secret.readers = "[parent.a]"         | its variables are id, doc

@@ -28,8 +28,7 @@ class ShortcutsTest {
   @Test
   void readersDependOnTheIdAndOnEveryFieldThatTheRuleReads() throws RuleException {
     String text = "[id, has(doc.a) ? 'a:' + doc.a : 'none', 'b:' + doc.b]";
-    Expression rule =
-        new RuleCompiler(() -> 0).compile(RuleKind.READERS, text, SealedFields.NONE, null);
+    Expression rule = new RuleCompiler(() -> 0).compile(RuleKind.READERS, text, Map.of());
     TypeRules rules = new TypeRules("job", Map.of(RuleKind.READERS, rule));
 
     for (int i = 0; i < 1_500; i++) {
@@ -43,8 +42,7 @@ class ShortcutsTest {
   }
 
   private static TypeRules updateIf(String text) throws RuleException {
-    Expression rule =
-        new RuleCompiler(() -> 0).compile(RuleKind.UPDATE, text, SealedFields.NONE, null);
+    Expression rule = new RuleCompiler(() -> 0).compile(RuleKind.UPDATE, text, Map.of());
     return new TypeRules("job", Map.of(RuleKind.UPDATE, rule));
   }
 
@@ -52,7 +50,7 @@ class ShortcutsTest {
       TypeRules rules, User user, String id, Content old, Content next, List<String> changed) {
     return rules.holds(
         RuleKind.UPDATE,
-        new Expression.Input(id, old.doc(), next.doc(), changed, user, json("null")));
+        new Expression.Input(id, old.doc(), next.doc(), changed, user, Expression.Place.NONE));
   }
 
   private static Content doc(String text) {

@@ -19,8 +19,10 @@ import dev.converge.node.json.Fields;
 import dev.converge.node.json.Json;
 import dev.converge.node.security.access.AccessDeniedException;
 import dev.converge.node.security.access.AccessRules;
+import dev.converge.node.security.access.Chain.Link;
 import dev.converge.node.security.access.EntitySource;
 import dev.converge.node.security.access.InvalidDocumentException;
+import dev.converge.node.security.access.TreeIndex;
 import dev.converge.node.security.access.User;
 import dev.converge.pekko.Choice;
 import dev.converge.pekko.CommandAuthor;
@@ -32,6 +34,7 @@ import dev.converge.pekko.EntityRef;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.OpenConflict;
+import dev.converge.pekko.ReadLevel;
 import dev.converge.pekko.ReplicatedEntity;
 import dev.converge.pekko.RunOptions;
 import dev.converge.pekko.SessionToken;
@@ -48,8 +51,10 @@ import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
@@ -259,7 +264,8 @@ class WriteGuardTest {
         .containsExactlyInAnyOrder("lead:a", "user:bob");
     assertDenied(() -> job(EVE, "deleted", patch("'team':'b','assignee':'eve'")));
     assertDenied(() -> job(BOB, "deleted", patch("'team':'a','assignee':'bob','secret':1")));
-    Object revived = run(BOB, "job", "deleted", patch("'state':'done'"), offline).state();
+    assertDenied(() -> run(BOB, "job", "deleted", patch("'state':'done'"), offline));
+    Object revived = run(ANN, "job", "deleted", patch("'state':'done'"), offline).state();
     assertThat(((Document.State) revived).values()).containsKeys("secret", "state");
   }
 
@@ -370,6 +376,41 @@ class WriteGuardTest {
     }
     assertThatThrownBy(() -> put(user, "card", "v", "'board':'t/a'"))
         .hasMessageContaining("with the same partition key 'v'");
+  }
+
+  @Test
+  void aReadAtDepth32AsksNoMoreEntitiesThanOneAtDepth2() {
+    put(null, "folder", "f/0", "'owner':'bob'");
+    for (int i = 1; i <= 32; i++) {
+      put(BOB, "folder", "f/" + i, "'up':'f/" + (i - 1) + "'");
+    }
+    AtomicInteger reads = new AtomicInteger();
+    EntitySource counted =
+        new EntitySource() {
+          @Override
+          public <C, E, S> EntityRef<C, E, S> get(EntityType<C, E, S> type, String id) {
+            reads.incrementAndGet();
+            return entities.get(type, id);
+          }
+        };
+    Map<String, CompletionStage<Link>> known = new ConcurrentHashMap<>();
+    rules.use(
+        new TreeIndex() {
+          @Override
+          public CompletionStage<Link> link(
+              String key, Function<ReadLevel, CompletionStage<Link>> read) {
+            return known.computeIfAbsent(key, first -> read.apply(ReadLevel.local()));
+          }
+        });
+    try {
+      join(rules.readersOf("folder", "f/32", entities));
+      for (String id : List.of("f/2", "f/32")) {
+        assertThat(join(rules.readersOf("folder", id, counted))).containsExactly("user:bob");
+        assertThat(reads.getAndSet(0)).isOne();
+      }
+    } finally {
+      rules.use(TreeIndex.NONE);
+    }
   }
 
   @Test

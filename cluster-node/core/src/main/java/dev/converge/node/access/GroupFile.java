@@ -57,6 +57,8 @@ final class GroupFile implements AutoCloseable {
               + " readers TEXT, parent TEXT) WITHOUT ROWID",
           "CREATE INDEX IF NOT EXISTS link_by_parent ON link (parent, entity)",
           "CREATE INDEX IF NOT EXISTS link_deleted ON link (entity) WHERE status = 'DELETED'",
+          "CREATE TABLE IF NOT EXISTS cycle (entity TEXT PRIMARY KEY) WITHOUT ROWID",
+          "CREATE TABLE IF NOT EXISTS hidden (source TEXT PRIMARY KEY) WITHOUT ROWID",
           "CREATE TABLE IF NOT EXISTS rewrite (number INTEGER PRIMARY KEY, parent TEXT NOT NULL,"
               + " after TEXT NOT NULL, depth INTEGER NOT NULL, step INTEGER NOT NULL)",
           "CREATE TABLE IF NOT EXISTS rewritten (grp TEXT NOT NULL, number INTEGER NOT NULL,"

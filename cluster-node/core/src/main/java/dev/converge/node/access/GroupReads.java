@@ -56,8 +56,21 @@ final class GroupReads {
 
   Grants grants(String user) throws SQLException {
     return new Grants(
-        sql.texts("SELECT grp FROM granted WHERE user_id = ?", user),
+        sql.texts("SELECT grp FROM granted WHERE user_id = ? AND source NOT IN hidden", user),
         GroupFile.positions(sql.text("SELECT granted_at FROM progress")));
+  }
+
+  /** Returns the groups of a user whose sources have this as their first deleted ancestor. */
+  Set<String> hiddenGrants(String user, String deleted) throws SQLException {
+    Set<String> groups = new HashSet<>();
+    for (String source :
+        sql.texts("SELECT source FROM granted WHERE user_id = ? AND source IN hidden", user)) {
+      if (links().chain(links().of(source)).last().key().equals(deleted)) {
+        groups.addAll(
+            sql.texts("SELECT grp FROM granted WHERE user_id = ? AND source = ?", user, source));
+      }
+    }
+    return groups;
   }
 
   /** Returns the first grants of these groups, by group and user. */
@@ -65,7 +78,8 @@ final class GroupReads {
     List<GroupQuery.Grant> found = new ArrayList<>();
     for (String group : new TreeSet<>(groups)) {
       sql.query(
-          "SELECT user_id, source FROM granted WHERE grp = ? ORDER BY user_id, source LIMIT ?",
+          "SELECT user_id, source FROM granted WHERE grp = ? AND source NOT IN hidden"
+              + " ORDER BY user_id, source LIMIT ?",
           row -> found.add(new GroupQuery.Grant(group, row.getString(1), row.getString(2))),
           group,
           limit - found.size());

@@ -343,7 +343,12 @@ final class GroupUpdater implements Updater {
       // The former readers of an unreadable entity are notified of its problem.
       writes.setReaders(entity.key(), writes.readers(entity.key()));
     } else if (rules.isParent(type) || rules.parent(type).isPresent()) {
+      boolean grants = rules.grantingTypes().contains(type);
+      boolean showedChildren = grants && writes.showsChildren(link.key());
       hasPlanned |= writes.setLink(link, rules.hasOwnReadersBelow(type));
+      if (grants) {
+        writes.hideGrants(link.key(), rules.grantingTypes(), showedChildren);
+      }
     } else {
       writes.setReaders(entity.key(), Chain.of(link).readers());
     }

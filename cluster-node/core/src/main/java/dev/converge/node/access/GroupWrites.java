@@ -7,9 +7,13 @@ import dev.converge.node.security.access.Chain.Link;
 import dev.converge.pekko.wire.Keys;
 import java.nio.charset.CharsetEncoder;
 import java.sql.SQLException;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 
 /** The changes of one transaction of a {@link GroupFile}. Not thread-safe. */
@@ -48,7 +52,13 @@ final class GroupWrites {
   boolean setLink(Link found, boolean hasOwnReaders) throws SQLException {
     Set<String> own = found.readers();
     String key = found.key();
-    Link link = new Link(key, found.status(), own == null ? null : storable(own), found.parent());
+    Link link =
+        new Link(
+            key,
+            found.status(),
+            own == null ? null : storable(own),
+            found.parent(),
+            found.inherits());
     Links links = new Links(sql);
     Link old = links.of(key);
     Chain after = links.chain(link);
@@ -58,10 +68,48 @@ final class GroupWrites {
     }
     Chain before = links.hasChildren(key) ? links.chain(old) : null;
     links.put(link);
+    if (!Objects.equals(old.parent(), link.parent())
+        && (before != null || key.equals(link.parent()))) {
+      links.noteCycles(key);
+    }
     if (before != null) {
       changes.groups().addAll(new Rewrites(sql, this).plan(before, after, hasOwnReaders, step));
     }
     return before != null;
+  }
+
+  /**
+   * Withdraws or returns the grants of an entity and its descendants, after its link was set.
+   * Unlike a rewrite this cannot wait, since no read checks the source of a group again.
+   *
+   * @param types those that grant groups, or can be above one that does
+   * @param showedChildren {@link #showsChildren} before the link was set
+   */
+  void hideGrants(String key, Set<String> types, boolean showedChildren) throws SQLException {
+    boolean isShown = showsChildren(key);
+    Deque<String> left = new ArrayDeque<>(List.of(key));
+    while (!left.isEmpty()) {
+      String source = left.pop();
+      Set<String> users = sql.texts("SELECT user_id FROM granted WHERE source = ?", source);
+      String change =
+          isShown || users.isEmpty()
+              ? "DELETE FROM hidden WHERE source = ?"
+              : "INSERT OR IGNORE INTO hidden VALUES (?)";
+      if (sql.update(change, source) > 0) {
+        changes.users().addAll(users);
+      }
+      for (String type : isShown == showedChildren ? Set.<String>of() : types) {
+        List<String> children = new Links(sql).liveChildren(source, Keys.key(type, ""));
+        children.remove(key); // it may be in a cycle
+        children.forEach(left::push);
+      }
+    }
+  }
+
+  /** See {@link Chain#showsChildren}. */
+  boolean showsChildren(String key) throws SQLException {
+    Links links = new Links(sql);
+    return links.chain(links.of(key)).showsChildren();
   }
 
   /**

@@ -16,7 +16,7 @@ import java.util.Set;
 final class Links {
   private static final String COLUMNS = "entity, status, readers, parent";
 
-  /** No group's name contains a control character. */
+  /** No group's name contains a control character. A leading one marks readers that extend. */
   private static final String SEPARATOR = "\n";
 
   private final StatementCache sql;
@@ -31,11 +31,46 @@ final class Links {
   }
 
   Chain chain(Link entity) throws SQLException {
-    Chain chain = Chain.of(entity);
-    for (String key = chain.missing(); key != null; key = chain.missing()) {
-      chain = chain.with(of(key));
+    Chain.Walk walk = new Chain.Walk(Chain.of(entity));
+    for (String key = walk.missing(); key != null; key = walk.missing()) {
+      walk.add(of(key));
     }
-    return chain;
+    return walk.chain();
+  }
+
+  /** Notes a cycle that an entity's new parent closes, and forgets those that have ended. */
+  void noteCycles(String moved) throws SQLException {
+    for (String key : cycles()) {
+      if (!isOwnAncestor(key)) {
+        sql.update("DELETE FROM cycle WHERE entity = ?", key);
+      }
+    }
+    if (isOwnAncestor(moved)) {
+      sql.update("REPLACE INTO cycle VALUES (?)", moved);
+    }
+  }
+
+  /** Returns one entity of each cycle of parents. */
+  List<String> cycles() throws SQLException {
+    return keys("SELECT entity FROM cycle");
+  }
+
+  private boolean isOwnAncestor(String key) throws SQLException {
+    return sql.number(
+            "WITH RECURSIVE above (entity) AS (SELECT parent FROM link WHERE entity = ?1"
+                + " UNION SELECT parent FROM link JOIN above USING (entity))"
+                + " SELECT 1 FROM above WHERE entity = ?1",
+            key)
+        > 0;
+  }
+
+  /** Returns an entity's children of a type that are not deleted. */
+  List<String> liveChildren(String key, String typePrefix) throws SQLException {
+    return keys(
+        "SELECT entity FROM link WHERE parent = ?1 AND entity >= ?2 AND entity <= ?2 || x'FF'"
+            + " AND status = 'LIVE'",
+        key,
+        typePrefix);
   }
 
   void put(Link link) throws SQLException {
@@ -51,7 +86,7 @@ final class Links {
         key,
         link.status().name(),
         readers == null ? 0 : 1,
-        readers == null ? "" : String.join(SEPARATOR, readers),
+        readers == null ? "" : (link.inherits() ? SEPARATOR : "") + String.join(SEPARATOR, readers),
         parent == null ? "" : parent);
   }
 
@@ -73,7 +108,8 @@ final class Links {
       throws SQLException {
     return keys(
         "SELECT entity FROM link WHERE parent = ?1 AND entity > ?2 || ?3 AND entity <= ?2 || x'FF'"
-            + " AND status = 'LIVE' AND (readers IS NULL OR instr(?4 || readers || ?4, ?4 || ?5 || ?4))"
+            + " AND status = 'LIVE' AND (readers IS NULL OR instr(readers, ?4) = 1"
+            + " OR instr(?4 || readers || ?4, ?4 || ?5 || ?4))"
             + " ORDER BY entity LIMIT ?6",
         key,
         typePrefix,
@@ -158,9 +194,12 @@ final class Links {
   private static Link link(ResultSet row) throws SQLException {
     String readers = row.getString(3);
     Set<String> groups = null;
+    boolean inherits = readers == null || readers.startsWith(SEPARATOR);
     if (readers != null) {
+      readers = readers.substring(inherits ? 1 : 0);
       groups = readers.isEmpty() ? Set.of() : Set.of(readers.split(SEPARATOR, -1));
     }
-    return new Link(row.getString(1), Status.valueOf(row.getString(2)), groups, row.getString(4));
+    return new Link(
+        row.getString(1), Status.valueOf(row.getString(2)), groups, row.getString(4), inherits);
   }
 }

@@ -46,10 +46,12 @@ final class Rewrites {
    */
   Set<String> plan(Chain before, Chain after, boolean hasOwnReaders, long step)
       throws SQLException {
-    Set<String> groups = new HashSet<>(before.readers());
-    groups.addAll(after.readers());
-    if (room(before) == room(after)) {
-      groups.removeIf(group -> before.readers().contains(group) && after.readers().contains(group));
+    Set<String> former = before.readers();
+    Set<String> present = after.readers();
+    Set<String> groups = new HashSet<>(former);
+    groups.addAll(present);
+    if (before.showsChildren() == after.showsChildren()) {
+      groups.removeIf(group -> former.contains(group) && present.contains(group));
     } else if (hasOwnReaders) {
       groups.add(ANY_GROUP);
     }
@@ -59,13 +61,6 @@ final class Rewrites {
       sql.update("INSERT INTO rewritten VALUES (?, ?)", group, number);
     }
     return groups;
-  }
-
-  /** Returns how many levels of descendants can have readers. */
-  private static int room(Chain chain) {
-    return chain.isWhole() && chain.links().get(0).status() == Status.LIVE
-        ? Chain.MAX_ANCESTORS + 1 - chain.links().size()
-        : 0;
   }
 
   private long push(String parent, int depth, long step) throws SQLException {
@@ -108,17 +103,22 @@ final class Rewrites {
       sql.update("DELETE FROM rewritten WHERE number = ?", task.number());
       return 1;
     }
-    List<Link> above = links.chain(links.of(task.parent())).links();
+    Chain above = links.chain(links.of(task.parent()));
+    Link parent =
+        above.showsChildren()
+            ? new Link(task.parent(), Status.LIVE, above.readers(), null)
+            : Link.none(task.parent());
+    // A walk that has been round a cycle once has reached all that is below it.
+    boolean isRound =
+        task.depth() >= above.links().size() && task.parent().equals(above.last().parent());
     int work = 1;
     String last = "";
     for (Link child : children) {
-      // The parent's chain may end where the child's does, but never earlier.
-      Chain chain = Chain.of(child);
-      for (int i = 0; i < above.size() && chain.missing() != null; i++) {
-        chain = chain.with(above.get(i));
-      }
-      work += 1 + writes.rewrite(child.key(), chain.readers(), task.step());
-      if (task.depth() < Chain.MAX_ANCESTORS && links.hasChildren(child.key())) {
+      work +=
+          1 + writes.rewrite(child.key(), new Chain(List.of(child, parent)).readers(), task.step());
+      if (child.status() == Status.LIVE
+          && !(isRound && child.equals(above.last()))
+          && links.hasChildren(child.key())) {
         push(child.key(), task.depth() + 1, task.step());
       }
       last = child.key();
@@ -127,6 +127,6 @@ final class Rewrites {
       }
     }
     sql.update("UPDATE rewrite SET after = ? WHERE number = ?", last, task.number());
-    return work;
+    return work + above.links().size() - 1;
   }
 }

@@ -86,6 +86,9 @@ public final class UserGroups implements AutoCloseable {
     this.layout = setup.partitions().layout();
     this.followers = followers;
     this.index = index;
+    if (rules.types().stream().anyMatch(rules::isParent)) {
+      rules.use(new LocalTrees(setup.partitions(), followers));
+    }
   }
 
   /** Starts the groups of a node that hosts all its partitions. */
@@ -253,6 +256,11 @@ public final class UserGroups implements AutoCloseable {
   /** Returns the parents and children of a partition that is open here. Blocks. */
   public Families families(int partition) {
     return new Families(followers.of(partition), rules);
+  }
+
+  /** Returns one entity of each cycle that a partition's index has found so far. Blocks. */
+  public List<String> cycles(int partition) {
+    return followers.of(partition).read(reads -> reads.links().cycles());
   }
 
   /** Queries the index of a partition as it is. */

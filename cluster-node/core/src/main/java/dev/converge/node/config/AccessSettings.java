@@ -15,14 +15,15 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The access rules of {@code converge.access} and the schemas of {@code converge.documents}, not
@@ -47,12 +48,10 @@ public record AccessSettings(
   /** The key of the expression for the id of an entity's parent. */
   public static final String PARENT_ID = "parent.id";
 
+  private static final String PARENT_INHERIT = "parent.inherit";
   private static final String PARENT = "parent";
   private static final String READERS = "readers";
   private static final String ON_PARENT_DELETED = "on-parent-deleted";
-
-  /** As in {@code Chain}, whose package depends on this one. */
-  private static final int MAX_ANCESTORS = 4;
 
   private static final String PATH = "converge.access";
   private static final String MAX_LAG = "max-lag";
@@ -60,7 +59,7 @@ public record AccessSettings(
   private static final String SCHEMA_VALUES =
       "must be a JSON Schema object or the path of its file";
   private static final List<String> EXPRESSIONS =
-      List.of("readers", "grants", "create", "update", "delete", "recreate", "history");
+      List.of("readers", "grants", "create", "update", "delete", "recreate", "restore", "history");
 
   private enum OnParentDeleted {
     HIDE,
@@ -146,7 +145,13 @@ public record AccessSettings(
   }
 
   /** Validates a document type's keys. A schema's file is not read: most commands need none. */
-  static void checkDocument(Section document) {
+  static void checkDocument(Section document, DocumentTypeConfig policy) {
+    if (document.has("on-delete-update") && policy.resolver() == Resolver.LAST_EDIT_WINS) {
+      document.warning(
+          "on-delete-update",
+          "has no effect with last-edit-wins, where the later of a deletion and an edit wins;"
+              + " remove it, or set resolver = field-merge");
+    }
     var unusedChoice = document.choice(ON_PARENT_DELETED, OnParentDeleted.values());
     if (document.has(SCHEMA) && document.json(SCHEMA).isEmpty()) {
       var unused = document.path(SCHEMA, SCHEMA_VALUES);
@@ -195,8 +200,8 @@ public record AccessSettings(
   private static Optional<String> relationProblem(
       String type, Map<String, Map<String, Source>> types) {
     Map<String, Source> rules = types.getOrDefault(type, Map.of());
-    String parent = parentOf(rules);
-    if (parent == null) {
+    List<String> parents = parentsOf(rules);
+    if (parents.isEmpty()) {
       return rules.containsKey(READERS)
           ? Optional.empty()
           : Optional.of("must have readers or a parent, or follow another type with like");
@@ -204,35 +209,60 @@ public record AccessSettings(
     if (rules.containsKey(LIKE) && rules.size() > 1) {
       return Optional.of("must have either like or rules of its own, not both");
     }
-    Map<String, Source> above = types.get(parent);
-    if (above == null || above.containsKey(LIKE)) {
-      String relation = rules.containsKey(LIKE) ? "is like" : "has the parent type";
-      return Optional.of(
-          (above == null
-                  ? "%s '%s', which has no section in converge.access; correct the name, or add its rules"
-                  : "%s '%s', which has no readers of its own and no parent")
-              .formatted(relation, parent));
+    for (String parent : parents) {
+      Map<String, Source> above = types.get(parent);
+      if (above == null || above.containsKey(LIKE)) {
+        String relation = rules.containsKey(LIKE) ? "is like" : "has the parent type";
+        return Optional.of(
+            (above == null
+                    ? "%s '%s', which has no section in converge.access; correct the name, or add its rules"
+                    : "%s '%s', which has no readers of its own and no parent")
+                .formatted(relation, parent));
+      }
     }
-    if (parent.equals(type) && !rules.containsKey(READERS)) {
+    if (rules.containsKey(PARENT_INHERIT) && !rules.containsKey(READERS)) {
+      return Optional.of(
+          "has parent.inherit, and so needs readers; without both, it always inherits");
+    }
+    if (parents.size() > 1 && rules.containsKey(READERS) && !rules.containsKey(PARENT_INHERIT)) {
+      return Optional.of(
+          "has readers and several parent types; set parent.inherit to say whether the parent's"
+              + " readers count too");
+    }
+    if (parents.equals(List.of(type)) && !rules.containsKey(READERS)) {
       return Optional.of("is its own parent, and so needs readers for the entities at the top");
     }
-    String top = type;
-    for (int level = 0; level <= MAX_ANCESTORS; level++) {
-      String next = parentOf(types.getOrDefault(top, Map.of()));
-      if (next == null || next.equals(top)) {
-        return Optional.empty();
-      }
-      top = next;
-    }
-    return Optional.of(
-        "has more than %d levels of parent types, or they form a cycle; name a higher type"
-            .formatted(MAX_ANCESTORS));
+    return ancestorsOf(type, types).stream().anyMatch(it -> canBeTop(it, types))
+        ? Optional.empty()
+        : Optional.of("has parent types without a top, or they form a cycle; name a higher type");
   }
 
-  /** Returns the type that a type's rules name in {@code like} or as its parent. */
-  public static @Nullable String parentOf(Map<String, Source> rules) {
+  private static boolean canBeTop(String type, Map<String, Map<String, Source>> types) {
+    Map<String, Source> rules = types.getOrDefault(type, Map.of());
+    return parentsOf(rules).isEmpty()
+        || (parentsOf(rules).contains(type) && rules.containsKey(READERS));
+  }
+
+  /** Returns the types that a type's rules name in {@code like} or for its parent. */
+  public static List<String> parentsOf(Map<String, Source> rules) {
     Source parent = rules.getOrDefault(LIKE, rules.get(PARENT_TYPE));
-    return parent == null ? null : parent.text();
+    return parent == null ? List.of() : List.of(parent.text().split("\n"));
+  }
+
+  /** Returns the types that an ancestor of a type's entities can have. */
+  public Set<String> ancestorsOf(String type) {
+    return ancestorsOf(type, rules);
+  }
+
+  private static Set<String> ancestorsOf(String type, Map<String, Map<String, Source>> types) {
+    Set<String> found = new TreeSet<>();
+    Deque<String> left = new ArrayDeque<>(List.of(type));
+    while (!left.isEmpty()) {
+      parentsOf(types.getOrDefault(left.pop(), Map.of())).stream()
+          .filter(found::add)
+          .forEach(left::push);
+    }
+    return found;
   }
 
   private static Set<String> cascading(
@@ -242,8 +272,8 @@ public record AccessSettings(
       Section document = documents.section(type);
       if (document.choice(ON_PARENT_DELETED, OnParentDeleted.values()) == OnParentDeleted.DELETE) {
         types.add(type);
-        String parent = parentOf(rules.getOrDefault(type, Map.of()));
-        if (parent == null || !declared.contains(parent)) {
+        List<String> parents = parentsOf(rules.getOrDefault(type, Map.of()));
+        if (parents.isEmpty() || !declared.containsAll(parents)) {
           document.problem(
               ON_PARENT_DELETED,
               "needs a parent that can be deleted; set converge.access.%s.parent.type to a document type"
@@ -271,13 +301,23 @@ public record AccessSettings(
         section.problem(
             PARENT, "must have a type and an id, as in { type = board, id = \"doc.board\" }");
       }
-      rules.put(PARENT_TYPE, source(parent, "type", "must be the name of a type with rules"));
+      List<String> names =
+          parent.texts(
+              "type",
+              it -> !it.isBlank(),
+              "must be the name of a type with rules, or a list of them");
+      rules.put(
+          PARENT_TYPE,
+          new Source(parent.at("type"), parent.where("type"), String.join("\n", names)));
       rules.put(PARENT_ID, source(parent, "id", "must be a CEL expression in quotes"));
+      if (parent.has("inherit")) {
+        rules.put(PARENT_INHERIT, source(parent, "inherit", "must be a CEL expression in quotes"));
+      }
       parent.finish();
     }
     section.finish();
     DocumentTypeConfig document = documents.get(type);
-    for (String key : List.of("delete", "recreate")) {
+    for (String key : List.of("delete", "recreate", "restore")) {
       if (document == null && rules.containsKey(key)) {
         section.problem(key, "applies only to document types; use update for other types");
       }

@@ -430,14 +430,14 @@ public final class ConfigLoader {
       } else if (READY_MADE_TYPES.contains(type)) {
         section.problem(type, "must be renamed; " + type + " is a built-in entity type");
       }
-      documents.put(
-          type,
+      DocumentTypeConfig policy =
           new DocumentTypeConfig(
               rules.choice("resolver", Resolver.values()),
               rules.choice("on-delete-update", OnDeleteUpdate.values()),
               rules.choice("on-create-create", OnCreateCreate.values()),
-              sealed(rules)));
-      AccessSettings.checkDocument(rules);
+              sealed(rules));
+      documents.put(type, policy);
+      AccessSettings.checkDocument(rules, policy);
       rules.finish();
     }
     return documents;

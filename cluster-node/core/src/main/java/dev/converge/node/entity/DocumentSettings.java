@@ -18,6 +18,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -65,13 +66,16 @@ public final class DocumentSettings {
   /**
    * Adds the settings of new types, and returns the types, the configured document types among them
    * with these settings.
+   *
+   * @param canCycle tells the types whose moves can conflict under any resolver
    */
-  public synchronized List<HostedType<?, ?, ?>> applyTo(List<HostedType<?, ?, ?>> types) {
+  public synchronized List<HostedType<?, ?, ?>> applyTo(
+      List<HostedType<?, ?, ?>> types, Predicate<String> canCycle) {
     change(known.with(configured));
-    return types.stream().<HostedType<?, ?, ?>>map(this::applyTo).toList();
+    return types.stream().<HostedType<?, ?, ?>>map(type -> applyTo(type, canCycle)).toList();
   }
 
-  private HostedType<?, ?, ?> applyTo(HostedType<?, ?, ?> type) {
+  private HostedType<?, ?, ?> applyTo(HostedType<?, ?, ?> type, Predicate<String> canCycle) {
     String name = type.type().name();
     DocumentPolicy policy = configured.get(name);
     return policy == null
@@ -80,7 +84,7 @@ public final class DocumentSettings {
             name,
             policy,
             () -> DocumentPolicy.of(Objects.requireNonNull(known.first().get(name))),
-            known.manual().contains(name));
+            known.manual().contains(name) || canCycle.test(name));
   }
 
   /**

@@ -24,9 +24,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
@@ -172,43 +174,44 @@ public final class Cascades implements AutoCloseable {
     }
 
     private boolean sweep(Families families, String parent) {
-      if (isDue(families, parent, 1)) {
+      if (isDue(families, parent)) {
         // The parent can be recreated at any time, so each child checks it again.
         forEach(
             after -> families.cascading(parent, after),
-            child -> isDue(families, parent, 1) && delete(child, parent));
+            child -> isDue(families, parent) && delete(child, parent));
       }
       return true;
     }
 
     /** Returns whether a document, or an ancestor that takes it along, is deleted long enough. */
-    private boolean isDue(Families families, String key, int level) {
-      // A plain local read may lag behind the journal.
-      long finalMillis = in.partition.completeMillis();
-      ReadLevel stored = ReadLevel.session(SessionToken.of(in.partition.database().held()));
-      EntityAnswer<?> read = ref(key).get(stored, null).toCompletableFuture().join();
-      Chain.Link link = linkOf(key, read);
-      if (link.status() != Status.DELETED || read.parked() > 0) {
-        return false;
-      }
-      if (!ref(key).conflicts().toCompletableFuture().join().isEmpty()) {
-        return false; // the decision may bring it back
-      }
-      long due = read.time().millis() + horizonMillis;
-      int rank = TimerRules.rank(Keys.idOf(key), in.self(), in.reachablePeers());
-      if (wallMillis.getAsLong() >= due + 2L * rank * pauseMillis) {
-        // Only then has this node every recreation from within the horizon.
-        if (finalMillis >= due) {
-          return true;
+    private boolean isDue(Families families, String parent) {
+      Set<String> visited = new HashSet<>();
+      String key = parent;
+      while (key != null && visited.add(key)) {
+        // A plain local read may lag behind the journal.
+        long finalMillis = in.partition.completeMillis();
+        ReadLevel stored = ReadLevel.session(SessionToken.of(in.partition.database().held()));
+        EntityAnswer<?> read = ref(key).get(stored, null).toCompletableFuture().join();
+        Chain.Link link = linkOf(key, read);
+        if (link.status() != Status.DELETED || read.parked() > 0) {
+          return false;
         }
-        in.partition.replicas().requestFinality();
-        isUnfinished = true;
+        if (!ref(key).conflicts().toCompletableFuture().join().isEmpty()) {
+          return false; // the decision may bring it back
+        }
+        long due = read.time().millis() + horizonMillis;
+        int rank = TimerRules.rank(Keys.idOf(key), in.self(), in.reachablePeers());
+        if (wallMillis.getAsLong() >= due + 2L * rank * pauseMillis) {
+          // Only then has this node every recreation from within the horizon.
+          if (finalMillis >= due) {
+            return true;
+          }
+          in.partition.replicas().requestFinality();
+          isUnfinished = true;
+        }
+        key = families.cascades(Keys.typeOf(key)) ? link.parent() : null;
       }
-      String above = link.parent();
-      return above != null
-          && level < Chain.MAX_ANCESTORS
-          && families.cascades(Keys.typeOf(key))
-          && isDue(families, above, level + 1);
+      return false;
     }
 
     /** Returns false if the partition is leaving. */

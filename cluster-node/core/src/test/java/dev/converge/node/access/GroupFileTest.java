@@ -157,12 +157,19 @@ class GroupFileTest {
           int number = random.nextInt(24);
           boolean isTop = number < 3;
           int parent = random.nextInt(random.nextInt(20) == 0 ? 24 : Math.max(1, number));
-          Link link =
+          Link drawn =
               new Link(
                   "job|" + number,
                   random.nextInt(12) == 0 ? Status.DELETED : Status.LIVE,
                   isTop || random.nextInt(8) == 0 ? Set.of(groups.get(random.nextInt(5))) : null,
                   isTop ? null : "job|" + parent);
+          Link link =
+              new Link(
+                  drawn.key(),
+                  drawn.status(),
+                  drawn.readers(),
+                  drawn.parent(),
+                  drawn.inherits() || (!isTop && i % 2 == 0));
           links.put(link.key(), link);
           write(file, writes -> writes.setLink(link, true));
           for (int slices = random.nextInt(8); slices > 0; slices--) {

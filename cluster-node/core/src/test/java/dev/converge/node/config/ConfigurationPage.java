@@ -98,10 +98,18 @@ final class ConfigurationPage {
           Map.entry(
               "access.NAME.recreate",
               "The condition for recreating a deleted document, in addition to `create`. Default: `delete`."),
+          Map.entry(
+              "access.NAME.restore",
+              "The condition for [restoring](access-rules.md#restoring) a deleted document. Default: `history`, `recreate` and `create`."),
           Map.entry("access.NAME.history", "The condition for reading an entity's history."),
           Map.entry("access.NAME.like", "The type whose entity of the same id decides instead."),
           Map.entry("access.NAME.parent.type", "The type of an entity's [parent](parents.md)."),
-          Map.entry("access.NAME.parent.id", "The id of an entity's parent; empty for none."),
+          Map.entry(
+              "access.NAME.parent.id",
+              "The id of an entity's parent; empty for none. With several types, `TYPE/ID`."),
+          Map.entry(
+              "access.NAME.parent.inherit",
+              "Whether the parent's readers count [besides the entity's own](parents.md#sharing-within-a-tree)."),
           Map.entry(
               "documents.NAME.on-parent-deleted",
               "Whether the children of a [deleted parent](parents.md#deleted-parents) are only hidden, or also deleted."),

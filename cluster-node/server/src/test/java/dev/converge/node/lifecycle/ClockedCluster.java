@@ -144,6 +144,8 @@ public final class ClockedCluster implements AutoCloseable {
               "task",
               OnCreateCreate.MERGE,
               "remark",
+              OnCreateCreate.MERGE,
+              "page",
               OnCreateCreate.MERGE)
           .forEach(
               (type, creation) ->

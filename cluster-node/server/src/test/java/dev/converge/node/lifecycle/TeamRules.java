@@ -30,7 +30,7 @@ record TeamRules(String personField, int maxTitle) {
   /** Gives and takes access without any write, and makes stored documents invalid. */
   static final TeamRules SECOND = new TeamRules("inspector", 20);
 
-  static final List<String> TYPES = List.of("member", "job", "text", "task", "remark");
+  static final List<String> TYPES = List.of("member", "job", "text", "task", "remark", "page");
 
   /** The type of each child's parent, which is also the field that has the parent's id. */
   static final Map<String, String> PARENTS = Map.of("task", "job", "remark", "task");
@@ -67,6 +67,14 @@ record TeamRules(String personField, int maxTitle) {
               history = "true"
             }
             remark { parent { type = task, id = "doc.task" }, create = "true", history = "true" }
+            page {
+              parent { type = [job, page], id = "doc.up", inherit = "doc.mode != 'replace'" }
+              readers = "doc.mode == 'inherit' ? [] : ['user:' + doc.guest]"
+              create = "true"
+              update = "'lead:' + root.team in user.groups || root.assignee == user.id"
+              delete = "true"
+              restore = "true"
+            }
           }
         }
         """
@@ -91,6 +99,10 @@ record TeamRules(String personField, int maxTitle) {
             readable.put(key, content);
           }
         });
+    Set<String> jobs = Set.copyOf(readable.keySet());
+    all.keySet().stream()
+        .filter(key -> key.startsWith("page/") && TeamPages.mayRead(user, key, all, jobs))
+        .forEach(key -> readable.put(key, all.get(key)));
     return readable;
   }
 

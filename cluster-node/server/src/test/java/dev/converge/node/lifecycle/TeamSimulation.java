@@ -23,7 +23,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Memberships, jobs, their tasks and the remarks on those change on three nodes and on their users'
+ * Memberships, jobs, their tasks, remarks and pages change on three nodes and on their users'
  * devices, during network partitions and outages. A seed fixes the choices, but not the timing of
  * replication and sync.
  */
@@ -57,6 +57,7 @@ final class TeamSimulation implements AutoCloseable {
   private final Random random;
   private final Accounts accounts;
   private final ClockedCluster cluster;
+  private final TeamPages pages;
   private final List<UserDevice> devices = new ArrayList<>();
   private final List<String> log = new ArrayList<>();
 
@@ -80,6 +81,7 @@ final class TeamSimulation implements AutoCloseable {
     this.accounts = new Accounts(folder);
     this.cluster =
         new ClockedCluster(folder, NODES, TestClock.inThePast(), Lifecycle.SQLITE, accounts);
+    this.pages = new TeamPages(cluster, new Random(~seed * 0x9E3779B97F4A7C15L), USERS, log);
   }
 
   /** Returns the steps so far, one on each line. */
@@ -89,8 +91,13 @@ final class TeamSimulation implements AutoCloseable {
 
   /** Returns the numbers that show how much a run covered. */
   String summary() {
-    return "%d steps, %d comparisons of routes, %d accepted and %d refused batches of devices"
-        .formatted(log.size(), comparisons, acceptedBatches, refusedBatches);
+    return "%d steps, %d comparisons of routes, %d accepted and %d refused batches of devices, %d undone moves"
+        .formatted(
+            log.size(),
+            comparisons,
+            acceptedBatches,
+            refusedBatches,
+            cluster.get(0, "/v1/conflicts").body().path("conflicts").size());
   }
 
   void run() {
@@ -111,6 +118,8 @@ final class TeamSimulation implements AutoCloseable {
     assertThat(everHeld.size())
         .as("a run must take data away from some device")
         .isGreaterThan(devices.stream().mapToInt(device -> device.contents().size()).sum());
+    pages.restoreAll();
+    verifyOnlineDevices();
     cascade();
     assertThat(comparisons).as("the comparisons of HTTP routes").isPositive();
     assertThat(batches).as("the batches without a verified outcome").isEmpty();
@@ -155,6 +164,7 @@ final class TeamSimulation implements AutoCloseable {
       patch(0, "remark/p/" + task, Map.of("task", "p/" + task));
       ChildRoutes.attach(cluster, "remark/p/" + task);
     }
+    pages.begin();
     List<String> owners = new ArrayList<>(USERS);
     owners.add(USERS.get(0));
     owners.add(STRANGER);
@@ -171,6 +181,7 @@ final class TeamSimulation implements AutoCloseable {
     Set<String> names = others.stream().map(cluster::name).collect(Collectors.toSet());
     cluster.node(alone).faults().cut(names);
     others.forEach(node -> cluster.node(node).faults().cut(Set.of(cluster.name(alone))));
+    pages.cross(alone, others.get(0));
     steps();
     log.add("the network heals");
     cluster.running().forEach(node -> cluster.node(node).faults().heal());
@@ -209,6 +220,7 @@ final class TeamSimulation implements AutoCloseable {
           device.moveTo(gateway);
         }
       }
+      pages.step(cluster.running().get(i % cluster.running().size()), device);
       device.trySync();
       devices.stream()
           .filter(it -> it.user().equals(STRANGER))
@@ -386,6 +398,7 @@ final class TeamSimulation implements AutoCloseable {
             () -> {
               online.forEach(UserDevice::assertSynced);
               Map<String, JsonNode> all = TeamRules.agreedContents(cluster);
+              TeamPages.assertReachable(all);
               online.forEach(device -> device.assertExactlyReadable(RULES, all));
               sent.forEach(batch -> batch.verify(all, everDeleted));
               stream.ifPresent(it -> verifyStream(it, all));

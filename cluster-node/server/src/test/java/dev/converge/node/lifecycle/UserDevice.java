@@ -32,6 +32,7 @@ final class UserDevice implements AutoCloseable {
             .documents("job")
             .documents("task")
             .documents("remark")
+            .documents("page")
             .credential(cluster.accounts().token(user));
     this.config = isHttpOnly ? own.httpOnly() : own;
     this.client = open(cluster, config, gateway);

@@ -217,6 +217,11 @@ public final class EdgeDocument extends EdgeEntity {
     return write(Json.object().put("command", "delete"));
   }
 
+  /** Brings a deleted document back with its last fields, which the device need not have. */
+  public Written restore() {
+    return write(Json.object().put("command", "restore"));
+  }
+
   private static ObjectNode command(String name, Map<String, ? extends @Nullable Object> fields) {
     return Json.object().put("command", name).set("fields", Commands.tree(fields));
   }

@@ -47,7 +47,9 @@ final class Validation {
   void check(EntityName name, JsonNode given) {
     Validator validator = validators.get(name.type());
     JsonNode command = validator != null && Decision.is(given) ? Decision.choose(given) : given;
-    if (validator == null || !command.isObject()) {
+    if (validator == null
+        || !command.isObject()
+        || command.path("command").asText().equals("restore")) {
       return;
     }
     ViewCache.CachedView cached = views.of(name, types.get(name.type()));

@@ -32,11 +32,13 @@ import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -102,6 +104,22 @@ public final class Document
 
     /** Delete the document. */
     record Delete() implements Command {}
+
+    /** Bring a deleted document back with its last fields. */
+    record Restore() implements Command {}
+
+    /**
+     * A patch that waits for a person's decision if it conflicts, whatever the type's resolver.
+     * Only nodes give this command.
+     *
+     * @param fields as in {@link Patch}
+     */
+    record Propose(Map<String, JsonNode> fields) implements Command {}
+
+    /** Returns the command without its time. */
+    default Command undated() {
+      return this instanceof MadeAt made ? made.command() : this;
+    }
   }
 
   /** The existence of a document. */
@@ -187,6 +205,30 @@ public final class Document
   }
 
   @Override
+  public int settings(Object command) {
+    return command instanceof Command.Propose
+        ? new DocumentPolicy(Resolver.MANUAL, policy.onDeleteUpdate(), policy.onCreateCreate())
+            .code()
+        : settings();
+  }
+
+  @Override
+  public boolean actsOnPresent(Object state, Object command, Supplier<Optional<?>> continued) {
+    if (!(command instanceof Command given)) {
+      return false;
+    }
+    Status status = ((State) state).status();
+    if (status == Status.DELETED) {
+      // Whether a replacement was meant to create or to overwrite, the result is the same.
+      return given.undated() instanceof Command.Restore
+          || (given.undated() instanceof Command.Replace && (deletionsStand() || firstWins()));
+    }
+    // The writes that follow such a command must not lose to the deletion that it has undone.
+    return deletionsStand()
+        && continued.get().filter(own -> ((State) own).status() == Status.LIVE).isPresent();
+  }
+
+  @Override
   public State emptyState() {
     return State.ABSENT;
   }
@@ -206,6 +248,18 @@ public final class Document
               && policy.resolver() == Resolver.LAST_EDIT_WINS
           ? Effect.persist(new Dated(made.millis(), persist.events().get(0)))
           : effect;
+    }
+    if (command instanceof Command.Propose proposal) {
+      return Effect.persist(new Patched(proposal.fields(), false));
+    }
+    if (command instanceof Command.Restore) {
+      return state.status() == Status.DELETED && author.state().status() == Status.DELETED
+          ? replace(
+              state,
+              state,
+              new State(Status.LIVE, state.fields(), state.deletions()).values(),
+              false)
+          : Effect.none();
     }
     policy.sealed().check(command);
     State seen = author.state();
@@ -420,6 +474,9 @@ public final class Document
       DocumentEvent chosen = Decisions.event(conflict, side.side());
       outcome = chosen instanceof Decided decided ? decided.outcome() : chosen;
     } else if (choice instanceof Choice.Instead<Command> instead) {
+      if (instead.command() instanceof Command.Restore) {
+        return Effect.refuse("restore cannot decide a conflict; decide it first, and then restore");
+      }
       Effect<DocumentEvent> effect = onCommand(state, instead.command());
       if (effect instanceof Effect.Persist<DocumentEvent> persist) {
         outcome = persist.events().get(0);

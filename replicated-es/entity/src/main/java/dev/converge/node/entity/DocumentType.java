@@ -141,6 +141,7 @@ public final class DocumentType
         yield new Document.Command.Edit(edits);
       }
       case "delete" -> new Document.Command.Delete();
+      case "restore" -> new Document.Command.Restore();
       default -> throw HostedType.unknownCommand(type.name(), name, String.join(", ", commands()));
     };
   }
@@ -156,7 +157,7 @@ public final class DocumentType
 
   @Override
   public List<String> commands() {
-    return List.of("patch", "replace", "delete", "edit");
+    return List.of("patch", "replace", "delete", "edit", "restore");
   }
 
   @Override

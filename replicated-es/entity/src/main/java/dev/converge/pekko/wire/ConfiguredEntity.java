@@ -7,4 +7,9 @@ package dev.converge.pekko.wire;
 public interface ConfiguredEntity {
   /** Returns the code of the present settings, 0 to 255. */
   int settings();
+
+  /** Returns the code for the events of one command. */
+  default int settings(Object command) {
+    return settings();
+  }
 }

@@ -1,5 +1,7 @@
 package dev.converge.pekko.wire;
 
+import java.util.Optional;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,4 +16,13 @@ public interface DiscardingEntity {
    * @param isFirst whether the author has not seen an event of their own either
    */
   @Nullable String unloadedRefusal(Object event, boolean isFirst);
+
+  /**
+   * Returns whether a command whose author has not loaded the entity is decided as if the author
+   * had seen all events. An author may have no way to load a deleted entity.
+   *
+   * @param continued gives the state that the author's own events lead to, if one of them had seen
+   *     more than the author has now
+   */
+  boolean actsOnPresent(Object state, Object command, Supplier<Optional<?>> continued);
 }

@@ -32,7 +32,6 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -173,10 +172,7 @@ final class DescendantErasure {
   }
 
   private boolean isBelowRoot(String type) {
-    return Stream.iterate(
-            rules.parent(type), Optional::isPresent, it -> rules.parent(it.orElseThrow().type()))
-        .limit(rules.types().size()) // a type can be its own parent
-        .anyMatch(parent -> parent.orElseThrow().type().equals(Keys.typeOf(root)));
+    return rules.ancestorTypes(type).contains(Keys.typeOf(root));
   }
 
   /** Returns whether an entity was erased as a descendant of the same root. */

@@ -76,7 +76,7 @@ final class PublicRoutes {
     String above = parent.type().name();
     String name = call.query("child", "");
     if (!call.who().scopes().hasEntity(name, "")
-        || rules.rules().parent(name).filter(it -> it.type().equals(above)).isEmpty()) {
+        || rules.rules().parent(name).filter(it -> it.types().contains(above)).isEmpty()) {
       throw Problem.badParameter(
           "child",
           ("query parameter 'child' must name a type whose parent is '%s', and which is in"

@@ -80,9 +80,7 @@ final class ReaderRoutes {
   /** Adds the ancestors up to the one that names the readers, or at which the chain breaks. */
   private static void addAncestors(ArrayNode from, Chain chain) {
     List<Chain.Link> links = chain.links();
-    for (int i = 1;
-        i < links.size() && (links.get(i - 1).readers() == null || !chain.isWhole());
-        i++) {
+    for (int i = 1; i < links.size() && (links.get(i - 1).inherits() || !chain.isWhole()); i++) {
       Chain.Link link = links.get(i);
       from.addObject()
           .put("type", Keys.typeOf(link.key()))

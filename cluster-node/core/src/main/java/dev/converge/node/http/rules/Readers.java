@@ -153,7 +153,7 @@ public final class Readers {
     }
     // An entity that is like another has readers even without events, which the index lacks.
     String indexed =
-        rules.parent(type.name()).filter(Parent::isLike).map(Parent::type).orElse(type.name());
+        rules.parent(type.name()).filter(Parent::isLike).map(Parent::followed).orElse(type.name());
     return user(who)
         .thenCompose(user -> groups.ids(user.groups(), indexed, id, "", 1))
         .thenApply(ids -> !ids.contains(id));

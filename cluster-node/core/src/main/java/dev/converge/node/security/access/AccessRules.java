@@ -27,10 +27,19 @@ public interface AccessRules {
   /**
    * The parents of a type's entities.
    *
+   * @param types those that a parent can have; only one with {@code isLike}
    * @param isLike whether the parent has the same id, and its rules also decide on writes
    * @param cascades whether nodes delete the children of a deleted parent
    */
-  record Parent(String type, boolean isLike, boolean cascades) {}
+  record Parent(List<String> types, boolean isLike, boolean cascades) {
+    /** Returns the type that the child's type is like. */
+    public String followed() {
+      return types.get(0);
+    }
+  }
+
+  /** Sets the index, which is built with these rules and therefore starts after them. */
+  default void use(TreeIndex index) {}
 
   /** Returns whether any type has rules. Schemas do not count. */
   default boolean isEnabled() {
@@ -47,7 +56,7 @@ public interface AccessRules {
     return Set.of();
   }
 
-  /** Returns the types whose entities grant groups. */
+  /** Returns the types whose entities grant groups, or can hide descendants that do. */
   default Set<String> grantingTypes() {
     return Set.of();
   }
@@ -55,6 +64,20 @@ public interface AccessRules {
   /** Returns the type of the parents of a type's entities, if it has any. */
   default Optional<Parent> parent(String type) {
     return Optional.empty();
+  }
+
+  /** Returns the types that an ancestor of a type's entities can have. */
+  default Set<String> ancestorTypes(String type) {
+    return Set.of();
+  }
+
+  /**
+   * Returns whether a field of a document has a part in naming its place.
+   *
+   * @param isTop whether that place has no parent, so that readers apply which are ignored below
+   */
+  default boolean isPlaceField(String type, String field, boolean isTop) {
+    return false;
   }
 
   /** Returns whether the entities of a type can have children. */

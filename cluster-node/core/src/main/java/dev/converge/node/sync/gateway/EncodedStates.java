@@ -15,6 +15,7 @@ import dev.converge.engine.fold.UserCode;
 import dev.converge.engine.fold.UserCodeException;
 import dev.converge.node.changes.LogPositions;
 import dev.converge.node.changes.RecentChanges;
+import dev.converge.node.entity.Document;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.entity.KeyedJson;
 import dev.converge.node.security.access.AccessRules;
@@ -39,6 +40,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
@@ -340,12 +342,22 @@ final class EncodedStates {
         : encoded;
   }
 
-  private static <S> Encoded encode(
+  /** A codec would also give users the last fields of a deleted document. */
+  @SuppressWarnings("unchecked") // S is the document's state
+  private <S> S disclosed(String type, S state) {
+    return state instanceof Document.State document
+            && document.status() == Document.Status.DELETED
+            && node.rules().types().contains(type)
+        ? (S) new Document.State(document.status(), new TreeMap<>(), document.deletions())
+        : state;
+  }
+
+  private <S> Encoded encode(
       HostedType<?, ?, S> type, String id, EntityAnswer<S> response, boolean code) {
     String name = type.type().name();
     String seen = response.token().text();
     long time = response.time().millis();
-    S state = response.state();
+    S state = disclosed(name, response.state());
     StateCodec<S> codec = code ? type.type().states() : null;
     KeyedJson<?> keyed = KeyedJson.of(type, state, codec != null);
     Rendering sent = keyed == null ? render(type, codec, state) : defer(keyed, type, codec, state);

@@ -37,7 +37,7 @@ final class Footprints {
   private static final String GROUPS = " groups";
   private static final Duration LIMIT = Duration.ofSeconds(1);
   private static final Dot UNWRITTEN = Dot.of(ReplicaId.of("_"), 1);
-  private static final Set<String> PREDICTABLE = Set.of("patch", "replace", "delete");
+  private static final Set<String> PREDICTABLE = Set.of("patch", "replace", "delete", "restore");
 
   private final GatewayNode node;
   private final DeviceTypes types;
@@ -60,7 +60,7 @@ final class Footprints {
     }
     return CompletableFuture.allOf()
         .thenCompose(now -> ancestors(item, user))
-        .exceptionally(unreadable -> ancestorTypes(item.type()))
+        .exceptionally(unreadable -> node.rules().ancestorTypes(item.type()))
         .thenApply(above -> new Footprint(changes, union(above, Set.of(id, GROUPS))));
   }
 
@@ -69,7 +69,7 @@ final class Footprints {
     String key = Keys.key(item.type(), item.id());
     Parent parent = node.rules().parent(item.type()).orElse(null);
     if (parent == null || parent.isLike()) {
-      return path(parent == null ? null : Keys.key(parent.type(), item.id()), user);
+      return path(parent == null ? null : Keys.key(parent.followed(), item.id()), user);
     }
     JsonNode command = BatchPart.unwrapped(item.command());
     return read(key)
@@ -85,7 +85,7 @@ final class Footprints {
                                             key, before.isPresent() ? document : null, command),
                                         user)
                                     .thenApply(after -> union(before.orElse(Set.of()), after)))
-                    : completedFuture(ancestorTypes(item.type())));
+                    : completedFuture(node.rules().ancestorTypes(item.type())));
   }
 
   private @Nullable String parentAfter(
@@ -121,15 +121,6 @@ final class Footprints {
                 user.isInAny(chain.readers())
                     ? Optional.of(Set.copyOf(chain.ancestors()))
                     : Optional.empty());
-  }
-
-  private Set<String> ancestorTypes(String type) {
-    Set<String> all = new HashSet<>();
-    Optional<Parent> parent = node.rules().parent(type);
-    while (parent.isPresent() && all.add(parent.get().type())) {
-      parent = node.rules().parent(parent.get().type());
-    }
-    return all;
   }
 
   private CompletionStage<Chain.Link> stored(String key) {

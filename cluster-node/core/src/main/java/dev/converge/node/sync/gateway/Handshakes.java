@@ -148,7 +148,8 @@ final class Handshakes {
       node.rules().types().stream()
           .flatMap(type -> node.rules().parent(type).stream())
           .filter(parent -> !parent.isLike())
-          .forEach(parent -> can.add(Capabilities.grants(parent.type())));
+          .flatMap(parent -> parent.types().stream())
+          .forEach(type -> can.add(Capabilities.grants(type)));
     }
     if (!who.isAnybody()) {
       can.add(Capabilities.SUBJECTS);

@@ -16,6 +16,7 @@ import dev.converge.node.sync.partition.GatewayNode;
 import dev.converge.node.sync.partition.GatewayPartition;
 import dev.converge.pekko.SessionToken;
 import dev.converge.pekko.wire.Keys;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -73,27 +74,32 @@ final class UserStates {
     if (read.state().problem() != null && link.parent() == null) {
       return problemFor(user, key, read);
     }
-    return decide(user, read, Chain.of(link), SessionToken.EMPTY, decidedBy);
+    // They are read after the state, so that none is older.
+    List<Encoded> above = new ArrayList<>();
+    return Chain.of(link)
+        .completeAsync(
+            ancestor ->
+                source
+                    .apply(ancestor)
+                    .thenApply(
+                        next -> {
+                          above.add(next);
+                          return next.state().problem() == null
+                              ? linkOf(ancestor, next)
+                              : Chain.Link.none(ancestor);
+                        }))
+        .thenCompose(chain -> decide(user, read, chain, above, decidedBy));
   }
 
   private CompletionStage<Encoded> decide(
-      User user, Encoded read, Chain chain, SessionToken seen, Consumer<SessionToken> decidedBy) {
+      User user, Encoded read, Chain chain, List<Encoded> above, Consumer<SessionToken> decidedBy) {
     String key = chain.links().get(0).key();
-    String missing = chain.missing();
-    if (missing != null) {
-      // Read after the state, so that it is never older.
-      return source
-          .apply(missing)
-          .thenCompose(
-              next ->
-                  next.state().problem() != null
-                      ? problemFor(user, key, next)
-                      : decide(
-                          user,
-                          read,
-                          chain.with(linkOf(missing, next)),
-                          seen.merge(next.seen()),
-                          decidedBy));
+    SessionToken seen = SessionToken.EMPTY;
+    for (Encoded ancestor : above) {
+      if (ancestor.state().problem() != null) {
+        return problemFor(user, key, ancestor);
+      }
+      seen = seen.merge(ancestor.seen());
     }
     if (chain.links().size() > 1) {
       decidedBy.accept(seen);

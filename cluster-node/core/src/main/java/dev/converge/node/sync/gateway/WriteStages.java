@@ -52,9 +52,11 @@ final class WriteStages {
     if (parent != null) {
       needs.add(Keys.key(type, id));
     }
-    while (parent != null
-        && needs.add(parent.isLike() ? Keys.key(parent.type(), id) : parent.type())) {
-      parent = rules.parent(parent.type()).orElse(null);
+    if (parent != null && parent.isLike()) {
+      needs.add(Keys.key(parent.followed(), id));
+      needs.addAll(rules.ancestorTypes(parent.followed()));
+    } else {
+      needs.addAll(rules.ancestorTypes(type));
     }
     return needs;
   }

@@ -6,6 +6,7 @@ import dev.converge.edge.protocol.WriteItem;
 import dev.converge.edge.protocol.WriteName;
 import dev.converge.node.json.Json;
 import dev.converge.node.security.access.AccessRules;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,7 +26,17 @@ class WriteStagesTest {
         public Optional<Parent> parent(String type) {
           Map<String, String> parents = Map.of("card", "board", "comment", "card", "text", "card");
           return Optional.ofNullable(parents.get(type))
-              .map(parent -> new Parent(parent, type.equals("text"), false));
+              .map(parent -> new Parent(List.of(parent), type.equals("text"), false));
+        }
+
+        @Override
+        public Set<String> ancestorTypes(String type) {
+          Set<String> all = new HashSet<>();
+          Optional<Parent> above = parent(type);
+          while (above.isPresent() && all.addAll(above.get().types())) {
+            above = parent(above.get().types().get(0));
+          }
+          return all;
         }
       };
 

@@ -224,6 +224,11 @@ public final class EngineView<C, E, S> {
 
     private Effect<E> decide(C command) {
       S state = CopyingModel.copy(entity.model(), replica.state());
+      if (command instanceof Document.Command.Restore
+          && state instanceof Document.State document
+          && document.fields().isEmpty()) {
+        return Effect.none(); // under access rules, only nodes have the last fields
+      }
       try {
         return entity.onCommand(state, command, () -> state);
       } catch (IllegalArgumentException e) {

@@ -157,6 +157,13 @@ final class AuthorView<S, E> {
     return past.state();
   }
 
+  /** Returns the author's state if {@link AuthorPast#hasSeenMore} holds. */
+  Optional<S> continued() {
+    return past != null && past.hasSeenMore() && !past.isStale() && !missedReleased()
+        ? Optional.of(state(past.context()))
+        : Optional.empty();
+  }
+
   /** Records the events of the author's request. */
   void wrote(@Nullable OriginId request, List<ReplicatedEvent<E>> events) {
     if (past != null && (past.hasState() || !own.isEmpty())) {

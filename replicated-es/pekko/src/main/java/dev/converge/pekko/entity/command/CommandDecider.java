@@ -99,6 +99,9 @@ public final class CommandDecider<C, E, S> {
       @Nullable OriginId name,
       CommandRequest request) {
     CommandGuard.Check<S> check = AccessChecks.admit(live, request);
+    if (check != null) {
+      check.deciding(command);
+    }
     RequestChecks.requirePrecondition(live, request);
     AuthorView<S, E> author =
         request.seen() == null
@@ -133,7 +136,7 @@ public final class CommandDecider<C, E, S> {
     PreparedEvents<E> events =
         effect instanceof Effect.Persist<E> persist
             ? PreparedEvents.of(
-                live, persist.events(), name, fields(request), stored, request.notAfter())
+                live, persist.events(), name, fields(command, request), stored, request.notAfter())
             : null;
     if (restoration != null) {
       restoration.requireReached(
@@ -193,8 +196,13 @@ public final class CommandDecider<C, E, S> {
    * Returns the event fields for a request; only a declared revision until all replicas read
    * fields.
    */
-  private EventFields fields(CommandRequest request) {
+  private EventFields fields(@Nullable C command, CommandRequest request) {
     if (formatVersion.getAsInt() < FORMAT_VERSION_OF_FIELDS) {
+      if (command != null
+          && live.entity() instanceof ConfiguredEntity configured
+          && configured.settings(command) != configured.settings()) {
+        throw new CommandRefusedException("this command needs a newer format; finish the upgrade");
+      }
       // A new cluster has this format version until it has formed, and a revision must not be lost
       // there.
       return EventFields.NONE.withRevision(live.kind().type().revision());
@@ -203,7 +211,9 @@ public final class CommandDecider<C, E, S> {
         EventFields.of(FoldRules.NEWEST, request.commandHash())
             .withRevision(live.kind().type().revision());
     if (live.entity() instanceof ConfiguredEntity configured) {
-      fields = fields.withSettings(configured.settings());
+      fields =
+          fields.withSettings(
+              command == null ? configured.settings() : configured.settings(command));
     }
     return request.author() == null ? fields : fields.by(request.author());
   }

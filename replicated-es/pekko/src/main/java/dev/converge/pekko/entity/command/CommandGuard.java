@@ -4,6 +4,7 @@ import dev.converge.pekko.CommandRefusedException;
 import dev.converge.pekko.CommandUser;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Checks a command or a decision before its events exist. It runs in the entity's actor, so it must
@@ -15,6 +16,9 @@ import java.util.function.Supplier;
 public interface CommandGuard<S> {
   /** The check of what an admitted command does. */
   interface Check<S> {
+    /** Is told the command first; null for a decision on a conflict. */
+    default void deciding(@Nullable Object command) {}
+
     /** Returns the state that the command handler receives as the one that the author saw. */
     default S disclosed(S seen) {
       return seen;

@@ -6,6 +6,8 @@ import dev.converge.pekko.StaleCommands;
 import dev.converge.pekko.StaleContextException;
 import dev.converge.pekko.entity.memory.RefoldNeededException;
 import dev.converge.pekko.value.Copies;
+import dev.converge.pekko.wire.DiscardingEntity;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,6 +42,15 @@ final class StaleContexts<C, E, S> {
    */
   AuthorView.Context contextOf(
       @Nullable C command, AuthorView<S, E> author, CommandRequest request) {
+    if (command != null
+        && !request.hasLoaded()
+        && live.entity() instanceof DiscardingEntity entity
+        && entity.actsOnPresent(
+            live.state(),
+            command,
+            () -> request == lacksEvents ? Optional.empty() : author.continued())) {
+      return AuthorView.Context.ALL;
+    }
     boolean isUsed = command == null || live.entity().usesContext(command);
     return isUsed && request == lacksEvents ? AuthorView.Context.STALE : author.context(isUsed);
   }

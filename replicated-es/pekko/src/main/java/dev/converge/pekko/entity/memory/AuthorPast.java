@@ -40,6 +40,7 @@ public final class AuthorPast<S, E> {
   private CausalContext context;
   private long ownEvents;
   private boolean isStale;
+  private boolean hasSeenMore;
   private boolean hasFailed;
   private int keptAfterOmitting;
 
@@ -65,15 +66,16 @@ public final class AuthorPast<S, E> {
     if (!author.own().isEmpty()) {
       for (ReplicatedEvent<E> event : memory.replica().fold().eventsInMemory()) {
         if (!read.contains(event.dot()) && author.own().has(event.dot(), event.originId())) {
-          addOwn(event.dot());
+          addOwn(event);
         }
       }
     }
     this.isStale = !context.covers(CausalContext.of(memory.positions().dotsUpTo(author.floor())));
   }
 
-  private void addOwn(Dot event) {
-    context = context.with(event);
+  private void addOwn(ReplicatedEvent<E> event) {
+    hasSeenMore |= !context.vector().covers(event.context().vector());
+    context = context.with(event.dot());
     ownEvents++;
   }
 
@@ -87,7 +89,7 @@ public final class AuthorPast<S, E> {
         context = context.with(dot);
         seen.add(event);
       } else if (author.own().has(dot, event.originId())) {
-        addOwn(dot);
+        addOwn(event);
         seen.add(event);
       } else {
         isStale |= read.row().lsn() <= author.floor().get(dot.replica());
@@ -129,7 +131,7 @@ public final class AuthorPast<S, E> {
   /** Adds the events of the author's request, which the author's next request builds on. */
   public void wrote(@Nullable OriginId request, List<ReplicatedEvent<E>> events) {
     List<Dot> dots = events.stream().map(ReplicatedEvent::dot).toList();
-    dots.forEach(this::addOwn);
+    events.forEach(this::addOwn);
     OwnRequests own = new OwnRequests.Builder(author.own()).add(request, dots).build();
     author = new Author(author.seen(), author.floor(), own);
     fold(events, 0, new ConflictingEventNeeds());
@@ -148,6 +150,11 @@ public final class AuthorPast<S, E> {
   /** Returns the number of the author's events beyond the read. */
   public long ownEvents() {
     return ownEvents;
+  }
+
+  /** Returns whether one of the author's events depends on events beyond the {@link #context}. */
+  public boolean hasSeenMore() {
+    return hasSeenMore;
   }
 
   public boolean hasState() {

@@ -1,0 +1,328 @@
+package dev.converge.node.lifecycle;
+
+import static dev.converge.node.lifecycle.ClockedCluster.json;
+import static dev.converge.node.lifecycle.ClockedCluster.path;
+import static dev.converge.node.testing.Waits.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.typesafe.config.ConfigFactory;
+import dev.converge.edge.client.EdgeClient;
+import dev.converge.edge.client.Query;
+import dev.converge.edge.client.Written;
+import dev.converge.node.config.NodeConfig.Resolver;
+import dev.converge.node.lifecycle.ClockedCluster.Deployment;
+import dev.converge.node.testing.Requests.Response;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Deep trees, cycles, and deleting and restoring, on two nodes. A job is the workspace. */
+@Tag("integration")
+@Tag("any-partitions")
+class TreesTest {
+  private static final String RULES =
+      """
+      converge.access {
+        job {
+          readers = "['in:' + id]"
+          create = "'lead:' + id in user.groups"
+          update = "true"
+          delete = "'lead:' + id in user.groups"
+        }
+        member {
+          parent { type = job, id = "doc.job" }
+          grants = "{doc.user: ['in:' + doc.job, doc.role + ':' + doc.job]}"
+        }
+        note {
+          parent { type = note, id = "has(doc.up) ? doc.up : ''" }
+          readers = "['in:' + doc.job]"
+          create = "true", update = "true", delete = "true", history = "true"
+        }
+        offer { readers = "['in:' + doc.job]", update = "true", delete = "user.id == 'ann'" }
+        contract { readers = "['in:' + doc.job]", update = "true", delete = "user.id == 'ann'" }
+      }
+      """;
+  private static final Deployment DEPLOYMENT =
+      new Deployment(
+          Resolver.LAST_EDIT_WINS, node -> node.settings(ConfigFactory.parseString(RULES)));
+  private static final JsonNode DELETE = json("{'command':'delete'}");
+  private static final JsonNode RESTORE = json("{'command':'restore'}");
+
+  private static Accounts accounts;
+  private static ClockedCluster cluster;
+
+  @BeforeAll
+  static void start(@TempDir Path folder) throws Exception {
+    accounts = new Accounts(folder);
+    cluster = new ClockedCluster(folder, 2, TestClock.inThePast(), Lifecycle.SQLITE, accounts);
+    cluster.start(DEPLOYMENT, 0, 1);
+  }
+
+  @AfterAll
+  static void stop() {
+    cluster.close();
+    accounts.close();
+  }
+
+  private static JsonNode patch(String fields) {
+    return json("{'command':'patch','fields':{" + fields + "}}");
+  }
+
+  private static void put(String key, String fields) {
+    cluster.write(0, path(key), patch(fields)).expect(200);
+  }
+
+  private static void workspace(String id) {
+    put("job/" + id, "'title':'first'");
+    put("member/" + id + "/ann", "'job':'" + id + "','user':'ann','role':'lead'");
+    put("member/" + id + "/bob", "'job':'" + id + "','user':'bob','role':'worker'");
+    put("note/" + id + "/top", "'job':'" + id + "'");
+  }
+
+  private static Response write(String user, int node, String key, JsonNode command) {
+    return await("a write")
+        .until(
+            () -> cluster.postAs(user, node, "/v1/entities/" + path(key), command),
+            it -> it.status() != 503);
+  }
+
+  private static int read(String user, int node, String key) {
+    return await("a read")
+        .until(
+            () -> cluster.getAs(user, node, "/v1/entities/" + path(key)).statusCode(),
+            it -> it != 503);
+  }
+
+  private static JsonNode fields(int node, String key) {
+    return cluster.read(node, path(key)).expect(200).body().at("/state/fields");
+  }
+
+  private static EdgeClient device(String user, String name) {
+    return EdgeClient.open(
+        cluster
+            .deviceConfig(name)
+            .documents("job")
+            .documents("member")
+            .credential(accounts.token(user))
+            .gateway(cluster.uri(0, "").toString()));
+  }
+
+  private static void awaitShown(EdgeClient device, String type, int count) {
+    await(count + " of " + type)
+        .untilAsserted(
+            () -> {
+              device.sync().join();
+              assertThat(device.query(Query.of(type))).hasSize(count);
+            });
+  }
+
+  private static void partitioned(Runnable writes) {
+    cluster.replicate();
+    cluster.node(0).faults().cut(Set.of(cluster.name(1)));
+    cluster.node(1).faults().cut(Set.of(cluster.name(0)));
+    try {
+      writes.run();
+    } finally {
+      cluster.running().forEach(node -> cluster.node(node).faults().heal());
+    }
+    cluster.replicate();
+  }
+
+  @Test
+  void aMoveHidesNothingHoweverDeepItsTreeBecomes() {
+    workspace("d");
+    for (int i = 0; i < 80; i++) {
+      put("note/d/" + i, "'up':'d/" + (i % 40 == 0 ? "top" : i - 1) + "'");
+    }
+    assertThat(read("bob", 0, "note/d/79")).isEqualTo(200);
+    write("bob", 0, "note/d/40", patch("'up':'d/39'")).expect(200);
+    write("bob", 0, "note/d/79", patch("'title':'deep'")).expect(200);
+    try (EdgeClient phone = device("bob", "deep")) {
+      phone.want("note", "d/");
+      awaitShown(phone, "note", 81);
+      write("bob", 0, "note/d/3", DELETE).expect(200);
+      assertThat(read("bob", 0, "note/d/79")).isEqualTo(404);
+      awaitShown(phone, "note", 4);
+      phone.document("note", "d/3").restore();
+      awaitShown(phone, "note", 81);
+    }
+    assertThat(read("bob", 1, "note/d/79")).isEqualTo(200);
+    cluster
+        .post(0, "/v1/entities/" + path("note/d/5") + "/erase", json("{'reason':'a test'}"), "")
+        .expect(200);
+    assertThat(read("bob", 0, "note/d/79")).isEqualTo(404);
+  }
+
+  @Test
+  void theLaterMoveOfACycleIsUndoneAndListedAsAConflict() {
+    workspace("c");
+    put("note/c/x", "'up':'c/top'");
+    put("note/c/y", "'job':'c'");
+    partitioned(
+        () -> {
+          write("ann", 0, "note/c/x", patch("'up':'c/y'")).expect(200);
+          write("bob", 1, "note/c/y", patch("'up':'c/x','job':null,'title':'kept'")).expect(200);
+        });
+    for (int node : cluster.running()) {
+      await("the conflict").untilAsserted(() -> assertThat(conflicts(node)).hasSize(1));
+      assertThat(fields(node, "note/c/y")).isEqualTo(json("{'job':'c','title':'kept'}"));
+      assertThat(fields(node, "note/c/x")).isEqualTo(json("{'up':'c/y'}"));
+      assertThat(read("ann", node, "note/c/x")).isEqualTo(200);
+    }
+    cluster.settle();
+    cluster.stop(1);
+    cluster.start(DEPLOYMENT, 1);
+    JsonNode conflict =
+        await("the conflict after a restart")
+            .until(() -> conflicts(1), it -> it.size() == 1)
+            .get(0);
+    String route = "/v1/conflicts/" + conflict.path("id").asText();
+    JsonNode again = json("{'choose':'%s'}", conflict.at("/sides/1/side").asText());
+    cluster.postAs("bob", 1, route, again).expect(403);
+    write("bob", 1, "note/c/x", patch("'up':'c/top'")).expect(200);
+    cluster.postAs("bob", 1, route, again).expect(200);
+    assertThat(fields(0, "note/c/y")).isEqualTo(json("{'up':'c/x','title':'kept'}"));
+    await("the decision").untilAsserted(() -> assertThat(conflicts(0)).isEmpty());
+  }
+
+  private static List<JsonNode> conflicts(int node) {
+    return cluster
+        .getWithoutContextAs("bob", node, "/v1/conflicts")
+        .body()
+        .path("conflicts")
+        .valueStream()
+        .filter(it -> it.path("entity").asText().startsWith("c/"))
+        .toList();
+  }
+
+  @Test
+  void aCycleDoesNotEndBelowADeletedParentIfAnotherMoveCanBeUndone() {
+    workspace("e");
+    put("note/e/old", "'up':'e/top'");
+    put("note/e/x", "'up':'e/top'");
+    put("note/e/y", "'up':'e/old'");
+    partitioned(
+        () -> {
+          write("ann", 0, "note/e/x", patch("'up':'e/y'")).expect(200);
+          write("bob", 1, "note/e/y", patch("'up':'e/x'")).expect(200);
+          write("bob", 1, "note/e/old", DELETE).expect(200);
+        });
+    await("the repair")
+        .until(() -> read("ann", 0, "note/e/y") == 200 && read("ann", 1, "note/e/y") == 200);
+  }
+
+  @Test
+  void hiddenMembershipsGrantNothingButTheRightToUndoTheDeletion() {
+    workspace("w");
+    try (EdgeClient phone = device("ann", "owner")) {
+      phone.want("job", "w");
+      awaitShown(phone, "job", 1);
+      phone.document("job", "w").delete().verdict().join();
+      awaitShown(phone, "job", 0);
+      cluster.settle();
+      assertThat(read("bob", 0, "note/w/top")).isEqualTo(404);
+      assertThat(read("bob", 1, "note/w/top")).isEqualTo(404);
+      write("bob", 0, "note/w/top", patch("'title':'x'")).expect(403);
+      write("bob", 0, "job/w", patch("'title':'mine'")).expect(403);
+      // Neither restore nor history gives her the last fields.
+      write("ann", 0, "job/w", RESTORE).expect(403);
+
+      phone.pause();
+      phone.document("job", "w").replace(Map.of("title", "second"));
+      Written last = phone.document("job", "w").patch(Map.of("n", 1));
+      phone.resume();
+      assertThat(last.verdict().join().rule()).isNull();
+    }
+    assertThat(fields(0, "job/w")).isEqualTo(json("{'title':'second','n':1}"));
+    assertThat(read("bob", 0, "note/w/top")).isEqualTo(200);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aDeviceUndoesADeletionThatTookTheDocumentOutOfItsFilter(boolean restores) {
+    String id = "f" + restores;
+    put("member/" + id, "'job':'" + id + "','user':'cay','role':'old'");
+    try (EdgeClient phone =
+        EdgeClient.open(
+            cluster.deviceConfig(id).documents("member").gateway(cluster.uri(0, "").toString()))) {
+      phone.want("member", id, Map.of("fields.user", "cay"));
+      awaitShown(phone, "member", 1);
+      cluster.write(0, "member/" + id, DELETE).expect(200);
+      awaitShown(phone, "member", 0);
+      phone.pause();
+      if (restores) {
+        phone.document("member", id).restore();
+      } else {
+        phone.document("member", id).replace(Map.of("job", id, "user", "cay"));
+      }
+      Written last = phone.document("member", id).patch(Map.of("role", "new"));
+      phone.resume();
+      assertThat(last.verdict().join().rule()).isNull();
+      assertThat(fields(0, "member/" + id))
+          .isEqualTo(json("{'job':'%s','user':'cay','role':'new'}", id));
+    }
+  }
+
+  @Test
+  void anOfflineEditDoesNotReviveADocumentAndStaysWithItsAuthor() {
+    workspace("o");
+    put("offer/o", "'job':'o','price':1");
+    try (EdgeClient phone = device("bob", "offline")) {
+      phone.want("offer", "o");
+      awaitShown(phone, "offer", 1);
+      phone.pause();
+      write("ann", 0, "offer/o", DELETE).expect(200);
+      cluster.passBatchDeadline();
+      Written edit = phone.document("offer", "o").patch(Map.of("remark", "my own words"));
+      phone.resume();
+      assertThat(edit.verdict().join().rule()).isEqualTo("not-allowed");
+      awaitShown(phone, "offer", 0);
+    }
+    try (EdgeClient phone = device("bob", "offline")) {
+      assertThat(phone.queue().export().toString()).contains("my own words");
+    }
+    assertThat(fields(0, "offer/o")).isEmpty();
+  }
+
+  @Test
+  void aDeviceDoesNotReceiveTheFieldsOfADeletedDocument() {
+    workspace("s");
+    put("offer/s", "'job':'s','price':'secret'");
+    write("ann", 0, "offer/s", DELETE).expect(200);
+    try (EdgeClient phone = device("bob", "late")) {
+      phone.want("offer", "s");
+      await("the deletion")
+          .until(() -> phone.document("offer", "s").view().value().path("deleted").asBoolean());
+      phone.pause();
+      assertThat(phone.document("offer", "s").restore().view().value())
+          .isEqualTo(json("{'fields':{},'deleted':true}"));
+    }
+  }
+
+  @Test
+  void aDecisionDoesNotReviveADocumentEither() {
+    workspace("m");
+    put("contract/m", "'job':'m','price':1");
+    partitioned(
+        () -> {
+          write("ann", 0, "contract/m", DELETE).expect(200);
+          write("bob", 1, "contract/m", patch("'price':2")).expect(200);
+        });
+    cluster.read(0, "contract/m").expect(200);
+    JsonNode conflict =
+        cluster.get(0, "/v1/entities/contract/m/conflicts").body().at("/conflicts/0");
+    String route = "/v1/conflicts/" + conflict.path("id").asText();
+    JsonNode edit = json("{'choose':'%s'}", conflict.at("/sides/1/side").asText());
+    cluster.postAs("bob", 0, route, edit).expect(403);
+    cluster.postAs("ann", 0, route, edit).expect(200);
+  }
+}
