@@ -45,7 +45,8 @@ final class MigratingCodec<E> implements EventCodec<E> {
           "the migration of "
               + className
               + " does not lead to an event class; name one of "
-              + new TreeSet<>(names.keySet()));
+              + new TreeSet<>(names.keySet())
+              + ", or use migrateState for a state");
     }
     String simple = className.replaceFirst(".*[.$]", "");
     String former = Character.toLowerCase(simple.charAt(0)) + simple.substring(1);

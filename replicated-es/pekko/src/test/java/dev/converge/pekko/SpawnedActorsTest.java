@@ -53,6 +53,7 @@ import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.SupervisorStrategy;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -70,7 +71,12 @@ class SpawnedActorsTest {
 
   private final EntityType<Do, Added, Long> type =
       ReplicatedEventSourcing.actorType(
-          "sum", (context, timers, replication) -> new Sum(context, replication));
+          "sum",
+          (context, timers, replication) -> {
+            Sum sum = new Sum(context, replication);
+            sum.timers = timers;
+            return sum;
+          });
   private final List<EventApplied> applied = new CopyOnWriteArrayList<>();
   private final List<String> signals = new CopyOnWriteArrayList<>();
   private final Queue<RuntimeException> journalFailures = new ConcurrentLinkedQueue<>();
@@ -87,6 +93,7 @@ class SpawnedActorsTest {
 
   class Sum extends ReplicatedEventSourcedBehavior<Do, Added, Long> {
     final ActorContext<Do> context;
+    TimerScheduler<Do> timers;
     long start;
     long factor = 1;
 
@@ -97,6 +104,10 @@ class SpawnedActorsTest {
               ? Optional.of(SupervisorStrategy.restartWithBackoff(MOMENT, MOMENT, 0))
               : Optional.empty());
       this.context = context;
+    }
+
+    ReplicationContext replication() {
+      return getReplicationContext();
     }
 
     EffectFactories<Added, Long> effect() {
@@ -536,5 +547,40 @@ class SpawnedActorsTest {
     probe.awaitAssert(() -> assertThat(handled).hasValue(4_096));
     join(entity().run(sum -> sum.effect().unstashAll()));
     probe.awaitAssert(() -> assertThat(handled).hasValue(2 * 4_096));
+  }
+
+  @Test
+  void an_event_of_another_replica_runs_the_stashed_commands_again() {
+    AtomicInteger handled = new AtomicInteger();
+    spawn(behavior())
+        .tell(sum -> handled.incrementAndGet() == 1 ? sum.effect().stash() : add(1).apply(sum));
+    eventually(() -> assertThat(handled).hasValue(1));
+    Node second = cluster.start("n2", EntityType.of("sum", Plain::new));
+    write(second, 2);
+    cluster.ship(second, node);
+    probe.expectMessage(3L);
+  }
+
+  @Test
+  void the_node_warns_if_it_stops_an_actor_that_has_timers() {
+    join(
+        entity()
+            .run(
+                sum ->
+                    sum.effect()
+                        .none()
+                        .thenRun(() -> sum.timers.startSingleTimer(add(1), Duration.ofDays(1)))));
+    LoggingTestKit.warn("its timers are cancelled").expect(kit.system(), () -> spawn(behavior()));
+  }
+
+  @Test
+  void an_instance_with_the_id_of_another_entity_does_not_start() {
+    ReplicationContext other = ((Sum) type.factory().apply("b")).replication();
+    LoggingTestKit.error("was created with the persistence id sum|b")
+        .expect(
+            kit.system(),
+            () ->
+                kit.spawn(
+                    ReplicatedEventSourcing.behavior(type, "a", own -> new Sum(null, other))));
   }
 }

@@ -313,7 +313,11 @@ public final class TypeGraph {
     JsonSubTypes listed = bean.getClassInfo().getAnnotation(JsonSubTypes.class);
     if (ReplyRefs.isRef(type)) {
       problems.add(
-          "An ActorRef cannot be stored: use it only as a component of a command, and outside"
+          "An ActorRef cannot be stored, but "
+              + root.getRawClass().getName()
+              + " has an ActorRef<"
+              + bean.getType().containedTypeOrUnknown(0).getRawClass().getSimpleName()
+              + ">: use it only as a component of a command, and outside"
               + " collections");
     } else if (info != null
         && (info.use() == JsonTypeInfo.Id.CLASS || info.use() == JsonTypeInfo.Id.MINIMAL_CLASS)) {

@@ -185,12 +185,12 @@ final class ActorDirectory {
   }
 
   /** Signals a row that the entity's next read includes. */
-  void changed(String key) {
-    linksOf(key).forEach(link -> link.actor.changed());
+  void changed(String key, boolean isReplicated) {
+    linksOf(key).forEach(link -> link.actor.changed(isReplicated));
   }
 
   void allChanged() {
-    links.keySet().forEach(this::changed);
+    links.keySet().forEach(key -> changed(key, true));
   }
 
   /** Fails all that is pending, once the entities have stopped. */

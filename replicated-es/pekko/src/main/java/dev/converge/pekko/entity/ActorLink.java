@@ -38,8 +38,8 @@ public interface ActorLink {
     /** Returns the number of commands in its stash, which has a limit of its own. */
     int stashed();
 
-    /** Signals that the entity may have new events. */
-    void changed();
+    /** Signals that the entity may have new events, of this replica or of others. */
+    void changed(boolean isReplicated);
 
     /** Stops the actor after the commands that it has. */
     void passivate();

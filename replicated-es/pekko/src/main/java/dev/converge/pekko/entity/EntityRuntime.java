@@ -258,7 +258,7 @@ public final class EntityRuntime implements EntityHost {
         } else {
           preloader.committed(event);
         }
-        actors.changed(event.key());
+        actors.changed(event.key(), !row.origin().equals(self()));
       }
     }
     wakeups.committed(touched);

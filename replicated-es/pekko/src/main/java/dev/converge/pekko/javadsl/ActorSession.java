@@ -50,9 +50,18 @@ final class ActorSession implements ActorLink.Actor {
   private final Deque<Queued> stash = new LinkedBlockingDeque<>();
   private int unstashing;
 
+  /** Whether another replica may have ended the state in which commands were stashed. */
+  private volatile boolean isStashOutdated;
+
+  /** Keeps a stream of replicated events from starving the commands that are not stashed. */
+  private boolean hasJustUnstashed;
+
   final AtomicBoolean hasChanged = new AtomicBoolean();
   volatile boolean followsEvents;
   volatile boolean isPassivating;
+
+  /** The timers of an actor that the node has started. */
+  @Nullable TrackedTimers timers;
 
   /** The events that have been signalled, or that preceded the actor; null before its recovery. */
   @Nullable VersionVector seen;
@@ -121,7 +130,7 @@ final class ActorSession implements ActorLink.Actor {
           "its entity may be on another worker of the region; use entityRefFor, which starts the actor at the entity's host");
     }
     link = source.attach(this);
-    hasChanged.set(true);
+    changed(true);
   }
 
   private EntityRef<?, ?, ?> entityIn(Entities entities) {
@@ -146,8 +155,11 @@ final class ActorSession implements ActorLink.Actor {
   }
 
   @Override
-  public void changed() {
-    if (followsEvents && !hasChanged.getAndSet(true)) {
+  public void changed(boolean isReplicated) {
+    if (isReplicated) {
+      isStashOutdated = true;
+    }
+    if ((followsEvents && !hasChanged.getAndSet(true)) || (isReplicated && !stash.isEmpty())) {
       wake();
     }
   }
@@ -192,6 +204,7 @@ final class ActorSession implements ActorLink.Actor {
   }
 
   Object take() {
+    hasJustUnstashed = unstashing > 0;
     if (unstashing == 0) {
       return waiting.remove();
     }
@@ -235,6 +248,13 @@ final class ActorSession implements ActorLink.Actor {
   void unstashAll() {
     if (unstashing == 0) {
       unstashing = stash.size();
+    }
+  }
+
+  void unstashIfOutdated() {
+    if (isStashOutdated && unstashing == 0 && (!hasJustUnstashed || waiting.isEmpty())) {
+      isStashOutdated = false;
+      unstashAll();
     }
   }
 

@@ -103,18 +103,19 @@ final class ActorType
   /** Returns the behavior of an actor whose instance comes from the type's own factory. */
   Behavior<Object> behavior(Function<ActorContext<Object>, ActorSession> session) {
     return Behaviors.setup(
-        context ->
-            Behaviors.withTimers(
-                timers ->
-                    BehaviorActor.start(
-                        context,
-                        session.apply(context),
-                        replication ->
-                            new ActorInstance(
-                                this,
-                                replication,
-                                factory.create(context, timers, replication),
-                                false))));
+        context -> Behaviors.withTimers(timers -> start(context, timers, session.apply(context))));
+  }
+
+  private Behavior<Object> start(
+      ActorContext<Object> context, TimerScheduler<Object> timers, ActorSession session) {
+    session.timers = session.isManaged ? new TrackedTimers(timers) : null;
+    TimerScheduler<Object> given = session.timers == null ? timers : session.timers.scheduler();
+    return BehaviorActor.start(
+        context,
+        session,
+        replication ->
+            new ActorInstance(
+                this, replication, factory.create(context, given, replication), false));
   }
 
   @Override

@@ -178,6 +178,9 @@ final class BehaviorActor extends ExtensibleBehavior<Object> {
     } else if (isStopped
         || (session.isPassivating && !session.hasWork())
         || (link == null && session.isManaged)) {
+      if (!isStopped && session.isPassivating && session.timers != null) {
+        session.timers.warnIfActive(session.id);
+      }
       return Behaviors.stopped();
     } else if (link == null) {
       await(EntitiesExtension.get(session.system).entities(), this::attach, this::cannotStart);
@@ -191,6 +194,7 @@ final class BehaviorActor extends ExtensibleBehavior<Object> {
   }
 
   private void begin(ActorLink link, ActorInstance user) {
+    session.unstashIfOutdated();
     if (!isRecovered) {
       await(link.read(null), read -> recovered(user, read), this::cannotStart);
     } else if (session.followsEvents

@@ -2,8 +2,10 @@ package dev.converge.pekko.javadsl;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.fold.Folded;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -142,6 +144,14 @@ public final class EventSourcedBehaviorTestKit<C, E, S> {
   public void clear() {
     stop();
     run = start(List.of());
+  }
+
+  /** Stops the actor, and starts a new one that has only these events. */
+  @SafeVarargs
+  @SuppressWarnings("varargs")
+  public final void initialize(E... events) {
+    stop();
+    run = start(run.journal.stored(Arrays.asList(events), VersionVector.empty()));
   }
 
   private void stop() {

@@ -18,4 +18,14 @@ public record PersistenceId(String entityTypeHint, String entityId) {
   public String id() {
     return Keys.key(entityTypeHint, entityId);
   }
+
+  /** Returns the type's name in an {@link #id}. */
+  public static String extractEntityType(String id) {
+    return Keys.typeOf(id);
+  }
+
+  /** Returns the entity's id in an {@link #id}. */
+  public static String extractEntityId(String id) {
+    return Keys.idOf(id);
+  }
 }

@@ -100,7 +100,7 @@ final class TestJournal implements ActorLink {
         borrower::execute);
   }
 
-  private List<Folded<Object>> stored(List<Object> payloads, VersionVector after) {
+  List<Folded<Object>> stored(List<?> payloads, VersionVector after) {
     List<Folded<Object>> stored = new ArrayList<>();
     VersionVector version = after;
     for (Object payload : payloads) {
@@ -130,7 +130,7 @@ final class TestJournal implements ActorLink {
     }
     state = after;
     events.addAll(more);
-    actor.changed();
+    actor.changed(false);
   }
 
   private synchronized EntityAnswer<Object> answer() {

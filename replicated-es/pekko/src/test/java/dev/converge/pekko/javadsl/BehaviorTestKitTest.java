@@ -154,6 +154,8 @@ class BehaviorTestKitTest {
         .as("the size of the vector clock")
         .isEqualTo(2);
     assertThat(kit.restart().state()).isEqualTo(built.state());
+    kit.initialize(new Built("attic"));
+    assertThat(((Filled) kit.getState()).books().isEmpty()).isTrue();
     kit.clear();
     assertThat(kit.getState()).isNull();
     assertThat(kit.runCommand(new Store(Removed.INSTANCE)).state()).isNull();
