@@ -211,7 +211,7 @@ class EntityBatchTest {
               return new Account();
             });
     Node node = cluster.start("n1", Account.TYPE, slow);
-    CompletionStage<?> loading = node.get(slow, "z").get();
+    CompletionStage<?> loading = node.get(slow, "z").run(new Add(1));
     isLoading.join();
     Batch batch = batch("a", 1);
     batch.add(slow, "z", new Add(1));
