@@ -345,8 +345,8 @@ public final class RecentChanges implements RowListener {
     return new Subscription(this, watchers, want);
   }
 
-  /** Returns whether all changes after a position are known. Needs the lock. */
-  boolean reaches(VersionVector position) {
+  /** Returns whether all changes after a position are known. */
+  public synchronized boolean reaches(VersionVector position) {
     return position.covers(since);
   }
 }

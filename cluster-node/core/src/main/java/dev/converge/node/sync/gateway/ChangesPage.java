@@ -5,13 +5,16 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import dev.converge.edge.protocol.Capabilities;
 import dev.converge.edge.protocol.EntityState;
 import dev.converge.edge.protocol.Frame;
+import dev.converge.engine.fold.FoldException;
 import dev.converge.engine.fold.UserCodeException;
 import dev.converge.node.changes.KeyPage;
 import dev.converge.node.changes.KeySelection;
 import dev.converge.node.sync.gateway.EncodedStates.Encoded;
 import dev.converge.node.sync.session.OpenSession;
 import dev.converge.node.sync.session.ScopedFilters;
+import dev.converge.pekko.EntityDamagedException;
 import dev.converge.pekko.EntityUnavailableException;
+import dev.converge.pekko.IncompatibleDataException;
 import dev.converge.pekko.SessionToken;
 import dev.converge.pekko.threads.Failures;
 import dev.converge.pekko.wire.Keys;
@@ -24,7 +27,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -82,6 +84,9 @@ final class ChangesPage {
 
   /** The keys whose reads have failed for a reason that may be transient. */
   private final List<String> failed = new ArrayList<>();
+
+  /** Whether a part of a batch cannot be read until it is repaired. */
+  private boolean hasBrokenPart;
 
   /** Whether an item reports an erasure or the loss of access. */
   private boolean isUrgent;
@@ -179,11 +184,22 @@ final class ChangesPage {
       String key = keys.get(next + i);
       if (reads.get(i).isCompletedExceptionally()) {
         failed.add(key);
+        hasBrokenPart |=
+            consistent != null
+                && consistent.isTogether(key)
+                && reads.get(i).handle((state, e) -> needsRepair(Failures.cause(e))).join();
       }
       reads.set(
           i, reads.get(i).exceptionally(e -> EncodedStates.unavailable(key, Failures.cause(e))));
     }
     return true;
+  }
+
+  private static boolean needsRepair(Throwable cause) {
+    return cause instanceof EntityDamagedException
+        || cause instanceof IncompatibleDataException
+        || cause instanceof FoldException
+        || cause instanceof UserCodeException;
   }
 
   /**
@@ -219,24 +235,39 @@ final class ChangesPage {
     return cost.get();
   }
 
-  /** Returns whether the gateway was too busy to make any progress. */
+  /**
+   * Returns whether the cursor makes no progress, so that the device must not ask again at once.
+   */
   boolean isDeferred() {
-    return isCutShort && next == 0;
+    return (isCutShort && next == 0) || withholdsBatches();
   }
 
-  /**
-   * Discards the page if failed or late reads would make a loaded device show part of a batch, and
-   * another attempt may avoid that. Returns whether it did.
-   */
-  boolean discardIfSplit() {
-    if (consistent == null || together.isEmpty() || end != null || isUrgent) {
+  /** Returns whether failed or late reads would make a loaded device show part of a batch. */
+  private boolean isSplit() {
+    if (consistent == null || end != null) {
       return false;
     }
     List<String> late = isCutShort ? keys.subList(next, keys.size()) : List.of();
-    boolean isSplit =
-        consistent.isTorn()
-            || Stream.concat(failed.stream(), late.stream()).anyMatch(consistent::isTogether);
-    return open.lists().holdsBack(isSplit);
+    return failed.stream().anyMatch(consistent::isTogether)
+        || (!together.isEmpty()
+            && (consistent.isTorn() || late.stream().anyMatch(consistent::isTogether)));
+  }
+
+  /** Discards a split page if another attempt may complete it. Returns whether it did. */
+  boolean discardIfSplit() {
+    return !together.isEmpty() && end == null && !isUrgent && open.lists().holdsBack(isSplit());
+  }
+
+  /**
+   * Returns whether the frame omits what batches have changed, and keeps the cursor. That must not
+   * stop other entities, so they have to fit the page and be distinguishable.
+   */
+  private boolean withholdsBatches() {
+    return consistent != null
+        && isSplit()
+        && !hasBrokenPart
+        && (isCutShort || next == keys.size())
+        && keys.stream().allMatch(consistent::knowsBatches);
   }
 
   /**
@@ -304,6 +335,13 @@ final class ChangesPage {
    * @param fingerprint see {@link SyncCursor.Page#fingerprint}
    */
   Frame.Changes frame(long ask, SessionToken upTo, String fingerprint, long finalTo, long now) {
+    if (withholdsBatches()) {
+      for (int i = together.size() - 1; i >= 0; i--) {
+        items.remove((int) together.get(i));
+      }
+      open.lists().sentTogether(from.token());
+      return new Frame.Changes(ask, items, from.text(), 0, true);
+    }
     SyncCursor complete = from.advancedTo(upTo, open, now);
     String last = next < keys.size() ? keys.get(Math.max(0, next - 1)) : end;
     SyncCursor reached;

@@ -81,6 +81,11 @@ final class ConsistentPage {
     return !hasNewGroups && hasBatch(key);
   }
 
+  /** Returns false if the cursor is so old that every entity counts as changed by a batch. */
+  boolean knowsBatches(String key) {
+    return recent(key).reaches(from.token().positions());
+  }
+
   private boolean hasBatch(String key) {
     return from.page() == null
         && !from.token().equals(SessionToken.EMPTY)

@@ -134,6 +134,7 @@ final class Downstream {
                     .thenCompose(
                         later ->
                             until - System.nanoTime() > 0
+                                    && changes.items().isEmpty()
                                     && !open.state().hasNotifications()
                                     && !open.state().hasReplaced(want)
                                 ? poll(request, until)

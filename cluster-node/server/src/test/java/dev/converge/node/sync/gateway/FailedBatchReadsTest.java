@@ -6,6 +6,7 @@ import dev.converge.edge.protocol.Capabilities;
 import dev.converge.edge.protocol.EntityState;
 import dev.converge.edge.protocol.Filter;
 import dev.converge.edge.protocol.Frame;
+import dev.converge.pekko.EntityDamagedException;
 import dev.converge.pekko.EntityErasedException;
 import dev.converge.pekko.EntityUnavailableException;
 import java.util.ArrayList;
@@ -56,11 +57,11 @@ class FailedBatchReadsTest {
     return CompletableFuture.failedFuture(new EntityUnavailableException("timeout", null));
   }
 
-  private void failSecondRead(Fault fault) {
+  private void failRead(int number, Fault fault) {
     AtomicInteger reads = new AtomicInteger();
     node.readGate =
         () -> {
-          if (reads.incrementAndGet() != 2) {
+          if (reads.incrementAndGet() != number) {
             return CompletableFuture.allOf();
           }
           return switch (fault) {
@@ -84,7 +85,7 @@ class FailedBatchReadsTest {
 
   private List<EntityState> syncBatchWith(Fault fault) {
     writeBatch();
-    failSecondRead(fault);
+    failRead(2, fault);
     return sync();
   }
 
@@ -113,7 +114,46 @@ class FailedBatchReadsTest {
       assertThat(syncBatchWith(fault)).isEmpty();
     }
 
-    assertThat(syncBatchWith(fault)).extracting(EntityState::id).contains("a");
+    assertThat(syncBatchWith(fault)).noneMatch(FailedBatchReadsTest::hasState);
+
+    simulated.write("0");
+    writeBatch();
+    failRead(3, fault);
+    assertThat(sync())
+        .filteredOn(FailedBatchReadsTest::hasState)
+        .extracting(EntityState::id)
+        .containsExactly("0");
+    assertBatchFollows();
+  }
+
+  private static boolean hasState(EntityState item) {
+    return item.state() != null || item.patch() != null;
+  }
+
+  private void assertBatchFollows() {
+    node.readGate = CompletableFuture::allOf;
+    assertThat(sync())
+        .filteredOn(item -> item.together() && item.state() != null)
+        .extracting(EntityState::id)
+        .containsExactly("a", "b");
+  }
+
+  @Test
+  void aBatchWithoutAnyReadablePartArrivesTogetherLater() {
+    writeBatch();
+    node.readGate = FailedBatchReadsTest::timeout;
+    for (int attempt = 0; attempt < 5; attempt++) {
+      assertThat(sync()).noneMatch(FailedBatchReadsTest::hasState);
+    }
+    assertBatchFollows();
+  }
+
+  @Test
+  void aDamagedPartDoesNotKeepASyncFromEnding() {
+    writeBatch();
+    node.readGate = () -> CompletableFuture.failedFuture(new EntityDamagedException("damaged"));
+
+    assertThat(phone.changes(cursor).more()).isFalse();
   }
 
   @Test
@@ -127,14 +167,17 @@ class FailedBatchReadsTest {
             CompletableFuture.failedFuture(new EntityErasedException("c", null)));
     node.readGate = reads.iterator()::next;
 
-    assertThat(sync()).anyMatch(state -> state.erased() != null);
+    assertThat(sync())
+        .anyMatch(state -> state.erased() != null)
+        .noneMatch(FailedBatchReadsTest::hasState);
+    assertBatchFollows();
   }
 
   @Test
   void aFailureOutsideBatchesDelaysNothing() {
     writeBatch();
     simulated.write("a2");
-    failSecondRead(Fault.UNAVAILABLE);
+    failRead(2, Fault.UNAVAILABLE);
 
     assertThat(sync())
         .filteredOn(state -> state.problem() == null)
