@@ -81,6 +81,32 @@ class FinalWritesOverHttpTest {
   }
 
   @Test
+  void aClaimOfADocumentIsManagedByThePresentMembersOfItsGroup() throws Exception {
+    String first = "group:team:wiki#page/1";
+    String second = "group:team:wiki#page/2";
+    node.put(OPERATOR, "member/wiki", "'user':'ada','team':'wiki'");
+    assertThat(owner(claim(ada, "slug", "take", first))).isEqualTo(first);
+    assertThat(owner(claim(ada, "slug", "take", second))).isEqualTo(first);
+    assertThat(claim(bob, "slug", "release", first).statusCode()).isEqualTo(422);
+    assertThat(claim(bob, "other", "take", first).statusCode()).isEqualTo(422);
+    assertThat(claim(bob, "other", "take", "group:team:all").statusCode()).isEqualTo(422);
+
+    node.put(OPERATOR, "member/wiki", "'user':'bob'");
+    assertThat(claim(ada, "slug", "release", first).statusCode()).isEqualTo(422);
+    assertThat(owner(claim(bob, "slug", "release", first))).isEmpty();
+    String attempt = "group:user:bob#attempt-1";
+    assertThat(owner(claim(bob, "slug", "take", attempt))).isEqualTo(attempt);
+  }
+
+  @Test
+  void aReleaseThatLeavesTheClaimTakenSaysSo() throws Exception {
+    assertThat(json(claim(ada, "kept", "take", "ada")).has("reason")).isFalse();
+    assertThat(json(claim(bob, "kept", "release", "bob")).path("reason").asText())
+        .startsWith("no-effect: ");
+    assertThat(json(claim(ada, "kept", "release", "ada")).has("reason")).isFalse();
+  }
+
+  @Test
   void theOutcomeIsOnlyForReaders() throws Exception {
     String id = "email%2F1";
     assertThat(owner(claim(ada, id, "take", "ada"))).isEqualTo("ada");

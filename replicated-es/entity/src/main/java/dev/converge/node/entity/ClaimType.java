@@ -35,6 +35,9 @@ public final class ClaimType
       EntityType.<Request, Request, State>of("claim", Request.class, id -> new Claim())
           .withStates(new States());
 
+  /** Starts an owner of the form {@code group:GROUP#DOCUMENT}, for which all members may act. */
+  private static final String GROUP = "group:";
+
   private static final int MAX_CHARACTERS = 1_024;
   private static final State FREE = new State(null, null);
 
@@ -109,12 +112,20 @@ public final class ClaimType
     @Override
     public Effect<Request> onCommand(State state, Request request, CommandAuthor<State> author) {
       CommandUser user = author.user().orElse(null);
-      return user != null && !user.groups().isEmpty() && !user.id().equals(request.owner())
+      return user != null && !user.groups().isEmpty() && !actsFor(user, request.owner())
           ? Effect.refuse(
               "a user can take and release claims only as their owner; set 'owner' to '"
                   + user.id()
-                  + "'")
+                  + "', or to 'group:GROUP#DOCUMENT' with one of the user's groups")
           : onCommand(state, request);
+    }
+
+    private static boolean actsFor(CommandUser user, String owner) {
+      int end = owner.lastIndexOf('#');
+      return owner.equals(user.id())
+          || (owner.startsWith(GROUP)
+              && end > 0
+              && user.groups().contains(owner.substring(GROUP.length(), end)));
     }
 
     @Override

@@ -2,6 +2,8 @@ package dev.converge.node.http.entity;
 
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.conflict.Decision;
+import dev.converge.engine.fold.Folded;
+import dev.converge.node.entity.ClaimType;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.http.Call;
 import dev.converge.node.http.Problem;
@@ -22,6 +24,7 @@ import dev.converge.pekko.entity.command.BulkRef;
 import dev.converge.pekko.threads.Failures;
 import io.opentelemetry.context.Context;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
@@ -126,7 +129,11 @@ final class GuardedWrites {
                         : error))
         .thenCompose(
             outcome -> {
-              Result<S> whole = new Result<>(outcome.answer(), outcome.decision().orElse(null));
+              Result<S> whole =
+                  new Result<>(
+                      outcome.answer(),
+                      explained(
+                          outcome.decision().orElse(null), outcome.events(), outcome.answer()));
               if (!RuleCheck.applies(call) || outcome.events().isEmpty()) {
                 return CompletableFuture.completedFuture(whole);
               }
@@ -136,6 +143,21 @@ final class GuardedWrites {
                   : shown(call, type, outcome.answer(), true)
                       .thenApply(answer -> isHidden(call, answer) ? hidden : whole);
             });
+  }
+
+  /** A release by another owner is applied like any event, which its caller would misread. */
+  private static @Nullable Decision<?> explained(
+      @Nullable Decision<?> decision, List<? extends Folded<?>> events, EntityAnswer<?> after) {
+    boolean isFutile =
+        decision instanceof Decision.Apply<?>
+            && after.state() instanceof ClaimType.State claim
+            && claim.owner() != null
+            && events.get(0).effect().orElse(null) instanceof ClaimType.Request request
+            && !request.takes();
+    return isFutile
+        ? Decision.apply(
+            "no-effect: another owner holds the claim; release it with the owner that it shows")
+        : decision;
   }
 
   /** Returns the result of one part of a committed batch. It fails only if it is not final. */
