@@ -22,7 +22,7 @@ export class Leader {
   #syncs = new Set();
   /** @type {Map<number, { frame: Frame, resolve(answer: Json): void }>} */
   #reads = new Map();
-  /** @type {Map<string, Frame>} presence by member; of several in one room the latest counts */
+  /** @type {Map<string, Frame>} presence by member, the latest last */
   #members = new Map();
   /** @type {Map<string, Named>} the entities of all tabs' watchers */
   #watchers = new Map();
@@ -97,10 +97,15 @@ export class Leader {
         const frame = { frame: 'presence', t: type, k: id, state };
         this.#members.delete(member);
         if (state !== undefined) this.#members.set(member, frame);
-        if (machine.session)
-          machine.send([...this.#members.values()].findLast(({ t, k }) => t === type && k === id) ?? frame);
+        if (machine.session) machine.send(this.#presenceIn(frame));
       }),
   };
+
+  /** A device has one place in a room. Its latest member takes it, but a passive one yields. @param {Frame} frame */
+  #presenceIn(frame) {
+    const members = [...this.#members.values()].filter(({ t, k }) => t === frame.t && k === frame.k);
+    return members.findLast(({ state }) => !state?.['~passive']) ?? members.at(-1) ?? frame;
+  }
 
   /** The sync's copies of the confirmed states. It replaces them, and never modifies one. */
   get states() {
@@ -197,7 +202,7 @@ export class Leader {
         return this.#tab.announce('peers', { peers: [] });
       case 'welcome':
         for (const { frame } of this.#reads.values()) await this.#link?.send(frame);
-        for (const frame of this.#members.values()) await this.#link?.send(frame);
+        for (const frame of this.#members.values()) await this.#link?.send(this.#presenceIn(frame));
         return;
       case 'audit':
         return void this.#loadRecovery();

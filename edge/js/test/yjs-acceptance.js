@@ -11,7 +11,7 @@ import * as Y from 'yjs';
 import { EdgeClient } from '../client/index.js';
 import { MemoryStore } from '../client/memory.js';
 import { encode, isSnapshot } from '../yjs/chunks.js';
-import { YjsProvider, ydoc } from '../yjs/index.js';
+import { readYdoc, YjsProvider, ydoc } from '../yjs/index.js';
 import { atNode, eventually, NODE } from './node.js';
 import { startProxy } from './proxy.js';
 import { Disk } from './world.js';
@@ -114,6 +114,109 @@ test('cursors are shared, return after a reconnection, and are limited in size',
   await eventually(() => ada.errors[0]?.code, 'too-large');
   ada.provider.destroy();
   await eventually(seen, undefined);
+});
+
+for (const when of ['online', 'offline'])
+  test(`words that were deleted ${when} leave the state when the editor closes`, async (t) => {
+    const id = randomUUID();
+    const [ada, bob] = [await open(t, id, { paused: when === 'offline' }), await open(t, id)];
+    ada.type('Offer. Lowest price 4000');
+    if (when === 'online') await ada.settle();
+    ada.provider.doc.getText().delete(6, 18);
+    ada.provider.destroy();
+    await ada.client.resume();
+    await ada.settle();
+    const state = await atNode('ydoc', id);
+    assert.doesNotMatch(Object.values(state.chunks).flat().map(atob).join(), /4000/);
+    assert.equal(textOf(readYdoc(state)), 'Offer.');
+    await eventually(() => [bob.text(), bob.resets], ['Offer.', []]);
+  });
+
+test('reopening a document stores only the difference, and the initial content once', async (t) => {
+  const id = randomUUID();
+  const template = new Y.Doc();
+  template.getText().insert(0, 'x'.repeat(3000));
+  const initial = Y.encodeStateAsUpdate(template);
+  const ada = await open(t, id, {}, { initial });
+  const reopen = async () => {
+    new YjsProvider(ada.client, id, ada.provider.doc, { initial }).destroy();
+    await ada.settle();
+    return JSON.stringify(await atNode('ydoc', id)).length;
+  };
+  ada.type('a');
+  ada.provider.destroy();
+  const size = await reopen();
+  assert.equal(await reopen(), size);
+  ada.type('b');
+  assert.ok((await reopen()) < size + 100);
+  assert.equal(textOf(readYdoc(await atNode('ydoc', id))), ada.text());
+});
+
+test("a preview does not hide its user's cursor", async (t) => {
+  const id = randomUUID();
+  const [ada, bob] = [await open(t, id), await open(t, id)];
+  const cursors = () => [...bob.provider.awareness.getStates().values()].flatMap((it) => it.cursor ?? []);
+  ada.provider.awareness.setLocalStateField('cursor', 3);
+  await eventually(cursors, [3]);
+  await ada.client.pause();
+  await eventually(cursors, []);
+  for (const readOnly of [false, true]) {
+    const preview = new YjsProvider(ada.client, id, new Y.Doc(), { readOnly });
+    t.after(() => preview.destroy());
+    preview.awareness.setLocalState({ user: 'ada', cursor: readOnly ? 9 : null });
+  }
+  await ada.client.resume();
+  ada.type('after the presence');
+  await eventually(() => [bob.text(), cursors()], ['after the presence', [3]]);
+});
+
+test('refused words can be recovered without the content around them', async (t) => {
+  const id = randomUUID();
+  let token = 'token-of-bob';
+  const [ada, bob] = [await open(t, id), await open(t, id, { token: () => token })];
+  /** @param {Y.Doc} doc @param {string} text */
+  const addParagraph = (doc, text) => {
+    const paragraph = new Y.XmlElement('p');
+    paragraph.insert(0, [new Y.XmlText(text)]);
+    doc.getXmlFragment('body').push([paragraph]);
+  };
+  addParagraph(ada.provider.doc, 'by Ada');
+  ada.type('shared');
+  await eventually(bob.text, 'shared');
+  await bob.client.pause();
+  for (const letter of 'my wordz') bob.type(letter);
+  edit(bob.provider.doc, [
+    [13, 1, 's 🙂'],
+    [9, 0, 'own '],
+  ]);
+  for (const text of ['first', 'second']) addParagraph(bob.provider.doc, text);
+  bob.provider.destroy();
+  token = 'token-of-north';
+  await bob.client.resume();
+  await bob.settle();
+  await eventually(() => bob.client.queue().some(({ command }) => isSnapshot(command.id)), false);
+  const again = new YjsProvider(bob.client, id, new Y.Doc());
+  t.after(() => again.destroy());
+  assert.equal(again.rejected()?.getText('recovered').toString(), 'my own words 🙂\nfirst\nsecond');
+});
+
+test('a provider reports its connection, and is synced once it has the content', async (t) => {
+  const id = randomUUID();
+  const [ada, bob] = [await open(t, id), await open(t, id, { paused: true })];
+  ada.type('content');
+  await ada.settle();
+  /** @type {unknown[]} */
+  const events = [];
+  const removed = () => events.push('removed');
+  bob.provider.on('status', ({ status }) => events.push(status));
+  bob.provider.on('synced', (isSynced) => events.push(isSynced));
+  bob.provider.once('sync', () => events.push(bob.text()));
+  bob.provider.on('sync', removed);
+  bob.provider.off('sync', removed);
+  await bob.client.resume();
+  await eventually(() => bob.provider.synced, true);
+  await bob.client.pause();
+  await eventually(() => events, ['connecting', 'connected', true, 'content', 'disconnected', false]);
 });
 
 test('a refused edit resets the document, and a retry brings it back', async (t) => {

@@ -1,7 +1,12 @@
 // Builds and compares Yjs documents.
 /** @import { Chunks, Part } from './chunks.js' */
 import * as Y from 'yjs';
-import { decode } from './chunks.js';
+import { demand } from '../client/errors.js';
+import { isObject } from '../client/json.js';
+import { chunksOf, decode } from './chunks.js';
+
+/** @param {Part} part */
+const parse = ({ version, update }) => (version === 1 ? Y.decodeUpdate : Y.decodeUpdateV2)(update);
 
 /**
  * Decodes a chunk completely, because Yjs may apply half of a truncated update before it throws.
@@ -9,7 +14,7 @@ import { decode } from './chunks.js';
  */
 export function partsOf(chunk) {
   const parts = decode(chunk);
-  for (const { version, update } of parts) (version === 1 ? Y.decodeUpdate : Y.decodeUpdateV2)(update);
+  for (const part of parts) parse(part);
   return parts;
 }
 
@@ -54,4 +59,32 @@ export function exceeds(doc, scratch) {
   });
   Y.applyUpdate(scratch, Y.encodeStateAsUpdate(doc, Y.encodeStateVector(scratch)));
   return hasChanged;
+}
+
+/**
+ * Builds a document from the state of a `ydoc`, without a client. Like a provider, it skips invalid and incomplete chunks.
+ * @param {{ chunks: Record<string, (string | null)[]> }} state the field `state` of an HTTP response @returns {Y.Doc}
+ */
+export function readYdoc(state) {
+  demand(isObject(state?.chunks), "readYdoc requires the state of a ydoc; pass the field 'state' of the response");
+  return build(chunksOf(state)).doc;
+}
+
+/** Returns the insertions and deletions of valid chunks. @param {Chunks} chunks @returns {{ items: Y.Item[], deletions: ReturnType<typeof Y.createDeleteSet> }} */
+export function contentsOf(chunks) {
+  const updates = [...chunks.values()].flatMap(decode).map(parse);
+  return {
+    items: updates.flatMap(({ structs }) => structs.filter((it) => it instanceof Y.Item)),
+    deletions: Y.mergeDeleteSets(updates.map(({ ds }) => ds)),
+  };
+}
+
+/** Tells whether valid chunks still hold content that their document has deleted. @param {Chunks} chunks @param {Y.Doc} doc */
+export function holdsDeleted(chunks, doc) {
+  const deletions = Y.createDeleteSetFromStructStore(doc.store);
+  for (const { id, length, content } of contentsOf(chunks).items) {
+    if (content instanceof Y.ContentDeleted) continue;
+    for (let at = 0; at < length; at++) if (Y.isDeleted(deletions, Y.createID(id.client, id.clock + at))) return true;
+  }
+  return false;
 }

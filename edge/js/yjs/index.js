@@ -1,3 +1,4 @@
-// The Yjs provider. Only `provider.js` imports Yjs, so a bundler can load it later than the model.
+// The Yjs provider. The model does not import Yjs, so a bundler can load that later.
 export { ydoc } from './chunks.js';
+export { readYdoc } from './documents.js';
 export { YjsProvider } from './provider.js';

@@ -8,21 +8,28 @@ import { isObject, stringify, utf8 } from '../client/json.js';
 
 const LIMIT = 1024;
 const ORIGIN = 'room';
+/** Keeps a member without a cursor from taking the device's place in the room from one that has a cursor. */
+const PASSIVE = { '~passive': true };
 
 /**
  * Shares the local state and shows those of the room's other members, until the returned function is called.
  * @param {Awareness} awareness @param {Entity<unknown>} entity @param {(error: unknown) => void} report
+ * @param {boolean} isReadOnly
  */
-export function share(awareness, entity, report) {
+export function share(awareness, entity, report, isReadOnly) {
   const client = awareness.clientID;
-  const room = entity.join(null, (peers) => show(awareness, peers));
+  const room = entity.join(PASSIVE, (peers) => show(awareness, peers));
   const send = () => {
     try {
+      const state = awareness.getLocalState();
+      // Editors differ in their names for the cursor.
+      const hasCursor = Object.entries(state ?? {}).some(([name, value]) => name !== 'user' && value !== null);
       // The clock makes each renewal a change, without which peers would drop the state after 30 seconds.
       const json = JSON.stringify({
         client,
         clock: awareness.meta.get(client)?.clock,
-        state: awareness.getLocalState(),
+        state,
+        ...((isReadOnly || !hasCursor) && PASSIVE),
       });
       const { length } = utf8(json);
       if (length > LIMIT)

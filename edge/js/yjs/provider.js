@@ -2,6 +2,7 @@
 /** @import { Tab } from '../client/tab.js' */
 /** @import { CodedError, Json, Write } from '../client/types.js' */
 /** @import { Chunks } from './chunks.js' */
+/** @typedef {{ name: string, listener(detail: Json): void, isOnce?: boolean }} Listener */
 import { Awareness } from 'y-protocols/awareness';
 import * as Y from 'yjs';
 import { demand, demandNoMore, failure, guarded } from '../client/errors.js';
@@ -9,8 +10,9 @@ import { isWithheld } from '../client/ledger.js';
 import { hasFailed, isOnTop, keyOf } from '../client/queue.js';
 import { randomName, tabs } from '../client/tab.js';
 import { chunksOf, commandsFor, completedBy, encode, isDue, isSnapshot, newId, ydoc } from './chunks.js';
-import { apply, build, exceeds, partsOf } from './documents.js';
+import { apply, build, exceeds, holdsDeleted, partsOf } from './documents.js';
 import { share } from './presence.js';
+import { unplacedText } from './recovery.js';
 
 /**
  * @typedef {object} YjsOptions
@@ -24,7 +26,14 @@ import { share } from './presence.js';
  * @property {{ doc: Y.Doc, rejected: Y.Doc, writes: Write[] }} reset The provider has replaced `doc` and `awareness`,
  * because `rejected`, the previous document, has content that was refused or removed. `writes` are the failed ones.
  * @property {CodedError} error An edit was not stored, a chunk was skipped, or an awareness state was not shared.
+ * @property {boolean} synced The property `synced` has changed.
+ * @property {boolean} sync Another name for `synced`, as in y-websocket.
+ * @property {{ status: 'connecting' | 'connected' | 'disconnected' }} status The connection to a node has changed.
  */
+
+const EVENTS = ['reset', 'error', 'synced', 'sync', 'status'];
+/** The bytes that fit into the 8 MiB of Base64 to which nodes limit a document. */
+const MAX_CONTENT = 6 << 20;
 
 /** @param {Write} write */
 const isUpdate = ({ command }) => command.command === 'add' && !isSnapshot(command.id);
@@ -52,10 +61,13 @@ export class YjsProvider {
   #relied = { confirmed: this.#confirmed, sent: [] };
   /** @type {Set<string>} */
   #skipped = new Set();
-  /** @type {Set<{ name: string, listener(detail: Json): void }>} */
+  /** @type {Set<Listener>} */
   #listeners = new Set();
   /** Allows one automatic compaction for each edit, so that a failing one is not repeated forever. */
   #mayCompact = false;
+  #hasEdited = false;
+  #isSynced = false;
+  #connection = '';
   #isScheduled = false;
   #isInDoubt = false;
   #isDestroyed = false;
@@ -64,8 +76,8 @@ export class YjsProvider {
 
   /**
    * Applies what the device has of the entity to `doc`, and keeps both in sync until `destroy` is called. Content that
-   * `doc` already has is stored as an edit.
-   * @param {Pick<EdgeClient, 'entity' | 'on' | 'drop'>} client opened with `types: { ydoc }`
+   * `doc` has and the device lacks is stored as an edit.
+   * @param {Pick<EdgeClient, 'entity' | 'on' | 'drop'> & Partial<Pick<EdgeClient, 'verdict'>>} client opened with `types: { ydoc }`
    * @param {string} id @param {Y.Doc} doc @param {YjsOptions} options
    */
   constructor(client, id, doc, { initial, readOnly = false, ...others } = {}) {
@@ -85,11 +97,22 @@ export class YjsProvider {
     this.#author = randomName(tab.platform);
     this.#isReadOnly = readOnly;
     this.#initial = initial ? encode({ version: 1, update: initial }) : '';
-    if (doc.store.clients.size) this.#store(Y.encodeStateAsUpdate(doc));
+    if (doc.store.clients.size) this.#storeDifference();
     apply(doc, partsOf(this.#initial), this);
     this.#awareness = this.#attach();
-    this.#stops = [tab.hold(this.#entity.name), client.on('change', (types) => types.has('ydoc') && this.#schedule())];
+    this.#stops = [
+      tab.hold(this.#entity.name),
+      client.on('change', (types) => types.has('ydoc') && this.#schedule()),
+      client.on('status', () => this.#schedule()),
+    ];
     this.#refresh();
+    // For the listeners that are added right after the constructor.
+    this.#schedule();
+  }
+
+  /** True from when the document has caught up with a node until the connection ends. */
+  get synced() {
+    return this.#isSynced && !this.#isDestroyed;
   }
 
   /** The document. A `reset` replaces it. */
@@ -112,8 +135,25 @@ export class YjsProvider {
    * @template {keyof YjsEvents} N @param {N} name @param {(detail: YjsEvents[N]) => void} listener @returns {() => void}
    */
   on(name, listener) {
-    demand(name === 'reset' || name === 'error', `unknown event '${name}'; use reset or error`);
-    const entry = { name, listener };
+    return this.#listen({ name, listener });
+  }
+
+  /**
+   * Registers a listener for the next event only.
+   * @template {keyof YjsEvents} N @param {N} name @param {(detail: YjsEvents[N]) => void} listener @returns {() => void}
+   */
+  once(name, listener) {
+    return this.#listen({ name, listener, isOnce: true });
+  }
+
+  /** Removes a listener. @template {keyof YjsEvents} N @param {N} name @param {(detail: YjsEvents[N]) => void} listener */
+  off(name, listener) {
+    for (const it of this.#listeners) if (it.name === name && it.listener === listener) this.#listeners.delete(it);
+  }
+
+  /** @param {Listener} entry */
+  #listen(entry) {
+    demand(EVENTS.includes(entry.name), `unknown event '${entry.name}'; use one of ${EVENTS.join(', ')}`);
     this.#listeners.add(entry);
     return () => {
       this.#listeners.delete(entry);
@@ -122,12 +162,19 @@ export class YjsProvider {
 
   /**
    * Returns a copy of the document that includes the failed writes in the queue, or undefined if there are none. Unlike
-   * a `reset`, this also covers writes that failed while no provider was open.
+   * a `reset`, this also covers writes that failed while no provider was open. Words whose surrounding content is
+   * gone are in the copy's `getText('recovered')`.
    */
   rejected() {
     const writes = this.#writes();
     if (!writes.filter(isUpdate).some(hasFailed)) return;
-    return build(this.#chunks(writes.filter((write) => !write.isIn))).doc;
+    const unconfirmed = writes.filter((write) => !write.isIn);
+    const { doc, failed } = build(this.#chunks(unconfirmed));
+    const own = completedBy(this.#entity.view().value, updatesOf(unconfirmed));
+    for (const id of failed.keys()) own.delete(id);
+    const text = unplacedText(doc, own);
+    if (text) doc.getText('recovered').insert(0, text);
+    return doc;
   }
 
   /**
@@ -136,18 +183,51 @@ export class YjsProvider {
    */
   async compact() {
     demand(!this.#isReadOnly, 'a read-only provider cannot compact');
-    const chunks = chunksOf(this.#entity.view().value);
-    const { doc, failed } = build(chunks, { gc: this.#doc.gc, gcFilter: this.#doc.gcFilter });
-    // A chunk that this version cannot read may be valid for a later one.
-    const replaces = [...chunks.keys()].filter((id) => !failed.has(id));
-    if (!replaces.length) return;
-    await this.#add(newId(this.#author, true), encode({ version: 2, update: Y.encodeStateAsUpdateV2(doc) }), replaces);
+    const { doc, valid } = this.#merge([]);
+    if (valid.size) await this.#replace(valid, doc);
   }
 
-  /** Stops syncing the document and leaves the room. Stored edits are still sent. */
+  /** Merges the confirmed chunks with those of some writes. @param {Write[]} writes */
+  #merge(writes) {
+    const valid = chunksOf(
+      this.#entity.view().value,
+      writes.map(({ command }) => command),
+    );
+    const { doc, failed } = build(valid, { gc: this.#doc.gc, gcFilter: this.#doc.gcFilter });
+    // A chunk that this version cannot read may be valid for a later one.
+    for (const id of failed.keys()) valid.delete(id);
+    return { doc, valid };
+  }
+
+  /** @param {Chunks} chunks @param {Y.Doc} doc */
+  #replace(chunks, doc) {
+    const bytes = encode({ version: 2, update: Y.encodeStateAsUpdateV2(doc) });
+    return this.#add(newId(this.#author, true), bytes, [...chunks.keys()]);
+  }
+
+  /** Removes deleted content from the state. This covers unsent edits, because no provider may be open once they are sent. */
+  async #purge() {
+    const unsent = this.#writes().filter((write) => isOnTop(write) && write.command.command === 'add');
+    let { doc, valid } = this.#merge(unsent);
+    // Nodes allow snapshots more room, which must not let in an edit that they refuse for its size.
+    if (unsent.length && Y.encodeStateAsUpdateV2(doc).length > MAX_CONTENT) ({ doc, valid } = this.#merge([]));
+    if (!holdsDeleted(valid, doc)) return;
+    for (const write of await this.#replace(valid, doc))
+      this.#client
+        .verdict?.(write)
+        .then((it) => (hasFailed(it) ? this.#client.drop(it) : undefined))
+        .catch(() => {});
+  }
+
+  /**
+   * Stops syncing the document and leaves the room. Stored edits are still sent. After an edit, a snapshot follows them
+   * if the state holds deleted content.
+   */
   destroy() {
     if (this.#isDestroyed) return;
     this.#isDestroyed = true;
+    if (this.#hasEdited && this.#doc.gc && !this.#tab.closed.signal.aborted)
+      this.#purge().catch((error) => this.#report(error));
     this.#detach();
     for (const stop of this.#stops) stop();
   }
@@ -155,7 +235,7 @@ export class YjsProvider {
   #attach() {
     const doc = this.#doc;
     const awareness = new Awareness(doc);
-    const leave = share(awareness, this.#entity, (error) => this.#report(error));
+    const leave = share(awareness, this.#entity, (error) => this.#report(error), this.#isReadOnly);
     /** @param {Uint8Array} update @param {unknown} origin */
     const store = (update, origin) => origin !== this && this.#store(update);
     const destroy = () => this.destroy();
@@ -169,12 +249,23 @@ export class YjsProvider {
     return awareness;
   }
 
+  #storeDifference() {
+    const known = build(this.#chunks(this.#writes().filter(isOnTop))).doc;
+    const difference = Y.encodeStateAsUpdate(this.#doc, Y.encodeStateVector(known));
+    if (exceeds(this.#doc, known)) this.#store(difference);
+  }
+
+  #lacksInitial() {
+    if (this.#isInitialStored || !this.#initial) return false;
+    return exceeds(build(new Map([['', this.#initial]])).doc, this.#merge([]).doc);
+  }
+
   /** @param {Uint8Array} update */
   #store(update) {
     if (this.#isReadOnly) return;
     const id = newId(this.#author, false);
-    const bytes = (this.#isInitialStored ? '' : this.#initial) + encode({ version: 1, update });
-    this.#isInitialStored = this.#mayCompact = true;
+    const bytes = (this.#lacksInitial() ? this.#initial : '') + encode({ version: 1, update });
+    this.#isInitialStored = this.#mayCompact = this.#hasEdited = true;
     this.#applied.add(id);
     this.#add(id, bytes).catch((error) => {
       this.#report(error);
@@ -186,7 +277,7 @@ export class YjsProvider {
   /** @param {string} id @param {string} bytes @param {string[]} replaces */
   async #add(id, bytes, replaces = []) {
     const commands = commandsFor(id, bytes, replaces, this.#tab.mirror.progress.largest);
-    await Promise.all(commands.map((command) => this.#entity.write(command)));
+    return Promise.all(commands.map((command) => this.#entity.write(command)));
   }
 
   /** Defers the work, because the client also reports changes from within the document's own transactions. */
@@ -196,7 +287,28 @@ export class YjsProvider {
     queueMicrotask(() => {
       this.#isScheduled = false;
       if (!this.#isDestroyed) guarded(() => this.#refresh());
+      if (!this.#isDestroyed) this.#announce();
     });
+  }
+
+  #announce() {
+    const {
+      mirror,
+      status: { phase, session },
+    } = this.#tab;
+    const status = session
+      ? 'connected'
+      : ['offline', 'paused', 'stopped'].includes(phase)
+        ? 'disconnected'
+        : 'connecting';
+    const isCurrent = phase === 'idle' && !mirror.states.get(keyOf(this.#entity.name))?.isBehind;
+    const [connection, wasSynced] = [this.#connection, this.#isSynced];
+    this.#connection = status;
+    this.#isSynced = !!session && (wasSynced || (isCurrent && this.isLoaded));
+    if (status !== connection) this.#emit('status', { status });
+    if (this.#isSynced === wasSynced) return;
+    this.#emit('synced', this.#isSynced);
+    this.#emit('sync', this.#isSynced);
   }
 
   #refresh() {
@@ -312,6 +424,7 @@ export class YjsProvider {
   /** Tells whether the event had a listener. @template {keyof YjsEvents} N @param {N} name @param {YjsEvents[N]} detail */
   #emit(name, detail) {
     const entries = [...this.#listeners].filter((entry) => entry.name === name);
+    for (const entry of entries) if (entry.isOnce) this.#listeners.delete(entry);
     for (const { listener } of entries) guarded(() => listener(detail));
     return entries.length > 0;
   }
