@@ -209,14 +209,21 @@ export class Lazy {
   }
 
   /** Loads the entities of a type that have writes, and returns all that are resident. @param {Plan} plan @returns {Promise<Residents & { isCurrent(): boolean }>} */
-  async #residentsOf({ type, test }) {
-    const { mirror, closed } = this.#tab;
-    closed.signal.throwIfAborted();
-    const lacking = () =>
-      [...new Set(mirror.writes().flatMap((write) => (write.type === type && isOnTop(write) ? write.id : [])))]
-        .map((id) => ({ type, id }))
-        .filter((it) => this.lacks(it));
-    for (let entities = lacking(); entities.length; entities = lacking()) await this.load(entities);
+  async #residentsOf(plan) {
+    this.#tab.closed.signal.throwIfAborted();
+    for (let entities = this.#lacking(plan); entities.length; entities = this.#lacking(plan)) await this.load(entities);
+    return this.#loaded(plan);
+  }
+
+  /** Returns the entities of a type that have writes and are not loaded. @param {Plan} plan */
+  #lacking({ type }) {
+    const ids = this.#tab.mirror.writes().flatMap((write) => (write.type === type && isOnTop(write) ? write.id : []));
+    return [...new Set(ids)].map((id) => ({ type, id })).filter((it) => this.lacks(it));
+  }
+
+  /** @param {Plan} plan */
+  #loaded({ type, test }) {
+    const { mirror } = this.#tab;
     const loaded = [...this.#residents.values()].filter(({ entity, isLoaded }) => isLoaded && entity.type === type);
     const ids = new Set(loaded.map(({ entity }) => entity.id));
     const table = mirror.table(type);
@@ -270,6 +277,12 @@ export class Lazy {
   /** @param {Plan} plan */
   async query(plan) {
     return (await this.#find(plan)).slice(plan.offset);
+  }
+
+  /** Returns the result of a query at once, or undefined if that needs the disk. @param {Plan} plan */
+  peek(plan) {
+    const copy = this.#copies.get(plan.type);
+    if (copy?.isReady && !this.#lacking(plan).length) return copy.find(plan, this.#loaded(plan)).slice(plan.offset);
   }
 
   /** @param {Plan} plan */

@@ -2,6 +2,8 @@
 /** @import { CodedError, Query, Row } from '../client/types.js' */
 /** @import { Source } from './source.js' */
 /** @typedef {{ rows: readonly Row[], isComplete: boolean }} Result */
+import { planOf } from '../client/query.js';
+import { tabs } from '../client/tab.js';
 import { lingering } from './source.js';
 
 /** @type {Result} */
@@ -44,8 +46,8 @@ export function querySource(client, query, known) {
 function lazySource(client, query, known) {
   let last = known?.length ? { rows: known.slice(0, query.limit), isComplete: false } : NO_RESULT;
   let hasCaughtUp = client.isComplete(query);
-  /** @type {Row[] | undefined} */
-  let rows;
+  let rows = /** @type {Row[] | undefined} */ (tabs.get(client)?.mirror.lazy?.peek(planOf(query)));
+  if (rows) last = { rows, isComplete: hasCaughtUp };
   return {
     subscribe(notify) {
       const check = async () => {

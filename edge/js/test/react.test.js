@@ -13,6 +13,7 @@ import { flushSync } from 'react-dom';
 import { createRoot } from 'react-dom/client';
 import { renderToString } from 'react-dom/server';
 import { failure } from '../client/errors.js';
+import { Copy } from '../client/lazy-copy.js';
 import { MemoryDevice } from '../client/memory.js';
 import {
   ConvergeProvider,
@@ -116,13 +117,13 @@ test('useQuery reads a lazy type from the disk, and is complete only with its ro
   assert.ok(results.every(({ rows, isComplete }) => rows.length || !isComplete));
 });
 
-/** Opens two tabs whose jobs `a`, `b` and `c` are on disk. @param {TestContext} t @param {string[]} lazy */
-async function twoTabs(t, lazy) {
+/** Opens two tabs whose jobs `a`, `b` and `c` are on disk. @param {TestContext} t @param {string[]} lazy @param {string[]} [preload] */
+async function twoTabs(t, lazy, preload) {
   const gateway = new MemoryGateway(t);
   Object.assign(globalThis, { indexedDB, IDBKeyRange });
   t.after(() => Reflect.deleteProperty(globalThis, 'indexedDB'));
   const { locks, BroadcastChannel } = new MemoryDevice().options();
-  const options = { name: t.name, locks, BroadcastChannel, lazy };
+  const options = { name: t.name, locks, BroadcastChannel, lazy, preload };
   const first = await gateway.open(options);
   await first.want({ type: 'job' });
   for (const id of 'abc') await first.document('job', id).patch({ title: 'secret' });
@@ -166,6 +167,40 @@ test('useQuery keeps the rows of a lazy type while only its limit changes', asyn
   render({ limit: 1, prefix: 'c' });
   assert.deepEqual(idsOf(now()), ['', false]);
 });
+
+test('useQuery has the rows of a preloaded type in the first render of another query', async (t) => {
+  const inMemory = t.mock.method(Copy.prototype, 'find');
+  const { second } = await twoTabs(t, ['job'], ['job']);
+  const { results, render } = mount(t, second, (/** @type {Json} */ query) => useQuery({ type: 'job', ...query }), {});
+  await eventually(() => second.find({ type: 'job' }).then(() => inMemory.mock.callCount() > 0), true);
+  await second.pause();
+  await second.document('job', 'b').patch({ title: 'a pending title' });
+  for (const [query, ids] of [
+    [{ orderBy: 'fields.title' }, 'bac'],
+    [{ prefix: 'c' }, 'c'],
+  ]) {
+    results.length = 0;
+    render(query);
+    assert.deepEqual(results.map(idsOf)[0], [ids, true]);
+  }
+});
+
+for (const grant of ['a group', 'the document'])
+  test(`useFile loads a denied file once the user gets ${grant}`, async (t) => {
+    const gateway = new MemoryGateway(t);
+    if (grant === 'a group') gateway.groups = ['user:ada'];
+    const client = await gateway.open();
+    await client.sync();
+    let isAllowed = false;
+    const file = async () => (isAllowed ? new Blob(['a']) : Promise.reject(failure('not-allowed', 'access denied')));
+    const { now } = mount(t, client, () => useFile({ name: { type: 'job', id: 'a' }, file }, refOf('a')));
+    await eventually(() => now().status, 'failed');
+    isAllowed = true;
+    if (gateway.groups) gateway.groups = ['team:a', 'user:ada'];
+    else await (await gateway.open()).document('job', 'a').patch({ reader: 'ada' });
+    await client.sync();
+    await eventually(() => now().status, 'ready');
+  });
 
 for (const lazy of [[], ['job']])
   test(`a sign-out empties the views of all tabs, with the lazy types [${lazy}]`, async (t) => {
