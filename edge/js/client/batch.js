@@ -27,7 +27,13 @@ export async function writeBatch(client, tab, build) {
       demand(isOpen, 'the batch has ended; write before its function returns');
       demand(!drafts.has(keyOf(entity)), `a batch must have one command for ${entity.type} '${entity.id}'`);
       // The command rests on the present state, even if a newer one comes before the batch ends.
-      drafts.set(keyOf(entity), { entity, command: plain(command, 16), files, seen: isLoaded ? seen : undefined });
+      drafts.set(keyOf(entity), {
+        entity,
+        command: plain(command, 16),
+        files,
+        seen: isLoaded ? seen : undefined,
+        basis: tab.mirror.seq,
+      });
     },
     /** @param {Json} call */
     track(call) {

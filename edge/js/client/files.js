@@ -157,6 +157,8 @@ export class Files {
   /** @param {Named} entity @param {string} hash @param {number} size */
   async #fetch(entity, hash, size) {
     const key = rowKeyOf(entity, hash);
+    const why = `a terminal cannot load file ${hash}; use a device that connects to a node`;
+    demand(!this.#tab.store.isRemote, why, 'unsupported', Error);
     const isPaused = this.#tab.status.phase === 'paused';
     demand(!isPaused, `file ${hash} is not on this device, and syncing is paused`, 'offline', Error);
     const pieces = this.#interrupted.get(key) ?? [];

@@ -221,9 +221,14 @@ export class Mirror {
     return view;
   }
 
+  /** Returns the writes that are on their way to the database. */
+  unsaved() {
+    return [...this.#unsaved.values()];
+  }
+
   /** Returns the stored writes, and those on their way to the database. */
   writes() {
-    return [...this.queue.all(), ...this.#unsaved.values()];
+    return [...this.queue.all(), ...this.unsaved()];
   }
 
   /** Returns the ids of a type that have a state or a write, some of them repeatedly. @param {string} type */

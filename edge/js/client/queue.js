@@ -17,7 +17,7 @@ export const UNSENT = {
 
 /** @param {Named} entity */
 export const keyOf = ({ type, id }) => `${type}|${id}`;
-/** @param {Write} write */
+/** @param {Pick<Write, 'name'>} write */
 export const runOf = ({ name }) => name.slice(0, name.indexOf('.'));
 /** @param {Write} write */
 export const numberOf = ({ name }) => +name.slice(name.indexOf('.') + 1);
@@ -37,6 +37,12 @@ export const isOnTop = (write) => !hasFailed(write) && !write.isIn;
 export const isDone = (write) => hasFailed(write) || (write.status === 'safe' && write.isIn);
 /** Tells whether a write may have an event that a token does not cover. @param {Write} write @param {string} token */
 export const isBeyond = (write, token) => lacksVerdict(write) || (!!write.place && !covers(token, write.place));
+
+/** @param {Pick<Write, 'via'>} write */
+const terminalOf = ({ via }) => via?.split('.')[0];
+/** Tells whether a terminal made a write without having seen an earlier one. @param {Pick<Write, 'via' | 'basis'>} write @param {Write} other */
+export const hasMissed = (write, other) =>
+  (other.seq || Infinity) > (write.basis ?? Infinity) && terminalOf(other) !== terminalOf(write);
 
 /** @type {WeakMap<Write, { place: string, token: string }>} the last token that was found to cover each write */
 const covering = new WeakMap();
@@ -166,7 +172,7 @@ export class Queue {
     return same.slice(indexOf(same, from));
   }
 
-  /** Yields the earlier writes to a write's entity, latest first. @param {Write} write */
+  /** Yields the earlier writes to a write's entity, latest first. @param {Named & { seq: number }} write */
   *before(write) {
     const same = this.#same(write);
     for (let at = indexOf(same, write.seq); at--; ) yield/** @type {Write} */ (same[at]);

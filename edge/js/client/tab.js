@@ -82,7 +82,7 @@ export class Tab extends Emitter {
   async start(device) {
     await this.store.open(device, this.options.user, (event) =>
       event?.newVersion === null
-        ? this.signedOut()
+        ? this.signedOut(event.reason)
         : this.close(event?.reason ?? 'the database was deleted or upgraded'),
     );
     if (this.#election.name) {
@@ -324,11 +324,11 @@ export class Tab extends Emitter {
   }
 
   /** Closes the tab and empties its views, after this tab or another one has deleted the database. */
-  signedOut() {
+  signedOut(reason = 'the user has signed out') {
     // No read or broadcast that is still in flight has a later revision, so none brings data back.
     const head = { device: '', revision: Infinity, seq: Infinity, progress: { areas: [], lastSync: 0 } };
     this.mirror.reset({ head, writes: [], states: [] });
-    this.close('the user has signed out', { isSignedOut: true });
+    this.close(reason, { isSignedOut: true });
     this.emit('peers', { peers: [] });
   }
 
@@ -336,11 +336,11 @@ export class Tab extends Emitter {
   close(error, details) {
     if (this.closed.signal.aborted) return;
     this.#depart();
+    this.status = { phase: 'stopped', code: 'closed', error, ...details };
     this.closed.abort(failure('closed', error));
     this.#channel?.close();
     this.store.close();
     this.#rejectCalls(this.closed.signal.reason);
-    this.status = { phase: 'stopped', code: 'closed', error, ...details };
     this.emit('status', this.status);
   }
 }

@@ -327,6 +327,8 @@ export interface Write extends Named {
   batch?: { index: number; size: number };
   /** On a hub, identifies the terminal's write from which this one was made. */
   via?: string;
+  /** The last `seq` that the terminal had received. A hub stores it only if the write may have missed another. */
+  basis?: number;
 }
 
 export interface Confirmed extends Named {
@@ -428,6 +430,8 @@ export interface Storage {
   name?: string;
   /** True if the option `lazy` is an error, because all states are loaded into memory. */
   refusesLazy?: boolean;
+  /** True for a terminal, whose database is at its hub. */
+  isRemote?: boolean;
   /** Opens the database and creates it if necessary. Rejects if it belongs to a different owner. */
   open(device: string, owner: string | undefined, onClose: OnClose): Promise<void>;
   /**

@@ -6,7 +6,7 @@ import { stringify } from './json.js';
 import { awaitedBy, Waiting } from './order.js';
 import { LARGE_COMMAND, sendPiece } from './parts.js';
 import { CRITICAL } from './priorities.js';
-import { beyond, hasFailed, keyOf, numberOf, runOf } from './queue.js';
+import { beyond, hasFailed, hasMissed, keyOf, numberOf, runOf } from './queue.js';
 import { covers } from './tokens.js';
 
 /** The time within which a batch has to become events. */
@@ -159,12 +159,15 @@ function madeOn({ ledger }, session, write) {
   /** @type {Map<string, Write>} */
   const earlier = new Map();
   const isBeyond = beyond(write.seen);
+  let inherited = 0;
   for (const other of ledger.queue.before(write)) {
+    if (other.seq <= inherited) break;
     const named = earlier.size && earlier.get(groupOf(other));
-    if ((named && numberOf(named) > numberOf(other)) || !isBeyond(other)) continue;
+    if ((named && numberOf(named) > numberOf(other)) || hasMissed(write, other) || !isBeyond(other)) continue;
     earlier.set(groupOf(other), other);
-    // That one names those before it, unless its token covers more, as after a reset.
-    if (session.flying.has(other) && covers(write.seen, other.seen)) break;
+    // That one names those that it saw, unless its token covers more, as after a reset.
+    if (session.flying.has(other) && covers(write.seen, other.seen))
+      inherited = Math.max(inherited, other.basis ?? other.seq);
   }
   return [...earlier.values()].reverse();
 }

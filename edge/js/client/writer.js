@@ -1,6 +1,6 @@
 /** @import { Tab } from './tab.js' */
 /** @import { Change, Command, Json, Model, Named, View, Write } from './types.js' */
-/** @typedef {{ entity: Named & Pick<Write, 'needs' | 'priority'>, command: Command, files?: Change['files'], seen?: string, via?: string }} Draft */
+/** @typedef {{ entity: Named & Pick<Write, 'needs' | 'priority'>, command: Command, files?: Change['files'], seen?: string, via?: string, basis?: number, concurrency?: Partial<Write> }} Draft */
 import { demand, storageFailure } from './errors.js';
 import { plain, stringify, utf8 } from './json.js';
 import { moment } from './leader.js';
@@ -84,8 +84,11 @@ export class Writer {
   }
 
   /** Returns the writes for a command and the view after it, or throws. @param {Draft} draft @param {Write['batch'] | false} batch */
-  #check({ entity: { type, id, needs, priority: chosen }, command: given, files, seen, via }, batch) {
-    const { mirror, self, options } = this.#tab;
+  #check(
+    { entity: { type, id, needs, priority: chosen }, command: given, files, seen, via, basis, concurrency },
+    batch,
+  ) {
+    const { mirror, self, options, store } = this.#tab;
     const entity = { type, id };
     demand(!/^\.\.?$|\ufffd/.test(id), "cannot write to an id that is '.' or '..' or has U+FFFD");
     const command = plain(given, 16); // leaves levels for the frames around it
@@ -104,6 +107,8 @@ export class Writer {
       const last = /** @type {Write} */ (writes.at(-1));
       const creation = options.documents?.includes(type) && this.#creationOf(last, before);
       if (creation) last.creation = creation;
+      if (store.isRemote) for (const write of writes) write.basis = basis ?? mirror.seq;
+      if (writes.length === 1) Object.assign(last, concurrency);
       return { view, writes, last, files };
     } catch (error) {
       if (error instanceof Error && !('code' in error)) Reflect.set(error, 'code', 'command');

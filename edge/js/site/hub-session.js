@@ -82,8 +82,13 @@ export class Session {
   /** @param {Json} error */
   #refuse({ code, message }) {
     const isOwn = code === 'unauthenticated' || code === 'upgrade-required';
+    this.dismiss(isOwn ? code : 'bad-message', message);
+  }
+
+  /** Ends the connection, and tells the terminal why. @param {string} code @param {string} error */
+  dismiss(code, error) {
     this.#end();
-    this.#socket.send(encode({ kind: 'problem', code: isOwn ? code : 'bad-message', error: message }));
+    this.#socket.send(encode({ kind: 'problem', code, error }));
     this.#socket.close();
   }
 
@@ -107,8 +112,12 @@ export class Session {
     const { tab, sessions, authenticate } = this.#site;
     this.#hasGreeted = true;
     demand(kind === 'hello' && Array.isArray(protocol), 'the first message must be hello');
-    const isSupported = protocol[0] <= PROTOCOL && PROTOCOL <= protocol[1];
-    demand(isSupported, `the hub speaks protocol ${PROTOCOL}; upgrade it or the terminal`, 'upgrade-required');
+    const version = Math.min(PROTOCOL, protocol[1]);
+    demand(
+      version >= Math.max(1, protocol[0]),
+      `the hub speaks protocols 1 to ${PROTOCOL}; upgrade it or the terminal`,
+      'upgrade-required',
+    );
     demand(typeof token === 'string' && typeof key === 'string' && key.length >= 16, 'hello needs a token and a key');
     // The application's error is for its own log, not for a caller who is not authenticated.
     if (!(await (async () => authenticate(token))().catch(console.error)))
@@ -119,17 +128,17 @@ export class Session {
     this.terminal = terminal;
     // The earlier connection may have left a write in flight, whose receipt decides about the one that is resent.
     await Promise.allSettled([tab.writer.saved]);
-    if (this.#isOpen) await this.#welcome(revision);
+    if (this.#isOpen) await this.#welcome(revision, version);
   }
 
-  /** Sends the database as of this moment. Later commits go out between its pages. @param {unknown} known a revision */
-  async #welcome(known) {
+  /** Sends the database as of this moment. Later commits go out between its pages. @param {unknown} known a revision @param {number} protocol */
+  async #welcome(known, protocol) {
     const { tab, heartbeat } = this.#site;
     const { revision, seq, progress, queue, states } = tab.mirror;
     const tables = known === revision ? {} : { writes: queue.all(), states: [...states.values()] };
     const head = { device: tab.self.device, revision, seq, progress };
     this.#calls = new Calls(tab, this.terminal);
-    this.send(encode({ kind: 'welcome', protocol: PROTOCOL, terminal: this.terminal, heartbeat, head }));
+    this.send(encode({ kind: 'welcome', protocol, terminal: this.terminal, heartbeat, head }));
     for (const [table, rows] of Object.entries(tables)) {
       for (let at = 0; at < rows.length && this.#isOpen; ) {
         let page = encode(rows[at++]);

@@ -1,5 +1,5 @@
 // A hub makes each write of a terminal anew, with its own name, time, models and schemas. The site's writes thus belong
-// to one run for each start of the hub, however often terminals reload.
+// to few runs for each start of the hub, however often terminals reload.
 /** @import { Tab } from '../client/tab.js' */
 /** @import { Json, Named } from '../client/types.js' */
 /** @import { Draft } from '../client/writer.js' */
@@ -10,6 +10,7 @@ import { isObject } from '../client/json.js';
 import { checkPriority } from '../client/priorities.js';
 import { isBeyond, keyOf, runOf } from '../client/queue.js';
 import { covers, positions } from '../client/tokens.js';
+import { concurrencyOf } from './hub-context.js';
 import { MAX_WRITES } from './protocol.js';
 
 const MAX_PARTS = 100;
@@ -77,7 +78,11 @@ function draftsOf(tab, terminal, group) {
 }
 
 /** @param {Tab} tab @param {string} terminal @param {Json} write @returns {Draft} */
-function draftOf(tab, terminal, { n, type, id, command, seen: given, version, needs, priority, ...others }) {
+function draftOf(
+  tab,
+  terminal,
+  { n, type, id, command, seen: given, version, needs, priority, basis, creates, ...others },
+) {
   const { mirror } = tab;
   demandNoMore(others);
   const entity = entityOf(tab, { type, id });
@@ -94,19 +99,23 @@ function draftOf(tab, terminal, { n, type, id, command, seen: given, version, ne
   // Conflicts with other writers depend on what the user saw, which cannot be more than the hub has.
   const present = mirror.view(entity).seen;
   const seen = covers(present, tokenOf(given)) ? given : present;
-  checkRuns(tab, entity, seen);
+  demand(
+    basis === undefined || (Number.isInteger(basis) && basis >= 0 && basis <= mirror.seq),
+    "'basis' is not stored",
+  );
+  const via = `${terminal}.${n}`;
+  const concurrency = basis === undefined ? undefined : concurrencyOf(tab, entity, { via, basis }, creates === true);
+  checkRuns(tab, entity, seen, concurrency ? runOf(concurrency) : tab.self.run);
   const handling = {
     needs: needs ? { ...entityOf(tab, needs), seq: needs.seq } : undefined,
     priority: priority === undefined ? undefined : checkPriority(priority),
   };
-  return { entity: { ...entity, ...handling }, command, seen, via: `${terminal}.${n}` };
+  return { entity: { ...entity, ...handling }, command, seen, via, concurrency };
 }
 
-/** Rejects a write now that a gateway would refuse after the outage. @param {Tab} tab @param {Named} entity @param {string} seen */
-function checkRuns({ mirror: { queue }, self }, entity, seen) {
-  const last = queue.findLast(entity);
-  // Only the first write after a start adds a run.
-  if (!last || runOf(last) === self.run) return;
+/** Rejects a write now that a gateway would refuse after the outage. @param {Tab} tab @param {Named} entity @param {string} seen @param {string} run */
+function checkRuns({ mirror: { queue } }, entity, seen, run) {
+  if (queue.findLast(entity, (write) => runOf(write) === run)) return;
   const earlier = queue.of(entity).filter((write) => isBeyond(write, seen));
   const why = `${entity.type} '${entity.id}' has unsent writes from ${MAX_RUNS} starts of the hub; restore the uplink first`;
   demand(new Set(earlier.map(runOf)).size < MAX_RUNS, why, 'too-large', RangeError);

@@ -71,7 +71,10 @@ export function serveTerminals(client, { server, authenticate, heartbeat = 5000,
     server.off('upgrade', upgrade);
     clearInterval(timer);
     for (const stop of stops) stop();
-    for (const session of site.sessions) session.close();
+    for (const session of site.sessions) {
+      if (tab.status.isSignedOut) session.dismiss('signed-out', 'the hub has signed out');
+      else session.close();
+    }
     serving.delete(client);
   });
   server.on('upgrade', upgrade);

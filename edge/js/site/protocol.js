@@ -5,7 +5,7 @@ import { toText } from '../sqlite/codec.js';
 
 export { fromText as decode } from '../sqlite/codec.js';
 
-export const PROTOCOL = 1;
+export const PROTOCOL = 2;
 /** The most bytes in a terminal's message. */
 export const MAX_MESSAGE = 8 << 20;
 /** The most writes in one, which the hub checks without serving other terminals. */

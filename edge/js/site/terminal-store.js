@@ -4,16 +4,17 @@
 import { demand, failure, guarded } from '../client/errors.js';
 import { commandOf, numberOf } from '../client/queue.js';
 import { randomName } from '../client/tab.js';
-import { changeOf, encode, MAX_MESSAGE, MAX_WRITES, RECEIPT_TIME } from './protocol.js';
+import { changeOf, encode, MAX_MESSAGE, MAX_WRITES, PROTOCOL, RECEIPT_TIME } from './protocol.js';
 import { TerminalLink } from './terminal-link.js';
 
 /** A character takes up to three bytes, and the rest is for the envelope. */
 const MAX_CHARACTERS = MAX_MESSAGE / 4;
 
 /** Returns what a hub takes from a write. @param {Write} write */
-function requestOf(write) {
-  const { type, id, seen, version, needs, priority } = write;
-  return { n: numberOf(write), type, id, command: commandOf(write), seen, version, needs, priority };
+function requestOf(write, protocol = PROTOCOL) {
+  const { type, id, seen, version, needs, priority, basis, creation, name } = write;
+  const context = protocol > 1 && { basis, creates: creation === name };
+  return { n: numberOf(write), type, id, command: commandOf(write), seen, version, needs, priority, ...context };
 }
 
 /** Divides writes into messages, and those into single writes and batches. @param {Write[]} writes */
@@ -23,7 +24,7 @@ function* messagesOf(writes) {
   let [count, length] = [0, 0];
   for (let at = 0; at < writes.length; ) {
     const group = writes.slice(at, at + (writes[at]?.batch?.size ?? 1));
-    const size = encode(group.map(requestOf)).length;
+    const size = encode(group.map((write) => requestOf(write))).length;
     if (count && (count + group.length > MAX_WRITES || length + size > MAX_CHARACTERS)) {
       yield { groups, length };
       [groups, count, length] = [[], 0, 0];
@@ -52,6 +53,9 @@ export class TerminalStore {
   name = 'terminal';
   /** @readonly */
   refusesLazy = true;
+  /** @readonly */
+  isRemote = true;
+  #protocol = PROTOCOL;
   /** @type {((message: TabMessage) => void) | undefined} passes a message to the terminal's tab */
   #listener;
   /** @type {TabMessage[]} messages that wait for the contents, for the response to a resent write, or for the tab */
@@ -152,7 +156,10 @@ export class TerminalStore {
 
   /** @param {Write[][]} groups */
   #transmit(groups) {
-    this.#link.send({ kind: 'write', groups: groups.map((group) => group.map(requestOf)) });
+    this.#link.send({
+      kind: 'write',
+      groups: groups.map((group) => group.map((write) => requestOf(write, this.#protocol))),
+    });
   }
 
   /** Ends the wait for a response. @param {string} why */
@@ -182,11 +189,16 @@ export class TerminalStore {
   }
 
   /** @param {Json} welcome */
-  #welcome({ terminal, head }) {
+  #welcome({ terminal, head, protocol }) {
     const { device, revision } = this.#known;
+    // The hub may have signed out while this terminal was disconnected, so its data must go too.
     if (device && (head.device !== device || head.revision < revision))
-      return this.#onClose?.({ reason: "the hub's database was replaced or restored; open the terminal again" });
+      return this.#onClose?.({
+        newVersion: null,
+        reason: "the hub's database was replaced or restored; open the terminal again",
+      });
     this.#terminal = terminal;
+    this.#protocol = protocol;
     this.#contents = { head, writes: [], states: [] };
   }
 
@@ -241,6 +253,7 @@ export class TerminalStore {
     this.#contents = undefined;
     this.#inbox = [];
     if (this.#opening) return this.#opening.reject(problem);
+    if (code === 'signed-out') return this.#onClose?.({ newVersion: null, reason: error });
     // Sending it again would end the next connection too.
     if (code === 'bad-message') this.#abandon(`it refused a message: ${error}`);
     if (this.#isClosing) this.#abandon('the terminal was closed');

@@ -2,6 +2,7 @@
 // CONVERGE_RUNTIME is one of `runtime.js`, or `chromium` for the client that the node serves, on IndexedDB.
 //
 //   node driven-devices.js GATEWAY DIRECTORY
+/** @import { Json } from '../client/types.js' */
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
@@ -15,6 +16,20 @@ async function onNode() {
   // CONVERGE_JS_CLIENT names the index.js of another version. One without SqliteStore needs CONVERGE_RUNTIME=memory.
   const { EdgeClient } = await import(process.env.CONVERGE_JS_CLIENT ?? '../client/index.js');
   return (/** @type {string} */ request) => respond(request, EdgeClient, () => newDurableStore() ?? new MemoryStore());
+}
+
+/** Opens a terminal with a hub of its own, which takes the calls that only a hub may make. @param {Json} options */
+async function throughHub({ store, files: _, ...options }) {
+  const { openTerminal, startHub } = await import('./site.js');
+  const site = await startHub(store, options);
+  const till = await openTerminal(site.origin, { documents: options.documents });
+  const close = till.close.bind(till);
+  return Object.assign(till, {
+    want: site.client.want.bind(site.client),
+    pause: () => site.client.pause(),
+    resume: () => site.client.resume(),
+    close: () => close().then(site.close),
+  });
 }
 
 async function inChromium() {
@@ -36,5 +51,8 @@ async function inChromium() {
 }
 
 const perform = await (process.env.CONVERGE_RUNTIME === 'chromium' ? inChromium() : onNode());
-for await (const line of createInterface({ input: process.stdin })) console.log(await perform(line));
+for await (const line of createInterface({ input: process.stdin })) {
+  const isTerminal = JSON.parse(line).device.startsWith('terminal-');
+  console.log(await (isTerminal ? respond(line, { open: throughHub }, () => new MemoryStore()) : perform(line)));
+}
 process.exit();

@@ -64,6 +64,41 @@ test('terminals work together without the uplink, and the cluster gets their wri
   assert.equal((await atNode('text', id)).text, 'tea and cake');
 });
 
+for (const command of ['replace', 'patch'])
+  test(`simultaneous terminals get the verdicts of ordinary devices for ${command} under first-wins`, async (t) => {
+    const documents = ['bill'];
+    const options = { gateways: [NODE], documents, settings, WebSocket, paused: true };
+    const site = await startHub(openSqlite(), options);
+    const tills = [await openTerminal(site.origin, { documents }), await openTerminal(site.origin, { documents })];
+    const devices = [await EdgeClient.open(options), await EdgeClient.open(options)];
+    t.after(() => Promise.all([...tills, ...devices, site].map((it) => it.close())));
+
+    /** Each client makes two writes before it hears of the other's. @param {Json[]} clients @param {Json[]} uploaders @param {string} id @param {number} round */
+    async function race(clients, uploaders, id, round) {
+      for (const it of uploaders) await it.pause();
+      const made = clients.map((client, at) => {
+        const bill = client.document('bill', id);
+        return Promise.all([bill.write({ command, fields: { item: [round, at] } }), bill.patch({ note: [round, at] })]);
+      });
+      const writes = await Promise.all(made);
+      for (const it of [...uploaders, ...uploaders]) await it.resume().then(() => it.sync());
+      const { fields } = await atNode('bill', id);
+      const outcomes = clients.map(async (client, at) => {
+        await eventually(() => client.document('bill', id).view().value.fields, fields);
+        const verdicts = await Promise.all((writes[at] ?? []).map((write) => client.verdict(write)));
+        return [fields.item[1] === at, fields.note[1] === at, verdicts.map((it) => [it.status === 'refused', it.rule])];
+      });
+      return (await Promise.all(outcomes)).sort();
+    }
+    const id = randomUUID();
+    // The first round creates the bill, and the second changes it.
+    for (const round of [1, 2])
+      assert.deepEqual(
+        await race(tills, [site.client], `${id}-a`, round),
+        await race(devices, devices, `${id}-b`, round),
+      );
+  });
+
 test(`after 14 days and ${KILLS} kills, every acknowledged write is applied once or listed as refused`, async (t) => {
   const random = randomOf(Number(process.env.SEED ?? 1));
   const [file, run] = [newFile(), randomUUID()];

@@ -230,7 +230,7 @@ test('bad messages end only their own connection', async (t) => {
     [write, 'bad-message'],
     [{ ...HELLO, token: 'wrong' }, 'unauthenticated'],
     [{ ...HELLO, key: 1 }, 'bad-message'],
-    [{ ...HELLO, protocol: [2, 3] }, 'upgrade-required'],
+    [{ ...HELLO, protocol: [3, 4] }, 'upgrade-required'],
   ];
   for (const [message, code] of greetings) {
     const { send, next, closed } = await connect(t, origin, null);
@@ -277,6 +277,7 @@ test('the hub rejects invalid writes and calls one by one, and sets the time of 
     [{ command: { command: 'edit' } }, 'command'],
     [{ command: 'patch' }, 'command'],
     [{ seen: '!' }, 'invalid-argument'],
+    [{ basis: 7 }, 'invalid-argument'],
     [{ priority: 'first' }, 'invalid-argument'],
     [{ needs: { type: 'profile', id: 'a', seq: 7 } }, 'invalid-argument'],
   ];
@@ -437,5 +438,43 @@ test('a terminal speaks protocol 1', async (t) => {
   await till.document('profile', 'a').patch({ big: 9007199254740993n });
   assert.deepEqual(till.document('profile', 'a').view().value.fields, { n: 1, big: 9007199254740993n });
   await assert.rejects(till.pause(), { code: 'not-allowed' });
-  assert.deepEqual(normalized(received), normalized(FIXTURE.flatMap((step) => step.terminal ?? [])));
+  const [hello, ...others] = FIXTURE.flatMap((step) => step.terminal ?? []);
+  assert.deepEqual(normalized(received), normalized([{ ...hello, protocol: [1, 2] }, ...others]));
+});
+
+test('the hub speaks protocol 2', async (t) => {
+  const { client, origin } = await siteOf(t);
+  await client.document('profile', 'a').write(increment('n'));
+  const [hello, write] = JSON.parse(readFileSync(new URL('hub-protocol-2.json', import.meta.url), 'utf8'));
+  const { send, next } = await connect(t, origin, hello);
+  send(write);
+  await next('stored');
+  const [own, missed] = [`${client.run}.`, `${client.run}1.`];
+  assert.deepEqual(
+    client.queue().map(({ name, basis }) => [name.replace(/\d+$/, ''), basis]),
+    [
+      [own, undefined],
+      [missed, 0],
+      [missed, 0],
+    ],
+  );
+  const [, first, second] = client.queue();
+  assert.deepEqual([first?.creation, second?.creation], [first?.name, first?.name]);
+});
+
+test('a sign-out of the hub empties its terminals, also one that was disconnected', async (t) => {
+  const { client, link, origin, till } = await siteOf(t);
+  await till.document('profile', 'a').write(increment('n'));
+  const other = await closing(t, openTerminal(origin));
+  link.cut();
+  await client.signOut();
+  Object.assign(link, { target: (await closing(t, startHub(new MemoryStore()))).origin, isDown: false });
+  for (const it of [other, till])
+    await eventually(() => [countAt(it), it.queue(), it.status.isSignedOut], [undefined, [], true]);
+});
+
+test('a terminal says at once that it cannot load files', async (t) => {
+  const { till } = await siteOf(t);
+  const ref = { id: 'a', $file: 'a'.repeat(64), size: 1, type: 'text/plain' };
+  await assert.rejects(till.document('profile', 'a').file(ref), { code: 'unsupported' });
 });

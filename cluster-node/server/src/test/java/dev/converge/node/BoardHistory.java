@@ -82,7 +82,7 @@ final class BoardHistory implements AutoCloseable {
   }
 
   private User withNewDevice(String id) {
-    Language language = any(List.of(Language.values()));
+    Language language = any(List.of(Language.JAVA, Language.JAVASCRIPT));
     TestDevice device = devices.open(language, node.writer(id), BoardModel.TYPES);
     User user = new User(id, device, new ArrayList<>());
     everyDevice.add(user);

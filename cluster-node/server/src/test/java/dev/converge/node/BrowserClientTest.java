@@ -137,11 +137,14 @@ class BrowserClientTest {
                 token("reader", Role.READ, Scopes.ALL),
                 token("north", Role.WRITE, new Scopes(List.of(), List.of("profile:north/")))));
     int port = FreePorts.row(2, new Random());
+    DocumentTypeConfig firstWins =
+        new DocumentTypeConfig(
+            Resolver.FIELD_MERGE, OnDeleteUpdate.DELETE_WINS, OnCreateCreate.FIRST_WINS);
     return NodeConfig.builder("node-1")
         .dataDir(folder.resolve("node"))
         .http(new Endpoint("127.0.0.1", port))
         .remote(new Endpoint("127.0.0.1", port + 1))
-        .documents(Map.of("profile", rules(Resolver.FIELD_MERGE)))
+        .documents(Map.of("profile", rules(Resolver.FIELD_MERGE), "bill", firstWins))
         .access(new AccessConfig(Optional.of(tokens), WithoutToken.OPERATE, Exposed.REFUSE))
         .build();
   }

@@ -23,7 +23,9 @@ import org.jspecify.annotations.Nullable;
 final class TestDevices implements AutoCloseable {
   enum Language {
     JAVA,
-    JAVASCRIPT
+    JAVASCRIPT,
+    /** The JavaScript client behind a hub of its own. It has no attachments. */
+    TERMINAL
   }
 
   private static final Settings QUICK =
@@ -42,7 +44,8 @@ final class TestDevices implements AutoCloseable {
   TestDevice open(Language language, String token, List<String> documents) {
     return language == Language.JAVA
         ? new JavaDevice(config(token, documents))
-        : new JavaScriptDevice(token, documents);
+        : new JavaScriptDevice(
+            language == Language.TERMINAL ? "terminal-" : "js-", token, documents);
   }
 
   EdgeConfig config(String token, List<String> documents) {
@@ -95,9 +98,10 @@ final class TestDevices implements AutoCloseable {
 
   /** Forwards each call to the method of the same name in {@code driven-device.js}. */
   private final class JavaScriptDevice implements TestDevice {
-    private final String name = "js-" + opened++;
+    private final String name;
 
-    JavaScriptDevice(String token, List<String> documents) {
+    JavaScriptDevice(String prefix, String token, List<String> documents) {
+      name = prefix + opened++;
       call("open", gateway, token, documents);
     }
 
