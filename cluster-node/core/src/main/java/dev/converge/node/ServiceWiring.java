@@ -16,7 +16,6 @@ import dev.converge.node.metrics.RegionStates;
 import dev.converge.node.region.RegionMember;
 import dev.converge.node.storage.NodeStorage;
 import dev.converge.node.store.NodeStore;
-import dev.converge.node.store.bucket.HeapCheck;
 import dev.converge.pekko.connection.AddressExchange;
 import dev.converge.pekko.connection.PeerConnections;
 import dev.converge.pekko.requests.NodeRequests;
@@ -104,7 +103,7 @@ record ServiceWiring(
             store.condition(),
             new StoreMemory(
                 store::heapBytes,
-                HeapCheck.capacity(),
+                NodeStore.heapCapacity(),
                 storage.shared().budget(),
                 storage.shared().entities()::displace),
             lifetime.ended());

@@ -1,6 +1,7 @@
 package dev.converge.node.store;
 
 import dev.converge.node.store.bucket.Buckets;
+import dev.converge.node.store.bucket.HeapCheck;
 
 /**
  * The whole store of a node or the divided store of a worker, as the node's other parts see it.
@@ -24,6 +25,11 @@ public interface NodeStore {
 
   /** Estimates the heap that they take. */
   long heapBytes();
+
+  /** Returns the heap within which the store accepts writes. */
+  static long heapCapacity() {
+    return HeapCheck.capacity();
+  }
 
   /** Returns the whole store; on a worker, that of its region. */
   StoreExport export();

@@ -272,6 +272,11 @@ final class ActorDirectory {
     }
 
     @Override
+    public long nowMillis() {
+      return runtime.clock().now().millis();
+    }
+
+    @Override
     public String replica() {
       return runtime.self().name();
     }

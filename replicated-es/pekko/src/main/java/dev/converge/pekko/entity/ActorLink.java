@@ -94,6 +94,9 @@ public interface ActorLink {
   /** Reads the state and the events after a version; no events for null. */
   CompletionStage<Update> read(@Nullable VersionVector after);
 
+  /** Returns the time of the node's clock. */
+  long nowMillis();
+
   /** Returns the name of this replica. */
   String replica();
 

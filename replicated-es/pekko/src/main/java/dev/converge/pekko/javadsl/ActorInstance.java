@@ -12,6 +12,7 @@ import dev.converge.pekko.entity.ActorLink;
 import dev.converge.pekko.value.Copies;
 import dev.converge.pekko.value.Differences;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.PreRestart;
@@ -83,7 +84,11 @@ final class ActorInstance {
     var replica = new ReplicaId(replication.replicaId().id(), 1);
     for (Object event : events) {
       EventContext context =
-          EventContext.of(eventAfter(version, replica, event), Decision.apply(), List.of());
+          EventContext.of(
+              eventAfter(
+                  version, replica, Objects.requireNonNull(replication.link).nowMillis(), event),
+              Decision.apply(),
+              List.of());
       Object own = behavior.onEvent(Copies.of(state), Copies.of(event), context);
       state = folding.onEvent(state, Copies.of(event), context);
       requireEqual("the state after " + event.getClass().getSimpleName(), own, state);
@@ -92,8 +97,8 @@ final class ActorInstance {
 
   /** Returns an event that is not stored, for calling an event handler. */
   static ReplicatedEvent<Object> eventAfter(
-      VersionVector version, ReplicaId replica, Object payload) {
-    var time = new HybridTimestamp(System.currentTimeMillis(), 0);
+      VersionVector version, ReplicaId replica, long millis, Object payload) {
+    var time = new HybridTimestamp(millis, 0);
     return ReplicatedEvent.of(
         version.next(replica),
         time,

@@ -13,7 +13,6 @@ import java.util.Deque;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.Objects;
-import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.LinkedBlockingDeque;
@@ -114,7 +113,7 @@ final class ActorSession implements ActorLink.Actor {
                         })
                     .build();
               }),
-          "converge-restart-" + UUID.randomUUID(),
+          ActorType.actorName("restart"),
           Props.empty());
     }
   }

@@ -121,10 +121,12 @@ final class ActorType
   @Override
   public ActorLink.Actor spawn(ActorSystem<?> system, String id, ActorLink link) {
     ActorSession session = new ActorSession(system, this, id, link);
-    system.systemActorOf(
-        behavior(context -> session),
-        "converge-" + name + "-" + ACTORS.incrementAndGet(),
-        Props.empty());
+    system.systemActorOf(behavior(context -> session), actorName(name), Props.empty());
     return session;
+  }
+
+  /** Returns an unused name for a system actor. */
+  static String actorName(String purpose) {
+    return "converge-" + purpose + "-actor-" + ACTORS.incrementAndGet();
   }
 }

@@ -7,7 +7,6 @@ import dev.converge.engine.fold.Folded;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
@@ -71,8 +70,7 @@ public final class EventSourcedBehaviorTestKit<C, E, S> {
               TestJournal.STARTING.put(context.getSelf(), starter);
               return behavior;
             });
-    ActorRef<C> actor =
-        system.systemActorOf(prepared, "converge-test-" + UUID.randomUUID(), Props.empty());
+    ActorRef<C> actor = system.systemActorOf(prepared, ActorType.actorName("test"), Props.empty());
     try {
       return new Run(
           actor.unsafeUpcast(),

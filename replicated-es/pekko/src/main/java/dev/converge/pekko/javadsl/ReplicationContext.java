@@ -3,6 +3,7 @@ package dev.converge.pekko.javadsl;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.fold.EventContext;
 import dev.converge.pekko.entity.ActorLink;
+import java.time.Clock;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
@@ -18,6 +19,9 @@ public final class ReplicationContext {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicationContext.class);
   private static final ReplicaId ANY_REPLICA = new ReplicaId("");
   private static final Set<String> REPORTED = ConcurrentHashMap.newKeySet();
+
+  /** The clock of test kits and of instances without an actor. An actor has that of its node. */
+  static final Clock WITHOUT_NODE = Clock.systemUTC();
 
   /** Not a field, because a background fold uses the same behavior as its live entity. */
   static final ThreadLocal<@Nullable EventContext> EVENT = new ThreadLocal<>();
@@ -80,7 +84,7 @@ public final class ReplicationContext {
     if (event != null) {
       return event.originalTime().millis();
     }
-    lastMillis = Math.max(lastMillis + 1, System.currentTimeMillis());
+    lastMillis = Math.max(lastMillis + 1, link == null ? WITHOUT_NODE.millis() : link.nowMillis());
     return lastMillis;
   }
 

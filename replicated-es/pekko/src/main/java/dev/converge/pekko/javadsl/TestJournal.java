@@ -107,7 +107,7 @@ final class TestJournal implements ActorLink {
       Object decoded =
           Cbor.verified(
               type.events(), payload, type.events().decode(type.events().encode(payload)));
-      var event = ActorInstance.eventAfter(version, REPLICA, decoded);
+      var event = ActorInstance.eventAfter(version, REPLICA, nowMillis(), decoded);
       stored.add(new Folded<>(event, Decision.apply(), List.of(), null, true));
       version = version.with(REPLICA, event.dot().sequence());
     }
@@ -157,6 +157,11 @@ final class TestJournal implements ActorLink {
     List<Folded<Object>> unseen = after == null ? List.of() : eventsFrom((int) after.get(REPLICA));
     return CompletableFuture.completedFuture(
         new Update(present.state(), unseen, present.version(), false));
+  }
+
+  @Override
+  public long nowMillis() {
+    return ReplicationContext.WITHOUT_NODE.millis();
   }
 
   @Override

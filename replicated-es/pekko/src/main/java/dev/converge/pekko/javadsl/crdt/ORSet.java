@@ -4,6 +4,8 @@ import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import com.fasterxml.jackson.databind.annotation.JsonSerialize;
 import dev.converge.crdt.persistent.PersistentMap;
 import dev.converge.pekko.javadsl.ReplicaId;
+import java.math.BigInteger;
+import java.security.SecureRandom;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -12,7 +14,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +26,14 @@ import org.jspecify.annotations.Nullable;
 @JsonSerialize(using = ORSetJson.Writer.class)
 @JsonDeserialize(using = ORSetJson.Reader.class)
 public final class ORSet<A> {
+  /**
+   * Only the uniqueness of a tag matters. An event's dot would not do, because a recovery changes
+   * it.
+   */
+  private static final SecureRandom TAGS = new SecureRandom();
+
+  private static final int TAG_BITS = 80;
+
   final Class<A> type;
 
   /** The additions that keep each element in the set. */
@@ -93,7 +102,7 @@ public final class ORSet<A> {
 
   /** Returns the addition of elements. */
   public DeltaOp addAll(Set<A> elements) {
-    return change(elements, UUID.randomUUID().toString());
+    return change(elements, new BigInteger(TAG_BITS, TAGS).toString(Character.MAX_RADIX));
   }
 
   /** Returns the removal of an element. */
