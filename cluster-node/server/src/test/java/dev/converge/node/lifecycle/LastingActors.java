@@ -45,7 +45,7 @@ final class LastingActors implements AutoCloseable {
       EntitiesExtension.get(actor.system()).attach(run);
     }
     for (Actor actor : actors.values()) {
-      long by = added.size() + 1;
+      long by = added.size() + 1L;
       added.add(by);
       var reply =
           AskPattern.<Desk.Command, Long>ask(
