@@ -87,8 +87,7 @@ final class PekkoProgram {
         ask(
             data.replicator(),
             replyTo ->
-                new Replicator.Update<A>(
-                    key, initial, Replicator.writeLocal(), replyTo, change::apply));
+                new Replicator.Update<A>(key, initial, Replicator.writeLocal(), replyTo, change));
     assertThat(response).isInstanceOf(Replicator.UpdateSuccess.class);
   }
 
