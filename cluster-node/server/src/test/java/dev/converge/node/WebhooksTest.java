@@ -199,7 +199,12 @@ class WebhooksTest {
         .filter(event -> event.path("id").asText().equals(id))
         .map(
             it ->
-                "counter/%s/%s:%s".formatted(id, it.at("/dot/replica").asText(), it.at("/dot/seq")))
+                "counter/%s/%s:%s@%s"
+                    .formatted(
+                        id,
+                        it.at("/dot/replica").asText(),
+                        it.at("/dot/seq"),
+                        it.path("incarnation").asText()))
         .toList();
   }
 
