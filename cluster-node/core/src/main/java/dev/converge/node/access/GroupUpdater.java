@@ -59,11 +59,13 @@ final class GroupUpdater implements Updater {
    * The result of the rules for a state.
    *
    * @param link null if the state cannot be read
+   * @param passed see {@link PassedLinks}
    * @param sortKeys by the id of each index of its type
    */
   private record Judged(
       String key,
       @Nullable Link link,
+      Set<Link> passed,
       Map<String, Set<String>> grants,
       boolean isComplete,
       Map<String, List<byte[]>> sortKeys) {}
@@ -75,6 +77,7 @@ final class GroupUpdater implements Updater {
   private final Map<String, IndexDefinition> indexes;
   private final BooleanSupplier isWanted;
   private final Consumer<GroupChanges> listener;
+  private final PassedLinks passedLinks;
 
   /** The last unreadable entity that this process has tried again; null once it has tried all. */
   private @Nullable String retriedTo = "";
@@ -109,6 +112,7 @@ final class GroupUpdater implements Updater {
     this.indexes = indexes;
     this.isWanted = isWanted;
     this.listener = listener;
+    this.passedLinks = new PassedLinks(file, partition, rules);
   }
 
   GroupFile file() {
@@ -158,7 +162,7 @@ final class GroupUpdater implements Updater {
     EntityType<?, ?, ?> type = Objects.requireNonNull(indexes.get(build.index())).type();
     List<String> ids = partition.entities().ids(type, "", build.after(), SORT_PAGE);
     List<Judged> page =
-        ids.stream().map(id -> judge(type, Keys.key(type.name(), id), null)).toList();
+        ids.stream().map(id -> judge(type, Keys.key(type.name(), id), null, file.upTo())).toList();
     file.write(
         file.upTo(),
         file.buildAfter(),
@@ -252,7 +256,7 @@ final class GroupUpdater implements Updater {
       if (type == null) {
         continue;
       }
-      judged.add(judge(type, key, known.get(key)));
+      judged.add(judge(type, key, known.get(key), reached));
       if (partition.database().isErased(key)) {
         erased.add(key);
       }
@@ -279,25 +283,34 @@ final class GroupUpdater implements Updater {
   }
 
   private Judged judge(
-      EntityType<?, ?, ?> type, String key, PendingChanges.@Nullable Change known) {
+      EntityType<?, ?, ?> type,
+      String key,
+      PendingChanges.@Nullable Change known,
+      VersionVector reached) {
     if (!isWanted.getAsBoolean()) {
       throw new CancellationException();
     }
     if (partition.database().isErased(key)) {
-      return new Judged(key, Link.none(key), Map.of(), true, sortKeys(type, null, true));
+      return new Judged(key, Link.none(key), Set.of(), Map.of(), true, sortKeys(type, null, true));
     }
     if (rules.parent(type.name()).filter(Parent::isLike).filter(it -> !it.cascades()).isEmpty()) {
-      return judgeState(type, key, known);
+      return judgeState(type, key, known, reached);
     }
     // Such an entity has no children and no rules of its own, so only an index needs its state.
     String parent = rules.link(type.name(), Keys.idOf(key), null).parent();
     Map<String, List<byte[]>> keys =
-        indexesOf(type).findAny().isEmpty() ? Map.of() : judgeState(type, key, known).sortKeys();
-    return new Judged(key, new Link(key, Status.LIVE, null, parent), Map.of(), true, keys);
+        indexesOf(type).findAny().isEmpty()
+            ? Map.of()
+            : judgeState(type, key, known, reached).sortKeys();
+    return new Judged(
+        key, new Link(key, Status.LIVE, null, parent), Set.of(), Map.of(), true, keys);
   }
 
   private Judged judgeState(
-      EntityType<?, ?, ?> type, String key, PendingChanges.@Nullable Change known) {
+      EntityType<?, ?, ?> type,
+      String key,
+      PendingChanges.@Nullable Change known,
+      VersionVector reached) {
     String id = Keys.idOf(key);
     Reading<?> reading = known == null ? null : known.reading();
     try {
@@ -307,10 +320,11 @@ final class GroupUpdater implements Updater {
       Object state = reading.state();
       Map<String, List<byte[]>> keys = sortKeys(type, state, reading.isComplete());
       return state == null
-          ? new Judged(key, Link.none(key), Map.of(), reading.isComplete(), keys)
+          ? new Judged(key, Link.none(key), Set.of(), Map.of(), reading.isComplete(), keys)
           : new Judged(
               key,
               rules.link(type.name(), id, state),
+              passedLinks.of(type, key, state, known, reached),
               rules.grants(type.name(), id, state),
               reading.isComplete(),
               keys);
@@ -327,7 +341,7 @@ final class GroupUpdater implements Updater {
           type.name(),
           id,
           e.toString());
-      return new Judged(key, null, Map.of(), false, sortKeys(type, null, false));
+      return new Judged(key, null, Set.of(), Map.of(), false, sortKeys(type, null, false));
     }
   }
 
@@ -345,7 +359,7 @@ final class GroupUpdater implements Updater {
     } else if (rules.isParent(type) || rules.parent(type).isPresent()) {
       boolean grants = rules.grantingTypes().contains(type);
       boolean showedChildren = grants && writes.showsChildren(link.key());
-      hasPlanned |= writes.setLink(link, rules.hasOwnReadersBelow(type));
+      hasPlanned |= writes.setLink(link, entity.passed(), rules.hasOwnReadersBelow(type));
       if (grants) {
         writes.hideGrants(link.key(), rules.grantingTypes(), showedChildren);
       }

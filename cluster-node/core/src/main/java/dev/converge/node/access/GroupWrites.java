@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /** The changes of one transaction of a {@link GroupFile}. Not thread-safe. */
 final class GroupWrites {
@@ -46,10 +47,11 @@ final class GroupWrites {
   /**
    * Marks a parent or child as changed, and plans the rewrite of its descendants if that is needed.
    *
+   * @param passed see {@link PassedLinks}
    * @param hasOwnReaders see {@link Rewrites#plan}
    * @return whether it has planned one
    */
-  boolean setLink(Link found, boolean hasOwnReaders) throws SQLException {
+  boolean setLink(Link found, Set<Link> passed, boolean hasOwnReaders) throws SQLException {
     Set<String> own = found.readers();
     String key = found.key();
     Link link =
@@ -63,7 +65,7 @@ final class GroupWrites {
     Link old = links.of(key);
     Chain after = links.chain(link);
     setReaders(key, after.readers());
-    if (link.equals(old)) {
+    if (link.equals(old) && passed.isEmpty()) {
       return false;
     }
     Chain before = links.hasChildren(key) ? links.chain(old) : null;
@@ -73,7 +75,9 @@ final class GroupWrites {
       links.noteCycles(key);
     }
     if (before != null) {
-      changes.groups().addAll(new Rewrites(sql, this).plan(before, after, hasOwnReaders, step));
+      changes
+          .groups()
+          .addAll(new Rewrites(sql, this).plan(before, after, passed, hasOwnReaders, step));
     }
     return before != null;
   }
@@ -149,17 +153,21 @@ final class GroupWrites {
   /**
    * Puts an unchanged entity into exactly these groups, as of an earlier step.
    *
+   * @param isMarked selects the groups in which it counts as changed even if it stays
    * @return the number of entries that it has written
    */
-  int rewrite(String key, Set<String> readers, long asOf) throws SQLException {
+  int rewrite(String key, Set<String> readers, Predicate<String> isMarked, long asOf)
+      throws SQLException {
     Set<String> present = readers(key);
-    Set<String> differing = new HashSet<>(readers);
-    differing.addAll(present);
-    differing.removeIf(group -> present.contains(group) && readers.contains(group));
+    Set<String> changed = new HashSet<>(readers);
+    changed.addAll(present);
+    changed.removeIf(
+        group -> present.contains(group) && readers.contains(group) && !isMarked.test(group));
     int written = 0;
-    for (String group : differing) {
-      boolean leaves = present.contains(group);
-      written += 1 + sortKeys().move(key, group, leaves);
+    for (String group : changed) {
+      boolean leaves = !readers.contains(group);
+      boolean stays = !leaves && present.contains(group);
+      written += 1 + (stays ? 0 : sortKeys().move(key, group, leaves));
       sql.update(
           "INSERT INTO entry VALUES (?, ?, ?, ?) ON CONFLICT (grp, entity) DO UPDATE"
               + " SET step = max(step, excluded.step), left_at = excluded.left_at",

@@ -8,6 +8,7 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The links of the parents and children in a {@link GroupFile}. With them, the readers of a moved
@@ -62,6 +63,19 @@ final class Links {
                 + " SELECT 1 FROM above WHERE entity = ?1",
             key)
         > 0;
+  }
+
+  /** Returns the groups that an entity's descendants name themselves. */
+  List<String> readersBelow(String key) throws SQLException {
+    return keys(
+            "WITH RECURSIVE below (entity, readers) AS (SELECT ?, NULL UNION"
+                + " SELECT link.entity, link.readers FROM below JOIN link ON parent = below.entity)"
+                + " SELECT DISTINCT readers FROM below WHERE readers IS NOT NULL",
+            key)
+        .stream()
+        .flatMap(readers -> Stream.of(readers.split(SEPARATOR)))
+        .filter(group -> !group.isEmpty())
+        .toList();
   }
 
   /** Returns an entity's children of a type that are not deleted. */

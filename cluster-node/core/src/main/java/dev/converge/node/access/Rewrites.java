@@ -7,7 +7,9 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * Gives the descendants of a changed entity their new groups, a slice at a time. The work is a
@@ -16,6 +18,9 @@ import java.util.Set;
  *
  * <p>Queries of the groups that a rewrite can change wait for its end. No cursor of their users
  * passes the step of the change until then, so rewritten entries can carry that step's number.
+ *
+ * <p>Entries that stay in those groups get the number too. A device may come from a node that had
+ * the same events in another order, and hid the descendants for a while.
  */
 final class Rewrites {
   /** Stands for the groups that descendants name themselves. No group's name is empty. */
@@ -39,12 +44,13 @@ final class Rewrites {
   }
 
   /**
-   * Plans the rewrite below an entity whose link has changed.
+   * Plans the rewrite below an entity whose link has changed, here or on another node.
    *
+   * @param passed see {@link PassedLinks}
    * @param hasOwnReaders whether any descendant may have readers that are not its parent's
    * @return the groups that it concerns
    */
-  Set<String> plan(Chain before, Chain after, boolean hasOwnReaders, long step)
+  Set<String> plan(Chain before, Chain after, Set<Link> passed, boolean hasOwnReaders, long step)
       throws SQLException {
     Set<String> former = before.readers();
     Set<String> present = after.readers();
@@ -52,6 +58,11 @@ final class Rewrites {
     groups.addAll(present);
     if (before.showsChildren() == after.showsChildren()) {
       groups.removeIf(group -> former.contains(group) && present.contains(group));
+      if (after.showsChildren()) {
+        Set<Link> others = new HashSet<>(passed);
+        others.add(before.links().get(0));
+        groups.addAll(lostElsewhere(after, others, hasOwnReaders));
+      }
     } else if (hasOwnReaders) {
       groups.add(ANY_GROUP);
     }
@@ -61,6 +72,30 @@ final class Rewrites {
       sql.update("INSERT INTO rewritten VALUES (?, ?)", group, number);
     }
     return groups;
+  }
+
+  /** Returns the groups that may have lost descendants where the entity had other links. */
+  private Set<String> lostElsewhere(Chain chain, Set<Link> others, boolean hasOwnReaders)
+      throws SQLException {
+    Link link = chain.links().get(0);
+    Set<String> groups = new HashSet<>(chain.readers());
+    if (others.stream()
+        .allMatch(
+            other ->
+                other.status() == link.status()
+                    && other.inherits() == link.inherits()
+                    && Objects.equals(other.parent(), link.parent()))) {
+      groups.removeIf(
+          group -> others.stream().allMatch(it -> names(it, group) == names(link, group)));
+    } else if (hasOwnReaders) {
+      groups.addAll(links.readersBelow(link.key()));
+    }
+    return groups;
+  }
+
+  private static boolean names(Link link, String group) {
+    Set<String> readers = link.readers();
+    return readers != null && readers.contains(group);
   }
 
   private long push(String parent, int depth, long step) throws SQLException {
@@ -111,11 +146,15 @@ final class Rewrites {
     // A walk that has been round a cycle once has reached all that is below it.
     boolean isRound =
         task.depth() >= above.links().size() && task.parent().equals(above.last().parent());
+    long plan =
+        sql.number("SELECT number FROM rewrite WHERE depth = 1 ORDER BY number DESC LIMIT 1");
+    Set<String> planned = sql.texts("SELECT grp FROM rewritten WHERE number = ?", plan);
+    Predicate<String> isMarked = group -> planned.contains(group) || planned.contains(ANY_GROUP);
     int work = 1;
     String last = "";
     for (Link child : children) {
-      work +=
-          1 + writes.rewrite(child.key(), new Chain(List.of(child, parent)).readers(), task.step());
+      Set<String> readers = new Chain(List.of(child, parent)).readers();
+      work += 1 + writes.rewrite(child.key(), readers, isMarked, task.step());
       if (child.status() == Status.LIVE
           && !(isRound && child.equals(above.last()))
           && links.hasChildren(child.key())) {

@@ -38,9 +38,15 @@ public final class PendingChanges {
 
   /** An entity with new rows. */
   public static final class Change {
+    private long firstPosition;
     private long position;
     private long stateBytes;
     private volatile @Nullable Reading<?> reading;
+
+    /** Returns the journal position of the first of those rows. */
+    public long firstPosition() {
+      return firstPosition;
+    }
 
     /** Returns a state that includes those rows; null if it must be read. */
     public @Nullable Reading<?> reading() {
@@ -101,6 +107,7 @@ public final class PendingChanges {
     Change change = changes.get(key);
     if (change == null) {
       change = new Change();
+      change.firstPosition = position;
       changes.put(key, change);
       bytes += CHANGE_BYTES;
     }

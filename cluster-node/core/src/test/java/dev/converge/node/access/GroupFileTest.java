@@ -171,7 +171,7 @@ class GroupFileTest {
                   drawn.parent(),
                   drawn.inherits() || (!isTop && i % 2 == 0));
           links.put(link.key(), link);
-          write(file, writes -> writes.setLink(link, true));
+          write(file, writes -> writes.setLink(link, Set.of(), true));
           for (int slices = random.nextInt(8); slices > 0; slices--) {
             file.write(at(held), GroupFile.BUILT, writes -> writes.rewriteSome(2, false));
           }
@@ -204,6 +204,30 @@ class GroupFileTest {
         .collect(Collectors.toSet());
   }
 
+  /** Another node may have hidden them, because it had the move before the new parent. */
+  @Test
+  void aMoveIsAChangeOfDescendantsThatKeepTheirGroups(@TempDir Path folder) throws Exception {
+    try (GroupFile file = open(folder, "rules")) {
+      link(file, "old", null, "a");
+      link(file, "new", null, "a");
+      link(file, "moved", "job|old", "b");
+      link(file, "leaf", "job|moved", "guest");
+      link(file, "moved", "job|new", "b");
+      assertThat(changed(file, "a", 4)).containsExactly("job|leaf", "job|moved");
+      assertThat(changed(file, "guest", 4)).containsExactly("job|leaf");
+
+      link(file, "moved", "job|new", "b", "c");
+      assertThat(changed(file, "b", 5)).containsExactly("job|moved");
+      assertThat(changed(file, "guest", 5)).isEmpty();
+    }
+  }
+
+  private void link(GroupFile file, String id, String parent, String... groups)
+      throws SQLException {
+    Link link = new Link("job|" + id, Status.LIVE, Set.of(groups), parent, parent != null);
+    write(file, writes -> writes.rewriteSome(100, writes.setLink(link, Set.of(), true)));
+  }
+
   @Test
   void aSmallMoveDoesNotWaitForALargeOne(@TempDir Path folder) throws Exception {
     try (GroupFile file = open(folder, "rules")) {
@@ -212,14 +236,15 @@ class GroupFileTest {
           writes -> {
             for (int i = 0; i < 100; i++) {
               String parent = i == 0 ? "job|small" : "job|large";
-              writes.setLink(new Link("job|" + i, Status.LIVE, null, parent), false);
+              writes.setLink(new Link("job|" + i, Status.LIVE, null, parent), Set.of(), false);
             }
           });
       for (String size : List.of("large", "small")) {
         write(
             file,
             writes ->
-                writes.setLink(new Link("job|" + size, Status.LIVE, Set.of(size), null), false));
+                writes.setLink(
+                    new Link("job|" + size, Status.LIVE, Set.of(size), null), Set.of(), false));
         GroupChanges slice =
             file.write(at(held), GroupFile.BUILT, writes -> writes.rewriteSome(10, true));
         assertThat(slice.mayHaveDeparted("99")).isTrue();

@@ -13,7 +13,10 @@ import dev.converge.edge.client.Written;
 import dev.converge.node.config.NodeConfig.Resolver;
 import dev.converge.node.lifecycle.ClockedCluster.Deployment;
 import dev.converge.node.testing.Requests.Response;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.DriverManager;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -57,11 +60,12 @@ class TreesTest {
   private static final JsonNode DELETE = json("{'command':'delete'}");
   private static final JsonNode RESTORE = json("{'command':'restore'}");
 
+  @TempDir private static Path folder;
   private static Accounts accounts;
   private static ClockedCluster cluster;
 
   @BeforeAll
-  static void start(@TempDir Path folder) throws Exception {
+  static void start() throws Exception {
     accounts = new Accounts(folder);
     cluster = new ClockedCluster(folder, 2, TestClock.inThePast(), Lifecycle.SQLITE, accounts);
     cluster.start(DEPLOYMENT, 0, 1);
@@ -107,13 +111,17 @@ class TreesTest {
   }
 
   private static EdgeClient device(String user, String name) {
+    return device(user, name, 0);
+  }
+
+  private static EdgeClient device(String user, String name, int node) {
     return EdgeClient.open(
         cluster
             .deviceConfig(name)
             .documents("job")
             .documents("member")
             .credential(accounts.token(user))
-            .gateway(cluster.uri(0, "").toString()));
+            .gateway(cluster.uri(node, "").toString()));
   }
 
   private static void awaitShown(EdgeClient device, String type, int count) {
@@ -160,6 +168,77 @@ class TreesTest {
         .post(0, "/v1/entities/" + path("note/d/5") + "/erase", json("{'reason':'a test'}"), "")
         .expect(200);
     assertThat(read("bob", 0, "note/d/79")).isEqualTo(404);
+  }
+
+  private static void awaitNotes(String workspace, int node, int count) {
+    try (EdgeClient phone = device("bob", workspace, node)) {
+      phone.want("note", workspace + "/");
+      awaitShown(phone, "note", count);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aDeviceRecoversFromAMoveThatNeverTookEffectAtItsNextGateway(boolean hides) {
+    String id = "g" + hides;
+    String moved = "note/" + id + "/x";
+    String shown = "'up':'" + id + "/top'";
+    String hidden = "'up':'" + id + "/missing'";
+    workspace(id);
+    put(moved, hides ? shown : hidden);
+    put("note/" + id + "/y", "'up':'" + id + "/x'");
+    partitioned(
+        () -> {
+          awaitNotes(id, 1, hides ? 3 : 1);
+          put(moved, hides ? hidden : shown);
+          awaitNotes(id, 0, hides ? 1 : 3);
+          cluster.write(1, path(moved), patch(hides ? shown : hidden)).expect(200);
+        });
+    assertThat(read("bob", 1, moved)).isEqualTo(hides ? 200 : 404);
+    awaitNotes(id, 1, hides ? 3 : 1);
+  }
+
+  @Test
+  void aDeviceRecoversFromADeletionThatReachesItsNextGatewayAlreadyUndone() {
+    workspace("u");
+    put("note/u/x", "'up':'u/top'");
+    partitioned(
+        () -> {
+          awaitNotes("u", 1, 2);
+          write("bob", 0, "note/u/top", DELETE).expect(200);
+          awaitNotes("u", 0, 0);
+          write("bob", 0, "note/u/top", RESTORE).expect(200);
+        });
+    awaitNotes("u", 1, 2);
+  }
+
+  @Test
+  void anEditThatKeepsAParentsPlaceIsNoChangeOfItsChildren() throws Exception {
+    workspace("t");
+    put("note/t/x", "'up':'t/top'");
+    awaitNotes("t", 0, 2);
+    List<Long> before = indexSteps("note|t/x");
+    put("note/t/top", "'title':'one'");
+    put("note/t/top", "'title':'two','job':'t'");
+    assertThat(cluster.getAs("bob", 0, "/v1/entities/note").statusCode()).isEqualTo(200);
+    assertThat(indexSteps("note|t/x")).isNotEmpty().isEqualTo(before);
+  }
+
+  /** Returns when the first node's index of groups last marked an entity as changed. */
+  private static List<Long> indexSteps(String key) throws Exception {
+    List<Long> steps = new ArrayList<>();
+    try (var files = Files.walk(folder.resolve("data-1"))) {
+      for (Path file : files.filter(it -> it.endsWith("groups.db")).toList()) {
+        try (var index = DriverManager.getConnection("jdbc:sqlite:" + file);
+            var sql = index.createStatement();
+            var rows = sql.executeQuery("SELECT step FROM entry WHERE entity = '" + key + "'")) {
+          while (rows.next()) {
+            steps.add(rows.getLong(1));
+          }
+        }
+      }
+    }
+    return steps;
   }
 
   @Test

@@ -531,6 +531,25 @@ public final class Document
     return new State(Status.LIVE, fields, Collections.emptySortedSet());
   }
 
+  /** Returns a live document as it would be if an event came last, and overruled all others. */
+  public static State ifLast(State live, @Nullable DocumentEvent event, Dot dot) {
+    if (event instanceof Dated dated) {
+      return ifLast(live, dated.change(), dot);
+    }
+    if (event instanceof Decided decided) {
+      return ifLast(live, decided.outcome(), dot);
+    }
+    if (!(event instanceof Update write)) {
+      return event == null ? live : new State(Status.DELETED, live.fields(), live.deletions());
+    }
+    SortedTree<Field> fields =
+        write instanceof Written || write instanceof Replaced ? SortedTree.empty() : live.visible();
+    for (PathEdit edit : write.edits()) {
+      fields = with(fields, edit, dot);
+    }
+    return new State(Status.LIVE, fields, live.deletions());
+  }
+
   private static SortedTree<Field> with(SortedTree<Field> fields, PathEdit edit, Dot dot) {
     Field old = fields.get(edit.field());
     JsonNode value = PathEdits.edited(old == null ? null : old.value(), edit, 1);
