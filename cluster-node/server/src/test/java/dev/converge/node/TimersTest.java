@@ -194,7 +194,7 @@ class TimersTest {
     CLOCK.advance(HOUR);
     await("the items that are due")
         .untilAsserted(() -> assertThat(Holds.state(node, "h/stock").expired()).isEqualTo(expired));
-    await("the alarm").until(() -> !stuck().isEmpty());
+    await("the alarm").until(() -> stuck().toString().contains("'throws'"));
     assertThat(stuck().get(0).path("detail").asText())
         .contains("timer 'expire' for item 'throws' of holds/h/stock");
 
@@ -207,6 +207,13 @@ class TimersTest {
     expired.put("later", 1);
     await("the last item, behind those that stay set")
         .untilAsserted(() -> assertThat(Holds.state(node, "h/stock").expired()).isEqualTo(expired));
+    await("the alarms of the items that stay set")
+        .untilAsserted(
+            () ->
+                assertThat(stuck().toString())
+                    .contains("'rejects'", "'stays'")
+                    .doesNotContain("'throws'"));
+    Holds.hold(node, "h/stock", Map.of("rejects", Instant.MAX, "stays", Instant.MAX));
     await("the end of the alarm").until(() -> stuck().isEmpty());
   }
 

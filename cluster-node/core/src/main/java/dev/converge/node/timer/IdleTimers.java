@@ -38,9 +38,12 @@ final class IdleTimers {
 
   void attempted(DueTimer timer, Firing.Result result) {
     List<String> key = List.of(timer.type(), timer.timer(), timer.id(), result.key());
-    all.remove(key);
-    if ((result.outcome() == Outcome.REJECTED || result.outcome() == Outcome.DUPLICATE)
-        && all.size() < FailingTimers.CAPACITY) {
+    Idle known = all.get(key);
+    if (result.outcome() != Outcome.REJECTED && result.outcome() != Outcome.DUPLICATE) {
+      all.remove(key);
+    } else if (known == null
+        ? all.size() < FailingTimers.CAPACITY
+        : !known.result.due().equals(result.due())) {
       all.put(key, new Idle(timer, result));
     }
   }
