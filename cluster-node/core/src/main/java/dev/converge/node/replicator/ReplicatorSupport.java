@@ -2,6 +2,8 @@ package dev.converge.node.replicator;
 
 import dev.converge.node.store.DistributedData;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -69,17 +71,20 @@ public final class ReplicatorSupport {
       Function<ActorRef<R>, ? extends C> request,
       Function<R, A> onResponse,
       Function<Throwable, A> onFailure) {
+    // Pekko would send the request before it listens, so a change could overtake a quick response.
+    List<C> created = new ArrayList<>(1);
     context
         .asScala()
-        .<C, R>ask(
-            target,
-            request::apply,
+        .<Boolean, R>ask(
+            context.getSystem().ignoreRef(),
+            replyTo -> created.add(request.apply(replyTo)),
             outcome ->
                 outcome.isSuccess()
                     ? onResponse.apply(outcome.get())
                     : onFailure.apply(outcome.failed().get()),
             Timeout.create(timeout),
             ClassTag.apply(Object.class));
+    created.forEach(target::tell);
   }
 
   /** Sends a request and adapts its response. The actor fails if there is none. */
