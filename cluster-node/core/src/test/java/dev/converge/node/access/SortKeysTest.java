@@ -87,7 +87,7 @@ class SortKeysTest {
                 writes.sortKeys().set("job|" + id, Map.of("i", List.of(key)));
                 writes.setReaders("job|" + id, groups);
               } else {
-                writes.rewrite("job|" + id, groups, 1);
+                writes.rewrite("job|" + id, groups, group -> false, 1);
               }
               readers.put(id, groups);
             }
