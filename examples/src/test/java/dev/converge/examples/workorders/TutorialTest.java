@@ -30,7 +30,9 @@ class TutorialTest {
         "production",
         "react",
         "schemas",
-        "timers"
+        "store",
+        "timers",
+        "vector-clocks"
       })
   void everyCodeBlockIsAnExcerptOfTheFileThatItNames(String name) throws IOException {
     String page = Files.readString(DOCS.resolve(name + ".md"));
