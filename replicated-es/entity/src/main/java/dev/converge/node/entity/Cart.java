@@ -17,6 +17,7 @@ import dev.converge.pekko.Effect;
 import dev.converge.pekko.OpenConflict;
 import dev.converge.pekko.ReplicatedEntity;
 import dev.converge.pekko.StaleCommands;
+import dev.converge.pekko.wire.BuiltInEntity;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -49,7 +50,7 @@ import java.util.function.Predicate;
  * </ul>
  */
 public final class Cart extends ReplicatedEntity<CartEvent, CartEvent, Cart.State>
-    implements StaleCommands<CartEvent, CartEvent, Cart.State> {
+    implements StaleCommands<CartEvent, CartEvent, Cart.State>, BuiltInEntity {
   /** The most distinct items in a cart. */
   static final int MAX_ITEMS = 10_000;
 

@@ -24,6 +24,7 @@ import dev.converge.pekko.CommandAuthor;
 import dev.converge.pekko.Effect;
 import dev.converge.pekko.OpenConflict;
 import dev.converge.pekko.ReplicatedEntity;
+import dev.converge.pekko.wire.BuiltInEntity;
 import dev.converge.pekko.wire.ConfiguredEntity;
 import dev.converge.pekko.wire.DiscardingEntity;
 import java.util.Collection;
@@ -56,7 +57,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Document
     extends ReplicatedEntity<Document.Command, DocumentEvent, Document.State>
-    implements ConfiguredEntity, DiscardingEntity {
+    implements ConfiguredEntity, DiscardingEntity, BuiltInEntity {
   /** The largest document, in characters, that a command may produce. */
   static final int MAX_CHARACTERS = 1 << 20;
 

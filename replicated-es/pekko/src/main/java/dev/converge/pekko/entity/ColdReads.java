@@ -7,10 +7,13 @@ import dev.converge.pekko.entity.memory.EntityKind;
 import dev.converge.pekko.entity.memory.EntityMemory;
 import dev.converge.pekko.entity.memory.FoldLimits;
 import dev.converge.pekko.entity.storage.EntityStorage;
+import dev.converge.pekko.entity.storage.SettledState;
+import dev.converge.pekko.journal.history.HistoryMark;
 import dev.converge.pekko.replication.ReplicaState.Frontier;
 import dev.converge.pekko.wire.Keys;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -49,7 +52,7 @@ final class ColdReads {
         key,
         query,
         cold -> {
-          LiveEntity<C, E, S> loaded = cold.load();
+          LiveEntity<C, E, S> loaded = cold.loadState();
           // An actor that has started meanwhile may lag behind the journal, and reads must not go
           // back.
           return loaded == null || isInUse(key) ? null : query.query().apply(loaded);
@@ -143,14 +146,38 @@ final class ColdReads {
 
     /** Folds the entity; returns null if it is due for a snapshot, large, or otherwise unusual. */
     @Nullable LiveEntity<C, E, S> load() {
-      // Before the rows, so that all which it makes final are among them.
+      return fold(runtime.frontier(), true);
+    }
+
+    /**
+     * Works like {@link #load}, from the settled state. It also stores that, because only the node
+     * that ran the commands has done so.
+     */
+    private @Nullable LiveEntity<C, E, S> loadState() {
+      BiConsumer<HistoryMark, byte[]> save = runtime.oldEvents().markWriter(storage());
       Frontier frontier = runtime.frontier();
+      LiveEntity<C, E, S> loaded = fold(frontier, false);
+      if (loaded != null && kind.isBuiltIn()) {
+        EntityMemory<S, E> memory = loaded.memory();
+        if (memory.replica().fold().size() >= SettledState.SPACING) {
+          loaded.advance(frontier, Long.MAX_VALUE, null);
+        }
+        if (memory.replica().fold().released() - memory.coveredAtLoad() >= SettledState.SPACING) {
+          SettledState.write(kind, memory, save);
+        }
+      }
+      return loaded;
+    }
+
+    /** The frontier is read before the rows, so that all which it makes final are among them. */
+    private @Nullable LiveEntity<C, E, S> fold(Frontier frontier, boolean needsEvents) {
       long maxRows = Math.min(LIMITS.fewEvents(), runtime.checkpointEvents()) - 1;
       EntityMemory<S, E> memory =
           storage()
               .loadIfShort(
                   new EntityStorage.Load(
-                      List.of(), LIMITS, false, maxRows, Refolder.SMALL_BYTES, () -> true));
+                      List.of(), LIMITS, false, maxRows, Refolder.SMALL_BYTES, () -> true),
+                  needsEvents);
       if (memory == null
           || memory.isTentative()
           || memory.lateEvents() > 0

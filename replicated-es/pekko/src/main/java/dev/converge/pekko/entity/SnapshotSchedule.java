@@ -1,10 +1,12 @@
 package dev.converge.pekko.entity;
 
+import dev.converge.engine.fold.IndexedFold;
 import dev.converge.engine.fold.UserCode;
 import dev.converge.pekko.entity.memory.EntityKind;
 import dev.converge.pekko.entity.memory.EntityMemory;
 import dev.converge.pekko.entity.storage.HistoryFold;
 import dev.converge.pekko.entity.storage.JournalFold;
+import dev.converge.pekko.entity.storage.SettledState;
 import dev.converge.pekko.entity.storage.TentativeSnapshots;
 import dev.converge.pekko.memory.DecodedSize;
 import dev.converge.pekko.replication.ReplicaState.Frontier;
@@ -31,6 +33,9 @@ final class SnapshotSchedule<S, E> {
 
   /** The number of events before the last history mark; initially those released at load time. */
   private long marked;
+
+  /** The number of events that were released when the settled state was last considered. */
+  private long settled;
 
   private long written;
   private boolean due;
@@ -65,6 +70,9 @@ final class SnapshotSchedule<S, E> {
     if (!isAgain) {
       covered = fold.memory().coveredAtLoad();
       marked = covered;
+      // The entity may have left memory before its last event was final.
+      IndexedFold<S, E> events = fold.memory().replica().fold();
+      settled = events.released() + events.size() - 1;
     }
   }
 
@@ -87,6 +95,7 @@ final class SnapshotSchedule<S, E> {
       if (isDue(memory, memory.replica().fold().released())) {
         write(memory);
       }
+      writeSettledState(memory);
       return;
     }
     EntitySnapshot<S, E> next = candidate;
@@ -98,6 +107,19 @@ final class SnapshotSchedule<S, E> {
       if (lateBeforeCandidate == memory.lateEvents() && isDue(memory, next.fold().size())) {
         write(memory, next.fold().size(), next::confirmed);
       }
+    }
+  }
+
+  /** Stops at the number of events from which an entity gets a snapshot as it leaves memory. */
+  private void writeSettledState(EntityMemory<S, E> memory) {
+    long released = memory.replica().fold().released();
+    long fresh = released - covered;
+    boolean isDue =
+        fresh / SettledState.SPACING > Math.max(0, settled - covered) / SettledState.SPACING;
+    settled = Math.max(settled, released);
+    if (isDue && fresh < host.checkpointEvents() / 10 && !host.isRefolding(key)) {
+      SettledState.write(
+          kind, memory, (mark, bytes) -> host.checkpoints().saveMark(key, mark, bytes));
     }
   }
 

@@ -8,6 +8,7 @@ import dev.converge.pekko.StaleCommands;
 import dev.converge.pekko.snapshot.SnapshotCodec;
 import dev.converge.pekko.value.GuardedModel;
 import dev.converge.pekko.value.HandlerChecks;
+import dev.converge.pekko.wire.BuiltInEntity;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +27,8 @@ public record EntityKind<C, E, S>(
     Schema<E> schema,
     @Nullable SnapshotCodec<S, E> snapshotCodec,
     @Nullable StaleCommands<C, E, S> staleCommands,
-    @Nullable SnapshotStates<S> states) {
+    @Nullable SnapshotStates<S> states,
+    boolean isBuiltIn) {
   public static <C, E, S> EntityKind<C, E, S> of(
       EntityType<C, E, S> type, ReplicatedEntity<C, E, S> entity) {
     return of(type, entity, entity.model(), finding -> {});
@@ -57,7 +59,8 @@ public record EntityKind<C, E, S>(
         schema,
         states == null ? null : new SnapshotCodec<>(schema.complete(), states.current()),
         staleCommandsOf(entity),
-        states);
+        states,
+        entity instanceof BuiltInEntity);
   }
 
   private static void reportLacking(Consumer<String> findings, String fields) {

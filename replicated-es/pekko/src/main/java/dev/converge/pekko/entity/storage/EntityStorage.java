@@ -124,12 +124,26 @@ public final class EntityStorage<S, E> {
     return fold;
   }
 
-  /** Works like {@link #load(Load)} from the newest final snapshot; null if that is not enough. */
-  public @Nullable EntityMemory<S, E> loadIfShort(Load load) {
+  /**
+   * Works like {@link #load(Load)} from the newest final snapshot; null if that is not enough.
+   *
+   * @param needsEvents false if it may start from a later {@link SettledState}
+   */
+  public @Nullable EntityMemory<S, E> loadIfShort(Load load, boolean needsEvents) {
     StoredSnapshot stored = newest(load);
     EntitySnapshot<S, E> start = stored == null ? nothing() : usable(stored);
-    JournalFold<S, E> fold =
-        start == null ? null : foldIfShort(stored, start, load, load.maxRows());
+    if (start == null) {
+      return null;
+    }
+    EntitySnapshot<S, E> settled = needsEvents ? null : SettledState.read(this);
+    JournalFold<S, E> fold = null;
+    if (settled != null && settled.fold().size() > start.fold().size()) {
+      long skipped = settled.fold().size() - start.fold().size();
+      fold = foldIfShort(stored, settled, load, load.maxRows() - skipped);
+    }
+    if (fold == null) {
+      fold = foldIfShort(stored, start, load, load.maxRows());
+    }
     return fold == null ? null : fold.finish();
   }
 

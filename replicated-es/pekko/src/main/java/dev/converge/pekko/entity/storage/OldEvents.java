@@ -7,6 +7,7 @@ import dev.converge.engine.fold.IndexedFold;
 import dev.converge.pekko.entity.memory.EntityMemory;
 import dev.converge.pekko.entity.memory.FoldLimits;
 import dev.converge.pekko.entity.storage.HistoryFold.Position;
+import dev.converge.pekko.journal.history.HistoryMark;
 import dev.converge.pekko.snapshot.CheckpointStore;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -15,6 +16,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -102,6 +104,11 @@ public final class OldEvents {
           }
           return found;
         });
+  }
+
+  /** Returns a writer of marks that does nothing after a repair; call it before reading rows. */
+  public BiConsumer<HistoryMark, byte[]> markWriter(EntityStorage<?, ?> storage) {
+    return store.open(storage, null)::saveMark;
   }
 
   /** Begins a look-up in an entity that is not in memory. */

@@ -7,4 +7,7 @@ package dev.converge.pekko.journal.history;
  * @param position a journal position that precedes all other rows of the entity
  * @param dots the dots of the earlier events, as the entity encodes them
  */
-public record HistoryMark(long events, long position, String dots) {}
+public record HistoryMark(long events, long position, String dots) {
+  /** In place of {@code events}, names an entity's settled state. Lists of marks leave it out. */
+  public static final long SETTLED_STATE = ResultSql.FIRST_KEY + 1;
+}

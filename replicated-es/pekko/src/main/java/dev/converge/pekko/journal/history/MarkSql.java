@@ -46,7 +46,7 @@ public final class MarkSql {
             "SELECT \"events\", \"position\", \"dots\" FROM \"history_mark\""
                 + " WHERE \"persistence_id\" = ? AND \"events\" > ? ORDER BY \"events\"")) {
       query.setString(1, persistenceId);
-      query.setLong(2, ResultSql.FIRST_KEY);
+      query.setLong(2, HistoryMark.SETTLED_STATE);
       try (ResultSet rows = query.executeQuery()) {
         List<HistoryMark> marks = new ArrayList<>();
         while (rows.next()) {

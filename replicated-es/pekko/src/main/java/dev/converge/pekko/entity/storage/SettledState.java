@@ -1,0 +1,60 @@
+package dev.converge.pekko.entity.storage;
+
+import dev.converge.pekko.entity.memory.EntityKind;
+import dev.converge.pekko.entity.memory.EntityMemory;
+import dev.converge.pekko.journal.history.HistoryMark;
+import dev.converge.pekko.journal.history.StoredSnapshot;
+import dev.converge.pekko.snapshot.EntitySnapshot;
+import dev.converge.pekko.snapshot.SnapshotCodec;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The state after an entity's final events, from which reads start until a snapshot is due. It is a
+ * history mark, because an earlier snapshot would let compaction delete short histories. Only
+ * built-in entities have one, as others follow changed code until their first snapshot.
+ */
+public final class SettledState {
+  private static final Logger LOG = LoggerFactory.getLogger(SettledState.class);
+
+  /** The number of events after which it is written again. */
+  public static final int SPACING = 16;
+
+  /** A larger state takes longer to write than the events take to fold. */
+  private static final long MAX_HEAP_BYTES = 64 << 10;
+
+  private static final HistoryMark KEY = new HistoryMark(HistoryMark.SETTLED_STATE, 0, "");
+
+  private SettledState() {}
+
+  /** Returns the stored one, or null. Blocks on the database. */
+  static <S, E> @Nullable EntitySnapshot<S, E> read(EntityStorage<S, E> storage) {
+    if (!storage.kind().isBuiltIn() || !storage.log().mayHave(storage.key())) {
+      return null;
+    }
+    byte[] bytes = storage.snapshotStore().checkpoint(storage.key(), KEY).orElse(null);
+    return bytes == null ? null : storage.usable(new StoredSnapshot(bytes, 0));
+  }
+
+  /** Passes the state after a memory's released events to {@code save}, if it is worth storing. */
+  public static <S, E> void write(
+      EntityKind<?, E, S> kind, EntityMemory<S, E> memory, BiConsumer<HistoryMark, byte[]> save) {
+    SnapshotCodec<S, E> codec = kind.snapshotCodec();
+    if (!kind.isBuiltIn()
+        || codec == null
+        || memory.isTentative()
+        || !memory.mayStoreSnapshot()
+        || memory.stateSize().bytes() > MAX_HEAP_BYTES) {
+      return;
+    }
+    try {
+      EntitySnapshot<S, E> snapshot = memory.snapshot();
+      String dots = HistoryFold.markOf(snapshot).dots();
+      save.accept(new HistoryMark(KEY.events(), snapshot.position(), dots), codec.encode(snapshot));
+    } catch (RuntimeException e) {
+      LOG.debug("cannot store the settled state of an entity of type {}", kind.type().name(), e);
+    }
+  }
+}
