@@ -3,7 +3,7 @@ package dev.converge.pekko.javadsl;
 import dev.converge.engine.fold.EventContext;
 
 /**
- * The function that applies an event. It must be pure and must not modify the state, because it
+ * The function that applies an event. It must be deterministic and have no side effects, because it
  * runs again when an earlier event arrives late.
  *
  * @param <S> the state type
