@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -52,7 +51,7 @@ final class ConflictIndex<S, E> {
     final Lanes<S, E> all = new Lanes<>();
 
     /** Empty where the resolver knows no kinds. */
-    final Map<String, Lanes<S, E>> byKind = new TreeMap<>();
+    final Map<String, Lanes<S, E>> byKind = new HashMap<>();
 
     boolean changed;
 
@@ -208,7 +207,7 @@ final class ConflictIndex<S, E> {
     List<Omissions.Gap> gaps = new ArrayList<>();
     for (Touched<S, E> one : byKey.values()) {
       addGaps(one, null, gaps);
-      one.byKind.keySet().forEach(kind -> addGaps(one, kind, gaps));
+      new TreeSet<>(one.byKind.keySet()).forEach(kind -> addGaps(one, kind, gaps));
     }
     gaps.sort(Comparator.comparing(Omissions.Gap::key));
     return gaps;

@@ -299,9 +299,10 @@ public final class Document
     }
     requireRoom(changing.visible(), names, changed);
     if (isWhole) {
-      Map<String, JsonNode> whole = base.values();
-      whole.keySet().removeAll(names);
-      whole.putAll(changed);
+      SortedTree<JsonNode> whole = SortedTree.of(base.visible(), Field::value);
+      for (String name : names) {
+        whole = whole.with(name, changed.get(name));
+      }
       // Creations are merged, which would bring back a field that this write removes.
       boolean removes = isBlind && !whole.keySet().containsAll(state.fields().keySet());
       return Effect.persist(new Written(whole, creates && !removes));

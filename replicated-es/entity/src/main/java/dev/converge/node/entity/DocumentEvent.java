@@ -5,10 +5,8 @@ import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -162,8 +160,6 @@ public sealed interface DocumentEvent {
   }
 
   private static Map<String, JsonNode> sorted(Map<String, JsonNode> fields) {
-    Map<String, JsonNode> sorted = new TreeMap<>();
-    fields.forEach((name, value) -> sorted.put(name, JsonValues.canonical(value)));
-    return Collections.unmodifiableMap(sorted);
+    return SortedTree.of(fields, JsonValues::canonical);
   }
 }
