@@ -1,6 +1,5 @@
 package dev.converge.pekko.entity;
 
-import dev.converge.engine.fold.IndexedFold;
 import dev.converge.engine.fold.UserCode;
 import dev.converge.pekko.entity.memory.EntityKind;
 import dev.converge.pekko.entity.memory.EntityMemory;
@@ -34,7 +33,7 @@ final class SnapshotSchedule<S, E> {
   /** The number of events before the last history mark; initially those released at load time. */
   private long marked;
 
-  /** The number of events that were released when the settled state was last considered. */
+  /** The number of events that the settled state covers. */
   private long settled;
 
   private long written;
@@ -70,9 +69,7 @@ final class SnapshotSchedule<S, E> {
     if (!isAgain) {
       covered = fold.memory().coveredAtLoad();
       marked = covered;
-      // The entity may have left memory before its last event was final.
-      IndexedFold<S, E> events = fold.memory().replica().fold();
-      settled = events.released() + events.size() - 1;
+      settled = fold.settledEvents();
     }
   }
 
@@ -113,11 +110,10 @@ final class SnapshotSchedule<S, E> {
   /** Stops at the number of events from which an entity gets a snapshot as it leaves memory. */
   private void writeSettledState(EntityMemory<S, E> memory) {
     long released = memory.replica().fold().released();
-    long fresh = released - covered;
-    boolean isDue =
-        fresh / SettledState.SPACING > Math.max(0, settled - covered) / SettledState.SPACING;
-    settled = Math.max(settled, released);
-    if (isDue && fresh < host.checkpointEvents() / 10 && !host.isRefolding(key)) {
+    if (released - Math.max(covered, settled) >= SettledState.SPACING
+        && released - covered < host.checkpointEvents() / 10
+        && !host.isRefolding(key)) {
+      settled = released;
       SettledState.write(
           kind, memory, (mark, bytes) -> host.checkpoints().saveMark(key, mark, bytes));
     }

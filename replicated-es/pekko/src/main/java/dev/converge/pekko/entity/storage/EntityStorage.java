@@ -121,6 +121,11 @@ public final class EntityStorage<S, E> {
     if (newest != null) {
       fold.memory().knowsFinal(newest.fold());
     }
+    EntitySnapshot<S, E> settled =
+        fold.folded() < SettledState.SPACING ? null : SettledState.read(this);
+    if (settled != null) {
+      fold.foundSettled(settled);
+    }
     return fold;
   }
 

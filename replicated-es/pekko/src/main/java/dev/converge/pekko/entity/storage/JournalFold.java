@@ -37,6 +37,7 @@ public final class JournalFold<S, E> {
   private @Nullable VersionVector mayDrop;
 
   private final long begin;
+  private long settledEvents;
   private boolean isPartial;
   private boolean mayDefer;
   private boolean hasBegun;
@@ -221,6 +222,15 @@ public final class JournalFold<S, E> {
   /** Returns the number of events that it has folded. */
   long folded() {
     return memory.replica().fold().released() + memory.replica().fold().size() - begin;
+  }
+
+  void foundSettled(EntitySnapshot<S, E> settled) {
+    settledEvents = settled.fold().size();
+  }
+
+  /** Returns the number of events that the entity's {@link SettledState} is known to cover. */
+  public long settledEvents() {
+    return settledEvents;
   }
 
   List<AuthorPast<S, E>> pasts() {
