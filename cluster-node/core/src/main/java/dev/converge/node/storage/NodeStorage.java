@@ -23,6 +23,7 @@ import dev.converge.pekko.membership.BootId;
 import dev.converge.pekko.membership.ReplicasSettings;
 import dev.converge.pekko.partition.PartitionId;
 import dev.converge.pekko.peer.LinkSettings;
+import dev.converge.pekko.wire.PublicIncarnations;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -72,18 +73,19 @@ public final class NodeStorage {
       LayoutLocation.of(config).requirePresent(partition, group);
     }
     String name = partition.replicaName(config.name());
+    LongSupplier published = () -> PublicIncarnations.of(incarnations.getAsLong());
     return isAtServer(config)
         ? ReplicaHome.at(
             RegionDatabases.serverOf(config, partition, group).ofPartition(partition),
             name,
-            incarnations,
+            published,
             group)
         : ReplicaHome.open(
             localDir(config, partition),
             dialect(config),
             name,
             isFlushed(config),
-            incarnations,
+            published,
             group);
   }
 

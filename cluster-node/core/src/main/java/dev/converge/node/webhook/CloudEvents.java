@@ -6,8 +6,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.crdt.clock.HybridTimestamp;
-import dev.converge.node.storage.Incarnations;
 import dev.converge.pekko.entity.ChangeReceiver.Change;
+import dev.converge.pekko.wire.PublicIncarnations;
 import java.net.URLEncoder;
 import java.time.Instant;
 import java.util.Locale;
@@ -36,7 +36,9 @@ final class CloudEvents {
                     + change.replica()
                     + ":"
                     + change.dot().sequence()
-                    + Incarnations.publicId(change.dot().replica()).map(it -> "@" + it).orElse(""))
+                    + PublicIncarnations.shown(change.dot().replica())
+                        .map(it -> "@" + it)
+                        .orElse(""))
             .put("source", "/converge/" + type)
             .put("type", change.event() == null ? "dev.converge.erasure" : "dev.converge.event")
             .put("subject", id)

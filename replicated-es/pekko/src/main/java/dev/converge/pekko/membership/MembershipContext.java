@@ -6,6 +6,7 @@ import dev.converge.pekko.replication.HybridClock;
 import dev.converge.pekko.replication.LinkSide;
 import dev.converge.pekko.threads.Failures;
 import dev.converge.pekko.threads.Scheduler;
+import dev.converge.pekko.wire.PublicIncarnations;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -70,7 +71,8 @@ final class MembershipContext {
 
   /** Returns an id for this replica's successor. */
   ReplicaId nextIncarnation() {
-    return new ReplicaId(self().name(), Math.max(host.newIncarnation(), self().incarnation() + 1));
+    long next = PublicIncarnations.succeeding(self(), host.newIncarnation());
+    return new ReplicaId(self().name(), Math.max(next, self().incarnation() + 1));
   }
 
   void end() {

@@ -21,7 +21,6 @@ import dev.converge.node.http.DocumentId;
 import dev.converge.node.http.EventStream;
 import dev.converge.node.http.Problem;
 import dev.converge.node.json.Json;
-import dev.converge.node.storage.Incarnations;
 import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.Erasure;
 import dev.converge.pekko.FinalEvent;
@@ -30,6 +29,7 @@ import dev.converge.pekko.OpenConflict;
 import dev.converge.pekko.RepairReport;
 import dev.converge.pekko.ReplicaNames;
 import dev.converge.pekko.wire.BatchMark;
+import dev.converge.pekko.wire.PublicIncarnations;
 import org.jspecify.annotations.Nullable;
 
 /** Renders the results of entities as JSON, with replicas under their display names. */
@@ -148,7 +148,7 @@ public final class EntityJson {
         Json.object().put("cursor", cursor).put("type", event.type()).put("id", event.id());
     Folded<E> outcome = event.outcome();
     node.setAll(event(type, outcome.event(), outcome.decision()));
-    Incarnations.publicId(outcome.dot().replica()).ifPresent(it -> node.put("incarnation", it));
+    PublicIncarnations.shown(outcome.dot().replica()).ifPresent(it -> node.put("incarnation", it));
     Dot first = outcome.duplicateOf();
     if (first != null) {
       node.set("duplicateOf", dot(first));
@@ -209,7 +209,7 @@ public final class EntityJson {
             .put("id", one.entity().id());
     node.set("dot", dot(erasure.dot()));
     node.put("time", erasure.time().toString());
-    Incarnations.publicId(erasure.dot().replica()).ifPresent(it -> node.put("incarnation", it));
+    PublicIncarnations.shown(erasure.dot().replica()).ifPresent(it -> node.put("incarnation", it));
     node.putNull("event");
     return node.put("decision", "erased").put("reason", erasure.reason());
   }
