@@ -9,6 +9,8 @@ import dev.converge.node.security.access.AccessRules;
 import dev.converge.node.security.access.Chain.Link;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.Partition;
+import dev.converge.pekko.ReadLevel;
+import dev.converge.pekko.SessionToken;
 import dev.converge.pekko.wire.Keys;
 import dev.converge.pekko.wire.LogEntry;
 import dev.converge.pekko.wire.LogRow;
@@ -57,19 +59,18 @@ final class PassedLinks {
     }
     Link early = replacedEarly.remove(key);
     try {
-      if (!(state instanceof Document.State present)
-          || present.status() != Status.LIVE
-          || !file.read(reads -> reads.links().hasChildren(key))) {
+      if (!file.read(reads -> reads.links().hasChildren(key))
+          || link(key, state).status() != Status.LIVE) {
         return Set.of();
       }
       if (change == null) {
         return Set.of(Link.none(key));
       }
-      Set<Link> passed = ofRows(type, key, present, change.firstPosition(), reached);
+      Set<Link> passed = ofRows(type, key, state, change.firstPosition(), reached);
       if (early != null) {
         passed.add(early);
       }
-      passed.remove(link(key, present));
+      passed.remove(link(key, state));
       return passed;
     } catch (SQLException | RuntimeException unreadable) {
       return Set.of(Link.none(key));
@@ -77,35 +78,55 @@ final class PassedLinks {
   }
 
   private Set<Link> ofRows(
-      EntityType<?, ?, ?> type,
-      String key,
-      Document.State present,
-      long first,
-      VersionVector reached)
+      EntityType<?, ?, ?> type, String key, Object present, long first, VersionVector reached)
       throws SQLException {
     Set<Link> links = new HashSet<>();
     for (List<LogRow> page = rows(key, first - 1);
         !page.isEmpty();
         page = rows(key, page.get(page.size() - 1).position())) {
-      for (LogRow row : page) {
-        if (row.lsn() > reached.get(row.origin())) {
-          replacedEarly.put(key, file.read(reads -> reads.links().of(key)));
-          return links;
-        }
-        if (row.entry() instanceof LogEntry.Event event) {
-          DocumentEvent decoded = (DocumentEvent) type.events().decode(event.record().payload());
-          links.add(link(key, Document.ifLast(present, decoded, event.record().dot())));
-        }
+      List<LogRow> due =
+          page.stream().takeWhile(row -> row.lsn() <= reached.get(row.origin())).toList();
+      add(type, key, present, due, links);
+      if (due.size() < page.size()) {
+        replacedEarly.put(key, file.read(reads -> reads.links().of(key)));
+        break;
       }
     }
     return links;
+  }
+
+  /** A document's event names its effect, whereas that of another type depends on the state. */
+  private void add(
+      EntityType<?, ?, ?> type, String key, Object present, List<LogRow> rows, Set<Link> links) {
+    if (present instanceof Document.State document) {
+      for (LogRow row : rows) {
+        if (row.entry() instanceof LogEntry.Event event) {
+          DocumentEvent decoded = (DocumentEvent) type.events().decode(event.record().payload());
+          links.add(link(key, Document.ifLast(document, decoded, event.record().dot())));
+        }
+      }
+    } else if (rows.size() != 1 || !hasLeftPresentState(type, key, rows.get(0))) {
+      partition
+          .entities()
+          .stateReader()
+          .atOrigins(type, key, rows, state -> links.add(link(key, state)));
+    }
+  }
+
+  /** Returns whether a row's origin had all other rows of its entity, which saves a fold. */
+  private boolean hasLeftPresentState(EntityType<?, ?, ?> type, String key, LogRow row) {
+    ReadLevel stored = ReadLevel.session(SessionToken.of(partition.database().held()));
+    var present = partition.entities().get(type, Keys.idOf(key)).get(stored, null);
+    return row.after()
+        .with(row.origin(), row.lsn())
+        .covers(present.toCompletableFuture().join().token().positions());
   }
 
   private List<LogRow> rows(String key, long after) {
     return partition.database().entityRows(key, after, PAGE, PAGE_BYTES);
   }
 
-  private Link link(String key, Document.State state) {
+  private Link link(String key, Object state) {
     return rules.link(Keys.typeOf(key), Keys.idOf(key), state);
   }
 }

@@ -10,9 +10,13 @@ import com.typesafe.config.ConfigFactory;
 import dev.converge.edge.client.EdgeClient;
 import dev.converge.edge.client.Query;
 import dev.converge.edge.client.Written;
+import dev.converge.engine.fold.EventContext;
 import dev.converge.node.config.NodeConfig.Resolver;
 import dev.converge.node.lifecycle.ClockedCluster.Deployment;
 import dev.converge.node.testing.Requests.Response;
+import dev.converge.pekko.Effect;
+import dev.converge.pekko.EntityType;
+import dev.converge.pekko.ReplicatedEntity;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.DriverManager;
@@ -26,6 +30,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Deep trees, cycles, and deleting and restoring, on two nodes. A job is the workspace. */
@@ -50,19 +55,46 @@ class TreesTest {
           readers = "['in:' + doc.job]"
           create = "true", update = "true", delete = "true", history = "true"
         }
+        shelf { parent { type = job, id = "doc.job" } }
+        task { parent { type = shelf, id = "doc.shelf" } }
         offer { readers = "['in:' + doc.job]", update = "true", delete = "user.id == 'ann'" }
         contract { readers = "['in:' + doc.job]", update = "true", delete = "user.id == 'ann'" }
       }
       """;
+  private static final EntityType<Place, Place, Place> SHELF =
+      EntityType.<Place, Place, Place>of("shelf", Shelf::new).withStates();
   private static final Deployment DEPLOYMENT =
       new Deployment(
-          Resolver.LAST_EDIT_WINS, node -> node.settings(ConfigFactory.parseString(RULES)));
+          Resolver.LAST_EDIT_WINS,
+          node -> node.serve(SHELF).settings(ConfigFactory.parseString(RULES)));
   private static final JsonNode DELETE = json("{'command':'delete'}");
   private static final JsonNode RESTORE = json("{'command':'restore'}");
 
   @TempDir private static Path folder;
   private static Accounts accounts;
   private static ClockedCluster cluster;
+
+  record Place(String job, int rank) {}
+
+  /**
+   * A custom parent. Its highest rank wins, so an overruled move has no effect even if it is last.
+   */
+  static final class Shelf extends ReplicatedEntity<Place, Place, Place> {
+    @Override
+    public Place emptyState() {
+      return new Place("", 0);
+    }
+
+    @Override
+    public Effect<Place> onCommand(Place state, Place move) {
+      return Effect.persist(move);
+    }
+
+    @Override
+    public Place onEvent(Place state, Place move, EventContext context) {
+      return move.rank() > state.rank() ? move : state;
+    }
+  }
 
   @BeforeAll
   static void start() throws Exception {
@@ -120,6 +152,7 @@ class TreesTest {
             .deviceConfig(name)
             .documents("job")
             .documents("member")
+            .documents("task")
             .credential(accounts.token(user))
             .gateway(cluster.uri(node, "").toString()));
   }
@@ -171,10 +204,63 @@ class TreesTest {
   }
 
   private static void awaitNotes(String workspace, int node, int count) {
+    awaitSynced("note", workspace, node, count);
+  }
+
+  private static void awaitSynced(String type, String workspace, int node, int count) {
     try (EdgeClient phone = device("bob", workspace, node)) {
-      phone.want("note", workspace + "/");
-      awaitShown(phone, "note", count);
+      phone.want(type, workspace + "/");
+      awaitShown(phone, type, count);
     }
+  }
+
+  private static void moveShelf(int node, String workspace, String job, int rank) {
+    var moved =
+        cluster.node(node).entities().get(SHELF, workspace + "/s").run(new Place(job, rank));
+    cluster.acknowledge(moved.toCompletableFuture().join().token().text());
+  }
+
+  private static void shelfWithTask(String workspace) {
+    workspace(workspace);
+    moveShelf(0, workspace, workspace, 1);
+    put("task/" + workspace + "/t", "'shelf':'" + workspace + "/s'");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, 0", "1, 0", "1, 120"})
+  void aDeviceRecoversFromAnOverruledMoveOfACustomAncestor(int overruler, int earlierEdits) {
+    String id = "k" + overruler + earlierEdits;
+    shelfWithTask(id);
+    partitioned(
+        () -> {
+          awaitSynced("task", id, 1, 1);
+          for (int i = 0; i < earlierEdits; i++) {
+            moveShelf(0, id, id, 2);
+          }
+          moveShelf(0, id, id + "/missing", 3);
+          awaitSynced("task", id, 0, 0);
+          moveShelf(overruler, id, id, 4);
+        });
+    awaitSynced("task", id, 1, 1);
+  }
+
+  @Test
+  void concurrentEditsOfACustomParentAreNoChangeOfItsChildren() throws Exception {
+    shelfWithTask("q");
+    awaitSynced("task", "q", 0, 1);
+    List<Long> before = indexSteps("task|q/t");
+    partitioned(
+        () -> {
+          for (int rank = 2; rank < 10; rank++) {
+            moveShelf(rank % 2, "q", "q", rank);
+          }
+        });
+    for (int rank = 10; rank < 150; rank++) {
+      moveShelf(rank % 2, "q", "q", rank);
+    }
+    cluster.replicate();
+    awaitSynced("task", "q", 0, 1);
+    assertThat(indexSteps("task|q/t")).isNotEmpty().isEqualTo(before);
   }
 
   @ParameterizedTest

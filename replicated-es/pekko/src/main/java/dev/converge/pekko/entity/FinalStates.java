@@ -2,6 +2,7 @@ package dev.converge.pekko.entity;
 
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
+import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.fold.FoldException;
 import dev.converge.engine.fold.UserCode;
@@ -23,10 +24,14 @@ import dev.converge.pekko.snapshot.SnapshotHeader;
 import dev.converge.pekko.value.Copies;
 import dev.converge.pekko.wire.EventRecord;
 import dev.converge.pekko.wire.Keys;
+import dev.converge.pekko.wire.LogEntry;
+import dev.converge.pekko.wire.LogRow;
 import dev.converge.pekko.wire.LoggedEvent;
 import dev.converge.pekko.wire.WireException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -134,6 +139,45 @@ public final class FinalStates {
             SessionToken.EMPTY,
             memory.replica().latestTime(),
             null));
+  }
+
+  /** See {@link StateReader#atOrigins}. */
+  <S> void atOrigins(EntityType<?, ?, S> type, String key, List<LogRow> rows, Consumer<S> visitor) {
+    for (ReplicaId origin : rows.stream().map(LogRow::origin).distinct().toList()) {
+      EntityMemory<S, ?> memory = null;
+      for (LogRow row : rows) {
+        if (row.origin().equals(origin)) {
+          VersionVector held = row.after().with(origin, row.lsn());
+          if (memory == null || !advance(memory, rows, held)) {
+            memory = load(type, key, prefix(key, Bound.of(held)));
+          }
+          if (!memory.parked().isEmpty()) {
+            throw new EntityUnavailableException(
+                Keys.shown(key) + " has events of newer code; upgrade this node", null);
+          }
+          visitor.accept(memory.replica().state());
+        }
+      }
+    }
+  }
+
+  /** Adds the rows up to a position. Returns false if that takes another fold. */
+  private static boolean advance(EntityMemory<?, ?> memory, List<LogRow> rows, VersionVector upTo) {
+    VersionVector folded = memory.positions().lsnsOf(memory.replica().vector());
+    List<LoggedEvent> lacking = new ArrayList<>();
+    for (LogRow row : rows) {
+      if (row.lsn() > folded.get(row.origin())
+          && row.lsn() <= upTo.get(row.origin())
+          && row.entry() instanceof LogEntry.Event event) {
+        lacking.add(LoggedEvent.of(row, event));
+      }
+    }
+    try {
+      memory.take(lacking);
+    } catch (UnreadableException needsEarlierRows) {
+      return false;
+    }
+    return StateReader.ifExact(memory).isPresent();
   }
 
   private Result read(@Nullable EntityType<?, ?, ?> type, String key, HybridTimestamp time) {

@@ -12,6 +12,7 @@ import dev.converge.pekko.entity.storage.EntityErrors;
 import dev.converge.pekko.entity.storage.EntityStorage;
 import dev.converge.pekko.entity.storage.JournalFold;
 import dev.converge.pekko.journal.JournalException;
+import dev.converge.pekko.wire.LogRow;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -22,6 +23,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -108,6 +110,19 @@ public final class StateReader {
     }
   }
 
+  /**
+   * Visits the state that each of an entity's rows has left at the replica that wrote it, which
+   * this node may never have had. Usually costs one fold for each replica. Blocks, and throws if a
+   * state cannot be folded.
+   *
+   * @param rows consecutive rows of the entity, in the journal's order
+   * @param visitor must neither modify nor keep a state
+   */
+  public <S> void atOrigins(
+      EntityType<?, ?, S> type, String key, List<LogRow> rows, Consumer<S> visitor) {
+    new FinalStates(runtime).atOrigins(type, key, rows, visitor);
+  }
+
   private static <S> Reading<S> nothing() {
     return new Reading<>(null, true);
   }
@@ -166,7 +181,7 @@ public final class StateReader {
     }
   }
 
-  private static Optional<Reading<?>> ifExact(EntityMemory<?, ?> memory) {
+  static Optional<Reading<?>> ifExact(EntityMemory<?, ?> memory) {
     if (memory.hasDeferred()) {
       return Optional.empty();
     }
