@@ -116,6 +116,29 @@ class TimersTest {
   }
 
   @Test
+  void theAlarmOfATimerThatStaysDueOutlastsARestartWithoutAnotherAttempt() {
+    Instant at = Instant.ofEpochMilli(arm("idle/one", Mode.REJECTS));
+    Holds.hold(
+        cluster.node(0), "idle/items", Map.of("rejects", at, "later", at.plus(Duration.ofDays(9))));
+    CLOCK.advance(HOUR);
+    String[] alarms = {"alarm/idle/one has been due since " + at, "'rejects' of holds/idle/items"};
+    try {
+      await("the alarms").untilAsserted(() -> assertThat(stuck().toString()).contains(alarms));
+      passAnotherTimer("idle", "other");
+
+      cluster.stop(0);
+      cluster.start(Alarms.DEPLOYMENT, 0);
+      await("the same alarms").untilAsserted(() -> assertThat(stuck().toString()).contains(alarms));
+      assertThat(attempts("rejected")).isZero();
+    } finally {
+      Alarms.run(cluster.node(0), "idle/one", new Arm(0, Mode.RINGS));
+      Holds.hold(
+          cluster.node(0), "idle/items", Map.of("rejects", Instant.MAX, "later", Instant.MAX));
+    }
+    await("the end of the alarms").until(() -> !stuck().toString().contains("/idle/"));
+  }
+
+  @Test
   void aRejectedCommandIsTriedAgainOnlyWhenTheEntityChanges() {
     long before = attempts("rejected");
     long at = arm("c/rejects", Mode.REJECTS);

@@ -20,7 +20,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The SQLite file with one partition's indexes, and the log positions that they include. Any thread
@@ -214,12 +213,12 @@ final class IndexFile implements AutoCloseable {
   }
 
   /** See {@link IndexWrites#move}. */
-  void move(IndexDefinition index, Position entry, long since, byte @Nullable [] target)
+  void move(IndexDefinition index, Position entry, long since, List<byte[]> targets)
       throws SQLException {
     tables.write(
         connection -> {
           new IndexWrites(connection, index.type().name())
-              .move(stored(index).number(), entry, since, target);
+              .move(stored(index).number(), entry, since, targets);
           // If the journal lost the firing that removed an entry, the file must not be used.
           return save(connection);
         });

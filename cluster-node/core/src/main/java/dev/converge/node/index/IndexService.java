@@ -227,13 +227,13 @@ public final class IndexService implements Indexes, AutoCloseable {
   }
 
   /**
-   * Moves an entry to another time until its entity is indexed again. Does nothing if that has
+   * Moves an entry to other times until its entity is indexed again. Does nothing if that has
    * happened since the entry was returned.
    *
-   * @param until null to remove the entry
+   * @param until empty to remove the entry
    */
   public CompletionStage<Void> postpone(
-      int partition, IndexDefinition index, Due entry, @Nullable Instant until) {
+      int partition, IndexDefinition index, Due entry, List<Instant> until) {
     return staged(
         () -> {
           PartitionIndexes indexes = hosted.of(partition);
@@ -243,10 +243,10 @@ public final class IndexService implements Indexes, AutoCloseable {
   }
 
   private static void move(
-      PartitionIndexes indexes, IndexDefinition index, Due entry, @Nullable Instant until) {
+      PartitionIndexes indexes, IndexDefinition index, Due entry, List<Instant> until) {
     try {
       indexes.move(
-          index, positionOf(entry), entry.stamp(), until == null ? null : IndexKeys.time(until));
+          index, positionOf(entry), entry.stamp(), until.stream().map(IndexKeys::time).toList());
     } catch (SQLException e) {
       indexes.rebuildIfDamaged(e);
       throw IndexView.unavailable(index, "cannot be updated: " + e.getMessage());

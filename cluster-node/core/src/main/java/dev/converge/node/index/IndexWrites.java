@@ -88,17 +88,15 @@ final class IndexWrites {
     new TextTables(connection, index).replace(words);
   }
 
-  /** Gives an entry another key, or none, unless its entity was indexed since {@code stamp}. */
-  void move(int index, Position entry, long stamp, byte @Nullable [] target) throws SQLException {
+  /** Gives an entry other keys, or none, unless its entity was indexed since {@code stamp}. */
+  void move(int index, Position entry, long stamp, List<byte[]> targets) throws SQLException {
     EntityRow row = IndexReads.rows(connection, type, List.of(entry.id()), false).get(entry.id());
     if (row == null || row.stamp() != stamp || !row.has(index, entry.key())) {
       return;
     }
     Set<byte[]> keys = StoredKeys.parse(row.keys());
     keys.remove(StoredKeys.of(index, entry.key()));
-    if (target != null) {
-      keys.add(StoredKeys.of(index, target));
-    }
+    targets.forEach(target -> keys.add(StoredKeys.of(index, target)));
     compare(entry.id(), row, keys);
     String sql =
         keys.isEmpty()

@@ -54,11 +54,11 @@ final class PartitionIndexes extends JournalFollower<IndexUpdater> {
 
   /** See {@link IndexWrites#move}. Blocks. */
   synchronized void move(
-      IndexDefinition index, KeyRange.Position entry, long stamp, byte @Nullable [] target)
+      IndexDefinition index, KeyRange.Position entry, long stamp, List<byte[]> targets)
       throws SQLException {
     IndexFile present = file();
     if (present != null) {
-      present.move(index, entry, stamp, target);
+      present.move(index, entry, stamp, targets);
     }
   }
 

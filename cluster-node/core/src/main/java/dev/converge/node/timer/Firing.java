@@ -68,6 +68,11 @@ record Firing<C, E, S>(EntityType<C, E, S> type, EntityTimer<C, S> timer, IndexD
       return outcome == Outcome.FAILED || outcome == Outcome.WAITING;
     }
 
+    /** Returns whether the item may remain due without another attempt. */
+    boolean isIdle() {
+      return outcome == Outcome.REJECTED || outcome == Outcome.DUPLICATE;
+    }
+
     /** Returns the subject for messages. */
     String shown(String timer) {
       return "timer '" + timer + "'" + (key.isEmpty() ? "" : " for item '" + key + "'");
@@ -144,14 +149,28 @@ record Firing<C, E, S>(EntityType<C, E, S> type, EntityTimer<C, S> timer, IndexD
     }
   }
 
-  /** Returns whether an entity still has the due time of an attempt. */
-  CompletionStage<Boolean> isStillDue(Partition partition, String id, Result attempted) {
+  /**
+   * Returns the result of an attempt if the entity still has its due time. For an attempt of which
+   * only the {@linkplain IdleTimers#MARK mark} is left, returns one for the earliest due item.
+   */
+  CompletionStage<Optional<Result>> stillDue(
+      Partition partition, String id, Result attempted, Instant now) {
     return partition
         .entities()
         .get(type, id)
         .get()
-        .thenApply(
-            read -> attempted.due().equals(timer.due().apply(read.state()).get(attempted.key())));
+        .thenApply(read -> stillDue(read.state(), attempted, now));
+  }
+
+  private Optional<Result> stillDue(S state, Result attempted, Instant now) {
+    if (!attempted.due().equals(IdleTimers.MARK)) {
+      return Optional.of(attempted)
+          .filter(it -> it.due().equals(timer.due().apply(state).get(it.key())));
+    }
+    return timer.items(state).stream()
+        .findFirst()
+        .filter(item -> !item.due().isAfter(now))
+        .map(item -> Result.of(attempted.outcome(), item, null));
   }
 
   private CompletionStage<Attempt> check(ItemFiring<C, E, S> firing, DueTimer entry) {

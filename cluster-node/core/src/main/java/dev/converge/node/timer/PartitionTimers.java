@@ -7,8 +7,10 @@ import dev.converge.pekko.peer.PeerStatus;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +35,11 @@ final class PartitionTimers {
 
   /** Whether the last read missed an index, for example during its rebuild. */
   boolean lacksIndex;
+
+  /**
+   * The ids of the indexes whose {@linkplain IdleTimers#MARK marks} were read, or are being read.
+   */
+  final Set<String> marksRead = new HashSet<>();
 
   private final long connectMillis;
   private final Executor thread;

@@ -22,6 +22,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -136,16 +137,16 @@ public final class Timers implements AutoCloseable {
         read(one, Math.max(MIN_PARTITION_WINDOW, WINDOW / partitions));
       }
     }
-    idle.check(thread.millis(), this::isStillDue, thread);
+    idle.check(thread.millis(), this::stillDue, thread);
     int expected = placement.expected(open.size(), partitions);
     report(expected - active, clockProblem);
   }
 
-  private CompletionStage<Boolean> isStillDue(DueTimer due, Firing.Result result) {
+  private CompletionStage<Optional<Firing.Result>> stillDue(DueTimer due, Firing.Result result) {
     PartitionTimers in = open.get(due.partition());
     return in == null
-        ? CompletableFuture.completedFuture(false)
-        : bounded(() -> timers.of(due).isStillDue(in.partition, due.id(), result));
+        ? CompletableFuture.completedFuture(Optional.empty())
+        : bounded(() -> timers.of(due).stillDue(in.partition, due.id(), result, now()));
   }
 
   private void report(int paused, @Nullable String clockProblem) {
@@ -180,6 +181,7 @@ public final class Timers implements AutoCloseable {
                       log.indexFailed(type, timer, Failures.cause(error), thread.millis());
                       return false;
                     }
+                    readMarks(from, firing);
                     for (IndexService.Due it : entries) {
                       found.add(new DueTimer(number, type, timer, it.id(), it.time(), it.stamp()));
                     }
@@ -201,6 +203,29 @@ public final class Timers implements AutoCloseable {
                       number, first, first.size() < limit ? now : first.get(limit - 1).time());
                 }
                 queue.read(number, first, from.self(), from.reachablePeers(), thread.millis());
+              }
+            },
+            thread);
+  }
+
+  /** Finds the timers that were idle before a partition opened; once, unless that fails. */
+  private void readMarks(PartitionTimers from, Firing<?, ?, ?> firing) {
+    if (!from.marksRead.add(firing.index().id())) {
+      return;
+    }
+    IndexService.Due start = new IndexService.Due(IdleTimers.MARK, "", 0);
+    int number = from.number();
+    String type = firing.type().name();
+    String timer = firing.timer().name();
+    bounded(() -> indexes.due(number, firing.index(), start, IdleTimers.MARK, WINDOW))
+        .whenCompleteAsync(
+            (marks, error) -> {
+              if (error != null) {
+                from.marksRead.remove(firing.index().id());
+                return;
+              }
+              for (IndexService.Due it : marks) {
+                idle.marked(new DueTimer(number, type, timer, it.id(), it.time(), it.stamp()));
               }
             },
             thread);
@@ -241,7 +266,11 @@ public final class Timers implements AutoCloseable {
       failing.attempted(due, attempt.worst(), retry, now());
     }
     IndexService.Due entry = new IndexService.Due(due.time(), due.id(), due.stamp());
-    return bounded(() -> indexes.postpone(due.partition(), timers.of(due).index(), entry, retry));
+    List<Instant> times = new ArrayList<>(Stream.ofNullable(retry).toList());
+    if (attempt.results().stream().anyMatch(Firing.Result::isIdle)) {
+      times.add(IdleTimers.MARK);
+    }
+    return bounded(() -> indexes.postpone(due.partition(), timers.of(due).index(), entry, times));
   }
 
   private void record(DueTimer due, Firing.Result result) {

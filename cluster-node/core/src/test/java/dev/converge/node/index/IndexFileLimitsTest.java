@@ -89,7 +89,7 @@ class IndexFileLimitsTest {
           file.read(connection -> IndexReads.rows(connection, TYPE.name(), List.of("x"), false));
       long stamp = Objects.requireNonNull(rows.get("x")).stamp();
       held = held.with(SELF, 6);
-      file.move(INDEX, new Position(IndexKeys.column(json("1")), "x"), stamp, null);
+      file.move(INDEX, new Position(IndexKeys.column(json("1")), "x"), stamp, List.of());
     }
     held = beforeFiring;
     assertThatThrownBy(() -> open().close())

@@ -308,11 +308,11 @@ class IndexFileTest {
       Map<String, IndexReads.EntityRow> rows =
           file.read(connection -> IndexReads.rows(connection, TYPE.name(), List.of("x"), false));
       long stamp = Objects.requireNonNull(rows.get("x")).stamp();
-      file.move(SINGLE, entry, stamp, later);
+      file.move(SINGLE, entry, stamp, List.of(later));
       assertThat(ids(file, SINGLE, moved)).containsExactly("x");
 
       put(file, "x", json("{'a':1}"), SINGLE);
-      file.move(SINGLE, entry, stamp, later);
+      file.move(SINGLE, entry, stamp, List.of(later));
       assertThat(ids(file, SINGLE, moved)).isEmpty();
       assertThat(ids(file, SINGLE, IndexQuery.by("single"))).containsExactly("x");
     }
