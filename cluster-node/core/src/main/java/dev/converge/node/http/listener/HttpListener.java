@@ -258,7 +258,7 @@ public final class HttpListener {
 
   static void speakHttp1(ChannelPipeline pipeline, Connection connection, Shared shared) {
     pipeline.addLast(
-        RequestHeads.decoder(shared.settings()),
+        new RequestDecoder(shared.settings()),
         new HttpResponseEncoder(),
         new Exchanges(connection, shared));
   }

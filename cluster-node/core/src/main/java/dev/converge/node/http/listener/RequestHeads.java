@@ -6,10 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.converge.node.http.message.HttpHeader;
 import dev.converge.node.http.message.RequestContent;
 import dev.converge.node.http.message.RequestTarget;
-import io.netty.handler.codec.http.HttpDecoderConfig;
-import io.netty.handler.codec.http.HttpMessage;
 import io.netty.handler.codec.http.HttpRequest;
-import io.netty.handler.codec.http.HttpRequestDecoder;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.TooLongHttpHeaderException;
 import io.netty.handler.codec.http.TooLongHttpLineException;
@@ -32,11 +29,6 @@ final class RequestHeads {
 
   private static final Pattern ABSOLUTE = Pattern.compile("(?i)https?://([^/?]*)(.*)");
 
-  /** The method, the version and the spaces around the URI. */
-  private static final int LINE_OVERHEAD = 64;
-
-  private static final int PIECE_BYTES = 32 << 10;
-
   private RequestHeads() {}
 
   /** The checked head of a request; {@code length} is that of {@link RequestContent}. */
@@ -58,24 +50,6 @@ final class RequestHeads {
       this.status = status;
       this.title = title;
     }
-  }
-
-  /** Returns a decoder of HTTP/1.1 for one connection. */
-  static HttpRequestDecoder decoder(ListenerSettings settings) {
-    HttpDecoderConfig config =
-        new HttpDecoderConfig()
-            .setMaxInitialLineLength(settings.maxUri() + LINE_OVERHEAD)
-            .setMaxHeaderSize(settings.maxHeaderBytes())
-            .setMaxChunkSize(PIECE_BYTES)
-            .setStrictLineParsing(false) // a health check in a shell script ends lines with LF
-            .setAllowDuplicateContentLengths(true);
-    return new HttpRequestDecoder(config) {
-      @Override
-      protected void handleTransferEncodingChunkedWithContentLength(HttpMessage message) {
-        // A proxy might go by the other header, and see a second request in the body.
-        throw new IllegalArgumentException("both Transfer-Encoding and Content-Length");
-      }
-    };
   }
 
   static Head check(HttpRequest request, ListenerSettings settings) throws MalformedException {

@@ -48,7 +48,7 @@ final class ResponseWriter {
 
   /** Names are constants of the node. Values are validated, as they may contain a user's text. */
   private static final DefaultHttpHeadersFactory HEADERS =
-      DefaultHttpHeadersFactory.headersFactory().withNameValidation(false);
+      RequestDecoder.HEADERS.withNameValidation(false);
 
   /** Small pieces that are produced during a write share the next one, up to this size. */
   private static final long GATHERED_BYTES = 16 << 10;

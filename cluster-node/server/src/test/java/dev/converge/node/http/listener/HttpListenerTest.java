@@ -69,6 +69,9 @@ class HttpListenerTest {
   private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
   private static final Pattern LENGTH = Pattern.compile("Content-Length: (\\d+)");
 
+  private static final String CHUNKED =
+      "POST /echo HTTP/1.1\r\nHost: here\r\nTransfer-Encoding: chunked\r\n\r\n";
+
   private static ActorSystem system;
   private static NodeTls tls;
   private static SSLContext clients;
@@ -432,6 +435,8 @@ class HttpListenerTest {
     return Stream.of(
         Arguments.of(400, line + "\r\n"),
         Arguments.of(400, start + "Host: there\r\n\r\n"),
+        Arguments.of(400, start + "Name: secret\rContent-Length: 1\r\n\r\n"),
+        Arguments.of(400, start + "Name: sec\0ret\r\n\r\n"),
         Arguments.of(400, start + "Name : secret\r\n\r\n"),
         Arguments.of(400, start + "Name: secret\r\n".repeat(64) + "\r\n"),
         Arguments.of(400, start + "Content-Length: 1\r\nContent-Length: 2\r\n\r\nab"),
@@ -491,6 +496,45 @@ class HttpListenerTest {
       send(socket, start + "Content-Length: 9\r\n\r\nhalf");
       socket.shutdownOutput();
       assertThat(untilClosed(socket)).startsWith("HTTP/1.1 400");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void theSizesOfChunksMayBePadded(boolean isByteByByte) throws Exception {
+    String likeSizes = "1 \r\n".repeat(isByteByByte ? 5 : 20_000);
+    String request =
+        CHUNKED
+            + "2  \r\nab\r\n"
+            + "001 ;a=b\r\nc\r\n"
+            + "%-8x\r\n%s\r\n".formatted(likeSizes.length(), likeSizes)
+            + "0\t\r\nTrailer-Name: 1\r\n\r\n";
+    try (Server server = new Server(system, PLAIN);
+        Socket socket = isByteByByte ? server.over(byteByByte(server.port)) : server.connect()) {
+      send(socket, request + post("/echo", "1 \r\n") + CHUNKED + "1 \r\nd\r\n0 \r\n\r\n");
+      assertThat(nextBody(socket).equals("abc" + likeSizes)).as("the echo").isTrue();
+      assertThat(nextBody(socket)).isEqualTo("1 \r\n");
+      assertThat(nextBody(socket)).isEqualTo("d");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "1\na\r\n",
+        "1 \na\r\n",
+        "1;x\na\r\n",
+        "1\r\na\n",
+        "0 1\r\na\r\n",
+        " \r\n",
+        "1 \r \r\na\r\n",
+        "10000000000000001 \r\na\r\n"
+      })
+  void aChunkThatAProxyMayReadDifferentlyEndsTheConnection(String chunk) throws Exception {
+    try (Server server = new Server(system, PLAIN);
+        Socket socket = server.connect()) {
+      send(socket, CHUNKED + chunk + "0\r\n\r\n" + post("/echo", "never"));
+      assertThat(untilClosed(socket)).startsWith("HTTP/1.1 400").doesNotContain("never");
     }
   }
 
@@ -631,6 +675,7 @@ class HttpListenerTest {
   @ValueSource(
       strings = {
         "/who HTTP/1.1\r\nX-User: Jörg",
+        "/who HTTP/1.1\r\nX-User: a\177b",
         "/who HTTP/1.1\r\nContent-Type: application/json\r\nContent-Type: application/json; charset=UTF-8",
         "/who?id=auth0|123&where={[^`\\]} HTTP/1.1"
       })
