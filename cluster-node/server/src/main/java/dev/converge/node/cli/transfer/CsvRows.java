@@ -12,6 +12,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -30,6 +31,7 @@ final class CsvRows implements RowSource {
   private final CsvHeader header;
   private final List<Heading> headings;
   private final CsvColumns columns;
+  private final @Nullable Integer skipRows;
   private final @Nullable Integer footerRows;
   private final CellValues values;
   private final Consumer<String> notices;
@@ -43,6 +45,7 @@ final class CsvRows implements RowSource {
     this.table = table;
     this.header = table.header();
     this.columns = columns;
+    this.skipRows = options.skipRows;
     this.footerRows = options.footerRows;
     this.notices = notices;
     this.values = new CellValues(options, notices);
@@ -81,10 +84,14 @@ final class CsvRows implements RowSource {
     }
   }
 
+  private List<Column> usedColumns() {
+    return Stream.concat(Stream.ofNullable(columns.id()), columns.fields().stream()).toList();
+  }
+
   /** Finds the decimal mark and the order of dates, unless options give them. */
   private void detectNotation(ImportOptions options) throws IOException {
     List<Column> evident =
-        Stream.concat(Stream.ofNullable(columns.id()), columns.fields().stream())
+        usedColumns().stream()
             .filter(
                 column ->
                     (column.type() == CellType.NUMBER && options.decimal == null)
@@ -118,9 +125,14 @@ final class CsvRows implements RowSource {
     int held = footerRows == null ? 1 : footerRows;
     Deque<Origin> last = new ArrayDeque<>();
     TotalsCheck totals = new TotalsCheck(footerRows);
+    // A rejects file starts with an arbitrary row.
+    UnitsCheck units =
+        new UnitsCheck(skipRows == null && replaced.isEmpty() ? usedColumns() : List.of());
+    AtomicLong toSkip = new AtomicLong(skipRows == null ? 0 : skipRows);
     table.read(
         row -> {
-          if (isData(row.cells())) {
+          if (isData(row.cells()) && toSkip.getAndDecrement() <= 0) {
+            units.add(row);
 
             last.addLast(row);
             if (last.size() > held) {
@@ -130,6 +142,7 @@ final class CsvRows implements RowSource {
             }
           }
         });
+    units.finish();
     if (footerRows == null && !last.isEmpty()) {
       totals.requireData(last.getLast());
       consumer.accept(last.getLast());

@@ -170,6 +170,12 @@ public final class ImportOptions {
   @Nullable Integer headerLine;
 
   @Option(
+      names = "--skip-rows",
+      paramLabel = "N",
+      description = "Number of rows of a table to omit below the header, such as units.")
+  @Nullable Integer skipRows;
+
+  @Option(
       names = "--footer-rows",
       paramLabel = "N",
       description = "Number of rows of a table to omit at the end, such as totals. At most 20.")
@@ -223,6 +229,9 @@ public final class ImportOptions {
     }
     if (headerLine != null && headerLine < 1) {
       return Optional.of("--header-line must be at least 1");
+    }
+    if (skipRows != null && skipRows < 0) {
+      return Optional.of("--skip-rows must not be negative");
     }
     if (footerRows != null && (footerRows < 0 || footerRows > 20)) {
       return Optional.of("--footer-rows must be from 0 to 20");

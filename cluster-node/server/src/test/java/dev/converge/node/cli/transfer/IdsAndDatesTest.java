@@ -76,7 +76,9 @@ class IdsAndDatesTest {
   void rows_that_may_be_a_title_or_a_subtotal_get_one_notice_each() throws IOException {
     String table = "Rentals,Printed\nitem,price\nSaw,5\nSubtotal Bonn,5\nKöln Total,0\nDrill,7\n";
     Path file = Files.writeString(folder.resolve("rentals.csv"), table);
-    assertThat(Fixtures.read(NOTE, file, "--generate-ids").notices())
+    assertThatThrownBy(() -> Fixtures.read(NOTE, file, "--generate-ids"))
+        .hasMessageContainingAll("Line 2", "--header-line");
+    assertThat(Fixtures.read(NOTE, file, "--generate-ids", "--skip-rows", "0").notices())
         .satisfiesExactly(
             notice -> assertThat(notice).contains("'Rentals, Printed'", "--header-line"),
             notice -> assertThat(notice).contains("Line 4", "'Subtotal Bonn'"));

@@ -315,4 +315,48 @@ class WorkbookImportTest {
     assertThat(Fixtures.read(NOTE, Workbooks.zip(folder.resolve("b.xlsx"), parts)).steps())
         .isEqualTo(Fixtures.read(NOTE, plain).steps());
   }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"-,,kg,Datum", "番号,名前,m2,", "text,text,%,yyyy-mm-dd", ",,[1/min],"})
+  void a_row_of_units_below_the_header_stops_the_import(String units) throws IOException {
+    List<String> lines =
+        List.of(
+            "id,name,v,day", units, "a,Ada,1.5,2027-01-02", "b,Bob,n/a,", "c,Cy,2e-3,2027-01-03");
+    for (Path file :
+        List.of(
+            Files.write(folder.resolve("u.csv"), lines),
+            book(lines.stream().map(it -> row(it.split(",", -1))).toArray(String[]::new)))) {
+      assertStops(file, " 2 has", "column 'v'", "--skip-rows 1");
+      assertThatThrownBy(() -> Fixtures.read(NOTE, file, "--generate-ids"))
+          .hasMessageContaining("--skip-rows 1");
+      assertThat(Fixtures.read(NOTE, file, "--skip-rows", "1").steps())
+          .hasSize(3)
+          .first()
+          .asString()
+          .startsWith("a ");
+      assertThat(Fixtures.read(NOTE, file, "--skip-rows", "0").steps()).hasSize(4);
+    }
+  }
+
+  @Test
+  void units_stop_a_long_table_too() throws IOException {
+    assertStops(
+        Files.writeString(folder.resolve("u.csv"), "id,v\n-,kg\n" + "a,1\n".repeat(500)),
+        "Line 2 has 'kg'");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "id,v,n\na,unknown,1\nb,2,5\nc,4,5\nd,9,5",
+        "id,v\n1,unknown\n2,2\n3,4\n4,9",
+        "id,v\na,n/a\nb,2\nc,n/a\nd,9",
+        "id,v\na,\nb,2\nc,4\nd,9",
+        "id,v:text\na,x\nb,2\nc,4\nd,9",
+        "id,v\nadmin,x\n2,y\n3,z\n4,w"
+      })
+  void a_first_row_that_resembles_the_others_is_data(String table) throws IOException {
+    assertThat(Fixtures.read(NOTE, Files.writeString(folder.resolve("u.csv"), table)).steps())
+        .hasSize(4);
+  }
 }
