@@ -48,6 +48,7 @@ final class BoardHistory implements AutoCloseable {
   private final TestDevices devices;
   private final Random random;
   private final String prefix;
+  private final boolean hasHubs;
   private int counter;
 
   /** What has happened, for the report of a failure. */
@@ -71,10 +72,11 @@ final class BoardHistory implements AutoCloseable {
     }
   }
 
-  BoardHistory(RuledNode node, TestDevices devices, long seed) {
+  BoardHistory(RuledNode node, TestDevices devices, long seed, boolean hasHubs) {
+    this.hasHubs = hasHubs;
     this.node = node;
     this.random = new Random(seed * 0x9E3779B97F4A7C15L);
-    this.prefix = "s" + seed + "-";
+    this.prefix = (hasHubs ? "h" : "s") + seed + "-";
     this.devices = devices;
     for (int i = 0; i < 3; i++) {
       users.add(withNewDevice(prefix + "u" + i));
@@ -82,7 +84,8 @@ final class BoardHistory implements AutoCloseable {
   }
 
   private User withNewDevice(String id) {
-    Language language = any(List.of(Language.JAVA, Language.JAVASCRIPT));
+    Language language =
+        hasHubs ? Language.TERMINAL : any(List.of(Language.JAVA, Language.JAVASCRIPT));
     TestDevice device = devices.open(language, node.writer(id), BoardModel.TYPES);
     User user = new User(id, device, new ArrayList<>());
     everyDevice.add(user);
@@ -196,7 +199,10 @@ final class BoardHistory implements AutoCloseable {
   private void editCard(User user, String card, String onBoard) {
     String word = "w" + ++counter;
     ObjectNode content = Json.object().put("content", word);
-    switch (random.nextInt(10)) {
+    int choice = random.nextInt(10);
+    boolean attaches = choice == 5 || choice == 6;
+    // A hub has no attachments.
+    switch (hasHubs && attaches ? 0 : choice) {
       case 0, 1 -> write(user, "card", card, patch(note()));
       case 2 -> write(user, "card", card, patch(onBoard));
       case 3 -> write(user, "card", card, patch("'archived':true"));

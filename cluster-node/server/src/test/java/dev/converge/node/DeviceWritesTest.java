@@ -66,7 +66,17 @@ class DeviceWritesTest {
   @ParameterizedTest
   @MethodSource("seeds")
   void randomUsersGetWhatASequentialModelPermits(long seed) throws Exception {
-    try (BoardHistory history = new BoardHistory(node, devices, seed)) {
+    runHistory(seed, false);
+  }
+
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void randomUsersOfHubsGetWhatTheSameModelPermits(long seed) throws Exception {
+    runHistory(seed, true);
+  }
+
+  private void runHistory(long seed, boolean hasHubs) throws Exception {
+    try (BoardHistory history = new BoardHistory(node, devices, seed, hasHubs)) {
       try {
         history.run();
       } catch (AssertionError | RuntimeException e) {
