@@ -86,7 +86,9 @@ async function converge() {
   const write = async (_, numbers) => {
     const commands = numbers.map((n) => ({ id: idOf(n), body: { command: 'replace', fields: fieldsOf(n) } }));
     const body = await request('POST', notes, JSON.stringify({ commands }), { prefer: 'return=minimal' });
-    if (body !== '') throw new Error(`a batch had errors: ${body.slice(0, 500)}`);
+    if (body === '') return;
+    const problems = JSON.parse(body).results.filter((result) => result.status);
+    throw new Error(`a batch had ${problems.length} errors, the first of which is ${JSON.stringify(problems[0])}`);
   };
   // A count waits until the index includes every write, and times out while it is far behind.
   const catchUp = () =>

@@ -30,7 +30,11 @@ export const tokenLines = Object.entries(CALLERS).map(([name, rights]) => {
 /** Fills the node, and returns the token of a device that may read the shared notes and write nothing. */
 export async function load(url) {
   const headers = { ...bearer(tokenOf('operator')), prefer: 'return=minimal' };
-  const post = (path, body) => request('POST', url + path, JSON.stringify(body), headers);
+  const post = async (path, body) => {
+    const response = await request('POST', url + path, JSON.stringify(body), headers);
+    const failed = JSON.parse(response || '{}').results?.find((result) => result.status);
+    if (failed) throw new Error(`a batch at ${path} had errors: ${JSON.stringify(failed)}`);
+  };
   const patch = (id, fields) => post(notePath(id), { command: 'patch', fields });
   const text = (seed, length) =>
     createHash('shake256', { outputLength: length / 2 })

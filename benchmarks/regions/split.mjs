@@ -59,9 +59,11 @@ async function writeBackup() {
       numbers.map((n) => ({ id: `e${n % sizes.entities}`, key: `n${n}` })),
     );
   });
-  await json(`${url}/v1/data`, {
+  const { results } = await json(`${url}/v1/data`, {
     body: { operations: range(KEYS).map((i) => ({ key: `k${i}`, type: 'lwwregister', op: 'set', value: i })) },
   });
+  const failed = results.find((result) => result.value === undefined);
+  if (failed) throw new Error(`a key was not stored: ${JSON.stringify(failed)}`);
   const states = await statesAt(() => url);
   const began = performance.now();
   await execute(command, ['backup', '--url', url, '--out', backup, '--complete']);
