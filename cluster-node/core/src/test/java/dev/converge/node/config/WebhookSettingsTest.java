@@ -84,6 +84,7 @@ class WebhookSettingsTest {
           url = "ftp://billing.example/private"       | must be an http or https URL
           url = "https://ada:private@billing.example" | without a user name
           url = "billing.example/private"             | must be an http or https URL
+          url = "http://billing_api/private"          | no underscore
           url = null                                  | billing.url
           types = []                                  | one or more entity types
           secret-file = missing.key                   | not a readable file
