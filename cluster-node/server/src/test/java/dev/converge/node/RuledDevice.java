@@ -59,9 +59,13 @@ final class RuledDevice {
   private long number;
 
   RuledDevice(String name, Route route, String... types) {
+    this(name, route, List.of(types).stream().map(type -> Filter.all(type, "")).toList());
+  }
+
+  RuledDevice(String name, Route route, List<Filter> want) {
     this.name = name;
     this.route = route;
-    this.want = List.of(types).stream().map(type -> Filter.all(type, "")).toList();
+    this.want = want;
   }
 
   /** Sends the following requests elsewhere, in the same session. */

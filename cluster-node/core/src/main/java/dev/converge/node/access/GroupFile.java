@@ -11,6 +11,7 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -105,6 +106,8 @@ final class GroupFile implements AutoCloseable {
   private final AtomicLong scrubbed = new AtomicLong();
 
   private Progress progress;
+  private GroupStep marked = new GroupStep(true);
+  private BiConsumer<GroupStep, VersionVector> onStep = (step, upTo) -> {};
 
   /**
    * Opens or creates the file.
@@ -137,7 +140,7 @@ final class GroupFile implements AutoCloseable {
             try (StatementCache sql = new StatementCache(connection)) {
               resume(sql);
               sql.update("DELETE FROM progress"); // its key is the format, which may change
-              GroupWrites writes = new GroupWrites(sql, 0, new GroupChanges());
+              GroupWrites writes = new GroupWrites(sql, 0, new GroupChanges(), marked);
               if (writes.sortKeys().define(indexes, progress.buildAfter().isEmpty())) {
                 writes.requireScrub(); // later erasures would not find these keys
               }
@@ -222,7 +225,7 @@ final class GroupFile implements AutoCloseable {
         tables.write(
             connection -> {
               try (StatementCache sql = new StatementCache(connection)) {
-                change.apply(new GroupWrites(sql, before.step() + 1, changes));
+                change.apply(new GroupWrites(sql, before.step() + 1, changes, marked));
                 VersionVector upTo = before.upTo().merge(reached);
                 boolean isMarked = before.isMarked() || !changes.groups().isEmpty();
                 // Cursors that exist already must not cover a new step.
@@ -240,7 +243,28 @@ final class GroupFile implements AutoCloseable {
                     sql, new Progress(upTo, buildAfter, step, isMarked && !endsStep, grantedAt));
               }
             });
+    report(before, changes.groups());
     return changes;
+  }
+
+  /** Sets the receiver of each advance of {@link #upTo}, and tells it the present position. */
+  void onStep(BiConsumer<GroupStep, VersionVector> receiver) {
+    onStep = receiver;
+    marked = new GroupStep(!progress.isMarked());
+    receiver.accept(new GroupStep(false), progress.upTo());
+  }
+
+  /** Marks without new rows wait for the next row, since existing cursors would cover them. */
+  private void report(Progress before, Set<String> groups) {
+    if (progress.step() != before.step() || !progress.upTo().equals(before.upTo())) {
+      GroupStep ended = marked;
+      marked = new GroupStep(!progress.isMarked());
+      onStep.accept(ended, progress.upTo());
+    } else if (!groups.isEmpty()) {
+      GroupStep rewritten = new GroupStep(true);
+      rewritten.regrouped(groups);
+      onStep.accept(rewritten, progress.upTo());
+    }
   }
 
   /** Advances over rows that change no entry. That is stored with the next write. */
@@ -257,6 +281,7 @@ final class GroupFile implements AutoCloseable {
             before.step(),
             before.isMarked(),
             before.grantedAt());
+    report(before, Set.of());
   }
 
   void saveProgress() throws SQLException {

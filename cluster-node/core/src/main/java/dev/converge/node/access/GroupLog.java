@@ -86,7 +86,7 @@ final class GroupLog {
 
   /** Completes when there are changes after a token. The caller may complete it earlier. */
   synchronized CompletableFuture<Boolean> next(Token token) {
-    var unused = notifier.version(); // makes the index follow commits at once
+    notifier.expectWaiter();
     if (!token.equals(new Token(index(), number))) {
       return CompletableFuture.completedFuture(true);
     }

@@ -1,35 +1,32 @@
 package dev.converge.node.access;
 
+import dev.converge.crdt.clock.VersionVector;
+import dev.converge.node.changes.ChangeRouter;
 import dev.converge.node.security.access.User;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.HashMap;
-import java.util.HashSet;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Wakes the users who wait for a change in their groups, so that a write costs nothing for the
- * sessions that may not read it. A change of a user's grants counts as one in the user's own group.
- * Thread-safe.
+ * Passes the updates of the indexes of groups to their routers and listeners. A change of a user's
+ * grants counts as one in the user's own group. Thread-safe.
  */
 public final class GroupNotifier {
-  private static final int SLOTS = 1_024;
+  /** The entities of all partitions whose condition values are remembered. */
+  private static final int REMEMBERED = 10_000;
+
   private static final long BETWEEN_POLLS_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private final Executor executor;
-  private final Map<String, Set<CompletableFuture<Void>>> waiting = new HashMap<>();
-
-  /** The last version that changed a group, by its hash. A collision wakes a user needlessly. */
-  private final long[] changedAt = new long[SLOTS];
-
+  private final int partitions;
+  private final Map<Integer, ChangeRouter> routers = new ConcurrentHashMap<>();
   private long requestedAt = System.nanoTime() - BETWEEN_POLLS_NANOS;
-  private long version;
   private long grantsVersion;
   private long openings;
   private volatile Consumer<GroupChanges> listener = changes -> {};
@@ -37,6 +34,11 @@ public final class GroupNotifier {
 
   /** Runs all that follows an update on {@code executor}, so that the next one does not wait. */
   GroupNotifier(Executor executor) {
+    this(executor, 1);
+  }
+
+  GroupNotifier(Executor executor, int partitions) {
+    this.partitions = partitions;
     this.executor = executor;
   }
 
@@ -50,10 +52,15 @@ public final class GroupNotifier {
     observer = receiver;
   }
 
-  /** Returns a number for {@link #next}; read it before the index. */
-  synchronized long version() {
+  /** Returns the router of a partition's index. On a worker it gets only signals, and no keys. */
+  public ChangeRouter router(int partition) {
+    return routers.computeIfAbsent(
+        partition, first -> new ChangeRouter(1 + REMEMBERED / partitions, VersionVector.empty()));
+  }
+
+  /** Makes the indexes follow commits closely for a while, since somebody is about to wait. */
+  synchronized void expectWaiter() {
     requestedAt = System.nanoTime();
-    return version;
   }
 
   /** Returns a number that changes whenever a grant may have changed. */
@@ -73,7 +80,8 @@ public final class GroupNotifier {
 
   /** Returns whether anybody waits for a change, or is about to. */
   synchronized boolean isAwaited() {
-    return !waiting.isEmpty() || System.nanoTime() - requestedAt < BETWEEN_POLLS_NANOS;
+    return System.nanoTime() - requestedAt < BETWEEN_POLLS_NANOS
+        || routers.values().stream().anyMatch(ChangeRouter::hasSubscriptions);
   }
 
   Executor executor() {
@@ -84,20 +92,19 @@ public final class GroupNotifier {
     executor.execute(() -> waiter.complete(true));
   }
 
+  /** Routes a step of a partition's index, after its commit. */
+  void stepped(int partition, GroupStep step, VersionVector upTo) {
+    List<Runnable> later = new ArrayList<>();
+    step.route(router(partition), upTo, later);
+    run(later);
+  }
+
   void changed(GroupChanges changes) {
-    List<String> groups = new ArrayList<>(changes.groups());
-    changes.users().forEach(user -> groups.add(User.OWN_GROUP + user));
-    List<CompletableFuture<Void>> woken = new ArrayList<>();
-    synchronized (this) {
-      version++;
-      grantsVersion += changes.users().isEmpty() ? 0 : 1;
-      for (String group : groups) {
-        changedAt[slot(group)] = version;
-        woken.addAll(waiting.getOrDefault(group, Set.of()));
+    if (!changes.users().isEmpty()) {
+      synchronized (this) {
+        grantsVersion++;
       }
-    }
-    if (!woken.isEmpty()) {
-      executor.execute(() -> woken.forEach(waiter -> waiter.complete(null)));
+      signal(changes.users().stream().map(user -> User.OWN_GROUP + user).toList());
     }
     observer.accept(changes);
     if (!changes.users().isEmpty() || !changes.departed().isEmpty()) {
@@ -107,45 +114,24 @@ public final class GroupNotifier {
 
   /** Wakes everybody, after updates were missed. */
   void allChanged() {
-    List<CompletableFuture<Void>> woken = new ArrayList<>();
     synchronized (this) {
-      version++;
       grantsVersion++;
-      Arrays.fill(changedAt, version);
-      waiting.values().forEach(woken::addAll);
     }
-    executor.execute(() -> woken.forEach(waiter -> waiter.complete(null)));
+    List<Runnable> later = new ArrayList<>();
+    routers.values().forEach(router -> router.skipTo(router.upTo(), later));
+    run(later);
   }
 
-  private static int slot(String group) {
-    return Math.floorMod(group.hashCode(), SLOTS);
+  /** Wakes the members of some groups. */
+  void signal(Collection<String> groups) {
+    List<Runnable> later = new ArrayList<>();
+    routers.values().forEach(router -> router.signal(groups, later));
+    run(later);
   }
 
-  /**
-   * Completes when one of these groups changes after a {@link #version}. The caller has to complete
-   * it if it stops waiting.
-   */
-  public CompletableFuture<Void> next(Set<String> groups, long since) {
-    CompletableFuture<Void> changed = new CompletableFuture<>();
-    synchronized (this) {
-      for (String group : groups) {
-        if (changedAt[slot(group)] > since) {
-          return CompletableFuture.allOf();
-        }
-      }
-      for (String group : groups) {
-        waiting.computeIfAbsent(group, first -> new HashSet<>(2)).add(changed);
-      }
-    }
-    changed.thenRun(() -> forget(groups, changed));
-    return changed;
-  }
-
-  @SuppressWarnings("CollectionUndefinedEquality") // identity is meant
-  private synchronized void forget(Set<String> groups, CompletableFuture<Void> waiter) {
-    for (String group : groups) {
-      waiting.computeIfPresent(
-          group, (one, waiters) -> waiters.remove(waiter) && waiters.isEmpty() ? null : waiters);
+  private void run(List<Runnable> later) {
+    if (!later.isEmpty()) {
+      executor.execute(() -> later.forEach(Runnable::run));
     }
   }
 }

@@ -22,12 +22,14 @@ final class GroupWrites {
   private final StatementCache sql;
   private final long step;
   private final GroupChanges changes;
+private final GroupStep marked;
   private final CharsetEncoder encoder = UTF_8.newEncoder();
 
-  GroupWrites(StatementCache sql, long step, GroupChanges changes) {
+  GroupWrites(StatementCache sql, long step, GroupChanges changes, GroupStep marked) {
     this.sql = sql;
     this.step = step;
     this.changes = changes;
+this.marked = marked;
   }
 
   SortKeys sortKeys() {
@@ -75,9 +77,9 @@ final class GroupWrites {
       links.noteCycles(key);
     }
     if (before != null) {
-      changes
-          .groups()
-          .addAll(new Rewrites(sql, this).plan(before, after, passed, hasOwnReaders, step));
+      Set<String> rewritten = new Rewrites(sql, this).plan(before, after, passed, hasOwnReaders, step);
+changes.groups().addAll(rewritten);
+marked.regrouped(rewritten);
     }
     return before != null;
   }
@@ -132,7 +134,9 @@ final class GroupWrites {
   /** Marks an entity as changed, in exactly these groups. */
   void setReaders(String key, Set<String> readers) throws SQLException {
     Set<String> left = readers(key);
-    for (String group : storable(readers)) {
+    Set<String> groups = storable(readers);
+marked.changed(key, groups);
+for (String group : groups) {
       if (left.remove(group)) {
         sql.update("UPDATE entry SET step = ? WHERE grp = ? AND entity = ?", step, group, key);
       } else {
@@ -141,7 +145,8 @@ final class GroupWrites {
       }
       changes.groups().add(group);
     }
-    for (String group : left) {
+    marked.regrouped(left);
+for (String group : left) {
       sql.update(
           "REPLACE INTO entry VALUES (?, ?, ?, ?)", group, key, step, System.currentTimeMillis());
       sortKeys().move(key, group, true);

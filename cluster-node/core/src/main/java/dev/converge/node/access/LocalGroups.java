@@ -33,7 +33,7 @@ final class LocalGroups implements GroupIndex {
   LocalGroups(Partitions partitions, GroupFollowers followers, Executor executor) {
     this.followers = followers;
     this.partitionCount = partitions.layout().count();
-    this.notifier = new GroupNotifier(executor);
+    this.notifier = new GroupNotifier(executor, partitionCount);
     partitions.onOpen(partition -> followers.attach(partition, notifier));
   }
 

@@ -91,6 +91,7 @@ final class RegionGroups implements GroupIndex {
                   notifier.allChanged();
                 } else {
                   notifier.changed(changes);
+                  notifier.signal(changes.groups());
                 }
               });
     }

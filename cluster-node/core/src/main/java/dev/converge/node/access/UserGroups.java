@@ -127,10 +127,10 @@ public final class UserGroups implements AutoCloseable {
     return index.notifier();
   }
 
-  /** Works like {@link GroupNotifier#version}, and makes sure that later changes are reported. */
-  public long version() {
+  /** Makes sure that later changes are reported promptly. */
+  public void follow() {
     index.follow();
-    return index.notifier().version();
+    index.notifier().expectWaiter();
   }
 
   /** Returns a user with the groups of every membership that this node had before the call. */

@@ -9,7 +9,7 @@
  * GroupReads, GroupWrites      the SQL
  * Links, Rewrites              parents and children, and the groups of descendants
  * Families                     finds children, to delete or erase them
- * GroupNotifier                wakes the users whose groups have changed
+ * GroupNotifier, GroupStep     pass the updates on to the sessions of users
  * </pre>
  */
 @NullMarked

@@ -41,7 +41,12 @@ public record KeySelection(SortedSet<String> keys, SortedSet<String> prefixes) {
       return true;
     }
     if (prefixes.size() < key.length()) {
-      return prefixes.stream().anyMatch(key::startsWith);
+      for (String prefix : prefixes) {
+        if (key.startsWith(prefix)) {
+          return true;
+        }
+      }
+      return false;
     }
     return IntStream.rangeClosed(0, key.length())
         .anyMatch(length -> prefixes.contains(key.substring(0, length)));

@@ -25,9 +25,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An in-memory index of the most recently changed entities, and the devices that wait for the next
- * change. A device that syncs often causes no database query. Thread-safe; a commit costs O(rows ·
- * log capacity).
+ * An in-memory index of the most recently changed entities, which also feeds a {@link
+ * ChangeRouter}. A device that syncs often causes no database query. Thread-safe; a commit costs
+ * O(rows · log capacity).
  */
 public final class RecentChanges implements RowListener {
   /**
@@ -57,7 +57,7 @@ public final class RecentChanges implements RowListener {
   /** The positions of the newest batches, for the keys of {@link #newest} that have any. */
   private final Map<String, VersionVector> batched = new HashMap<>();
 
-  private final Watchers watchers = new Watchers();
+  private final ChangeRouter router;
 
   /** One for each worker that follows the partition. */
   private final List<CompletableFuture<Void>> waitingForRow = new ArrayList<>();
@@ -81,6 +81,12 @@ public final class RecentChanges implements RowListener {
     this.executor = executor;
     this.since = held;
     this.upTo = held;
+    this.router = new ChangeRouter(1 + capacity / 4, held);
+  }
+
+  /** Returns the router of the journal's changes, which is never behind {@link #upTo}. */
+  public ChangeRouter router() {
+    return router;
   }
 
   /** Returns {origin → LSN} up to which commits have been taken in. */
@@ -106,10 +112,18 @@ public final class RecentChanges implements RowListener {
 
   @Override
   public void committed(List<LogRow> rows) {
-    List<CompletableFuture<Void>> woken = new ArrayList<>();
+    List<Runnable> woken = new ArrayList<>();
     synchronized (this) {
+      VersionVector known = upTo;
+      Map<String, Set<String>> changed = new LinkedHashMap<>();
+      boolean hasGap = false;
       for (LogRow row : rows) {
-        take(row, woken);
+        hasGap |= take(row, changed);
+      }
+      if (hasGap) {
+        router.skipTo(upTo, woken);
+      } else if (!known.equals(upTo)) {
+        router.advance(upTo, changed, Set.of(), woken);
       }
       takeRowWaiters(woken);
     }
@@ -121,25 +135,25 @@ public final class RecentChanges implements RowListener {
    * journal.
    */
   public void skipTo(VersionVector held) {
-    List<CompletableFuture<Void>> woken = new ArrayList<>();
+    List<Runnable> woken = new ArrayList<>();
     synchronized (this) {
       if (!upTo.covers(held)) {
-        skip(held, woken);
+        skip(held);
+        router.skipTo(upTo, woken);
+        takeRowWaiters(woken);
       }
     }
     wake(woken);
   }
 
-  private void skip(VersionVector to, List<CompletableFuture<Void>> woken) {
+  private void skip(VersionVector to) {
     upTo = upTo.merge(to);
     since = since.merge(to);
-    watchers.wakeAll(woken);
-    takeRowWaiters(woken);
   }
 
-  private void takeRowWaiters(List<CompletableFuture<Void>> woken) {
+  private void takeRowWaiters(List<Runnable> woken) {
     if (!waitingForRow.isEmpty()) {
-      woken.addAll(waitingForRow);
+      waitingForRow.forEach(waiter -> woken.add(() -> waiter.complete(null)));
       waitingForRow.clear();
     }
   }
@@ -193,28 +207,31 @@ public final class RecentChanges implements RowListener {
       skipTo(delta.upTo());
       return;
     }
-    List<CompletableFuture<Void>> woken = new ArrayList<>();
+    List<Runnable> woken = new ArrayList<>();
     synchronized (this) {
       Set<String> byBatches = Objects.requireNonNullElse(delta.batched(), Set.of());
       hasBatches |= delta.batched() != null;
       changed.forEach(
-          (key, rows) ->
-              rows.forEach((log, lsn) -> note(key, log, lsn, byBatches.contains(key), woken)));
+          (key, rows) -> rows.forEach((log, lsn) -> note(key, log, lsn, byBatches.contains(key))));
       upTo = upTo.merge(delta.upTo());
+      Map<String, Set<String>> routed = new LinkedHashMap<>();
+      changed.keySet().forEach(key -> routed.put(key, Interest.NO_RULES));
+      router.advance(upTo, routed, Set.of(), woken);
     }
     wake(woken);
   }
 
-  private void wake(List<CompletableFuture<Void>> woken) {
+  private void wake(List<Runnable> woken) {
     if (!woken.isEmpty()) {
-      executor.execute(() -> woken.forEach(waiter -> waiter.complete(null)));
+      executor.execute(() -> woken.forEach(Runnable::run));
     }
   }
 
-  private void take(LogRow row, List<CompletableFuture<Void>> woken) {
+  /** Returns whether rows are missing before this one. */
+  private boolean take(LogRow row, Map<String, Set<String>> changed) {
     long before = upTo.get(row.origin());
     if (row.lsn() > before + 1) {
-      skip(upTo.with(row.origin(), row.lsn() - 1), woken);
+      skip(upTo.with(row.origin(), row.lsn() - 1));
     }
     if (row.lsn() > before) {
       upTo = upTo.with(row.origin(), row.lsn());
@@ -222,16 +239,13 @@ public final class RecentChanges implements RowListener {
     if (row.entry() instanceof LogEntry.Event event) {
       // Nothing is decoded for an application without batches.
       boolean isInBatch = (hasBatches || event.known() != null) && BatchMark.of(row) != null;
-      note(event.key(), row.origin(), row.lsn(), isInBatch, woken);
+      note(event.key(), row.origin(), row.lsn(), isInBatch);
+      changed.put(event.key(), Interest.NO_RULES);
     }
+    return row.lsn() > before + 1;
   }
 
-  private void note(
-      String key,
-      ReplicaId origin,
-      long lsn,
-      boolean isInBatch,
-      List<CompletableFuture<Void>> woken) {
+  private void note(String key, ReplicaId origin, long lsn, boolean isInBatch) {
     if (isInBatch) {
       hasBatches = true;
       batched.merge(key, VersionVector.empty().with(origin, lsn), VersionVector::merge);
@@ -243,7 +257,6 @@ public final class RecentChanges implements RowListener {
     }
     positions(origin).remove(known.get(origin));
     positions(origin).put(lsn, key);
-    watchers.changed(key, origin, lsn, woken);
     if (newest.size() > capacity) {
       dropEldest();
     }
@@ -310,7 +323,7 @@ public final class RecentChanges implements RowListener {
   }
 
   /** Returns whether an entity is known to have an event after a position. Needs the lock. */
-  boolean hasChanged(String key, VersionVector position) {
+  private boolean hasChanged(String key, VersionVector position) {
     VersionVector last = newest.get(key);
     return last != null && !position.covers(last);
   }
@@ -318,31 +331,6 @@ public final class RecentChanges implements RowListener {
   /** Returns true only if an entity is known to have no event after {@code position}. */
   public synchronized boolean isUnchanged(String key, VersionVector position) {
     return position.covers(since) && !hasChanged(key, position);
-  }
-
-  /**
-   * Completes when something that is wanted changes after {@code position}; at once if it has. The
-   * caller has to {@link #forget} it afterwards.
-   */
-  public synchronized CompletableFuture<Void> next(VersionVector position, KeySelection want) {
-    if (since(position, want, "", 1).map(those -> !those.keys().isEmpty()).orElse(true)) {
-      return CompletableFuture.allOf();
-    }
-    Watchers.Once changed = new Watchers.Once();
-    watchers.add(changed, want);
-    return changed;
-  }
-
-  /** Removes a waiter. O(keys). */
-  public synchronized void forget(CompletableFuture<Void> waiter, KeySelection want) {
-    if (waiter instanceof Watchers.Once once) {
-      watchers.remove(once, want);
-    }
-  }
-
-  /** Returns a subscription that has not been started. The caller has to close it. */
-  public Subscription subscription(KeySelection want) {
-    return new Subscription(this, watchers, want);
   }
 
   /** Returns whether all changes after a position are known. */

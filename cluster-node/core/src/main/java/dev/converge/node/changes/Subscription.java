@@ -1,122 +1,159 @@
 package dev.converge.node.changes;
 
-import dev.converge.crdt.clock.Dot;
-import dev.converge.crdt.clock.ReplicaId;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import dev.converge.crdt.clock.VersionVector;
-import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects the changed keys of a selection, so that a device that keeps up finds them without a
- * search. It lapses if the device falls behind, because every commit would pay for it. Thread-safe,
- * by the lock of its {@link RecentChanges}.
+ * The keys that a {@link ChangeRouter} has found for a session, until its cursor passes them. It
+ * lapses if the device falls behind, which bounds its memory and what commits pay for it.
+ * Thread-safe, by the lock of its router.
+ *
+ * <p>Conditions leave out an entity that meets them neither before nor after a change. That is
+ * right only if the device holds no state in between. So they apply once the router has passed all
+ * that the device had at the {@link #start}, and later states that are ahead need a {@link
+ * #recheck}.
  */
-public final class Subscription implements Watchers.Watcher {
-  /** The most changed keys, and the most events between two requests, before it lapses. */
-  static final int MOST_KEYS = 16;
+public final class Subscription {
+  /** The most changed keys, and the most changes between two requests, before it lapses. */
+  static final int MOST_KEYS = 64;
 
-  static final int MOST_EVENTS = 64;
+  static final int MOST_CHANGES = 256;
 
-  /**
-   * The changes after a position.
-   *
-   * @param only the position of the event if it is known that there is just one
-   */
-  public record News(List<String> keys, @Nullable Dot only) {}
+  private final ChangeRouter router;
+  private final Interest interest;
+  private final Runnable signal;
+  private final boolean hasConditions;
 
-  private final RecentChanges recent;
-  private final Watchers watchers;
-  private final KeySelection want;
-  private final List<String> keys = new ArrayList<>(2);
+  /** The position that a cursor must cover to have passed each key. */
+  private final Map<String, VersionVector> pending = new HashMap<>(2);
 
-  /** All changes after this position are in {@link #keys}; null while it has lapsed. */
+  /** All changes after this position are pending; null while it has lapsed. */
   private @Nullable VersionVector since;
 
-  private @Nullable Dot only;
-  private @Nullable CompletableFuture<Void> waiter;
-  private int events;
+  /** The position from which the conditions can apply; null if they do, or there are none. */
+  private @Nullable VersionVector narrowsAt;
+
+  private int changes;
   private boolean isClosed;
 
-  Subscription(RecentChanges recent, Watchers watchers, KeySelection want) {
-    this.recent = recent;
-    this.watchers = watchers;
-    this.want = want;
+  Subscription(ChangeRouter router, Interest interest, Runnable signal) {
+    this.router = router;
+    this.interest = interest;
+    this.signal = signal;
+    this.hasConditions = interest.hasConditions();
+  }
+
+  Interest interest() {
+    return interest;
+  }
+
+  public ChangeRouter router() {
+    return router;
+  }
+
+  /** Returns whether it has not been started, or has lapsed. */
+  public boolean isIdle() {
+    synchronized (router) {
+      return since == null;
+    }
   }
 
   /**
-   * Forgets the changes up to a position, and starts there if it has lapsed or is further ahead.
+   * Collects the changes from now on, unless it does already.
    *
-   * @return false if the changes after it are unknown or too many
+   * @param seen covers the events of all states that the device may hold
    */
-  public boolean follow(VersionVector position) {
-    synchronized (recent) {
-      if (isClosed || !recent.reaches(position)) {
-        return false;
+  public void start(VersionVector seen) {
+    synchronized (router) {
+      if (since == null && !isClosed) {
+        since = router.completeFrom();
+        changes = 0;
+        narrowsAt = hasConditions && !router.upTo().covers(seen) ? seen : null;
+        router.routes.put(this, interest.routes(narrowsAt == null));
       }
-      if (since != null && position.covers(since)) {
-        keys.removeIf(key -> !recent.hasChanged(key, position));
-      } else {
-        KeyPage found = recent.since(position, want, "", MOST_KEYS + 1).orElseThrow();
-        if (found.end() != null) {
-          return false;
+    }
+  }
+
+  /**
+   * Returns the keys that have changed between a cursor and this call, and possibly later ones;
+   * empty if they are unknown. Forgets those before the cursor.
+   */
+  public CompletableFuture<Optional<List<String>>> after(VersionVector cursor) {
+    return hasConditions
+        ? router.decided().thenApply(done -> take(cursor))
+        : completedFuture(take(cursor));
+  }
+
+  private Optional<List<String>> take(VersionVector cursor) {
+    synchronized (router) {
+      VersionVector known = since;
+      if (known == null || !cursor.covers(known)) {
+        return Optional.empty();
+      }
+      if (narrowsAt != null && router.upTo().covers(narrowsAt)) {
+        narrowsAt = null;
+        router.routes.put(this, interest.routes(true));
+      }
+      for (Iterator<VersionVector> each = pending.values().iterator(); each.hasNext(); ) {
+        VersionVector position = each.next();
+        if (cursor.covers(position)) {
+          known = known.merge(position);
+          each.remove();
         }
-        keys.clear();
-        keys.addAll(found.keys());
-        only = null;
-        watchers.add(this, want);
       }
-      since = position;
-      events = 0;
-      return true;
+      since = known;
+      changes = 0;
+      return Optional.of(List.copyOf(pending.keySet()));
     }
   }
 
-  /**
-   * Returns the changes after the position that it follows, and possibly older ones; null if they
-   * are unknown.
-   *
-   * @param next completes at the next change, in place of the future of an earlier call
-   */
-  public @Nullable News news(CompletableFuture<Void> next) {
-    synchronized (recent) {
-      if (since == null || !recent.reaches(since)) {
-        return null;
-      }
-      waiter = next;
-      return new News(List.copyOf(keys), keys.isEmpty() ? null : only);
+  /** Counts an entity as changed at a position, whatever the conditions say. */
+  public void recheck(String key, VersionVector position) {
+    if (interest.want().has(key) && !isIdle()) {
+      router.whenAt(position, later -> add(key, position, later));
     }
   }
 
-  @Override
-  public boolean changed(
-      String key, ReplicaId origin, long lsn, List<CompletableFuture<Void>> woken) {
-    only = keys.isEmpty() ? new Dot(origin, lsn) : null;
-    if (since != null && !keys.contains(key)) {
-      keys.add(key);
+  void add(String key, VersionVector position, List<Runnable> later) {
+    if (since == null || !interest.want().has(key)) {
+      return;
     }
-    if (++events > MOST_EVENTS || keys.size() > MOST_KEYS) {
-      since = null;
+    pending.merge(key, position, VersionVector::merge);
+    if (++changes > MOST_CHANGES || pending.size() > MOST_KEYS) {
+      lapse();
     }
-    wake(woken);
-    return since != null;
+    signal(later);
   }
 
-  @Override
-  public void wake(List<CompletableFuture<Void>> woken) {
-    if (waiter != null && !waiter.isDone()) {
-      woken.add(waiter);
-    }
-    waiter = null;
+  /** Notes that the changes up to a position are unknown. */
+  void skipTo(VersionVector position) {
+    since = position;
+    pending.clear();
   }
 
-  /** Ends the subscription for good. O(keys and prefixes of the selection). */
+  void signal(List<Runnable> later) {
+    later.add(signal);
+  }
+
+  private void lapse() {
+    since = null;
+    pending.clear();
+    router.routes.remove(this);
+  }
+
+  /** Ends the subscription for good. O(routes). */
   public void close() {
-    synchronized (recent) {
+    synchronized (router) {
       isClosed = true;
-      since = null;
-      watchers.remove(this, want);
+      lapse();
     }
   }
 }

@@ -4,6 +4,7 @@
  * <pre>
  * KeySelection, KeyPage  the keys and prefixes to look for, and a page of the result
  * RecentChanges          the latest changes, in memory
+ * ChangeRouter           hands each change to the Subscriptions whose Interest it meets
  * ScopeIndex             older changes, in a file that a ScopeFollower keeps up to date
  * LogPositions           divides positions by partition; TimedPositions adds when they existed
  * </pre>

@@ -1,9 +1,11 @@
 package dev.converge.node.changes;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.edge.protocol.Filter;
 import dev.converge.node.sync.gateway.SyncCursor;
 import dev.converge.pekko.SessionToken;
 import dev.converge.pekko.wire.LogEntry;
@@ -48,58 +50,38 @@ class RecentChangesTest {
     return recent.since(place, want, "", 10).map(page -> new TreeSet<>(page.keys()));
   }
 
-  @Test
-  void a_subscription_keeps_changes_until_a_position_covers_them() {
-    Subscription subscription = recent.subscription(many("t|x"));
+  private static Subscription subscribe(RecentChanges to, KeySelection want, Runnable signal) {
+    List<Filter> filters =
+        want.prefixes().stream().map(it -> Filter.all("t", it.substring(2))).toList();
+    Subscription subscription =
+        to.router()
+            .subscribe(
+                new Interest(want, filters, Interest.NO_RULES),
+                (key, at) -> completedFuture(Optional.empty()),
+                signal);
+    subscription.start(VersionVector.empty());
+    return subscription;
+  }
+
+  private static CompletableFuture<Void> next(RecentChanges in, KeySelection want) {
     CompletableFuture<Void> next = new CompletableFuture<>();
-    assertThat(subscription.follow(at(9, 0))).as("older than the memory").isFalse();
-    assertThat(subscription.follow(at(10, 0))).isTrue();
-    assertThat(subscription.news(next).keys()).isEmpty();
-
-    row(A, 11, "t|y");
-    assertThat(next).isNotDone();
-    row(A, 12, "t|x1");
-    assertThat(next).isDone();
-
-    for (long lsn : List.of(11L, 12L, 10L)) {
-      assertThat(subscription.follow(at(lsn, 0))).isTrue();
-      assertThat(subscription.news(next).keys()).hasSize(lsn < 12 ? 1 : 0);
-    }
+    subscribe(in, want, () -> next.complete(null));
+    return next;
   }
 
   @Test
-  void a_subscription_lapses_while_nobody_asks_and_can_start_again() {
-    Subscription subscription = recent.subscription(ALL);
-    subscription.follow(at(10, 0));
-    for (int i = 0; i <= Subscription.MOST_EVENTS; i++) {
-      row(A, 11 + i, "t|x");
-    }
-    row(B, 1, "t|y");
-    assertThat(subscription.news(new CompletableFuture<>())).isNull();
-
-    assertThat(subscription.follow(at(10, 0))).isTrue();
-    assertThat(subscription.news(new CompletableFuture<>()).keys()).containsExactly("t|x", "t|y");
-
-    subscription.close();
-    assertThat(subscription.follow(at(10, 0))).isFalse();
-  }
-
-  @Test
-  void imported_rows_wake_a_subscription_and_make_its_changes_unknown() {
-    Subscription subscription = recent.subscription(ALL);
-    CompletableFuture<Void> next = new CompletableFuture<>();
-    subscription.follow(at(10, 0));
-    subscription.news(next);
-
+  void imported_rows_make_the_changes_of_a_subscription_unknown() {
+    Subscription subscription = subscribe(recent, ALL, () -> {});
     recent.skipTo(at(10, 5));
-
-    assertThat(next).isDone();
-    assertThat(subscription.news(new CompletableFuture<>())).isNull();
+    assertThat(subscription.after(at(10, 0)).join()).isEmpty();
+    assertThat(subscription.after(at(10, 5)).join()).contains(List.of());
+    row(A, 20, "t|x");
+    assertThat(subscription.after(at(10, 5)).join()).isEmpty();
   }
 
   @Test
   void imported_rows_wake_all_who_wait_and_make_no_state_count_as_unchanged() {
-    CompletableFuture<Void> waiting = recent.next(at(10, 0), ALL);
+    CompletableFuture<Void> waiting = next(recent, ALL);
     assertThat(recent.isUnchanged("t|x", at(10, 0))).isTrue();
     recent.skipTo(at(10, 5));
     assertThat(waiting).isDone();
@@ -110,8 +92,8 @@ class RecentChangesTest {
   void a_copy_at_another_worker_wakes_and_lists_as_the_original_does() {
     RecentChanges copy = new RecentChanges(2, at(10, 0), Runnable::run);
     CompletableFuture<Void> anyRow = recent.nextRow(copy.upTo());
-    CompletableFuture<Void> x = copy.next(at(10, 0), want("t|x"));
-    CompletableFuture<Void> z = copy.next(at(10, 0), want("t|z"));
+    CompletableFuture<Void> x = next(copy, want("t|x"));
+    CompletableFuture<Void> z = next(copy, want("t|z"));
     assertThat(anyRow).isNotDone();
 
     row(A, 11, "t|x");
@@ -162,15 +144,14 @@ class RecentChangesTest {
 
   @Test
   void wakes_who_waits_for_an_entity_and_nobody_else() {
-    CompletableFuture<Void> x = recent.next(recent.upTo(), want("t|x", "t|z"));
-    CompletableFuture<Void> gone = recent.next(recent.upTo(), want("t|x"));
-    recent.forget(gone, want("t|x"));
+    CompletableFuture<Void> x = next(recent, want("t|x", "t|z"));
+    CompletableFuture<Void> gone = new CompletableFuture<>();
+    subscribe(recent, want("t|x"), () -> gone.complete(null)).close();
     row(A, 11, "t|y");
     assertThat(x).isNotDone();
     row(A, 12, "t|x");
     assertThat(x).isDone();
     assertThat(gone).isNotDone();
-    assertThat(recent.next(at(11, 0), want("t|x"))).as("it has changed already").isDone();
   }
 
   @Test
@@ -180,9 +161,9 @@ class RecentChangesTest {
     assertThat(since(at(10, 0), many("t|north/"))).isEqualTo(keys("t|north/x"));
     assertThat(since(at(10, 0), many("t|"))).isEqualTo(keys("t|north/x", "t|south/y"));
     assertThat(since(at(10, 0), many("t|o", "tt|"))).isEqualTo(keys());
-    CompletableFuture<Void> north = recent.next(recent.upTo(), many("t|north/"));
-    CompletableFuture<Void> gone = recent.next(recent.upTo(), many("t|north/"));
-    recent.forget(gone, many("t|north/"));
+    CompletableFuture<Void> north = next(recent, many("t|north/"));
+    CompletableFuture<Void> gone = new CompletableFuture<>();
+    subscribe(recent, many("t|north/"), () -> gone.complete(null)).close();
     row(A, 13, "t|south/z");
     assertThat(north).isNotDone();
     assertThat(since(at(11, 0), many("t|"))).as("the first was dropped").isPresent();

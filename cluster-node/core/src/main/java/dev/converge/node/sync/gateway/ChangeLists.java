@@ -60,6 +60,7 @@ final class ChangeLists {
   /** A {@code got} with its session and its parsed cursor. */
   record Request(
       OpenSession open,
+      SessionFeed feed,
       SelectedPartitions wanted,
       Frame.Got got,
       SyncCursor from,
@@ -193,7 +194,8 @@ final class ChangeLists {
       SelectedPartitions.Part part = isCompleting ? whole.withoutLacking() : whole;
       listed =
           listed.thenCompose(
-              others -> changedKeys.list(part, from, after, user).thenApply(others::and));
+              others ->
+                  changedKeys.list(request.feed(), part, from, after, user).thenApply(others::and));
     }
     wanted.requestFinality();
     int room = responseLimits.room(got);

@@ -3,6 +3,7 @@ package dev.converge.node.sync.gateway;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.node.changes.Interest;
 import dev.converge.node.changes.KeyPage;
 import dev.converge.node.changes.KeySelection;
 import dev.converge.node.entity.HostedType;
@@ -19,9 +20,9 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lists the entities that may have changed since a sync cursor. It looks in memory, and then in the
- * scope index. If the cursor is older than both, it lists all selected entities, so no cursor is
- * ever too old. Thread-safe.
+ * Lists the entities that may have changed since a sync cursor. It looks in the session's feed,
+ * among the recent changes, and then in the scope index. If the cursor is older than both, it lists
+ * all selected entities, so no cursor is ever too old. Thread-safe.
  */
 final class ChangedKeys {
   private final DeviceTypes types;
@@ -37,8 +38,31 @@ final class ChangedKeys {
 
   /** Lists the keys of one partition that sort after {@code after}. */
   CompletionStage<KeyPage> list(
+      SessionFeed feed,
+      SelectedPartitions.Part part,
+      SyncCursor from,
+      String after,
+      @Nullable UserPage user) {
+    if (!part.lacking().isEmpty() || (user != null && !user.needsOnlyChanges())) {
+      return search(part, from, after, user);
+    }
+    part.partition().requireConfirmed();
+    return feed.after(
+            part.partition(), from, user == null ? Interest.NO_RULES : user.user().groups())
+        .thenCompose(
+            routed -> {
+              if (routed.isEmpty()) {
+                return search(part, from, after, user);
+              }
+              metrics.lookup("memory");
+              return completedFuture(KeyPage.first(routed.get(), after, limit));
+            });
+  }
+
+  private CompletionStage<KeyPage> search(
       SelectedPartitions.Part part, SyncCursor from, String after, @Nullable UserPage user) {
     if (user != null) {
+      metrics.lookup("index");
       return user.list(part, from, after, limit);
     }
     part.partition().requireConfirmed();

@@ -1,5 +1,6 @@
 package dev.converge.node.sync.gateway;
 
+import dev.converge.node.sync.session.SessionState;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.converge.edge.protocol.Digest;
@@ -71,21 +72,27 @@ final class Downstream {
   /**
    * Works like {@link #changes} for a long poll that asks only for what is after a fresh cursor.
    */
-  CompletionStage<Frame.Changes> live(OpenSession open, Frame.Got got, SyncCursor from) {
+  CompletionStage<Frame.Changes> live(OpenSession open, Frame.Got got, SessionFeed.Sent from) {
     long until = deadline(got);
-    LivePolls live = LivePolls.of(node, states, metrics, open);
-    return live.poll(got.ask(), from, responseLimits.room(got), until)
+    SessionFeed feed = SessionFeed.of(node, states, open);
+    metrics.behind(LogPositions.rowsBetween(from.cursor().token().positions(), feed.wanted.upTo()));
+    open.activity().behind(0);
+    return new RoutedPoll(node, states, open, feed, from, got.ask(), responseLimits.room(got), until)
+        .run()
         .thenCompose(
-            changes ->
-                changes != null
-                    ? completedFuture(changes)
-                    : live.isReplaced()
-                        ? completedFuture(
-                            new Frame.Changes(got.ask(), List.of(), from.text(), 0, false))
-                        : changes(open, got, from, null, until));
+            changes -> {
+              if (changes != null) {
+                metrics.lookup("memory");
+                return completedFuture(changes);
+              }
+              SessionFeed.Access access = from.access();
+              return open.state().hasReplaced(feed.wanted.want()) || open.state().end() != null
+                  ? completedFuture(new Frame.Changes(got.ask(), List.of(), from.text(), from.finalTo(), false))
+                  : changes(open, got, from.cursor(), access == null ? null : access.held(), until);
+            });
   }
 
-  private static long deadline(Frame.Got got) {
+private static long deadline(Frame.Got got) {
     long delay = Math.min(got.delay(), LONGEST_DELAY.toMillis());
     return System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(delay);
   }
@@ -98,8 +105,8 @@ final class Downstream {
             KeySelection.of(got.behind()).keys(),
             KeySelection.of(ScopedFilters.of(open.who().scopes(), got.behind()).granted())
                 .prefixes());
-    SelectedPartitions wanted =
-        new SelectedPartitions(node, open.with(GatewaySession::want), named);
+    SessionFeed feed = SessionFeed.of(node, states, open);
+SelectedPartitions wanted = new SelectedPartitions(node, feed.wanted.want(), named);
     if (!wanted.isComplete()
         && (held != null || open.waits().hasWaitedForPartition(LONGEST_OUTAGE, node.now()))) {
       return CompletableFuture.failedFuture(wanted.unavailable());
@@ -107,7 +114,7 @@ final class Downstream {
     long behind = LogPositions.rowsBetween(from.token().positions(), wanted.upTo());
     metrics.behind(behind);
     open.activity().behind(behind);
-    return poll(new Request(open, wanted, got, from, held), until);
+    return poll(new Request(open, feed, wanted, got, from, held), until);
   }
 
   /** Works like {@link DigestCheck#differs}; a busy gateway does not compare. */
@@ -116,64 +123,56 @@ final class Downstream {
   }
 
   private CompletionStage<Frame.Changes> poll(Request request, long until) {
-    OpenSession open = request.open();
-    SelectedPartitions wanted = request.wanted();
-    KeySelection want = wanted.want();
     long began = System.nanoTime();
+    CompletableFuture<Void> wake =
+        request.got().delay() > 0 ? request.feed().next(request.from()) : CompletableFuture.allOf();
     return lists
         .next(request)
         .thenCompose(
             page -> {
-              Frame.Changes changes = page.changes();
-              if (page.lacksPartition()) {
-                // The device asks again at once.
-                return afterDeferral(began).thenApply(later -> changes);
+              if (!page.lacksPartition() && !page.isDeferred()) {
+                return sendOrWait(request, page, wake, until);
               }
-              if (page.isDeferred()) {
-                return afterDeferral(began)
-                    .thenCompose(
-                        later ->
-                            until - System.nanoTime() > 0
-                                    && changes.items().isEmpty()
-                                    && !open.state().hasNotifications()
-                                    && !open.state().hasReplaced(want)
-                                ? poll(request, until)
-                                : completedFuture(changes));
-              }
-              if (!changes.more()) {
-                open.activity().behind(0);
-              }
-              long left = until - System.nanoTime();
-              if (left <= 0 || hasContent(changes) || open.state().hasNotifications()) {
-                return completedFuture(changes);
-              }
-              UserPage user = page.user();
-              CompletableFuture<Void> wake =
-                  page.isOutdated()
-                      ? CompletableFuture.allOf()
-                      : user != null
-                          ? user.nextChange()
-                          : wanted.nextChange(SyncCursor.parse(changes.from()).token().positions());
-              open.state().wakeOnNotification(wake);
-              if (open.state().hasReplaced(want)) {
-                wake.complete(null);
-              }
-              return wake.completeOnTimeout(null, left, TimeUnit.NANOSECONDS)
-                  .thenCompose(
-                      woken -> {
-                        boolean isDisplaced = !open.state().forget(wake);
-                        // After the last page of a list, the device must send a request with its
-                        // new cursor.
-                        return request.from().page() != null
-                                || isDisplaced
-                                || open.state().hasReplaced(want)
-                            ? completedFuture(changes)
-                            : poll(request, until);
-                      });
-            });
+              wake.complete(null);
+              // Without a partition, the device asks again at once.
+              boolean mayRetry = !page.lacksPartition() && page.changes().items().isEmpty();
+              return afterDeferral(began)
+                  .thenCompose(later -> mayRetry && mayWait(request, until) ? poll(request, until) : completedFuture(page.changes()));
+            })
+        .whenComplete((changes, error) -> wake.complete(null));
   }
 
-  private static boolean hasContent(Frame.Changes changes) {
+  private static boolean mayWait(Request request, long until) {
+    SessionState state = request.open().state();
+    return until - System.nanoTime() > 0 && !state.hasNotifications() && !state.hasReplaced(request.wanted().want());
+  }
+
+  private CompletionStage<Frame.Changes> sendOrWait(Request request, ChangeLists.Page page, CompletableFuture<Void> wake, long until) {
+    OpenSession open = request.open();
+    SessionFeed feed = request.feed();
+    if (page.user() != null) {
+      feed.regroup(page.user().user().groups());
+    }
+    if (!page.changes().more()) {
+      open.activity().behind(0);
+    }
+    // After the last page of a list, the device must send a request with its new cursor.
+    if (hasContent(page.changes()) || !mayWait(request, until) || request.from().page() != null) {
+      return completedFuture(feed.sent(page));
+    }
+    if (page.isOutdated()) {
+      wake.complete(null);
+    }
+    open.state().wakeOnNotification(wake);
+    return wake.completeOnTimeout(null, until - System.nanoTime(), TimeUnit.NANOSECONDS)
+        .thenCompose(
+            woken ->
+                open.state().forget(wake) && open.state().attachment() == feed
+                    ? poll(request, until)
+                    : completedFuture(page.changes()));
+  }
+
+private static boolean hasContent(Frame.Changes changes) {
     return changes.more()
         || !changes.items().isEmpty()
         || changes.access() != null

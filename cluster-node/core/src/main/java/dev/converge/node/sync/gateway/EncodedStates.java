@@ -43,6 +43,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
@@ -139,6 +140,7 @@ final class EncodedStates {
   private final Throttle throttle;
   private final Cache<Name, Read> reads;
   private final PatchBases versions;
+  private final Set<String> folding = ConcurrentHashMap.newKeySet();
 
   EncodedStates(GatewayNode node, DeviceTypes types, Throttle throttle, GatewayMemory memory) {
     this.node = node;
@@ -230,6 +232,32 @@ final class EncodedStates {
                         .exceptionally(error -> Optional.empty()))
             .thenApply(state -> state.orElseThrow(ReadDeferredException::new).orElse(unknown))
             .toCompletableFuture());
+  }
+
+  /** Implements {@link dev.converge.node.changes.StateSource}. The recipients share its read. */
+  CompletionStage<Optional<JsonNode>> shownAt(String key, VersionVector position) {
+    SessionToken token = SessionToken.of(position);
+    boolean isReached =
+        node.findFor(Keys.idOf(key)).filter(it -> it.recent().upTo().covers(position)).isPresent();
+    return latest(key, false)
+        .thenCompose(
+            state ->
+                !state.isComplete() || (isReached && token.covers(state.seen()))
+                    ? completedFuture(shown(state))
+                    : foldedAt(key, token));
+  }
+
+  /** Folds an entity once at a time, since one that changes constantly is always ahead. */
+  private CompletionStage<Optional<JsonNode>> foldedAt(String key, SessionToken position) {
+    return folding.add(key)
+        ? at(key, false, position)
+            .whenComplete((state, error) -> folding.remove(key))
+            .thenApply(EncodedStates::shown)
+        : completedFuture(Optional.empty());
+  }
+
+  private static Optional<JsonNode> shown(Encoded state) {
+    return Optional.ofNullable(state.isComplete() ? state.shown() : null).map(Supplier::get);
   }
 
   private <S> CompletionStage<Optional<Encoded>> readAt(

@@ -285,7 +285,7 @@ final class HistoryVerifier {
   private static VersionVector named(OpenSession open, Frame frame) {
     if (frame instanceof Frame.Got got && got.from() != null) {
       try {
-        return LivePolls.cursor(open, got.from()).rows();
+        return SessionFeed.cursor(open, got.from()).rows();
       } catch (IllegalArgumentException e) {
         return VersionVector.empty();
       }

@@ -5,7 +5,6 @@ import dev.converge.crdt.clock.VersionVector;
 import dev.converge.edge.protocol.Capabilities;
 import dev.converge.node.changes.KeySelection;
 import dev.converge.node.changes.LogPositions;
-import dev.converge.node.changes.RecentChanges;
 import dev.converge.node.sync.partition.GatewayNode;
 import dev.converge.node.sync.partition.GatewayPartition;
 import dev.converge.node.sync.session.OpenSession;
@@ -21,7 +20,6 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
 
 /**
  * The partitions that one {@code got} needs, as they were when it arrived. Its cursor and its final
@@ -223,20 +221,5 @@ final class SelectedPartitions {
         part.partition().requestFinality();
       }
     }
-  }
-
-  /**
-   * Completes when a selected entity changes after {@code position}. The caller must complete it if
-   * it stops waiting.
-   */
-  CompletableFuture<Void> nextChange(VersionVector position) {
-    CompletableFuture<Void> any = new CompletableFuture<>();
-    for (Part part : parts) {
-      RecentChanges recent = part.partition().recent();
-      CompletableFuture<Void> changed = recent.next(position, part.want());
-      changed.thenRun(() -> any.complete(null));
-      any.thenRun(() -> recent.forget(changed, part.want()));
-    }
-    return any;
   }
 }

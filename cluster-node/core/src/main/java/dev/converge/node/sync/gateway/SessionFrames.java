@@ -64,7 +64,15 @@ final class SessionFrames {
                 objection.isPresent()
                     ? reply(objection.get())
                     : take(exchange, open, frame)
-                        .thenApply(response -> historyVerifier.marked(open, frame, response)));
+                        .thenApply(response -> finish(open, frame, response)));
+  }
+
+  private List<Frame> finish(OpenSession open, Frame request, List<Frame> response) {
+    List<Frame> marked = historyVerifier.marked(open, request, response);
+    if (open.state().attachment() instanceof SessionFeed feed) {
+      feed.responded(request, response);
+    }
+    return marked;
   }
 
   private static CompletionStage<List<Frame>> reply(Frame frame) {
@@ -124,7 +132,14 @@ final class SessionFrames {
     if (got.delay() > 0) {
       exchange.onLongPoll.run();
     }
-    SyncCursor given = got.from() == null ? SyncCursor.START : LivePolls.cursor(open, got.from());
+    long decisions = open.with(GatewaySession::decisions);
+    upstream.watch(open);
+    SessionFeed.Sent last = SessionFeed.lastSent(open, got.from());
+    boolean isOnlyForNews = got.delay() > 0 && got.behind().isEmpty() && got.holds().isEmpty() && got.digest() == null;
+    if (isOnlyForNews && last != null && last.cursor().isFreshIn(open)) {
+      return frames(open, got, downstream.live(open, got, last), decisions);
+    }
+    SyncCursor given = got.from() == null ? SyncCursor.START : SessionFeed.cursor(open, got.from());
     boolean isRescoped =
         given.scopes() != 0 && given.scopes() != ScopedFilters.fingerprint(open.who().scopes());
     GroupCursor stored = GroupCursor.parse(got.from());
@@ -134,13 +149,7 @@ final class SessionFrames {
         stored == null ? !hasRules : hasRules && stored.rules().equals(rules.hash());
     boolean isStale = isRescoped || (!isSameRules && got.from() != null);
     GroupCursor held = isSameRules ? stored : hasRules ? GroupCursor.start(rules.hash()) : null;
-    long decisions = open.with(GatewaySession::decisions);
-    upstream.watch(open);
-    boolean isOnlyForNews = got.delay() > 0 && got.behind().isEmpty() && got.digest() == null;
-    if (isOnlyForNews && !hasRules && !isStale && given.isFreshIn(open)) {
-      return frames(open, got, downstream.live(open, got, given), decisions);
-    }
-    return (isStale ? completedFuture(SyncCursor.AGAIN) : historyVerifier.verified(open, given))
+return (isStale ? completedFuture(SyncCursor.AGAIN) : historyVerifier.verified(open, given))
         .thenCompose(
             from ->
                 differs(open, got, from)

@@ -44,7 +44,6 @@ final class UserPage {
   private final Map<Integer, VersionVector> indexedIn;
 
   private final VersionVector indexed;
-  private final long version;
   private final long openings;
   private final String groupsHash;
 
@@ -67,8 +66,7 @@ final class UserPage {
       SelectedPartitions wanted,
       GroupCursor held,
       UserGroups.Member member,
-      Map<Integer, VersionVector> indexedIn,
-      long version) {
+      Map<Integer, VersionVector> indexedIn) {
     this.node = node;
     this.open = open;
     this.wanted = wanted;
@@ -76,7 +74,6 @@ final class UserPage {
     this.member = member;
     this.indexedIn = indexedIn;
     this.indexed = indexedIn.values().stream().reduce(VersionVector.empty(), VersionVector::merge);
-    this.version = version;
     this.openings = node.groups().notifier().openings();
     this.groupsHash = GroupCursor.hashOfAll(member.user().groups());
     for (String group : member.user().groups()) {
@@ -88,7 +85,7 @@ final class UserPage {
   static CompletionStage<UserPage> begin(
       GatewayNode node, OpenSession open, SelectedPartitions wanted, GroupCursor held) {
     UserGroups groups = node.groups();
-    long version = groups.version();
+    groups.follow();
     Map<Integer, VersionVector> indexed = new ConcurrentHashMap<>();
     CompletableFuture<?>[] all =
         wanted.parts().stream()
@@ -105,7 +102,7 @@ final class UserPage {
                 groups.member(
                     open.who().user().orElseThrow(),
                     TimedPositions.parse(held.token(), node.layout())))
-        .thenApply(member -> new UserPage(node, open, wanted, held, member, indexed, version));
+        .thenApply(member -> new UserPage(node, open, wanted, held, member, indexed));
   }
 
   User user() {
@@ -122,6 +119,11 @@ final class UserPage {
   /** Keeps a cursor from passing the index, and {@code limit} if there is one. */
   SessionToken cap(SessionToken upTo, @Nullable VersionVector limit) {
     return SessionToken.of(upTo.positions().meet(limit == null ? indexed : indexed.meet(limit)));
+  }
+
+  /** Returns whether the device lacks nothing but the changes in its groups since its cursor. */
+  boolean needsOnlyChanges() {
+    return unlisted.isEmpty() && open.comparisons().ahead().isEmpty();
   }
 
   /** Lists the next entities of a partition that the device may lack, or may have to drop. */
@@ -169,11 +171,6 @@ final class UserPage {
   /** Returns whether the user's groups differ from those that the cursor records. */
   boolean hasNewGroups() {
     return !groupsHash.equals(held.groupsHash());
-  }
-
-  /** Completes when the user's groups change, or an entity in one of them does. */
-  CompletableFuture<Void> nextChange() {
-    return node.groups().notifier().next(user().groups(), version);
   }
 
   /** Adds the groups to a frame and its cursor, and the comparisons to the last one of a list. */

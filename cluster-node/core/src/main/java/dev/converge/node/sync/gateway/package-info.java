@@ -12,7 +12,8 @@
  * Upstream            Throttle, Quotas, then WriteValidator: commands to entities, and verdicts
  * Downstream          polls, which wait until there is something to send
  * ChangeLists         the states that have changed since a SyncCursor
- * LivePolls           both for a session that is up to date, without a search
+ * SessionFeed         the changed keys that the routers have found for a session
+ * RoutedPoll          the response for a session that is up to date, without a search
  * SingleReads         one entity, at the read level that a device asks for
  * EncodedStates       states and patches, encoded once for all devices
  * DeviceDirectory     which devices are online, and how far behind

@@ -31,7 +31,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The long polls of sessions that are up to date. */
-class LivePollsTest {
+class RoutedPollTest {
   private static final PartitionLayout LAYOUT = new PartitionLayout(4, 1);
   private static final Filter NORTH = Filter.all("tags", "north/");
 
@@ -100,7 +100,7 @@ class LivePollsTest {
     CompletableFuture<List<Frame>> other =
         poll(neighbor, connect(neighbor, Filter.of("tags", "north/b")));
     CompletableFuture<List<Frame>> own = poll(phone, connect(phone, Filter.all("tags", "north/a")));
-    assertThat(stateOf(phone).attachment()).isInstanceOf(LivePolls.class);
+    assertThat(stateOf(phone).attachment()).isInstanceOf(SessionFeed.class);
 
     write(node, "north/a1");
 
