@@ -67,7 +67,7 @@ final class GroupFollower extends JournalFollower<GroupUpdater> {
             journal::held,
             journal.group());
     notifier.reopened();
-file.onStep((step, upTo) -> notifier.stepped(partition().id().number(), step, upTo));
+    file.onStep((step, upTo) -> notifier.stepped(partition().id().number(), step, upTo));
     return new GroupUpdater(
         file, partition(), rules, types, indexes, () -> !isClosed(), notifier::changed);
   }

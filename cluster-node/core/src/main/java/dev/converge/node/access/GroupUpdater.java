@@ -128,7 +128,22 @@ final class GroupUpdater implements Updater {
   public void update(
       Collection<String> keys, Map<String, PendingChanges.Change> known, VersionVector reached)
       throws SQLException {
+    List<String> unread =
+        known.entrySet().stream()
+            .filter(it -> it.getValue().reading() == null && needsState(Keys.typeOf(it.getKey())))
+            .map(Map.Entry::getKey)
+            .limit(PAGE)
+            .toList();
+    partition
+        .entities()
+        .stateReader()
+        .readLive(unread)
+        .forEach((key, read) -> Objects.requireNonNull(known.get(key)).offer(read));
     write(keys, known, reached, file.buildAfter());
+  }
+
+  private boolean needsState(String type) {
+    return rules.parent(type).filter(Parent::isLike).filter(it -> !it.cascades()).isEmpty();
   }
 
   @Override
@@ -293,7 +308,7 @@ final class GroupUpdater implements Updater {
     if (partition.database().isErased(key)) {
       return new Judged(key, Link.none(key), Set.of(), Map.of(), true, sortKeys(type, null, true));
     }
-    if (rules.parent(type.name()).filter(Parent::isLike).filter(it -> !it.cascades()).isEmpty()) {
+    if (needsState(type.name())) {
       return judgeState(type, key, known, reached);
     }
     // Such an entity has no children and no rules of its own, so only an index needs its state.

@@ -16,20 +16,24 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** The changes of one transaction of a {@link GroupFile}. Not thread-safe. */
 final class GroupWrites {
   private final StatementCache sql;
   private final long step;
   private final GroupChanges changes;
-private final GroupStep marked;
+  private final GroupStep marked;
   private final CharsetEncoder encoder = UTF_8.newEncoder();
+
+  /** Null until it is needed. */
+  private @Nullable Boolean hasUnreadable;
 
   GroupWrites(StatementCache sql, long step, GroupChanges changes, GroupStep marked) {
     this.sql = sql;
     this.step = step;
     this.changes = changes;
-this.marked = marked;
+    this.marked = marked;
   }
 
   SortKeys sortKeys() {
@@ -65,11 +69,15 @@ this.marked = marked;
             found.inherits());
     Links links = new Links(sql);
     Link old = links.of(key);
-    Chain after = links.chain(link);
-    setReaders(key, after.readers());
     if (link.equals(old) && passed.isEmpty()) {
+      // If an ancestor has changed, its rewrite reaches this entity.
+      Set<String> groups = markEntries(key);
+      changes.groups().addAll(groups);
+      marked.changed(key, groups);
       return false;
     }
+    Chain after = links.chain(link);
+    setReaders(key, after.readers());
     Chain before = links.hasChildren(key) ? links.chain(old) : null;
     links.put(link);
     if (!Objects.equals(old.parent(), link.parent())
@@ -77,9 +85,10 @@ this.marked = marked;
       links.noteCycles(key);
     }
     if (before != null) {
-      Set<String> rewritten = new Rewrites(sql, this).plan(before, after, passed, hasOwnReaders, step);
-changes.groups().addAll(rewritten);
-marked.regrouped(rewritten);
+      Set<String> rewritten =
+          new Rewrites(sql, this).plan(before, after, passed, hasOwnReaders, step);
+      changes.groups().addAll(rewritten);
+      marked.regrouped(rewritten);
     }
     return before != null;
   }
@@ -131,22 +140,26 @@ marked.regrouped(rewritten);
     return hasMore;
   }
 
+  /** Marks an entity as changed in its present groups, and returns them. */
+  private Set<String> markEntries(String key) throws SQLException {
+    return sql.texts(
+        "UPDATE entry SET step = ? WHERE entity = ? AND left_at = 0 RETURNING grp", step, key);
+  }
+
   /** Marks an entity as changed, in exactly these groups. */
   void setReaders(String key, Set<String> readers) throws SQLException {
-    Set<String> left = readers(key);
+    Set<String> left = markEntries(key);
     Set<String> groups = storable(readers);
-marked.changed(key, groups);
-for (String group : groups) {
-      if (left.remove(group)) {
-        sql.update("UPDATE entry SET step = ? WHERE grp = ? AND entity = ?", step, group, key);
-      } else {
+    marked.changed(key, groups);
+    for (String group : groups) {
+      if (!left.remove(group)) {
         sql.update("REPLACE INTO entry VALUES (?, ?, ?, 0)", group, key, step);
         sortKeys().move(key, group, false);
       }
       changes.groups().add(group);
     }
     marked.regrouped(left);
-for (String group : left) {
+    for (String group : left) {
       sql.update(
           "REPLACE INTO entry VALUES (?, ?, ?, ?)", group, key, step, System.currentTimeMillis());
       sortKeys().move(key, group, true);
@@ -216,6 +229,12 @@ for (String group : left) {
    * Notes whether an entity has to be read again by the next process, which may have other code.
    */
   void setUnreadable(String key, boolean isUnreadable) throws SQLException {
+    if (hasUnreadable == null || isUnreadable) {
+      hasUnreadable = isUnreadable || sql.number("SELECT 1 FROM unreadable LIMIT 1") > 0;
+    }
+    if (!hasUnreadable) {
+      return;
+    }
     sql.update(
         isUnreadable
             ? "REPLACE INTO unreadable VALUES (?)"

@@ -52,6 +52,11 @@ public final class PendingChanges {
     public @Nullable Reading<?> reading() {
       return reading;
     }
+
+    /** Supplies a state that was read during the update. */
+    public void offer(Reading<?> read) {
+      reading = read;
+    }
   }
 
   /**

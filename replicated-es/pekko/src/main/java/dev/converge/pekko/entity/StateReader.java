@@ -13,12 +13,14 @@ import dev.converge.pekko.entity.storage.EntityStorage;
 import dev.converge.pekko.entity.storage.JournalFold;
 import dev.converge.pekko.journal.JournalException;
 import java.time.Duration;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -114,7 +116,7 @@ public final class StateReader {
 
   @SuppressWarnings("unchecked") // the live entity of a key has that key's type
   private <S> Reading<S> present(EntityType<?, ?, S> type, String key, BooleanSupplier isWanted) {
-    Optional<Reading<?>> live = ask(key);
+    Optional<Reading<?>> live = ask(key, this::awaitDispatch).join();
     if (live.isPresent()) {
       return (Reading<S>) live.get();
     }
@@ -126,24 +128,44 @@ public final class StateReader {
     }
   }
 
-  private Optional<Reading<?>> ask(String key) {
+  /**
+   * Works like {@link #read} for those of some entities that are in memory and respond. It asks
+   * them all at once, since each round trip to an actor is slow on a busy node. Blocks.
+   */
+  public Map<String, Reading<?>> readLive(Collection<String> keys) {
+    Map<String, CompletableFuture<Optional<Reading<?>>>> asked = new HashMap<>();
+    if (!keys.isEmpty() && awaitDispatch()) {
+      keys.forEach(key -> asked.put(key, ask(key, () -> true)));
+    }
+    Map<String, Reading<?>> readings = new HashMap<>();
+    asked.forEach((key, response) -> response.join().ifPresent(it -> readings.put(key, it)));
+    return readings;
+  }
+
+  /** A row is in the journal a moment before it is in the entity's inbox. */
+  private boolean awaitDispatch() {
+    return runtime
+        .dispatchProgress()
+        .await(runtime.log().held(), LIVE_LIMIT)
+        .handle((done, error) -> error == null)
+        .join();
+  }
+
+  private CompletableFuture<Optional<Reading<?>>> ask(String key, BooleanSupplier hasRows) {
     EntityHandle handle = runtime.directory().slot(key);
     if (handle == null || handle.cacheEntry.isLeaving() || handle.isOutdated.get()) {
-      return Optional.empty();
+      return CompletableFuture.completedFuture(Optional.empty());
     }
     CompletableFuture<Optional<Reading<?>>> response = new CompletableFuture<>();
     EntityMsg.Query<Optional<Reading<?>>> look =
         new EntityMsg.Query<>(live -> ifExact(live.memory()), response);
-    try {
-      // A row is in the journal a moment before it is in the entity's inbox.
-      runtime.dispatchProgress().await(runtime.log().held(), LIVE_LIMIT).join();
-      if (!handle.give(look)) {
-        return Optional.empty();
-      }
-      return response.orTimeout(LIVE_LIMIT.toMillis(), TimeUnit.MILLISECONDS).join();
-    } catch (CompletionException e) {
-      return Optional.empty(); // the fold reports the failure if it persists
+    if (!hasRows.getAsBoolean() || !handle.give(look)) {
+      return CompletableFuture.completedFuture(Optional.empty());
     }
+    // The fold reports a failure if it persists.
+    return response
+        .orTimeout(LIVE_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
+        .exceptionally(error -> Optional.empty());
   }
 
   private <C, E, S> Reading<S> fold(

@@ -61,7 +61,7 @@ final class Confirmations {
   }
 
   /** See {@link dev.converge.pekko.replication.ReplicaState#heldBy}; on any thread. */
-  CompletionStage<Void> await(int replicas, VersionVector rows, Duration limit) {
+  CompletionStage<Void> await(int replicas, VersionVector rows, Duration limit, boolean isUrgent) {
     CompletableFuture<Void> done = new CompletableFuture<>();
     if (replicas < 0) {
       done.completeExceptionally(
@@ -75,7 +75,9 @@ final class Confirmations {
           Wait wait = new Wait(replicas, rows, context.nanos() + limit.toNanos(), done);
           if (!settles(wait)) {
             waits.add(wait);
-            context.link.hurry();
+            if (isUrgent) {
+              context.link.hurry();
+            }
             sweep();
           }
         });

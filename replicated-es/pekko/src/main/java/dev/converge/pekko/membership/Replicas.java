@@ -318,7 +318,12 @@ public final class Replicas implements ReplicaState {
 
   @Override
   public CompletionStage<Void> heldBy(int replicas, VersionVector rows, Duration limit) {
-    return incarnation.confirmations().await(replicas, rows, limit);
+    return incarnation.confirmations().await(replicas, rows, limit, true);
+  }
+
+  /** Works like {@link #heldBy} for a majority, but leaves replication at its own pace. */
+  public CompletionStage<Void> whenSafe(VersionVector rows, Duration limit) {
+    return incarnation.confirmations().await(0, rows, limit, false);
   }
 
   @Override

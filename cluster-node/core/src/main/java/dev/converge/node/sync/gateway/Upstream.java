@@ -17,6 +17,7 @@ import dev.converge.pekko.SessionToken;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
@@ -35,6 +36,7 @@ final class Upstream {
   private final SyncMetrics metrics;
   private final Throttle throttle;
   private final CallerQuota bytes;
+  private final Rounds rounds;
 
   Upstream(
       GatewayNode node,
@@ -49,6 +51,8 @@ final class Upstream {
     this.throttle = throttle;
     this.bytes = bytes;
     this.metrics = metrics;
+    this.rounds =
+        new Rounds(() -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()), node::inNextRound);
   }
 
   /**
@@ -99,8 +103,10 @@ final class Upstream {
     if (!reservation.growTo(size)) {
       return completedFuture(deferred(items, isDuplicate));
     }
-    return throttle
-        .run(items.size(), () -> withinQuota(open, write, isDuplicate))
+    return rounds
+        .join(open.id())
+        .thenCompose(
+            start -> throttle.run(items.size(), () -> withinQuota(open, write, isDuplicate)))
         .whenComplete((verdicts, error) -> reservation.release())
         .thenApply(verdicts -> verdicts.orElseGet(() -> deferred(items, isDuplicate)));
   }

@@ -72,6 +72,11 @@ public interface GatewayNode {
     return Runnable::run;
   }
 
+  /** Runs a task when the next round of writes is due. */
+  default void inNextRound(Runnable task) {
+    task.run();
+  }
+
   /** Creates limits on the work that each caller has running. */
   default CallerScheduler newTurns() {
     return new CallerScheduler(executor());

@@ -15,7 +15,9 @@ import dev.converge.pekko.Partition;
 import dev.converge.pekko.PartitionUnavailableException;
 import dev.converge.pekko.Partitions;
 import dev.converge.pekko.partition.PartitionLayout;
+import dev.converge.pekko.threads.Scheduler;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -34,6 +36,8 @@ public final class LocalNode implements GatewayNode, AutoCloseable {
   private static final int RECENT = 100_000;
 
   private static final int RECENT_BYTES = 350;
+
+  private static final long ROUND_MILLIS = 20;
 
   private final NodeConfig config;
   private final Partitions partitions;
@@ -200,6 +204,13 @@ public final class LocalNode implements GatewayNode, AutoCloseable {
   @Override
   public Executor executor() {
     return executor;
+  }
+
+  /** Follows the wall clock, so that the rounds of all nodes and workers tend to coincide. */
+  @Override
+  public void inNextRound(Runnable task) {
+    Scheduler.on(executor)
+        .later(Duration.ofMillis(ROUND_MILLIS - System.currentTimeMillis() % ROUND_MILLIS), task);
   }
 
   @Override

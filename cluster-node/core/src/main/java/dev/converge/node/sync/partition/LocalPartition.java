@@ -285,7 +285,7 @@ public final class LocalPartition implements HostedPartition {
 
   @Override
   public CompletionStage<Void> safe(SessionToken rows, Duration limit) {
-    return replicas.heldBy(0, rows.positions(), limit);
+    return replicas.whenSafe(rows.positions(), limit);
   }
 
   @Override

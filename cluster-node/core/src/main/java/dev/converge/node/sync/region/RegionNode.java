@@ -138,6 +138,11 @@ public final class RegionNode implements GatewayNode, AutoCloseable {
   }
 
   @Override
+  public void inNextRound(Runnable task) {
+    host.inNextRound(task);
+  }
+
+  @Override
   public AccessRules rules() {
     return host.rules();
   }
