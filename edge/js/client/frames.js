@@ -174,6 +174,7 @@ const FRAMES = {
     from: text,
     finalTo: maybeNumber,
     more: flag,
+    continues: flag,
     access: optional(shape({ groups: list(text), token: (value) => text(value ?? '', 'token') })),
     // An empty list says that the device should hold nothing.
     sums: (value, field) => value && sums(value, field),

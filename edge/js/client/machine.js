@@ -392,7 +392,8 @@ export class Machine {
     if (advances && !more && isGoverned(session) && review(ledger, session, changes, isAsked))
       session.isThrough = false;
     if (ask !== session.poll) return;
-    session.poll = 0;
+    // The next pushed page builds on this one, so it is of no use if these states were ignored.
+    if (!changes.continues || isOvertaken) session.poll = 0;
     if (this.phase !== 'idle') return;
     if (items.length && session.deferred.size) this.notSynced = setAsideOf(this, session);
     if (session.lacking.size || !session.isThrough || ledger.isStale) this.due = now.steady;

@@ -68,7 +68,7 @@ export class Tab extends Emitter {
       device: '',
       run,
       client: options.client ?? 'converge-edge-js',
-      can: ['batches', 'delta', 'groups', 'gzip', 'held', 'history', 'patch', 'problems'],
+      can: ['batches', 'delta', 'groups', 'gzip', 'held', 'history', 'patch', 'problems', 'push'],
       models: modelsOf(options),
       keepUsed: options.keepUsed,
       nextName: () => `${run}.${++number}`,

@@ -436,14 +436,12 @@ test('a small write over an open WebSocket costs at most 300 bytes', async (t) =
   client.on('traffic', (traffic) => {
     last = traffic;
   });
+  const isPolling = () => `${last?.frames}` === 'got' || last?.text.includes('"continues":true');
   const costs = [];
   for (let n = 0; n < 9; n++) {
     const before = proxy.bytes;
     await job.patch({ n });
-    await eventually(
-      () => [client.queue().every((it) => it.isIn && it.status === 'safe'), last?.frames],
-      [true, ['got']],
-    );
+    await eventually(() => [client.queue().every((it) => it.isIn && it.status === 'safe'), isPolling()], [true, true]);
     costs.push(proxy.bytes - before);
   }
   t.diagnostic(`bytes of each write: ${costs}`);

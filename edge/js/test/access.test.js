@@ -10,8 +10,8 @@ const FIRST = Number(process.env.SEED ?? 1);
 const SEEDS = Number(process.env.SEEDS ?? (process.env.SEED ? 1 : 6));
 
 /** Opens a client that has the entity `mine` of the group `a`, and `shared` of `a` and `b`. @param {TestContext} t */
-async function ruled(t, seed = 1) {
-  const world = new World(t, seed);
+async function ruled(t, seed = 1, pushes = false) {
+  const world = new World(t, seed, pushes);
   const cluster = new RuledCluster(world.cluster.now);
   world.cluster = cluster;
   cluster.groups = ['a', 'b'];
@@ -170,49 +170,50 @@ test('a refusal has the errors by path, until the write is retried', async (t) =
   assert.equal(client.queue()[0]?.errors, undefined);
 });
 
-for (let seed = FIRST; seed < FIRST + SEEDS; seed++) {
-  test(`a device ends with exactly what its user may read (SEED=${seed})`, async (t) => {
-    const { world, cluster, store, ...opened } = await ruled(t, seed);
-    let { client } = opened;
-    /** @template T @param {T[]} all */
-    const any = (all) => /** @type {T} */ (all[world.random(all.length)]);
-    const anyId = () => `${world.random(12)}`;
-    const anyGroups = () => ['a', 'b', 'c'].filter(() => world.random(2));
-    let number = 0;
-    const events = [
-      () => addTag(client, anyId(), `own-${++number}`),
-      () => addTag(client, anyId(), `own-${++number}`, { readers: anyGroups() }),
-      () => cluster.change(anyId(), { tag: `other-${++number}` }),
-      () => cluster.change(anyId(), { readers: anyGroups() }),
-      () => cluster.change(anyId(), { readers: anyGroups() }),
-      () => Object.assign(cluster, { groups: anyGroups() }).replicate(),
-      () => setTimeout(client.entity('tags', anyId()).watch(Boolean), world.random(5000)),
-      () => void client.entity('tags', anyId()).read().catch(Boolean),
-      () => void client.sync().catch(Boolean),
-      () => Object.assign(world.link, { loss: any([0, 0, 0, 0.2]), latency: any([5, 100, 500]) }),
-      async () => {
-        if (world.random(4)) return;
-        await client.close();
-        client = await world.open({ store });
-      },
-    ];
-    for (let round = 0; round < 8; round++) {
-      for (let step = 0; step < 25; step++) {
-        await any(events)();
-        await world.pass(any([0, 0, 30, 300, 1000]));
+for (let seed = FIRST; seed < FIRST + SEEDS; seed++)
+  for (const pushes of [false, true]) {
+    test(`a device ends with exactly what its user may read (SEED=${seed}${pushes ? ', with push' : ''})`, async (t) => {
+      const { world, cluster, store, ...opened } = await ruled(t, seed, pushes);
+      let { client } = opened;
+      /** @template T @param {T[]} all */
+      const any = (all) => /** @type {T} */ (all[world.random(all.length)]);
+      const anyId = () => `${world.random(12)}`;
+      const anyGroups = () => ['a', 'b', 'c'].filter(() => world.random(2));
+      let number = 0;
+      const events = [
+        () => addTag(client, anyId(), `own-${++number}`),
+        () => addTag(client, anyId(), `own-${++number}`, { readers: anyGroups() }),
+        () => cluster.change(anyId(), { tag: `other-${++number}` }),
+        () => cluster.change(anyId(), { readers: anyGroups() }),
+        () => cluster.change(anyId(), { readers: anyGroups() }),
+        () => Object.assign(cluster, { groups: anyGroups() }).replicate(),
+        () => setTimeout(client.entity('tags', anyId()).watch(Boolean), world.random(5000)),
+        () => void client.entity('tags', anyId()).read().catch(Boolean),
+        () => void client.sync().catch(Boolean),
+        () => Object.assign(world.link, { loss: any([0, 0, 0, 0.2]), latency: any([5, 100, 500]) }),
+        async () => {
+          if (world.random(4)) return;
+          await client.close();
+          client = await world.open({ store });
+        },
+      ];
+      for (let round = 0; round < 8; round++) {
+        for (let step = 0; step < 25; step++) {
+          await any(events)();
+          await world.pass(any([0, 0, 30, 300, 1000]));
+        }
+        world.link.loss = 0;
+        await world.pass(100_000);
+        const { states, writes } = await store.load();
+        const readable = [...cluster.entities].filter(([id]) => cluster.groupsOf(id).length);
+        assert.deepEqual(
+          new Map(states.filter(({ state }) => state).map(({ id, state, groups }) => [id, [state.tags, groups]])),
+          new Map(readable.map(([id, { tags }]) => [id, [tags, cluster.groupsOf(id)]])),
+        );
+        assert.deepEqual(
+          writes.filter(({ id, status, isIn }) => status !== 'refused' && !(isIn && cluster.groupsOf(id).length)),
+          [],
+        );
       }
-      world.link.loss = 0;
-      await world.pass(100_000);
-      const { states, writes } = await store.load();
-      const readable = [...cluster.entities].filter(([id]) => cluster.groupsOf(id).length);
-      assert.deepEqual(
-        new Map(states.filter(({ state }) => state).map(({ id, state, groups }) => [id, [state.tags, groups]])),
-        new Map(readable.map(([id, { tags }]) => [id, [tags, cluster.groupsOf(id)]])),
-      );
-      assert.deepEqual(
-        writes.filter(({ id, status, isIn }) => status !== 'refused' && !(isIn && cluster.groupsOf(id).length)),
-        [],
-      );
-    }
-  });
-}
+    });
+  }

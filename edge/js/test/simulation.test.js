@@ -129,57 +129,58 @@ const runs = [
   ...seeds.slice(0, Math.ceil(SEEDS / 2)).map((seed) => ({ seed, kind: 'batch' })),
 ];
 
-for (const { seed, kind } of runs) {
-  test(`every acceptable ${kind} arrives once, and all views end equal to the cluster's (SEED=${seed})`, async (t) => {
-    const world = new World(t, seed);
-    const { cluster } = world;
-    const devices = PREFIXES.map((prefix) => new Device(world, prefix));
-    for (const device of devices) await device.start();
-    /** @type {string[][]} */
-    const batches = [];
-    const written = await play(world, devices, kind === 'batch' ? batches : undefined);
+for (const { seed, kind } of runs)
+  for (const pushes of [false, true]) {
+    test(`every acceptable ${kind} arrives once, and all views end equal to the cluster's (SEED=${seed}${pushes ? ', with push' : ''})`, async (t) => {
+      const world = new World(t, seed, pushes);
+      const { cluster } = world;
+      const devices = PREFIXES.map((prefix) => new Device(world, prefix));
+      for (const device of devices) await device.start();
+      /** @type {string[][]} */
+      const batches = [];
+      const written = await play(world, devices, kind === 'batch' ? batches : undefined);
 
-    world.link.loss = 0;
-    cluster.isPartitioned = false;
-    for (const { disk } of devices) disk.isFull = false;
-    for (let round = 0; round < 3; round++) {
-      await world.until(Promise.all(devices.map((device) => device.ask())));
-      await world.pass(70_000);
-    }
-    // After losses, large writes go in small pieces, which takes many minutes on a link with a long delay.
-    await world.pass(1_200_000, () => devices.every(({ client }) => !client.queue().some(lacksVerdict)));
-    // Entities that are still watched when they are denied must lose their contents too.
-    for (const { client } of devices) client.entity('tags', 'south/0').watch(Boolean);
-    await world.pass(10_000);
-    if (seed % 2) Object.assign(cluster, { scope: 'north/' }).restart();
-    await world.pass(10_000);
-
-    const arrived = IDS.flatMap((id) => cluster.item(id).state.tags);
-    assert.deepEqual(arrived, [...new Set(arrived)], 'a write counts twice');
-    assert.deepEqual(
-      arrived.filter((tag) => !written.has(tag) || tag.startsWith('bad')),
-      [],
-    );
-    for (const tags of batches)
-      assert.equal(new Set(tags.map((it) => arrived.includes(it))).size, 1, `${tags} are split`);
-    // A write to the south is acceptable only while the scope is wide.
-    const lost = [...written].filter(([tag, id]) => tag.startsWith('good') && id < 'south' && !arrived.includes(tag));
-    assert.deepEqual(lost, []);
-    assert.equal(cluster.digests.wrong, 0);
-    for (const { client, prefix, faults } of devices) {
-      assert.equal(faults[0], undefined);
-      assert.equal((await world.until(client.sync())).error, undefined);
-      const open = client.queue().filter(({ status, isIn }) => status !== 'refused' && !(status === 'safe' && isIn));
-      assert.deepEqual(open, []);
-      for (const id of IDS) {
-        const view = client.entity('tags', id).view();
-        const { time, state } = cluster.item(id);
-        const isWanted = prefix !== undefined && id.startsWith(prefix) && time;
-        if (!id.startsWith(cluster.scope)) assert.deepEqual(view.value.tags, [], `${id} is denied`);
-        else if (view.isLoaded || isWanted)
-          assert.deepEqual(time ? view.value : view.value.tags, time ? state : [], id);
+      world.link.loss = 0;
+      cluster.isPartitioned = false;
+      for (const { disk } of devices) disk.isFull = false;
+      for (let round = 0; round < 3; round++) {
+        await world.until(Promise.all(devices.map((device) => device.ask())));
+        await world.pass(70_000);
       }
-      await client.close();
-    }
-  });
-}
+      // After losses, large writes go in small pieces, which takes many minutes on a link with a long delay.
+      await world.pass(1_200_000, () => devices.every(({ client }) => !client.queue().some(lacksVerdict)));
+      // Entities that are still watched when they are denied must lose their contents too.
+      for (const { client } of devices) client.entity('tags', 'south/0').watch(Boolean);
+      await world.pass(10_000);
+      if (seed % 2) Object.assign(cluster, { scope: 'north/' }).restart();
+      await world.pass(10_000);
+
+      const arrived = IDS.flatMap((id) => cluster.item(id).state.tags);
+      assert.deepEqual(arrived, [...new Set(arrived)], 'a write counts twice');
+      assert.deepEqual(
+        arrived.filter((tag) => !written.has(tag) || tag.startsWith('bad')),
+        [],
+      );
+      for (const tags of batches)
+        assert.equal(new Set(tags.map((it) => arrived.includes(it))).size, 1, `${tags} are split`);
+      // A write to the south is acceptable only while the scope is wide.
+      const lost = [...written].filter(([tag, id]) => tag.startsWith('good') && id < 'south' && !arrived.includes(tag));
+      assert.deepEqual(lost, []);
+      assert.equal(cluster.digests.wrong, 0);
+      for (const { client, prefix, faults } of devices) {
+        assert.equal(faults[0], undefined);
+        assert.equal((await world.until(client.sync())).error, undefined);
+        const open = client.queue().filter(({ status, isIn }) => status !== 'refused' && !(status === 'safe' && isIn));
+        assert.deepEqual(open, []);
+        for (const id of IDS) {
+          const view = client.entity('tags', id).view();
+          const { time, state } = cluster.item(id);
+          const isWanted = prefix !== undefined && id.startsWith(prefix) && time;
+          if (!id.startsWith(cluster.scope)) assert.deepEqual(view.value.tags, [], `${id} is denied`);
+          else if (view.isLoaded || isWanted)
+            assert.deepEqual(time ? view.value : view.value.tags, time ? state : [], id);
+        }
+        await client.close();
+      }
+    });
+  }

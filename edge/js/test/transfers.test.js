@@ -51,8 +51,8 @@ class Device {
 }
 
 /** @param {import('node:test').TestContext} t @param {number} seed */
-async function openBank(t, seed) {
-  const world = new World(t, seed);
+async function openBank(t, seed, pushes = false) {
+  const world = new World(t, seed, pushes);
   for (const id of ACCOUNTS) world.cluster.add(id, `opened ${id}`);
   world.cluster.replicate();
   const devices = [new Device(world), new Device(world)];
@@ -73,63 +73,65 @@ async function openBank(t, seed) {
   return { world, devices, transfer };
 }
 
-for (let seed = FIRST; seed < FIRST + SEEDS; seed++) {
-  test(`no view shows part of a transfer, and each stored one counts once (SEED=${seed})`, async (t) => {
-    const { world, devices, transfer } = await openBank(t, seed);
-    const { cluster } = world;
-    const north = await world.open();
-    t.after(() => north.close());
-    await north.want({ type: 'tags', prefix: 'north/' });
-    /** @template T @param {T[]} all */
-    const any = (all) => /** @type {T} */ (all[world.random(all.length)]);
-    /** @type {string[]} */
-    const stored = [];
-    const write = (isBad = false, client = any(any(devices).tabs)) => {
-      const tags = transfer(isBad);
-      return addTags(client, tags).then(
-        () => isBad || stored.push(...Object.values(tags)),
-        (error) => assert.equal(error.code, 'storage-full'),
-      );
-    };
-    let notes = 0;
-    const events = {
-      burst: () => Promise.all(Array.from({ length: 6 }, () => write())),
-      refusal: () => write(true),
-      partialReader: () => write(false, north),
-      overHttp: () => cluster.addAll(Object.entries(transfer()), world.random(3)),
-      singleWrite: () => addTag(any(any(devices).tabs), any(ACCOUNTS.slice(0, 4)), `note ${++notes}`).catch(Boolean),
-      crash: () => any(devices).open(world.random(2)),
-      loss: () => Object.assign(world.link, { loss: any([0, 0, 0.3]), latency: any([5, 100, 900]) }),
-      partition: () => Object.assign(cluster, { isPartitioned: world.random(2) === 0 }),
-      gatewayOnEveryRequest: () => Object.assign(world, { rotates: world.random(4) > 0 }),
-      restart: () => cluster.restart(),
-      fullDisk: () => Object.assign(any(devices), { isFull: world.random(4) === 0 }),
-    };
-    for (let step = 0; step < STEPS; step++) {
-      await (world.random(3) ? any(Object.values(events)) : write)();
-      await world.pass(any([0, 30, 300, 3000]));
-      for (const { totals } of devices) assert.equal(totals.find(Boolean), undefined, `at step ${step}`);
-    }
+for (let seed = FIRST; seed < FIRST + SEEDS; seed++)
+  for (const pushes of [false, true]) {
+    test(`no view shows part of a transfer, and each stored one counts once (SEED=${seed}${pushes ? ', with push' : ''})`, async (t) => {
+      const { world, devices, transfer } = await openBank(t, seed, pushes);
+      const { cluster } = world;
+      const north = await world.open();
+      t.after(() => north.close());
+      await north.want({ type: 'tags', prefix: 'north/' });
+      /** @template T @param {T[]} all */
+      const any = (all) => /** @type {T} */ (all[world.random(all.length)]);
+      /** @type {string[]} */
+      const stored = [];
+      const write = (isBad = false, client = any(any(devices).tabs)) => {
+        const tags = transfer(isBad);
+        return addTags(client, tags).then(
+          () => isBad || stored.push(...Object.values(tags)),
+          (error) => assert.equal(error.code, 'storage-full'),
+        );
+      };
+      let notes = 0;
+      const events = {
+        burst: () => Promise.all(Array.from({ length: 6 }, () => write())),
+        refusal: () => write(true),
+        partialReader: () => write(false, north),
+        overHttp: () => cluster.addAll(Object.entries(transfer()), world.random(3)),
+        singleWrite: () => addTag(any(any(devices).tabs), any(ACCOUNTS.slice(0, 4)), `note ${++notes}`).catch(Boolean),
+        crash: () => any(devices).open(world.random(2)),
+        loss: () => Object.assign(world.link, { loss: any([0, 0, 0.3]), latency: any([5, 100, 900]) }),
+        partition: () => Object.assign(cluster, { isPartitioned: world.random(2) === 0 }),
+        gatewayOnEveryRequest: () => Object.assign(world, { rotates: world.random(4) > 0 }),
+        restart: () => cluster.restart(),
+        fullDisk: () => Object.assign(any(devices), { isFull: world.random(4) === 0 }),
+      };
+      for (let step = 0; step < STEPS; step++) {
+        await (world.random(3) ? any(Object.values(events)) : write)();
+        await world.pass(any([0, 30, 300, 3000]));
+        for (const { totals } of devices) assert.equal(totals.find(Boolean), undefined, `at step ${step}`);
+      }
 
-    world.link.loss = 0;
-    cluster.isPartitioned = false;
-    for (const device of devices) device.isFull = false;
-    await world.pass(150_000);
-    const arrived = ACCOUNTS.flatMap((id) => cluster.item(id).state.tags);
-    assert.equal(sumOf(arrived), 0);
-    assert.deepEqual(
-      stored.filter((tag) => !arrived.includes(tag)),
-      [],
-    );
-    for (const { totals, tabs } of devices) {
-      assert.ok(totals.length > STEPS);
-      assert.equal(totals.find(Boolean), undefined);
-      for (const tab of tabs) for (const id of ACCOUNTS) assert.deepEqual(tagsOf(tab, id), cluster.item(id).state.tags);
-    }
-    for (const id of ACCOUNTS.filter((it) => it < 'south'))
-      assert.deepEqual(tagsOf(north, id), cluster.item(id).state.tags);
-  });
-}
+      world.link.loss = 0;
+      cluster.isPartitioned = false;
+      for (const device of devices) device.isFull = false;
+      await world.pass(150_000);
+      const arrived = ACCOUNTS.flatMap((id) => cluster.item(id).state.tags);
+      assert.equal(sumOf(arrived), 0);
+      assert.deepEqual(
+        stored.filter((tag) => !arrived.includes(tag)),
+        [],
+      );
+      for (const { totals, tabs } of devices) {
+        assert.ok(totals.length > STEPS);
+        assert.equal(totals.find(Boolean), undefined);
+        for (const tab of tabs)
+          for (const id of ACCOUNTS) assert.deepEqual(tagsOf(tab, id), cluster.item(id).state.tags);
+      }
+      for (const id of ACCOUNTS.filter((it) => it < 'south'))
+        assert.deepEqual(tagsOf(north, id), cluster.item(id).state.tags);
+    });
+  }
 
 test('steady batches of the device and of others do not hold its view back', async (t) => {
   const { world, devices, transfer } = await openBank(t, 1);

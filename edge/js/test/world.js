@@ -7,6 +7,7 @@ import { setImmediate } from 'node:timers/promises';
 import { EdgeClient } from '../client/index.js';
 import { MemoryStore } from '../client/memory.js';
 import { ModelCluster } from './model-cluster.js';
+import { pushingSocket } from './pushing-socket.js';
 
 /** @type {Model} */
 const TAGS = { empty: { tags: [] }, predict: (state, { tag }) => ({ ...state, tags: [...state.tags, tag].sort() }) };
@@ -41,7 +42,9 @@ export class World {
   #seed;
 
   /** Takes over the clocks, randomness and `fetch` until the test ends. @param {TestContext} t */
-  constructor(t, seed = 1) {
+  constructor(t, seed = 1, pushes = false) {
+    /** True if devices have WebSockets with pushed pages in place of HTTP. */
+    this.pushes = pushes;
     this.#seed = seed;
     /** @type {[Json, string, (...args: Json[]) => unknown][]} */
     const stubs = [
@@ -94,22 +97,27 @@ export class World {
     this.sent.push(frame);
     this.#uplinkFreeAt = Math.max(this.#uplinkFreeAt, this.time) + body.length / this.link.rate;
     await this.#travel(this.#uplinkFreeAt - this.time);
-    const frames = await this.cluster.answer(gateway, headers.get('X-Session-Id'), frame).catch((error) => {
+    const answer = JSON.stringify(await this.answer(gateway, headers.get('X-Session-Id'), frame));
+    await this.#travel(0);
+    if (signal.aborted) throw new DOMException('the request was aborted', 'AbortError');
+    return { ok: true, headers: new Map(), text: async () => answer };
+  }
+
+  /** @param {number} gateway @param {string | null} session @param {Frame} frame */
+  answer(gateway, session, frame) {
+    return this.cluster.answer(gateway, session, frame).catch((error) => {
       // The client would take this for a lost connection.
       if (error instanceof assert.AssertionError) this.#violation = error;
       throw error;
     });
-    const answer = JSON.stringify(frames);
-    await this.#travel(0);
-    if (signal.aborted) throw new DOMException('the request was aborted', 'AbortError');
-    return { ok: true, headers: new Map(), text: async () => answer };
   }
 
   /** @param {Options} options */
   open(options = {}) {
     return EdgeClient.open({
       gateways: ['http://model.invalid'],
-      transport: 'http',
+      transport: this.pushes ? 'websocket' : 'http',
+      WebSocket: pushingSocket(this),
       types: { tags: TAGS },
       store: new Disk(),
       ...options,

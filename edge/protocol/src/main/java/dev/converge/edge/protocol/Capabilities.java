@@ -64,6 +64,9 @@ public final class Capabilities {
   /** The device sends its later writes past those that got {@link Verdict#HELD}. */
   public static final String HELD = "held";
 
+  /** The device takes {@link Frame.Changes#continues} on a WebSocket. */
+  public static final String PUSH = "push";
+
   /** The name of this protocol in {@code Sec-WebSocket-Protocol}. */
   public static final String SUBPROTOCOL = "converge-sync.1";
 

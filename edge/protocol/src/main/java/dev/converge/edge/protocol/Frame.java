@@ -420,6 +420,7 @@ public sealed interface Frame {
    * @param sums what the device should hold after this frame; null if it need not compare
    * @param lagging whether the device has events that the gateway lacks, so that these states may
    *     lack parts of the device's batches
+   * @param continues whether the long poll stays open, and another page will follow this cursor
    */
   record Changes(
       long ask,
@@ -429,11 +430,25 @@ public sealed interface Frame {
       boolean more,
       @Nullable Access access,
       @Nullable List<Sum> sums,
-      boolean lagging)
+      boolean lagging,
+      boolean continues)
       implements Frame {
     public Changes {
       items = List.copyOf(items);
       sums = sums == null ? null : List.copyOf(sums);
+    }
+
+    /** Creates changes that end their request. */
+    public Changes(
+        long ask,
+        List<EntityState> items,
+        String from,
+        long finalTo,
+        boolean more,
+        @Nullable Access access,
+        @Nullable List<Sum> sums,
+        boolean lagging) {
+      this(ask, items, from, finalTo, more, access, sums, lagging, false);
     }
 
     /** Creates changes that are not lagging. */
@@ -451,6 +466,11 @@ public sealed interface Frame {
     /** Creates the changes for a caller to whom no access rules apply. */
     public Changes(long ask, List<EntityState> items, String from, long finalTo, boolean more) {
       this(ask, items, from, finalTo, more, null, null);
+    }
+
+    /** Returns a copy that {@link #continues}. */
+    public Changes continued() {
+      return new Changes(ask, items, from, finalTo, more, access, sums, lagging, true);
     }
   }
 

@@ -58,7 +58,8 @@ final class FrameReader {
               part.flag("more"),
               part.has("access") ? access(part.part("access")) : null,
               part.has("sums") ? sums(part) : null,
-              part.flag("lagging"));
+              part.flag("lagging"),
+              part.flag("continues"));
       case "answer" ->
           new Frame.Answer(
               part.number("ask"),

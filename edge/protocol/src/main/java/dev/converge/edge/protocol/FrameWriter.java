@@ -109,6 +109,9 @@ final class FrameWriter {
     if (changes.more()) {
       node.put("more", true);
     }
+    if (changes.continues()) {
+      node.put("continues", true);
+    }
     if (changes.lagging()) {
       node.put("lagging", true);
     }

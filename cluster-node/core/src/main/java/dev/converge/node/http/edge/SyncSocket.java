@@ -249,24 +249,24 @@ final class SyncSocket {
           .thenCompose(
               here -> share.decode(content, null, () -> respond(content, isText, message.settled)))
           .whenComplete((response, error) -> message.reservation.release())
-          .thenCompose(response -> answer(response, message.settled));
+          .thenCompose(responses -> answer(responses, message.settled));
     }
 
-    private CompletionStage<byte[]> respond(
+    private SyncLink.Responses respond(
         byte[] content, boolean isText, CompletableFuture<Boolean> settled) {
       boolean isDelta = !isText && !Compression.isPacked(content) && link.can(Capabilities.DELTA);
       try {
-        return link.respond(
+        return link.request(
             isDelta ? received.decode(content) : content, () -> settled.complete(true));
       } catch (FrameProblem e) {
         metrics.problem(e.problem().code());
-        return completedFuture(FrameCodec.write(List.of(e.problem())));
+        return link.refusal(e.problem());
       }
     }
 
     /** Sends a response when it is ready; completes once there is room for another. */
     private CompletionStage<Boolean> answer(
-        CompletionStage<byte[]> response, CompletableFuture<Boolean> settled) {
+        SyncLink.Responses responses, CompletableFuture<Boolean> settled) {
       CompletableFuture<Boolean> next = new CompletableFuture<>();
       synchronized (this) {
         if (++unanswered < AT_ONCE) {
@@ -275,17 +275,34 @@ final class SyncSocket {
           room = next;
         }
       }
+      send(responses.first(), responses, settled);
+      return next;
+    }
+
+    private void send(
+        CompletionStage<byte[]> response,
+        SyncLink.Responses all,
+        CompletableFuture<Boolean> settled) {
       response.whenComplete(
           (answer, error) -> {
             settled.complete(true);
             if (error != null) {
               answered(error);
-            } else {
-              Failures.attempt(() -> socket.send(encode(answer)))
-                  .whenComplete((isSent, failure) -> answered(failure));
+              return;
             }
+            int size = answer.length;
+            Failures.attempt(() -> socket.send(encode(answer)))
+                .whenComplete(
+                    (isSent, failure) -> {
+                      CompletionStage<byte[]> next =
+                          failure == null && isSent ? all.next(size) : null;
+                      if (next == null) {
+                        answered(failure);
+                      } else {
+                        send(next, all, settled);
+                      }
+                    });
           });
-      return next;
     }
 
     private void answered(@Nullable Throwable error) {

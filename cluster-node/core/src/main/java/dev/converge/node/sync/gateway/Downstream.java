@@ -1,6 +1,5 @@
 package dev.converge.node.sync.gateway;
 
-import dev.converge.node.sync.session.SessionState;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.converge.edge.protocol.Digest;
@@ -11,9 +10,9 @@ import dev.converge.node.metrics.SyncMetrics;
 import dev.converge.node.sync.gateway.ChangeLists.Request;
 import dev.converge.node.sync.partition.DeviceTypes;
 import dev.converge.node.sync.partition.GatewayNode;
-import dev.converge.node.sync.session.GatewaySession;
 import dev.converge.node.sync.session.OpenSession;
 import dev.converge.node.sync.session.ScopedFilters;
+import dev.converge.node.sync.session.SessionState;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -28,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Downstream {
   /** Below the 60 s after which proxies give up by default. */
-  private static final Duration LONGEST_DELAY = Duration.ofSeconds(50);
+  static final Duration LONGEST_DELAY = Duration.ofSeconds(50);
 
   /** A device that has waited this many milliseconds for a partition should try another gateway. */
   static final long LONGEST_OUTAGE = 30_000;
@@ -77,7 +76,7 @@ final class Downstream {
     SessionFeed feed = SessionFeed.of(node, states, open);
     metrics.behind(LogPositions.rowsBetween(from.cursor().token().positions(), feed.wanted.upTo()));
     open.activity().behind(0);
-    return new RoutedPoll(node, states, open, feed, from, got.ask(), responseLimits.room(got), until)
+    return new RoutedPoll(node, states, open, feed, from, got, responseLimits, until)
         .run()
         .thenCompose(
             changes -> {
@@ -87,12 +86,13 @@ final class Downstream {
               }
               SessionFeed.Access access = from.access();
               return open.state().hasReplaced(feed.wanted.want()) || open.state().end() != null
-                  ? completedFuture(new Frame.Changes(got.ask(), List.of(), from.text(), from.finalTo(), false))
+                  ? completedFuture(
+                      new Frame.Changes(got.ask(), List.of(), from.text(), from.finalTo(), false))
                   : changes(open, got, from.cursor(), access == null ? null : access.held(), until);
             });
   }
 
-private static long deadline(Frame.Got got) {
+  private static long deadline(Frame.Got got) {
     long delay = Math.min(got.delay(), LONGEST_DELAY.toMillis());
     return System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(delay);
   }
@@ -106,7 +106,7 @@ private static long deadline(Frame.Got got) {
             KeySelection.of(ScopedFilters.of(open.who().scopes(), got.behind()).granted())
                 .prefixes());
     SessionFeed feed = SessionFeed.of(node, states, open);
-SelectedPartitions wanted = new SelectedPartitions(node, feed.wanted.want(), named);
+    SelectedPartitions wanted = new SelectedPartitions(node, feed.wanted.want(), named);
     if (!wanted.isComplete()
         && (held != null || open.waits().hasWaitedForPartition(LONGEST_OUTAGE, node.now()))) {
       return CompletableFuture.failedFuture(wanted.unavailable());
@@ -137,17 +137,24 @@ SelectedPartitions wanted = new SelectedPartitions(node, feed.wanted.want(), nam
               // Without a partition, the device asks again at once.
               boolean mayRetry = !page.lacksPartition() && page.changes().items().isEmpty();
               return afterDeferral(began)
-                  .thenCompose(later -> mayRetry && mayWait(request, until) ? poll(request, until) : completedFuture(page.changes()));
+                  .thenCompose(
+                      later ->
+                          mayRetry && mayWait(request, until)
+                              ? poll(request, until)
+                              : completedFuture(page.changes()));
             })
         .whenComplete((changes, error) -> wake.complete(null));
   }
 
   private static boolean mayWait(Request request, long until) {
     SessionState state = request.open().state();
-    return until - System.nanoTime() > 0 && !state.hasNotifications() && !state.hasReplaced(request.wanted().want());
+    return until - System.nanoTime() > 0
+        && !state.hasNotifications()
+        && !state.hasReplaced(request.wanted().want());
   }
 
-  private CompletionStage<Frame.Changes> sendOrWait(Request request, ChangeLists.Page page, CompletableFuture<Void> wake, long until) {
+  private CompletionStage<Frame.Changes> sendOrWait(
+      Request request, ChangeLists.Page page, CompletableFuture<Void> wake, long until) {
     OpenSession open = request.open();
     SessionFeed feed = request.feed();
     if (page.user() != null) {
@@ -172,7 +179,7 @@ SelectedPartitions wanted = new SelectedPartitions(node, feed.wanted.want(), nam
                     : completedFuture(page.changes()));
   }
 
-private static boolean hasContent(Frame.Changes changes) {
+  private static boolean hasContent(Frame.Changes changes) {
     return changes.more()
         || !changes.items().isEmpty()
         || changes.access() != null

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** The state of one message while a gateway handles it. Used by one thread at a time. */
@@ -30,6 +31,12 @@ final class Exchange {
   @Nullable String onlyDevice;
 
   Runnable onLongPoll = () -> {};
+
+  /** Is given the frames of the message before they are handled. */
+  Consumer<List<Frame>> onMessage = message -> {};
+
+  /** May change the response before it is encoded. */
+  UnaryOperator<List<Frame>> onResponse = UnaryOperator.identity();
 
   /** The name in the session, or in a hello that was rejected; empty without either. */
   String device = "";

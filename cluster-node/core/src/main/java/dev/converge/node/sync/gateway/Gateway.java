@@ -40,6 +40,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 
 /**
  * The server side of the sync protocol. It returns one response for each message, independently of
@@ -210,9 +211,24 @@ public final class Gateway implements AutoCloseable {
     } catch (FrameProblem e) {
       exchange.response.add(e.problem());
     }
+    exchange.onMessage.accept(taken);
+    return encoded(exchange, taken);
+  }
+
+  /** Handles a poll on behalf of a device, which does not show that it is still online. */
+  CompletionStage<byte[]> push(
+      OpenSession open, Frame.Got poll, UnaryOperator<List<Frame>> onResponse) {
+    Exchange exchange = new Exchange(open.who(), same -> {}, readingBytes);
+    exchange.session = open;
+    exchange.device = open.device();
+    exchange.onResponse = onResponse;
+    return encoded(exchange, List.of(poll));
+  }
+
+  private CompletionStage<byte[]> encoded(Exchange exchange, List<Frame> message) {
     CompletableFuture<byte[]> response = new CompletableFuture<>();
-    run(exchange, taken)
-        .thenApply(FrameCodec::write)
+    run(exchange, message)
+        .thenApply(frames -> FrameCodec.write(exchange.onResponse.apply(frames)))
         .whenComplete(
             (bytes, error) -> {
               response.complete(

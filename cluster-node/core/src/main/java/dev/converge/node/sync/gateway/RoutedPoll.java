@@ -1,33 +1,34 @@
 package dev.converge.node.sync.gateway;
 
-import java.util.ArrayList;
-import java.util.concurrent.atomic.AtomicBoolean;
-import dev.converge.edge.protocol.Capabilities;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import java.util.function.Consumer;
 import dev.converge.crdt.clock.Dot;
+import dev.converge.crdt.clock.VersionVector;
+import dev.converge.edge.protocol.Capabilities;
 import dev.converge.edge.protocol.EntityState;
 import dev.converge.edge.protocol.Frame;
-import dev.converge.node.sync.partition.GatewayNode;
-import dev.converge.node.sync.partition.GatewayPartition;
-import dev.converge.pekko.sql.IdOrder;
-import dev.converge.node.changes.Interest;
-import dev.converge.pekko.wire.Keys;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
-import dev.converge.node.sync.session.OpenSession;
-import java.util.Optional;
-import dev.converge.node.changes.RecentChanges;
-import dev.converge.pekko.SessionToken;
-import dev.converge.node.changes.Subscription;
-import java.util.concurrent.TimeUnit;
-import dev.converge.node.security.access.User;
 import dev.converge.node.access.UserGroups;
-import dev.converge.crdt.clock.VersionVector;
+import dev.converge.node.changes.Interest;
+import dev.converge.node.changes.RecentChanges;
+import dev.converge.node.changes.Subscription;
+import dev.converge.node.security.access.User;
 import dev.converge.node.sync.gateway.EncodedStates.Encoded;
 import dev.converge.node.sync.gateway.SessionFeed.Access;
 import dev.converge.node.sync.gateway.SessionFeed.Sent;
+import dev.converge.node.sync.partition.GatewayNode;
+import dev.converge.node.sync.partition.GatewayPartition;
+import dev.converge.node.sync.session.LastBatch;
+import dev.converge.node.sync.session.OpenSession;
+import dev.converge.pekko.SessionToken;
+import dev.converge.pekko.sql.IdOrder;
+import dev.converge.pekko.wire.Keys;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The long poll of a session that is up to date. It takes its keys from the {@link SessionFeed}, so
@@ -48,6 +49,7 @@ final class RoutedPoll {
   private final @Nullable Access access;
   private final long ask;
   private final int room;
+  private final boolean mayDefer;
   private long until;
 
   private CompletableFuture<Void> wake = CompletableFuture.allOf();
@@ -67,9 +69,16 @@ final class RoutedPoll {
    * Creates a poll that ends at a time of {@link System#nanoTime}.
    *
    * @param from a verified cursor between two lists
-   * @param room the size of a page
    */
-  RoutedPoll(GatewayNode node, EncodedStates states, OpenSession open, SessionFeed feed, Sent from, long ask, int room, long until) {
+  RoutedPoll(
+      GatewayNode node,
+      EncodedStates states,
+      OpenSession open,
+      SessionFeed feed,
+      Sent from,
+      Frame.Got got,
+      ResponseLimits limits,
+      long until) {
     this.node = node;
     this.states = states;
     this.open = open;
@@ -78,12 +87,15 @@ final class RoutedPoll {
     this.from = from.cursor();
     this.access = from.access();
     this.nextFinalTo = from.finalTo();
-    this.ask = ask;
-    this.room = Math.min(room, MOST_BYTES);
+    this.ask = got.ask();
+    this.room = Math.min(limits.room(got), MOST_BYTES);
+    this.mayDefer = !limits.deferral().isZero();
     this.until = until;
   }
 
-  /** Responds to a change, a notification or the deadline. Yields null if it gives up; never fails. */
+  /**
+   * Responds to a change, a notification or the deadline. Yields null if it gives up; never fails.
+   */
   CompletionStage<Frame.@Nullable Changes> run() {
     if (feed.isPolling.compareAndSet(false, true)) {
       after(wake, this::look);
@@ -110,7 +122,11 @@ final class RoutedPoll {
   }
 
   private void afterAll(List<? extends CompletableFuture<?>> stages, Runnable step) {
-    after(stages.size() == 1 ? stages.get(0) : CompletableFuture.allOf(stages.toArray(new CompletableFuture<?>[0])), step);
+    after(
+        stages.size() == 1
+            ? stages.get(0)
+            : CompletableFuture.allOf(stages.toArray(new CompletableFuture<?>[0])),
+        step);
   }
 
   private void end(Frame.@Nullable Changes changes) {
@@ -209,7 +225,12 @@ final class RoutedPoll {
     List<CompletableFuture<Void>> reached = new ArrayList<>();
     for (int i = 0; i < subscriptions.size(); i++) {
       VersionVector rows = wanted.parts().get(i).partition().held();
-      reached.add(subscriptions.get(i).router().reach(rows).orTimeout(LastBatch.WAIT_MILLIS, TimeUnit.MILLISECONDS));
+      reached.add(
+          subscriptions
+              .get(i)
+              .router()
+              .reach(rows)
+              .orTimeout(LastBatch.WAIT_MILLIS, TimeUnit.MILLISECONDS));
     }
     afterAll(reached, this::look);
   }
@@ -228,7 +249,8 @@ final class RoutedPoll {
   }
 
   private void read(List<String> keys) {
-    // Cached states are as new as the recent changes, which may be told of a commit after the index.
+    // Cached states are as new as the recent changes, which may be told of a commit after the
+    // index.
     if (keys.size() > open.statesPerRound() || (access != null && !wanted.upTo().covers(upTo))) {
       end(null);
       return;
@@ -262,8 +284,10 @@ final class RoutedPoll {
       return latest;
     }
     User user = access.user();
-    Consumer<SessionToken> decidedBy = ancestors -> isAheadOfIndex.compareAndSet(false, !upTo.covers(ancestors.positions()));
-    return latest.thenCompose(state -> new UserStates(node, states).shownTo(user, key, state, decidedBy));
+    Consumer<SessionToken> decidedBy =
+        ancestors -> isAheadOfIndex.compareAndSet(false, !upTo.covers(ancestors.positions()));
+    return latest.thenCompose(
+        state -> new UserStates(node, states).shownTo(user, key, state, decidedBy));
   }
 
   /**
@@ -275,7 +299,7 @@ final class RoutedPoll {
     if (!hasAwaitedVerdicts && !open.lastBatch().hasResponded()) {
       hasAwaitedVerdicts = true;
       open.lastBatch().afterResponse().thenRun(() -> awaited.complete(null));
-    } else if (!hasAwaitedMajority && endsWithUnsafeWrite(state)) {
+    } else if (mayDefer && !hasAwaitedMajority && endsWithUnsafeWrite(state)) {
       hasAwaitedMajority = true;
       awaited.completeOnTimeout(null, LastBatch.WAIT_MILLIS, TimeUnit.MILLISECONDS);
     } else {
@@ -312,10 +336,12 @@ final class RoutedPoll {
       return true;
     }
     RecentChanges recent = node.findFor(Keys.idOf(key)).orElseThrow().recent();
-    return recent.upTo().covers(state.seen().positions()) && !recent.mayHaveBatch(key, from.token().positions());
+    return recent.upTo().covers(state.seen().positions())
+        && !recent.mayHaveBatch(key, from.token().positions());
   }
 
-  private Frame.@Nullable Changes changes(List<String> keys, List<CompletableFuture<Encoded>> reads) {
+  private Frame.@Nullable Changes changes(
+      List<String> keys, List<CompletableFuture<Encoded>> reads) {
     if (!wanted.isCurrent()) {
       return null;
     }
@@ -336,6 +362,7 @@ final class RoutedPoll {
     String text = access == null ? reached.text() : reached.text() + access.text();
     feed.sent(new Sent(text, reached, finalTo, access));
     added.sent();
-    return new Frame.Changes(ask, items, text, finalTo, false, null, null, wanted.isLaggingFor(open, token));
+    return new Frame.Changes(
+        ask, items, text, finalTo, false, null, null, wanted.isLaggingFor(open, token));
   }
 }

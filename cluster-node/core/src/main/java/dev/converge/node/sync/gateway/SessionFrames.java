@@ -135,8 +135,7 @@ final class SessionFrames {
     long decisions = open.with(GatewaySession::decisions);
     upstream.watch(open);
     SessionFeed.Sent last = SessionFeed.lastSent(open, got.from());
-    boolean isOnlyForNews = got.delay() > 0 && got.behind().isEmpty() && got.holds().isEmpty() && got.digest() == null;
-    if (isOnlyForNews && last != null && last.cursor().isFreshIn(open)) {
+    if (isOnlyForNews(got) && last != null && last.cursor().isFreshIn(open)) {
       return frames(open, got, downstream.live(open, got, last), decisions);
     }
     SyncCursor given = got.from() == null ? SyncCursor.START : SessionFeed.cursor(open, got.from());
@@ -149,7 +148,7 @@ final class SessionFrames {
         stored == null ? !hasRules : hasRules && stored.rules().equals(rules.hash());
     boolean isStale = isRescoped || (!isSameRules && got.from() != null);
     GroupCursor held = isSameRules ? stored : hasRules ? GroupCursor.start(rules.hash()) : null;
-return (isStale ? completedFuture(SyncCursor.AGAIN) : historyVerifier.verified(open, given))
+    return (isStale ? completedFuture(SyncCursor.AGAIN) : historyVerifier.verified(open, given))
         .thenCompose(
             from ->
                 differs(open, got, from)
@@ -162,6 +161,14 @@ return (isStale ? completedFuture(SyncCursor.AGAIN) : historyVerifier.verified(o
                                     got,
                                     downstream.changes(open, got, from, held),
                                     decisions)));
+  }
+
+  /** Returns whether a request is a long poll for nothing but what follows its cursor. */
+  static boolean isOnlyForNews(Frame.Got got) {
+    return got.delay() > 0
+        && got.behind().isEmpty()
+        && got.holds().isEmpty()
+        && got.digest() == null;
   }
 
   private CompletionStage<Boolean> differs(OpenSession open, Frame.Got got, SyncCursor from) {

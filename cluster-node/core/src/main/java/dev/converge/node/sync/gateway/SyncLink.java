@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +31,11 @@ public final class SyncLink {
       new Limits(Integer.MAX_VALUE, Integer.MAX_VALUE, Integer.MAX_VALUE);
 
   private final AtomicBoolean isProgressDue = new AtomicBoolean();
+
+  /** Count the requests that end a {@link PushWindow}. */
+  private final AtomicInteger hellos = new AtomicInteger();
+
+  private final AtomicInteger polls = new AtomicInteger();
   private final Runnable wakeUp = this::wake;
   private final Gateway gateway;
   private final Principal who;
@@ -54,11 +60,70 @@ public final class SyncLink {
     return gateway.respond(exchange(), message);
   }
 
-  /** Handles a message, and calls {@code onLongPoll} if the device allows the response to wait. */
-  public CompletionStage<byte[]> respond(byte[] message, Runnable onLongPoll) {
-    Exchange exchange = exchange();
-    exchange.onLongPoll = onLongPoll;
-    return gateway.respond(exchange, message);
+  /**
+   * Handles a message of a transport that keeps the order, and can thus take several responses.
+   * Call {@link Responses#next} until it returns null.
+   *
+   * @param onLongPoll is called if the device allows the response to wait
+   */
+  public Responses request(byte[] message, Runnable onLongPoll) {
+    return new Responses(message, onLongPoll);
+  }
+
+  /** Returns the response to a message that the transport cannot decode. */
+  public Responses refusal(Frame.Problem problem) {
+    return new Responses(problem);
+  }
+
+  /** The responses to one message. None fails. Used by one thread at a time. */
+  public final class Responses {
+    private final CompletionStage<byte[]> first;
+    private @Nullable PushWindow window;
+    private int hello;
+    private int poll;
+
+    private Responses(byte[] message, Runnable onLongPoll) {
+      Exchange exchange = exchange();
+      exchange.onLongPoll = onLongPoll;
+      exchange.onMessage = this::received;
+      exchange.onResponse = this::mark;
+      this.first = gateway.respond(exchange, message);
+    }
+
+    private Responses(Frame.Problem problem) {
+      this.first = completedFuture(FrameCodec.write(List.of(problem)));
+    }
+
+    private void received(List<Frame> message) {
+      for (Frame frame : message) {
+        hello = hellos.addAndGet(frame instanceof Frame.Hello ? 1 : 0);
+        poll = polls.addAndGet(frame instanceof Frame.Got ? 1 : 0);
+      }
+      window = can(Capabilities.PUSH) ? PushWindow.of(message) : null;
+    }
+
+    private List<Frame> mark(List<Frame> response) {
+      return window == null
+          ? response
+          : window.mark(response, hello == hellos.get() && poll == polls.get());
+    }
+
+    public CompletionStage<byte[]> first() {
+      return first;
+    }
+
+    /**
+     * Returns the response after one of this size; null if there is none. Call it once that one has
+     * been written, so that a slow device holds only one.
+     */
+    public @Nullable CompletionStage<byte[]> next(int size) {
+      Frame.Got implied = window == null ? null : window.after(size);
+      OpenSession open = session;
+      // After a hello the device ignores this poll, which must not use up the new filters' sums.
+      return implied == null || open == null || isClosed || hello != hellos.get()
+          ? null
+          : gateway.push(open, implied, this::mark);
+    }
   }
 
   /** Pushes an empty message, which tells the device that its response is still being worked on. */

@@ -14,6 +14,7 @@
  * ChangeLists         the states that have changed since a SyncCursor
  * SessionFeed         the changed keys that the routers have found for a session
  * RoutedPoll          the response for a session that is up to date, without a search
+ * PushWindow          further responses to one poll, over a WebSocket
  * SingleReads         one entity, at the read level that a device asks for
  * EncodedStates       states and patches, encoded once for all devices
  * DeviceDirectory     which devices are online, and how far behind

@@ -9,6 +9,7 @@ import dev.converge.edge.client.core.EntityName;
 import dev.converge.edge.client.core.EntityRange;
 import dev.converge.edge.client.core.Input;
 import dev.converge.edge.client.core.value.Moment;
+import dev.converge.edge.protocol.Capabilities;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.FrameCodec;
 import dev.converge.edge.protocol.Limits;
@@ -36,8 +37,11 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Random histories of devices at the gateway itself, over simulated nodes and a network that loses,
@@ -100,10 +104,30 @@ class GatewayHistoriesTest {
     play(new PartitionLayout(4, 1), true, HISTORIES / 25);
   }
 
+  /** Long polls wait at the gateway here, and the messages of a connection keep their order. */
+  @ParameterizedTest
+  @EnumSource(names = {"SOCKET", "PUSH"})
+  void the_same_holds_over_sockets_with_and_without_push(Carrier carrier) {
+    play(carrier, PartitionLayout.SINGLE, false, HISTORIES / 3);
+    play(carrier, new PartitionLayout(4, 1), false, HISTORIES / 10);
+    play(carrier, PartitionLayout.SINGLE, true, HISTORIES / 25);
+  }
+
+  enum Carrier {
+    HTTP,
+    SOCKET,
+    PUSH
+  }
+
   private static void play(PartitionLayout layout, boolean hasBatches, int histories) {
+    play(Carrier.HTTP, layout, hasBatches, histories);
+  }
+
+  private static void play(
+      Carrier carrier, PartitionLayout layout, boolean hasBatches, int histories) {
     Long only = Long.getLong("converge.seed");
     if (only != null) {
-      new World(only, layout, hasBatches).play();
+      new World(only, carrier, layout, hasBatches).play();
       return;
     }
     LongStream.range(FIRST, FIRST + histories)
@@ -111,7 +135,7 @@ class GatewayHistoriesTest {
         .forEach(
             seed -> {
               try {
-                new World(seed, layout, hasBatches).play();
+                new World(seed, carrier, layout, hasBatches).play();
               } catch (AssertionError | RuntimeException e) {
                 throw new AssertionError(
                     "replay with -Dconverge.seed=" + seed + ": " + e.getMessage(), e);
@@ -128,6 +152,8 @@ class GatewayHistoriesTest {
   }
 
   private static final class World implements SimulatedPhone.Network {
+    private final Carrier carrier;
+    private final Map<String, Socket> sockets = new HashMap<>();
     private final Random random;
     private final SyncMetrics metrics = new SyncMetrics(new PrometheusRegistry());
     private final PartitionLayout layout;
@@ -165,7 +191,8 @@ class GatewayHistoriesTest {
     private long order;
     private long now = 1_000_000;
 
-    World(long seed, PartitionLayout layout, boolean hasBatches) {
+    World(long seed, Carrier carrier, PartitionLayout layout, boolean hasBatches) {
+      this.carrier = carrier;
       this.hasBatches = hasBatches;
       this.layout = layout;
       random = new Random(seed);
@@ -226,6 +253,15 @@ class GatewayHistoriesTest {
 
     private EntityName any() {
       return ENTITIES.get(random.nextInt(ENTITIES.size()));
+    }
+
+    @Override
+    public Set<String> capabilities() {
+      Set<String> can = new HashSet<>(SimulatedPhone.Network.super.capabilities());
+      if (carrier == Carrier.PUSH) {
+        can.add(Capabilities.PUSH);
+      }
+      return can;
     }
 
     @Override
@@ -293,12 +329,16 @@ class GatewayHistoriesTest {
                   phone,
                   happens(trouble / 2)
                       ? new Input.Lost(link, "no route", 0)
-                      : new Input.Opened(link)));
+                      : new Input.Opened(link, carrier != Carrier.HTTP, false)));
     }
 
     @Override
     public void send(SimulatedPhone phone, long link, List<Frame> message) {
       String name = link(phone, link);
+      if (carrier != Carrier.HTTP) {
+        sockets.computeIfAbsent(name, first -> new Socket(phone, link)).send(message);
+        return;
+      }
       long wait = 0;
       if (message.get(0) instanceof Frame.Got got) {
         wait = random.nextLong(got.delay() + 1); // passes here and not at the gateway
@@ -322,6 +362,75 @@ class GatewayHistoriesTest {
           });
       if (happens(trouble / 4)) {
         later(random.nextInt(2_000), () -> to(phone, new Input.Lost(link, "cut", 0)));
+      }
+    }
+
+    /**
+     * A connection that delays messages, and breaks when its gateway or the token's scopes change.
+     */
+    private final class Socket {
+      private final SimulatedPhone phone;
+      private final long number;
+      private final Gateway gateway;
+      private final boolean isNarrowed;
+      private final SyncLink link;
+      private long upAt;
+      private long downAt;
+      private boolean isBroken;
+
+      Socket(SimulatedPhone phone, long number) {
+        this.phone = phone;
+        this.number = number;
+        this.gateway = gateways.get(links.get(link(phone, number)));
+        this.isNarrowed = narrowed.contains(phone.name);
+        this.link = gateway.link(Optional.empty(), isNarrowed ? NORTH : ANYBODY, "websocket");
+      }
+
+      void send(List<Frame> message) {
+        upAt =
+            carry(
+                upAt,
+                () -> {
+                  SyncLink.Responses all = link.request(FrameCodec.write(message), () -> {});
+                  deliver(all.first(), all);
+                });
+      }
+
+      private void deliver(CompletionStage<byte[]> response, SyncLink.Responses all) {
+        response.thenAccept(
+            bytes -> {
+              downAt =
+                  carry(
+                      downAt,
+                      () ->
+                          to(
+                              phone,
+                              new Input.Received(number, FrameCodec.read(bytes, Limits.DEFAULT))));
+              carry(
+                  now,
+                  () ->
+                      Optional.ofNullable(all.next(bytes.length))
+                          .ifPresent(next -> deliver(next, all)));
+            });
+      }
+
+      private long carry(long notBefore, Runnable arrival) {
+        long at = Math.max(notBefore, now + random.nextInt(happens(trouble / 2) ? 5_000 : 50));
+        later(
+            at - now,
+            () -> {
+              isBroken |=
+                  happens(trouble / 10)
+                      || !gateways.contains(gateway)
+                      || isNarrowed != narrowed.contains(phone.name);
+              if (isBroken) {
+                link.close();
+                to(phone, new Input.Lost(number, "cut", 0));
+              } else {
+                arrival.run();
+              }
+            });
+        return at;
       }
     }
 
@@ -438,6 +547,7 @@ class GatewayHistoriesTest {
           it ->
               stored.put(it, nodes.get(0).partitionOf(it.id()).replica("tags|" + it.id()).state()));
       assertWhole(stored, "the cluster");
+      sockets.values().forEach(socket -> socket.link.close());
     }
 
     private void batch(SimulatedPhone phone) {

@@ -7,6 +7,7 @@ import dev.converge.edge.protocol.Capabilities;
 import dev.converge.edge.protocol.EntityState;
 import dev.converge.edge.protocol.Filter;
 import dev.converge.edge.protocol.Frame;
+import dev.converge.edge.protocol.FrameCodec;
 import dev.converge.edge.protocol.Limits;
 import dev.converge.edge.protocol.WriteName;
 import dev.converge.engine.event.OriginId;
@@ -22,10 +23,13 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -37,6 +41,7 @@ class RoutedPollTest {
 
   private long now = 1_000_000;
   private int writes;
+  private SyncLink socket;
   private final Map<Integer, List<SimulatedNode>> replicas = new HashMap<>();
   private final SimulatedHost node = SimulatedHost.of("node-1", LAYOUT, () -> now, replicas);
   private final SimulatedHost peer = SimulatedHost.of("node-2", LAYOUT, () -> now, replicas);
@@ -52,7 +57,11 @@ class RoutedPollTest {
         GatewayHistoriesTest.NO_CONFLICTS,
         new SyncMetrics(new PrometheusRegistry()),
         new ResponseLimits(
-            Duration.ZERO, ResponseLimits.DEFAULT.size(), 1_000, Duration.ofDays(1), Duration.ZERO),
+            Duration.ZERO,
+            ResponseLimits.DEFAULT.size(),
+            1_000,
+            Duration.ofDays(1),
+            Duration.ofMillis(1)),
         EdgeConfig.DEFAULT,
         new GatewayMemory(MemoryBudget.ofHeap()),
         PeerQuestions.NONE,
@@ -220,6 +229,73 @@ class RoutedPollTest {
       from = phone.changes(changes(poll).from()).from();
     }
     assertThat(wasTogether).isTrue();
+  }
+
+  /** Opens a socket whose device takes pushed pages, and sends a long poll. */
+  private SyncLink.Responses pushing(int room) {
+    phone.can = Set.of(Capabilities.BATCHES, Capabilities.PUSH);
+    String from = connect(phone, NORTH);
+    socket = gateway.link(Optional.of(phone.session), phone.who, "websocket");
+    return request(new Frame.Got(7, from, List.of(), 50_000, room));
+  }
+
+  private SyncLink.Responses request(Frame frame) {
+    return socket.request(FrameCodec.write(List.of(frame)), () -> {});
+  }
+
+  private static Frame.Changes page(CompletionStage<byte[]> response) {
+    return changes(
+        response.thenApply(it -> FrameCodec.read(it, Limits.DEFAULT)).toCompletableFuture());
+  }
+
+  @Test
+  void onePollGetsAWindowOfPages() {
+    SyncLink.Responses all = pushing(0);
+    CompletionStage<byte[]> next = all.first();
+    for (int i = 1; i <= PushWindow.MOST_PAGES; i++) {
+      assertThat(next).isNotDone();
+      write(node, "north/" + i);
+      assertThat(page(next).items()).extracting(EntityState::id).containsExactly("north/" + i);
+      assertThat(page(next).ask()).isEqualTo(7);
+      assertThat(page(next).continues()).isEqualTo(i < PushWindow.MOST_PAGES);
+      next = all.next(100);
+    }
+    assertThat(next).isNull();
+  }
+
+  @Test
+  void aSlowDeviceGetsOnlyTheNewestStateAndNoMoreThanItsRoom() {
+    SyncLink.Responses all = pushing(1_000);
+    IntStream.range(0, 5).forEach(i -> write(node, "north/a"));
+
+    Frame.Changes second = page(all.next(1_000));
+
+    assertThat(second.items()).singleElement().satisfies(it -> assertThat(it.state()).hasSize(5));
+    assertThat(second.continues()).isFalse();
+  }
+
+  @Test
+  void aBatchEndsTheWindowBecauseTheDeviceMayRejectIt() {
+    SyncLink.Responses all = pushing(0);
+
+    node.partitionOf("north/a").writeBatch(Map.of("a", "tags|north/a", "b", "tags|north/b"));
+
+    assertThat(page(all.first()).items()).hasSize(2).allMatch(EntityState::together);
+    assertThat(page(all.first()).continues()).isFalse();
+  }
+
+  @Test
+  void anotherRequestForStatesEndsTheWindow() {
+    SyncLink.Responses all = pushing(0);
+    request(new Frame.Got(8, null, List.of(), 0));
+    write(node, "north/a");
+    assertThat(page(all.first()).continues()).isFalse();
+
+    all = request(new Frame.Got(9, page(all.first()).from(), List.of(), 50_000));
+    write(node, "north/a");
+    assertThat(page(all.first()).continues()).isTrue();
+    request(phone.helloFrame(NORTH));
+    assertThat(all.next(100)).isNull();
   }
 
   @Test

@@ -103,6 +103,7 @@ final class SimulatedNode implements HostedPartition {
   private final List<Wait> waits = new ArrayList<>();
   private VersionVector vector = VersionVector.empty();
   private HybridLogicalClock clock = HybridLogicalClock.START;
+  private final List<LogRow> unreported = new ArrayList<>();
   private RecentChanges recent = new RecentChanges(3, vector, Runnable::run);
 
   /**
@@ -363,7 +364,13 @@ final class SimulatedNode implements HostedPartition {
                 fields,
                 event.hash().bytes(),
                 none));
-    recent.committed(List.of(new LogRow(row.origin(), row.lsn(), VersionVector.empty(), entry, 0)));
+    unreported.add(new LogRow(row.origin(), row.lsn(), VersionVector.empty(), entry, 0));
+    if (mark != null && mark.following() > 0) {
+      return; // a journal reports the rows of a batch in one commit
+    }
+    List<LogRow> commit = List.copyOf(unreported);
+    unreported.clear();
+    recent.committed(commit);
     all.forEach(SimulatedNode::tellSafe);
   }
 

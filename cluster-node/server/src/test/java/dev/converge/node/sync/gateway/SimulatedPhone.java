@@ -33,6 +33,10 @@ import org.jspecify.annotations.Nullable;
 final class SimulatedPhone {
   /** The network between a phone and the gateways. */
   interface Network {
+    default Set<String> capabilities() {
+      return Set.of(Capabilities.BATCHES, Capabilities.HISTORY, Capabilities.PROBLEMS);
+    }
+
     void open(SimulatedPhone phone, long link, long gateway);
 
     void send(SimulatedPhone phone, long link, List<Frame> message);
@@ -65,12 +69,7 @@ final class SimulatedPhone {
     }
     DeviceIdentity self =
         new DeviceIdentity(
-            name,
-            "r" + run,
-            "test",
-            Map.of("tags", 1),
-            new TreeSet<>(),
-            Set.of(Capabilities.BATCHES, Capabilities.HISTORY, Capabilities.PROBLEMS));
+            name, "r" + run, "test", Map.of("tags", 1), new TreeSet<>(), network.capabilities());
     this.state = DeviceState.of(Settings.DEFAULT, self, store.load(), run, network.now(started));
   }
 

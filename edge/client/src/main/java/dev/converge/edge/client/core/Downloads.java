@@ -175,7 +175,7 @@ final class Downloads {
     if (changes.ask() == session.pendingRequest()) {
       responded(step, session, changes, mustRequestAgain);
     } else if (changes.ask() == session.poll()) {
-      step.session = session.polling(0, session.pollAt());
+      step.session = changes.continues() ? session : session.polling(0, session.pollAt());
       boolean isEarly =
           !hasChanges && step.now.steady() < session.pollAt() + step.settings.poll() / 2;
       if (step.phase == Phase.IDLE && isBlocked) {

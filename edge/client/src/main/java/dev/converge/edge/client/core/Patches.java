@@ -43,6 +43,7 @@ public final class Patches {
         changes.more(),
         changes.access(),
         changes.sums(),
-        changes.lagging());
+        changes.lagging(),
+        changes.continues());
   }
 }

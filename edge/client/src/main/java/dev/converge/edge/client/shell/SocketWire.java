@@ -21,7 +21,7 @@ final class SocketWire {
   /** Sends a message. The lock keeps deltas in the order in which they were encoded. */
   synchronized void send(List<Frame> frames, Consumer<String> text, Consumer<byte[]> binary) {
     List<Frame> message = new ArrayList<>(frames);
-    message.replaceAll(frame -> frame instanceof Frame.Hello hello ? withDeltas(hello) : frame);
+    message.replaceAll(frame -> frame instanceof Frame.Hello hello ? forSocket(hello) : frame);
     byte[] plain = FrameCodec.write(message);
     if (wire.allowsDeltas() && plain.length <= Deltas.LARGEST) {
       byte[] delta = sent.encode(plain);
@@ -37,10 +37,11 @@ final class SocketWire {
     }
   }
 
-  /** The transport announces this itself, as an application's own transport cannot read deltas. */
-  private static Frame.Hello withDeltas(Frame.Hello hello) {
+  /** The transport announces these itself, as an application's own may not read deltas or keep the order. */
+  private static Frame.Hello forSocket(Frame.Hello hello) {
     Set<String> can = new HashSet<>(hello.can());
     can.add(Capabilities.DELTA);
+can.add(Capabilities.PUSH);
     return new Frame.Hello(
         hello.lowest(),
         hello.highest(),
