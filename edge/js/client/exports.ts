@@ -26,6 +26,7 @@ export type {
   SortKey,
   Splice,
   Status,
+  SyncReport,
   SyncResult,
   TextState,
   Traffic,

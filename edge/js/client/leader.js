@@ -4,6 +4,7 @@ import { isEqual } from './json.js';
 import { Link } from './link.js';
 import { Machine } from './machine.js';
 import { keyOf, workingCopy } from './queue.js';
+import { Reports } from './reports.js';
 
 export const moment = () => ({ wall: Date.now(), steady: Math.round(performance.now()), chance: Math.random() });
 
@@ -18,6 +19,7 @@ export class Leader {
   #timer;
   #steps = Promise.resolve();
   #isStopped = false;
+  #reports = new Reports();
   /** @type {Set<{ round: number, resolve(result: SyncResult): void }>} */
   #syncs = new Set();
   /** @type {Map<number, { frame: Frame, resolve(answer: Json): void }>} */
@@ -166,6 +168,7 @@ export class Leader {
     if (!this.#isStopped && !isEqual(this.#status(), this.#tab.status)) this.calls.status();
     for (const effect of machine.effects.splice(0)) if (!this.#isStopped) await this.#perform(effect);
     if (this.#isStopped) return;
+    this.#reports.track(machine);
     clearTimeout(this.#timer);
     if (!machine.isAtRest)
       this.#timer = setTimeout(() => this.step(() => machine.wake()), machine.due - performance.now());
@@ -222,6 +225,8 @@ export class Leader {
         this.step((machine) => machine.resolved());
         return;
       case 'synced':
+        if (effect.result.code !== 'paused')
+          this.#tab.emit('report', this.#reports.take(this.#machine, { ...effect.result }));
         if (effect.round < Infinity) this.#tab.failures = 0;
         for (const sync of this.#syncs) {
           if (effect.round > sync.round && this.#syncs.delete(sync)) sync.resolve(effect.result);
@@ -253,7 +258,10 @@ export class Leader {
         );
       },
       lost: (code, why, after) => ifCurrent((machine) => machine.lost(code, why, after)),
-      traffic: (traffic) => this.#tab.announce('traffic', traffic),
+      traffic: (traffic) => {
+        this.#reports.count(traffic);
+        this.#tab.announce('traffic', traffic);
+      },
     });
   }
 

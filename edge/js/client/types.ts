@@ -542,6 +542,24 @@ export interface SyncResult {
   error?: string;
 }
 
+/** The figures of one sync or failed attempt, for monitoring. Times are in milliseconds. */
+export interface SyncReport {
+  /** The id of the latest session, which the node logs as `sync=`, and its gateway. */
+  session?: string;
+  node?: string;
+  result: SyncResult;
+  /** Includes any handshake. It is 0 if an idle connection was lost. */
+  duration: number;
+  /** The attempts that have failed in a row, including this one. */
+  failedAttempts: number;
+  /** The writes that still have no verdict, and the age of the oldest. */
+  backlog: number;
+  oldest: number;
+  /** The size of the sync messages since the previous report, as compressed and without headers. */
+  bytesSent: number;
+  bytesReceived: number;
+}
+
 export type Effect =
   | { kind: 'open'; link: number; gateway: number }
   | { kind: 'close' }
@@ -615,6 +633,8 @@ export interface Events {
   /** The entities whose states were deleted from the device because the user may no longer read them. */
   removed: Named[];
   traffic: Traffic;
+  /** A sync has ended or failed. Occurs only in the leader tab, so that nothing is counted twice. */
+  report: SyncReport;
   file: FileEvent;
   /** The members of a presence room. If `room` is absent, the connection was lost and all rooms are empty. */
   peers: { room?: string; peers: Peer[]; code?: Code };

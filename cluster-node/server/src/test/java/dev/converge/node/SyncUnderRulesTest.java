@@ -9,6 +9,7 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.edge.client.EdgeClient;
 import dev.converge.edge.client.Query;
+import dev.converge.edge.client.SyncReport;
 import dev.converge.edge.protocol.Capabilities;
 import dev.converge.edge.protocol.EntityState;
 import dev.converge.edge.protocol.Filter;
@@ -20,10 +21,14 @@ import dev.converge.node.json.Json;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -540,6 +545,53 @@ class SyncUnderRulesTest {
       await().atMost(LIMIT).until(() -> client.count(Query.of("job")) == 1);
       remove(transport, transport);
       await().atMost(LIMIT).until(() -> client.count(Query.of("job")) == 0);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"http", "websocket"})
+  void theJavaClientReportsFailuresItsBacklogAndTheSessionThatTheNodeKnows(String transport)
+      throws Exception {
+    String user = "report-" + transport;
+    invite(user, user);
+    AtomicReference<String> token = new AtomicReference<>();
+    List<SyncReport> reports = new CopyOnWriteArrayList<>();
+    try (EdgeClient client =
+        EdgeClient.open(
+            cluster
+                .device(user, transport)
+                .documents("job")
+                .credential(() -> Objects.requireNonNull(token.get())))) {
+      client.document("job", user).patch(Map.of("team", user));
+      client.onReport(
+          report -> {
+            throw new IllegalStateException("a careless listener");
+          });
+      client.onReport(reports::add);
+      await().atMost(LIMIT).until(() -> reports.size() >= 2);
+      SyncReport failed = reports.get(1);
+      assertThat(failed.failedAttempts()).isEqualTo(reports.get(0).failedAttempts() + 1);
+      assertThat(failed.result().code()).isEqualTo("unauthenticated");
+      assertThat(failed.backlog()).isOne();
+      assertThat(failed.oldest()).isPositive();
+      assertThat(failed.session()).isNull();
+
+      token.set(cluster.issuer.token(user, "write"));
+      SyncReport done =
+          await()
+              .atMost(LIMIT)
+              .until(
+                  () ->
+                      reports.stream()
+                          .filter(it -> it.backlog() == 0 && it.failedAttempts() == 0)
+                          .findFirst(),
+                  Optional::isPresent)
+              .orElseThrow();
+      assertThat(done.oldest()).isZero();
+      assertThat(done.duration()).isPositive();
+      assertThat(List.of(done.bytesSent(), done.bytesReceived())).allMatch(bytes -> bytes > 0);
+      assertThat(cluster.ask(0, OPERATOR, "/v1/devices/" + client.device(), "").body())
+          .contains(done.session());
     }
   }
 

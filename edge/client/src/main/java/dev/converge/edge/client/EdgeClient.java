@@ -493,6 +493,14 @@ public final class EdgeClient implements AutoCloseable {
     return listeners.add(listener);
   }
 
+  /**
+   * Calls {@code listener} on a client thread after each sync and each failed attempt. Run the
+   * returned {@code Runnable} to remove the listener.
+   */
+  public Runnable onReport(Consumer<SyncReport> listener) {
+    return loop.reports.add(listener);
+  }
+
   /** Dispatches a client event, under the lock of the loop. */
   private void onNews(News news) {
     if (news instanceof News.Stopped stop) {
@@ -506,7 +514,10 @@ public final class EdgeClient implements AutoCloseable {
     } else if (news instanceof News.Answered answered) {
       reads.answered(answered);
     } else if (news instanceof News.Synced synced) {
+      loop.reports.ended(synced, loop.state(), loop.now(), callbacks);
       syncs.ended(synced, loop.state());
+    } else if (news instanceof News.Now now) {
+      loop.reports.entered(now.phase(), loop.now());
     }
     if (attachments != null) {
       attachments.onNews(news);

@@ -47,6 +47,7 @@ import org.slf4j.LoggerFactory;
  * before anything is sent or the application is notified.
  */
 final class Loop implements Transport.Listener {
+  final SyncReports reports = new SyncReports();
   private final Settings settings;
 
   /** Creates the identity of a new run. Each load needs one, as it numbers writes from 1 again. */
@@ -326,11 +327,19 @@ final class Loop implements Transport.Listener {
     }
     for (Frame frame : frames) {
       log.received(frame);
+      if (frame instanceof Frame.Welcome welcome) {
+        reports.welcomed(welcome);
+      }
       if (frame instanceof Frame.Welcome welcome && tokenWatch != null) {
         tokenWatch.welcomed(welcome.denied());
       }
     }
     take(new Input.Received(link, frames));
+  }
+
+  @Override
+  public void transferred(long sent, long received) {
+    reports.transferred(sent, received);
   }
 
   @Override

@@ -117,7 +117,7 @@ public final class MqttTransport implements Transport {
     final Topics topics;
     final BrokerConnection connection;
     final String id = BrokerConnection.randomId();
-    final Wire wire = new Wire(true);
+    final Wire wire;
     final Reassembly incoming = new Reassembly(Wire.ANSWERS.message());
     volatile String credential = "";
     volatile String device = "";
@@ -133,6 +133,7 @@ public final class MqttTransport implements Transport {
       this.number = number;
       this.gateway = gateway;
       this.listener = listener;
+      this.wire = new Wire(true, listener);
       this.endpoint = endpoints.get((int) Math.floorMod(gateway, (long) endpoints.size()));
       this.topics = endpoint.broker().topics();
       this.connection = new BrokerConnection(endpoint.broker(), this);

@@ -43,11 +43,12 @@ public final class HttpTransport implements Transport {
   private static final class Link {
     final String address;
     final Listener listener;
-    final Wire wire = new Wire(false);
+    final Wire wire;
 
     Link(String address, Listener listener) {
       this.address = address;
       this.listener = listener;
+      this.wire = new Wire(false, listener);
     }
   }
 

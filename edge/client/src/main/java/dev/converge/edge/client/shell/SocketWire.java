@@ -14,9 +14,13 @@ import java.util.function.Consumer;
 
 /** The messages of one WebSocket, of which small ones are delta-encoded. One thread receives. */
 final class SocketWire {
-  private final Wire wire = new Wire(true);
+  private final Wire wire;
   private final Deltas sent = new Deltas();
   private final Deltas received = new Deltas();
+
+  SocketWire(Transport.Listener listener) {
+    this.wire = new Wire(true, listener);
+  }
 
   /** Sends a message. The lock keeps deltas in the order in which they were encoded. */
   synchronized void send(List<Frame> frames, Consumer<String> text, Consumer<byte[]> binary) {
@@ -37,11 +41,14 @@ final class SocketWire {
     }
   }
 
-  /** The transport announces these itself, as an application's own may not read deltas or keep the order. */
+  /**
+   * The transport announces these itself, as an application's own may not read deltas or keep the
+   * order.
+   */
   private static Frame.Hello forSocket(Frame.Hello hello) {
     Set<String> can = new HashSet<>(hello.can());
     can.add(Capabilities.DELTA);
-can.add(Capabilities.PUSH);
+    can.add(Capabilities.PUSH);
     return new Frame.Hello(
         hello.lowest(),
         hello.highest(),

@@ -25,6 +25,9 @@ public interface Transport extends AutoCloseable {
     /** Called while a long message is still arriving, to extend the response timeout. */
     default void progress(long link) {}
 
+    /** Called with the bytes of each message, for the sync reports. A transport may omit this. */
+    default void transferred(long sent, long received) {}
+
     /** Called when a connection has been lost or could not be established. */
     void lost(long link, String why, long after);
 

@@ -117,7 +117,7 @@ public final class WebSocketTransport implements Transport {
     final long link;
     final long gateway;
     final Listener listener;
-    final SocketWire wire = new SocketWire();
+    final SocketWire wire;
     final long began = System.nanoTime();
     volatile boolean wasOpen;
 
@@ -130,6 +130,7 @@ public final class WebSocketTransport implements Transport {
       this.link = link;
       this.gateway = gateway;
       this.listener = listener;
+      this.wire = new SocketWire(listener);
       setDaemon(true);
       setTcpNoDelay(true);
       setConnectionLostTimeout(0); // the device's own syncs find a dead connection

@@ -19,13 +19,15 @@ public final class Wire {
 
   private static final Logger LOG = LoggerFactory.getLogger(Wire.class);
 
+  private final Transport.Listener listener;
   private volatile @Nullable String session;
   private volatile boolean compresses;
   private volatile boolean omitsSums;
   private volatile boolean allowsDeltas;
 
   /** Begins to compress at once, or when the gateway has said that it reads gzip. */
-  public Wire(boolean compresses) {
+  public Wire(boolean compresses, Transport.Listener listener) {
+    this.listener = listener;
     this.compresses = compresses;
   }
 
@@ -51,6 +53,7 @@ public final class Wire {
   }
 
   void logSent(byte[] plain, byte[] sent) {
+    listener.transferred(sent.length, 0);
     LOG.trace("sync={} sent {} bytes as {}", session, plain.length, sent.length);
   }
 
@@ -71,6 +74,7 @@ public final class Wire {
   }
 
   List<Frame> decode(byte[] received, byte[] plain) {
+    listener.transferred(0, received.length);
     List<Frame> message = FrameCodec.read(plain, ANSWERS);
     for (Frame frame : message) {
       if (frame instanceof Frame.Welcome welcome) {
