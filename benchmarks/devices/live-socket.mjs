@@ -18,7 +18,7 @@ export class LiveSocket {
   #base = Buffer.concat([dictionary], dictionary.length + WINDOW);
   #baseLength = dictionary.length;
 
-  constructor(port, onOpen, onMessage, onLost) {
+  constructor(port, token, onOpen, onMessage, onLost) {
     this.#onMessage = onMessage;
     const callback = (length) => this.#read(received.subarray(0, length), onOpen);
     this.#socket = net.connect({ host: '127.0.0.1', port, noDelay: true, onread: { buffer: received, callback } });
@@ -26,6 +26,7 @@ export class LiveSocket {
     this.#socket.write(
       `GET /v1/sync HTTP/1.1\r\nHost: 127.0.0.1:${port}\r\nUpgrade: websocket\r\nConnection: Upgrade\r\n` +
         `Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: ${randomBytes(16).toString('base64')}\r\n` +
+        (token ? `Authorization: Bearer ${token}\r\n` : '') +
         'Sec-WebSocket-Protocol: converge-sync.1\r\n\r\n',
     );
   }
@@ -54,12 +55,12 @@ export class LiveSocket {
     const bytes = this.#unread ? Buffer.concat([this.#unread, more]) : more;
     let at = 0;
     if (!this.#isUpgraded && bytes.includes('\r\n\r\n')) {
-      if (bytes.toString('latin1', 9, 12) !== '101') throw new Error(`A connection was refused: ${bytes}`);
+      if (bytes.toString('latin1', 9, 12) !== '101') return void this.#socket.destroy();
       at = bytes.indexOf('\r\n\r\n') + 4;
       this.#isUpgraded = true;
       onOpen();
     }
-    while (this.#isUpgraded && at + 2 <= bytes.length) {
+    while (this.#isUpgraded && !this.#socket.destroyed && at + 2 <= bytes.length) {
       if (bytes[at] < 0x80 || bytes[at + 1] > 126) throw new Error('A message is larger than a team can cause');
       const start = at + (bytes[at + 1] < 126 ? 2 : 4);
       if (start > bytes.length) break;

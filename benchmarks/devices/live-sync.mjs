@@ -1,89 +1,47 @@
 // Live sync for a fleet: devices in teams of five write at a fixed total rate, and each write has to show on the four
-// teammates' devices. Measures `converge local` of this checkout, and then that of release 3. Linux only.
+// teammates' devices. Finds the highest rate with a p99 under 250 ms, for one side after the other. Linux only.
 //
-//   node benchmarks/devices/live-sync.mjs [devices=5000] [rates=2000,500] [warmup=150] [seconds=20] [nodes=3] [release=COMMIT|none]
+//   node benchmarks/devices/live-sync.mjs [OPTION=VALUE...]
 //
-// BASELINE names the launcher of an existing checkout, which saves building the release.
+//   sides=checkout,release   also hocuspocus, which belongs beside nodes=1
+//   release=64047ab4         BASELINE names the launcher of an existing checkout, which saves building it
+//   devices=5000 nodes=3
+//   rules=on                 a user for each device, whose documents inherit their readers from a parent
+//   push=on                  the capability of that name
+//   warmup=150 seconds=20    the latter for each rate
+//   rates=search             or a list, such as 2000,500
+//   restart=on               ends with killing a node while devices write
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
-import path from 'node:path';
-import { setTimeout as pause } from 'node:timers/promises';
-import { checkOut, childrenOf, cpu, folder, freePorts, launcher, run, start, stopAll } from '../documents/servers.mjs';
+import { checkOut, cpu, launcher, run, stopAll } from '../documents/servers.mjs';
 import { percentile } from '../statistics.mjs';
-import { LiveDevice } from './live-device.mjs';
+import { Fleet } from './live-fleet.mjs';
+import { startFleetNodes } from './live-nodes.mjs';
 
-const defaults = { devices: 5000, rates: '2000,500', warmup: 150, seconds: 20, nodes: 3, release: 'bf356546' };
-const options = { ...defaults, ...Object.fromEntries(process.argv.slice(2).map((option) => option.split('='))) };
-const [DEVICES, WARM_UP, SECONDS, NODES] = [options.devices, options.warmup, options.seconds, options.nodes].map(
-  Number,
-);
-const RATES = options.rates.split(',').map(Number);
-const TEAM = 5;
-const CONNECTING_AT_ONCE = 200;
-/** A wait ends after this many milliseconds without progress. */
-const PATIENCE = 30_000;
-
-class Fleet {
-  devices = [];
-  problems = new Map();
-  counts = { online: 0, written: 0, shown: 0, safe: 0 };
-  /** The milliseconds until the last teammate had a write, for those that were due in the current period. */
-  latencies = [];
-  since = 0;
-
-  online() {
-    this.counts.online++;
-  }
-
-  safe(count) {
-    this.counts.safe += count;
-  }
-
-  shown(due) {
-    this.counts.shown++;
-    if (due >= this.since) this.latencies.push(performance.now() - due);
-  }
-
-  problem(what) {
-    this.problems.set(what, (this.problems.get(what) ?? 0) + 1);
-  }
-
-  /** Waits until a count has reached a value; returns false if it stops growing. */
-  async reaches(count, value) {
-    let [last, deadline] = [-1, 0];
-    while (this.counts[count] < value) {
-      if (this.counts[count] > last) [last, deadline] = [this.counts[count], Date.now() + PATIENCE];
-      if (Date.now() > deadline) return false;
-      await pause(5);
-    }
-    return true;
-  }
-
-  /** Spreads each team over the nodes. */
-  async connect(port) {
-    while (this.devices.length < DEVICES && (await this.reaches('online', this.devices.length - CONNECTING_AT_ONCE))) {
-      const team = { name: `team-${this.devices.length / TEAM}`, size: TEAM, devices: [] };
-      for (let i = 0; i < TEAM; i++) {
-        team.devices.push(new LiveDevice(port + ((this.devices.length + i) % NODES), team, i, this));
-      }
-      this.devices.push(...team.devices);
-    }
-    if (!(await this.reaches('online', DEVICES))) throw new Error(`Only ${this.counts.online} devices came online`);
-  }
-
-  /** Lets random devices write. With a `backlog`, it skips the writes that would exceed that many unshown ones. */
-  async write(rate, seconds, backlog = Infinity) {
-    const began = performance.now();
-    [this.since, this.latencies] = [began, []];
-    for (let n = 0; n < rate * seconds; await pause(1)) {
-      for (const now = performance.now(); n < rate * seconds && began + (n * 1000) / rate <= now; n++) {
-        if (this.counts.written - this.counts.shown >= backlog) continue;
-        this.counts.written++;
-        this.devices[Math.floor(Math.random() * this.devices.length)].write(began + (n * 1000) / rate);
-      }
-    }
-  }
+const options = {
+  sides: 'checkout,release',
+  release: '64047ab4',
+  devices: 5000,
+  nodes: 3,
+  rules: 'on',
+  push: 'on',
+  warmup: 150,
+  seconds: 20,
+  rates: 'search',
+  restart: 'on',
+};
+for (const [name, value] of process.argv.slice(2).map((option) => option.split('='))) {
+  if (!(name in options && value)) throw new Error(`cannot use '${name}'; the options are ${Object.keys(options)}`);
+  options[name] = typeof options[name] === 'number' ? Number(value) : value;
 }
+const P99 = 250;
+const LOWEST_RATE = 10;
+/** Each starts its servers, and returns their `pids()`, how to `open` a device, and possibly a `restart()`. */
+const SIDES = {
+  checkout: () => startFleetNodes(launcher, options),
+  release: () => startFleetNodes(checkOut(options.release), options),
+  hocuspocus: async () => (await import('./hocuspocus/side.mjs')).startHocuspocus(),
+};
 
 /** Returns the microseconds that the JIT compilers of a process have used. */
 function compilers(pid) {
@@ -122,45 +80,76 @@ async function measure(fleet, pids, load) {
 const cells = ({ rate, p50, p99, nodes, jit, devices }) =>
   [rate, p50, p99, nodes, jit, devices].map((figure) => Math.round(figure)).join(' | ');
 
-async function measureSide(name, command) {
-  const port = await freePorts(2 * NODES);
-  const where = ['--data', path.join(folder, name), '--http-port', port, '--remote-port', port + NODES];
-  const isUp = async () => fs.readFileSync(path.join(folder, `${name}.log`), 'utf8').includes('The cluster is up');
-  const supervisor = await start(name, command, ['local', '--nodes', NODES, ...where], {}, isUp);
-  const pids = childrenOf(supervisor.pid);
-  const [empty, fleet, began] = [liveHeap(pids[0]), new Fleet(), Date.now()];
-  await fleet.connect(port);
-  console.error(`${name}: ${DEVICES} devices online after ${Date.now() - began} ms, at processes ${pids.join(' ')}`);
-  const kibibytes = (liveHeap(pids[0]) - empty) / (DEVICES / NODES) / 1024;
-  console.error(`${name}: ${kibibytes.toFixed(1)} KiB of heap for each idle device`);
-  for (let left = WARM_UP; left > 0; left -= 10) {
+/** Returns the highest rate that `isMet`, to within 10%; 0 if there is none. */
+async function search(first, isMet) {
+  let [met, missed] = [0, Infinity];
+  for (let rate = Math.max(LOWEST_RATE, first); missed > 1.1 * met && rate >= LOWEST_RATE; ) {
+    if (await isMet(rate)) met = rate;
+    else missed = rate;
+    rate = Math.round(missed === Infinity ? 1.5 * met : (met + missed) / 2);
+  }
+  return met;
+}
+
+/** Returns the seconds from a killed node's return until all devices are online and have all writes. */
+async function restart(fleet, side, rate) {
+  fleet.isRestarting = true;
+  await fleet.write(rate, 2);
+  const writing = fleet.write(rate, 5);
+  await side.restart();
+  const began = performance.now();
+  await writing;
+  const isCurrent =
+    (await fleet.reaches('online', options.devices)) && (await fleet.reaches('shown', fleet.counts.written));
+  if (!isCurrent) fleet.problem('devices were not current after the restart');
+  return (performance.now() - began) / 1000;
+}
+
+async function measureSide(name) {
+  const side = await SIDES[name]();
+  const pids = side.pids();
+  const [empty, fleet, began] = [side.isJvm && liveHeap(pids[0]), new Fleet(), Date.now()];
+  await fleet.connect(options.devices, side.open);
+  console.error(
+    `${name}: ${options.devices} devices online after ${Date.now() - began} ms, at processes ${pids.join(' ')}`,
+  );
+  if (side.isJvm) {
+    const kibibytes = (liveHeap(pids[0]) - empty) / (options.devices / options.nodes) / 1024;
+    console.error(`${name}: ${kibibytes.toFixed(1)} KiB of heap for each idle device, with its documents`);
+  }
+  let warm = { rate: 200 };
+  for (let left = options.warmup; left > 0; left -= 10) {
     // Without a backlog, since writes that pile up are sent and delivered together, by other code.
-    const figures = await measure(fleet, pids, () => fleet.write(RATES[0], Math.min(10, left), DEVICES / 10));
-    console.error(`${name} | warm-up | ${cells(figures)}`);
+    warm = await measure(fleet, pids, () => fleet.write(5000, Math.min(10, left), options.devices / 10));
+    console.error(`${name} | warm-up | ${cells(warm)}`);
   }
-  const results = [];
-  for (const rate of RATES) {
-    results.push(await measure(fleet, pids, () => fleet.write(rate, SECONDS)));
-    console.log(`| ${name} | ${rate} | ${cells(results.at(-1))} |`);
+  const isMet = async (rate) => {
+    const figures = await measure(fleet, pids, () => fleet.write(rate, options.seconds));
+    console.log(`| ${name} | ${rate} | ${cells(figures)} |`);
+    return figures.p99 < P99 && fleet.counts.shown === fleet.counts.written;
+  };
+  let best = 0;
+  if (options.rates === 'search') best = await search(Math.round(warm.rate / 2), isMet);
+  else for (const rate of options.rates.split(',').map(Number)) if (await isMet(rate)) best = Math.max(best, rate);
+  const lines = [`${best} writes/s with a p99 under ${P99} ms`];
+  if (options.restart === 'on' && side.restart) {
+    const seconds = await restart(fleet, side, Math.max(LOWEST_RATE, best / 2));
+    lines.push(`all devices current ${seconds.toFixed(1)} s after a killed node was ready again`);
   }
-  if (!(await fleet.reaches('safe', fleet.counts.written))) fleet.problem('writes were not confirmed as safe');
-  for (const [what, count] of fleet.problems) console.log(`${name}: ${count} times: ${what}`);
+  if (!(await fleet.reaches('safe', fleet.counts.written))) fleet.problem('writes were not confirmed');
+  for (const [what, count] of [...fleet.interruptions, ...fleet.problems]) lines.push(`${count} times: ${what}`);
   for (const device of fleet.devices) device.close();
   await stopAll();
-  return { results, hasFailed: fleet.problems.size > 0 };
+  return { name, lines, hasFailed: fleet.problems.size > 0 };
 }
 
 await run(async () => {
-  const baseline = options.release === 'none' ? null : checkOut(options.release);
-  console.log('| Nodes | Offered/s | Shown/s | p50 ms | p99 ms | Nodes, µs per write | Of that, JIT | Devices, µs |');
+  const names = options.sides.split(',');
+  if (!names.every((name) => name in SIDES)) throw new Error(`the sides are ${Object.keys(SIDES)}`);
+  console.log('| Side | Offered/s | Shown/s | p50 ms | p99 ms | Servers, µs per write | Of that, JIT | Devices, µs |');
   console.log('| --- | --- | --- | --- | --- | --- | --- | --- |');
-  const ours = await measureSide('checkout', launcher);
-  if (ours.hasFailed) throw new Error('Devices had problems');
-  if (baseline) {
-    const { results } = await measureSide('release', baseline);
-    for (const [i, rate] of RATES.entries()) {
-      const ratio = ours.results[i].nodes / results[i].nodes;
-      console.log(`At ${rate} writes/s, the nodes use ${ratio.toFixed(2)} of the release's CPU time per write.`);
-    }
-  }
+  const results = [];
+  for (const name of names) results.push(await measureSide(name));
+  for (const { name, lines } of results) console.log(`\n${name}: ${lines.join('; ')}`);
+  if (results.some((it) => it.hasFailed)) throw new Error('Devices had problems');
 });

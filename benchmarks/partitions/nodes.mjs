@@ -115,6 +115,7 @@ async function startNode(self, all, partitions, server, command, { headers, env,
   return {
     url,
     server,
+    pid: () => child.pid,
     /** Sends a signal, and waits until the process has ended. */
     stop: (signal) => child.kill(signal) && once(child, 'close'),
     async startAgain() {
