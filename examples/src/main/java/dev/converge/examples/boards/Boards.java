@@ -4,8 +4,6 @@ import dev.converge.client.ConvergeClient;
 import dev.converge.examples.web.WebExample;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.List;
-import java.util.Map;
 import picocli.CommandLine.Command;
 
 /** Serves the kanban application until the process is stopped. */
@@ -16,17 +14,6 @@ import picocli.CommandLine.Command;
 public final class Boards extends WebExample {
   public Boards() {
     super(8610, Path.of("data", "boards"));
-  }
-
-  @Override
-  protected Map<String, Map<String, Object>> users() {
-    return Map.of("ann", claimsOf("ann"), "bob", claimsOf("bob"), "cleo", claimsOf("cleo"));
-  }
-
-  /** Returns the claims that {@code node.conf} expects of an identity provider. */
-  private static Map<String, Object> claimsOf(String user) {
-    return Map.of(
-        "email", user + "@example.com", "email_verified", true, "groups", List.of("everyone"));
   }
 
   @Override

@@ -4,6 +4,8 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.converge.client.ConvergeClient;
 import dev.converge.node.ConvergeNode;
+import dev.converge.node.cli.local.DevUsers;
+import dev.converge.node.cli.local.LocalLayout;
 import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.config.InvalidConfigException;
 import dev.converge.node.config.LoadedConfig;
@@ -23,16 +25,13 @@ public final class Demo implements AutoCloseable {
   private static final Duration LIMIT = Duration.ofSeconds(60);
 
   private final WebExample example;
-  private final DemoServer server;
+  private final DevUsers server;
   private final ConvergeNode node;
-  private final URI console;
-  private final String operatorToken;
+  private final int port;
 
-  private Demo(
-      WebExample example, DemoServer server, ConvergeNode node, URI console, String operatorToken) {
+  private Demo(WebExample example, DevUsers server, ConvergeNode node, int port) {
     this.example = example;
-    this.console = console;
-    this.operatorToken = operatorToken;
+    this.port = port;
     this.server = server;
     this.node = node;
   }
@@ -44,20 +43,18 @@ public final class Demo implements AutoCloseable {
    */
   public static Demo start(WebExample example, int port, Path data, List<String> origins)
       throws StartupException, InvalidConfigException {
-    URI nodeUrl = DemoServer.urlOf(port + 1);
-    DemoIssuer issuer = new DemoIssuer(DemoServer.urlOf(port), example.users());
+    URI nodeUrl = LocalLayout.httpUrl(port + 1);
+    URI issuer = LocalLayout.httpUrl(port).resolve("/demo");
     LoadedConfig config =
-        ConfigLoader.load(local(port, data, origins).withFallback(example.settings()));
-    DemoServer server = DemoServer.start(example.getClass(), port, issuer, nodeUrl);
+        ConfigLoader.load(
+            local(port, data, origins)
+                .withFallback(ConfigFactory.parseString(DevUsers.settings(issuer, data)))
+                .withFallback(example.settings()));
+    ApplicationFiles files = new ApplicationFiles(example.getClass(), nodeUrl);
+    DevUsers server = DevUsers.start(issuer, data, "--port", files::find);
     Demo demo;
     try {
-      demo =
-          new Demo(
-              example,
-              server,
-              ConvergeNode.start(config.node(), config.raw()),
-              nodeUrl,
-              issuer.adminToken());
+      demo = new Demo(example, server, ConvergeNode.start(config.node(), config.raw()), port);
     } catch (StartupException | RuntimeException e) {
       server.close();
       throw e;
@@ -65,7 +62,7 @@ public final class Demo implements AutoCloseable {
     try (ConvergeClient admin =
         ConvergeClient.builder()
             .nodes(List.of(nodeUrl))
-            .token(demo.operatorToken)
+            .token(server.operatorToken())
             .timeout(LIMIT)
             .build()) {
       example.addSampleData(admin);
@@ -77,37 +74,30 @@ public final class Demo implements AutoCloseable {
   }
 
   private static Config local(int port, Path data, List<String> furtherOrigins) {
-    String url = DemoServer.urlOf(port).toString();
+    String url = LocalLayout.httpUrl(port).toString();
     List<String> origins = new ArrayList<>(List.of(url, "http://localhost:" + port));
     origins.addAll(furtherOrigins);
     Map<String, Object> values = new HashMap<>();
     values.put("node.name", "node-1");
     values.put("node.data-dir", data.toString());
-    values.put("http.host", DemoServer.LOOPBACK);
+    values.put("http.host", LocalLayout.HOST);
     values.put("http.port", port + 1);
     values.put("http.origins", origins);
-    values.put("remote.host", DemoServer.LOOPBACK);
+    values.put("remote.host", LocalLayout.HOST);
     values.put("remote.port", port + 2);
-    values.put("security.idempotency-per-caller", true);
-    values.put("security.jwt.issuer", url);
-    values.put("security.jwt.jwks", url + DemoServer.KEYS_PATH);
-    values.put("security.jwt.audience", DemoIssuer.AUDIENCE);
-    values.put("security.jwt.roles", DemoIssuer.ROLES_CLAIM);
-    values.put("security.jwt.unrestricted", List.of(DemoIssuer.ADMIN));
     return ConfigFactory.parseMap(values).atKey("converge");
   }
 
   /** Returns the address of the application. */
   public URI url() {
-    return server.url();
+    return LocalLayout.httpUrl(port);
   }
 
   /** Returns the lines that tell a person where to go. */
   public List<String> directions() {
     return List.of(
         "Open " + url() + " in two windows, as " + example.firstUsers() + ".",
-        "The console is at " + console + " and takes this operator token:",
-        operatorToken);
+        "Console: " + server.consoleLink(LocalLayout.httpUrl(port + 1)));
   }
 
   /** Returns a stage that completes when the node has stopped, and fails if the node does. */

@@ -10,7 +10,6 @@ import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -50,9 +49,6 @@ public abstract class WebExample implements ExampleMain {
     this.port = port;
     this.data = data;
   }
-
-  /** Returns the users who can sign in, each with the further claims of their tokens. */
-  protected abstract Map<String, Map<String, Object>> users();
 
   /** Returns the users with whom to begin, such as {@code Ann and as Bob}. */
   protected abstract String firstUsers();

@@ -5,9 +5,6 @@ import dev.converge.examples.web.WebExample;
 import java.nio.file.Path;
 import java.time.LocalDate;
 import java.time.ZoneId;
-import java.util.Map;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 
 /** Serves the work-order application until the process is stopped. */
@@ -18,12 +15,6 @@ import picocli.CommandLine.Command;
 public final class WorkOrders extends WebExample {
   public WorkOrders() {
     super(8600, Path.of("data", "work-orders"));
-  }
-
-  @Override
-  protected Map<String, Map<String, Object>> users() {
-    return Stream.of("lead", "lead-2", "worker-1", "worker-2", "worker-3")
-        .collect(Collectors.toMap(user -> user, user -> Map.of()));
   }
 
   @Override

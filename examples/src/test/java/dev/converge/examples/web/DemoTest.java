@@ -7,8 +7,10 @@ import dev.converge.client.ConvergeClient;
 import dev.converge.examples.Run;
 import dev.converge.examples.workorders.WorkOrders;
 import dev.converge.node.cli.local.FreePorts;
+import dev.converge.node.cli.local.LocalLayout;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -43,11 +45,11 @@ class DemoTest {
       assertThat(worker.entities("job").ids("", "", 100).toCompletableFuture().join())
           .containsExactly("job-1", "job-2", "job-5");
 
-      URI console = DemoServer.urlOf(port + 1);
+      URI console = LocalLayout.httpUrl(port + 1);
       assertThat(demo.directions().get(1)).contains(console.toString());
       HttpRequest status =
           HttpRequest.newBuilder(console.resolve("/v1/status"))
-              .header("Authorization", "Bearer " + demo.directions().get(2))
+              .header("Authorization", "Bearer " + demo.directions().get(1).split("#token=")[1])
               .build();
       assertThat(HttpClient.newHttpClient().send(status, BodyHandlers.discarding()).statusCode())
           .isEqualTo(200);
@@ -55,23 +57,26 @@ class DemoTest {
   }
 
   @Test
-  void theServerGivesOutOnlyTheBuildAndTokensOfDemoUsers() throws Exception {
-    try (DemoServer server = serverWithoutNode()) {
-      String host = server.url().getAuthority();
+  void theServerGivesOutOnlyTheBuildAndTokens(@TempDir Path data) throws Exception {
+    try (Demo demo = Demo.start(new WorkOrders(), port, data, List.of())) {
+      String host = demo.url().getAuthority();
       assertThat(send("GET /", host)).startsWith("HTTP/1.1 200").contains(":" + (port + 1) + "\"");
       assertThat(send("GET /service-worker.js", host)).contains("text/javascript");
       assertThat(send("GET /demo/keys", host)).contains("\"x\"").doesNotContain("\"d\"");
       assertThat(send("GET /../node.conf", host)).startsWith("HTTP/1.1 404");
       assertThat(send("POST /demo/token/lead", host)).startsWith("HTTP/1.1 200");
-      assertThat(send("POST /demo/token/admin", host)).startsWith("HTTP/1.1 404");
+      try (ConvergeClient stranger = signIn(demo, "admin")) {
+        assertThat(stranger.entities("job").ids("", "", 100).toCompletableFuture().join())
+            .isEmpty();
+      }
       assertThat(send("POST /demo/token/lead", "other.example")).startsWith("HTTP/1.1 403");
     }
   }
 
   @Test
   void anUnusablePortIsReported(@TempDir Path data) throws Exception {
-    try (DemoServer server = serverWithoutNode()) {
-      String taken = String.valueOf(server.url().getPort());
+    try (ServerSocket server = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
+      String taken = String.valueOf(server.getLocalPort());
       Run run = Run.of(new WorkOrders(), "--port", taken, "--data", data.toString());
       assertThat(run.exit()).isEqualTo(1);
       assertThat(run.lines()).anyMatch(line -> line.contains("Cannot listen on port " + taken));
@@ -80,16 +85,10 @@ class DemoTest {
         .contains("--port must be between 1 and 65533, but was 0");
   }
 
-  private DemoServer serverWithoutNode() throws Exception {
-    WebExample example = new WorkOrders();
-    DemoIssuer issuer = new DemoIssuer(DemoServer.urlOf(port), example.users());
-    return DemoServer.start(WorkOrders.class, port, issuer, DemoServer.urlOf(port + 1));
-  }
-
   private ConvergeClient signIn(Demo demo, String user) throws IOException {
     String response = send("POST /demo/token/" + user, demo.url().getAuthority());
     return ConvergeClient.builder()
-        .nodes(List.of(DemoServer.urlOf(port + 1)))
+        .nodes(List.of(LocalLayout.httpUrl(port + 1)))
         .token(response.substring(response.lastIndexOf('\n') + 1))
         .build();
   }

@@ -101,6 +101,16 @@ final class LocalCommand implements Callable<Integer> {
   private boolean secure;
 
   @Option(
+      names = "--dev-users",
+      arity = "0..1",
+      fallbackValue = "8550",
+      paramLabel = "PORT",
+      description =
+          "Require tokens, and let anyone on this machine sign in as any user, to try access"
+              + " rules. The sign-in listens on PORT, or on ${FALLBACK-VALUE} if PORT is omitted.")
+  private @Nullable Integer signInPort;
+
+  @Option(
       names = "--mqtt",
       arity = "0..1",
       fallbackValue = "11883",
@@ -170,6 +180,7 @@ final class LocalCommand implements Callable<Integer> {
           Optional.ofNullable(config),
           secure,
           mqttPort == null ? OptionalInt.empty() : OptionalInt.of(mqttPort),
+          signInPort == null ? OptionalInt.empty() : OptionalInt.of(signInPort),
           topology);
     } catch (IllegalArgumentException e) {
       throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);

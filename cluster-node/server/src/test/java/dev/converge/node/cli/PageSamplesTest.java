@@ -4,7 +4,6 @@ import static dev.converge.node.Manual.blocks;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.converge.client.ConvergeClient;
 import dev.converge.client.EntityPage;
@@ -39,7 +38,7 @@ class PageSamplesTest {
       Path.of("src/test/java/dev/converge/node/cli/PageSamplesTest.java");
 
   @TempDir Path folder;
-  private final int port = FreePorts.row(3, new Random());
+  private final int port = FreePorts.row(2, new Random());
   private final String url = "http://127.0.0.1:" + port;
   private final List<String> shown = new ArrayList<>();
 
@@ -56,42 +55,6 @@ class PageSamplesTest {
         "converge { node { name = a, data-dir = \"%s\" }, http.port = %d, remote.port = %d }\n"
             .formatted(folder.resolve("data"), port, port + 1);
     return ConvergeNode.builder(ConfigLoader.load(write(own + settings)));
-  }
-
-  @Test
-  void aNodeAcceptsTheTokensOfTheDevelopmentIssuer() throws Exception {
-    assumeTrue(!shell("command -v node || true").isEmpty(), "needs Node.js");
-    String issuerPort = Integer.toString(port + 2);
-    String program = blocks("identity-providers", "js").get(0).replace("8560", issuerPort);
-    String settings = blocks("identity-providers", "hocon").get(0).replace("8560", issuerPort);
-    String rules =
-        """
-        converge.documents.note {}
-        converge.access.note { readers = "['user:ann']", create = "user.id == 'ann'" }
-        """;
-    String create =
-        """
-        curl -s -o /dev/null -w '%%{http_code}' --oauth2-bearer "$(curl -s 127.0.0.1:%s/%s)" \
-          --json '{"command": "patch", "fields": {"a": 1}}' http://127.0.0.1:8551/v1/entities/note/%2$s
-        """;
-    Path file = Files.writeString(folder.resolve("issuer.mjs"), program);
-    Process issuer = new ProcessBuilder("node", file.toString()).start();
-    try {
-      shell(
-          "curl -f --retry 60 --retry-delay 1 --retry-connrefused 127.0.0.1:"
-              + issuerPort
-              + "/keys");
-      try (ConvergeNode node = nodeWith(settings + rules).start()) {
-        await().atMost(Duration.ofMinutes(1)).until(node::isReady);
-        await()
-            .atMost(Duration.ofMinutes(1))
-            .untilAsserted(
-                () -> assertThat(shell(create.formatted(issuerPort, "ann"))).isEqualTo("200"));
-        assertThat(shell(create.formatted(issuerPort, "bob"))).isEqualTo("403");
-      }
-    } finally {
-      issuer.destroyForcibly();
-    }
   }
 
   @Test

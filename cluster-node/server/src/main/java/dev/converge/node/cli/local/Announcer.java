@@ -23,10 +23,12 @@ final class Announcer {
 
   private final LocalLayout layout;
   private final Optional<LocalSecurity> security;
+  private final Optional<DevUsers> users;
 
-  Announcer(LocalLayout layout, Optional<LocalSecurity> security) {
+  Announcer(LocalLayout layout, Optional<LocalSecurity> security, Optional<DevUsers> users) {
     this.layout = layout;
     this.security = security;
+    this.users = users;
   }
 
   String starting() {
@@ -90,10 +92,12 @@ final class Announcer {
     if (layout.topology() instanceof LocalRegions regions) {
       regions.names().forEach(name -> lines.add(region(regions, name)));
     }
+    users.ifPresent(it -> lines.add(it.usage()));
+    String console = users.map(it -> it.consoleLink(url(1))).orElse(url(1) + "/");
     lines.addAll(
         security
             .map(it -> it.lines(layout))
-            .orElse(List.of("Console: " + layout.url(1) + "/   Stop: Ctrl-C")));
+            .orElse(List.of("Console: " + console + "   Stop: Ctrl-C")));
     return lines;
   }
 

@@ -41,6 +41,7 @@ public final class LocalCluster implements AutoCloseable {
   private final long startedAt = now();
   private final ReadyProbe probe;
   private final Optional<LocalPostgres> postgres;
+  private final Optional<DevUsers> users;
   private final Map<Integer, ChildProcess> processes = new ConcurrentHashMap<>();
   private volatile boolean failed;
 
@@ -48,15 +49,17 @@ public final class LocalCluster implements AutoCloseable {
       LocalLayout layout,
       Optional<LocalSecurity> security,
       Optional<LocalPostgres> postgres,
+      Optional<DevUsers> users,
       ChildCommand command,
       Supervision.Limits limits,
       Consumer<String> console) {
     this.layout = layout;
     this.postgres = postgres;
+    this.users = users;
     this.command = command;
     this.limits = limits;
     this.console = console;
-    this.announcer = new Announcer(layout, security);
+    this.announcer = new Announcer(layout, security, users);
     this.probe =
         new ReadyProbe(
             layout, security, (node, run) -> inputs.add(new Input.BecameReady(node, run)));
@@ -87,13 +90,23 @@ public final class LocalCluster implements AutoCloseable {
     try {
       Optional<LocalSecurity> security =
           layout.isSecure() ? Optional.of(LocalSecurity.of(layout)) : Optional.empty();
-      LocalCluster cluster = new LocalCluster(layout, security, postgres, command, limits, console);
+      LocalCluster cluster =
+          new LocalCluster(
+              layout, security, postgres, startUsers(layout), command, limits, console);
       Daemon.thread("supervisor", cluster::supervise).start();
       return cluster;
     } catch (StartupException | RuntimeException e) {
       postgres.ifPresent(LocalPostgres::close);
       throw e;
     }
+  }
+
+  private static Optional<DevUsers> startUsers(LocalLayout layout) throws StartupException {
+    if (layout.signInPort().isEmpty()) {
+      return Optional.empty();
+    }
+    URI url = LocalLayout.httpUrl(layout.signInPort().getAsInt());
+    return Optional.of(DevUsers.start(url, layout.data(), "--dev-users", path -> Optional.empty()));
   }
 
   /** Returns the roots of the nodes' HTTP APIs, in order. */
@@ -157,6 +170,7 @@ public final class LocalCluster implements AutoCloseable {
     } finally {
       probe.close();
       processes.values().forEach(ChildProcess::endInput);
+      users.ifPresent(DevUsers::close);
       over.countDown();
       up.countDown();
     }

@@ -19,6 +19,7 @@ import java.util.stream.IntStream;
  * @param settings a configuration file whose settings all nodes share, over the built-in ones
  * @param isSecure whether the nodes have certificates, and ask who somebody is
  * @param mqttPort the port of a broker on this machine, over which the nodes serve devices
+ * @param signInPort the port of the {@link DevUsers} whom the nodes accept
  * @param topology the nodes' names, storage and peers
  */
 public record LocalLayout(
@@ -29,6 +30,7 @@ public record LocalLayout(
     Optional<Path> settings,
     boolean isSecure,
     OptionalInt mqttPort,
+    OptionalInt signInPort,
     LocalTopology topology) {
   /** The most nodes that one machine is asked to run. */
   public static final int MAX_NODES = 16;
@@ -51,6 +53,7 @@ public record LocalLayout(
     int remotePorts = nodes * topology.remotePortsEach();
     checkRow("--remote-port", remotePort, remotePorts);
     mqttPort.ifPresent(port -> checkRow("--mqtt", port, 1));
+    signInPort.ifPresent(port -> checkRow("--dev-users", port, 1));
     int distance = httpPort < remotePort ? nodes : remotePorts;
     if (Math.abs(httpPort - remotePort) < distance) {
       throw new IllegalArgumentException(
@@ -59,7 +62,7 @@ public record LocalLayout(
     }
   }
 
-  /** Creates a layout without a broker. */
+  /** Creates a layout without a broker or development users. */
   public LocalLayout(
       int nodes,
       Path data,
@@ -74,6 +77,7 @@ public record LocalLayout(
         remotePort,
         settings,
         isSecure,
+        OptionalInt.empty(),
         OptionalInt.empty(),
         new LocalNodes(LocalStorage.DEFAULT));
   }
@@ -103,6 +107,11 @@ public record LocalLayout(
   /** Returns the root of the HTTP API of node {@code n}, from 1. */
   public URI url(int n) {
     return URI.create((isSecure ? "https://" : "http://") + HOST + ":" + (httpPort + n - 1));
+  }
+
+  /** Returns the URL of a port on loopback, without TLS. */
+  public static URI httpUrl(int port) {
+    return URI.create("http://" + HOST + ":" + port);
   }
 
   /** Returns the roots of the HTTP APIs of all nodes, in order. */
@@ -135,7 +144,8 @@ public record LocalLayout(
             "# Written by \"converge local\" on every start. Do not edit: changes are"
                 + " overwritten.\n")
         .append("include required(classpath(\"local-cluster.conf\"))\n")
-        .append(topology.defaultsText());
+        .append(topology.defaultsText())
+        .append(signInPort.isPresent() ? DevUsers.DEFAULTS : "");
     settings.ifPresent(
         file ->
             text.append("include required(file(")
@@ -155,7 +165,11 @@ public record LocalLayout(
     if (isSecure) {
       Path certificates = LocalSecurity.certificates(data);
       text.append("  security.tokens-file = ").append(quoted(LocalSecurity.tokensFile(data)));
-      text.append("\n  security.idempotency-per-caller = on\n  security.jwt.require-scopes = on");
+      text.append("\n  security.idempotency-per-caller = on");
+      if (signInPort.isEmpty()) {
+        // Development tokens have no scopes.
+        text.append("\n  security.jwt.require-scopes = on");
+      }
       text.append("\n  security.jwt.device-lifetime = 365d");
       text.append("\n  security.tls {\n    certificate = ")
           .append(quoted(certificates.resolve(topology.replicaName(n) + ".crt")))
@@ -165,7 +179,9 @@ public record LocalLayout(
           .append(quoted(LocalSecurity.authority(data)))
           .append("\n  }\n");
     }
-    return text.append("}\n").append(topology.configText(this, n)).toString();
+    text.append("}\n");
+    signInPort.ifPresent(port -> text.append(DevUsers.settings(httpUrl(port), data)));
+    return text.append(topology.configText(this, n)).toString();
   }
 
   static String quoted(Path path) {

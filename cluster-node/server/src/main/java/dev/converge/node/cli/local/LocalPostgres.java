@@ -98,7 +98,7 @@ final class LocalPostgres implements AutoCloseable {
     int port;
     do {
       port = FreePorts.row(1, random);
-    } while (layout.usesPort(port));
+    } while (layout.usesPort(port) || layout.signInPort().orElse(0) == port);
     return port;
   }
 

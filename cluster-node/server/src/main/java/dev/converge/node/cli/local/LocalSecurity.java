@@ -72,7 +72,8 @@ record LocalSecurity(String token, SSLContext trust) {
     }
   }
 
-  private static String token(Path data) throws IOException {
+  /** Returns the operator's token, which is created on first use. */
+  static String token(Path data) throws IOException {
     Path file = tokenFile(data);
     TokenLines known = TokenLines.in(tokensFile(data));
     if (Files.exists(file)) {

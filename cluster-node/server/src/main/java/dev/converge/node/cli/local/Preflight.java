@@ -129,6 +129,14 @@ final class Preflight {
   }
 
   private static void checkPorts(LocalLayout layout) throws StartupException {
+    if (layout.signInPort().isPresent()) {
+      int port = layout.signInPort().getAsInt();
+      if (layout.usesPort(port)) {
+        throw new StartupException(
+            "--dev-users " + port + " is a port of the cluster itself. Choose another.");
+      }
+      checkPort(port, "the development sign-in", "--dev-users");
+    }
     for (int n = 1; n <= layout.nodes(); n++) {
       checkPort(layout.httpPort() + n - 1, "HTTP on " + layout.name(n), "--http-port");
       checkPort(layout.remotePort() + n - 1, "replication on " + layout.name(n), "--remote-port");

@@ -62,6 +62,7 @@ class LocalLayoutTest {
             Optional.empty(),
             false,
             OptionalInt.empty(),
+            OptionalInt.empty(),
             new LocalNodes(storage));
 
     var loaded =

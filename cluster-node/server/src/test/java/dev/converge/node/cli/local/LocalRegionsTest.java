@@ -76,7 +76,15 @@ class LocalRegionsTest {
     assertThatThrownBy(
             () ->
                 new LocalLayout(
-                    3, folder, 9005, 9000, Optional.empty(), false, OptionalInt.empty(), three))
+                    3,
+                    folder,
+                    9005,
+                    9000,
+                    Optional.empty(),
+                    false,
+                    OptionalInt.empty(),
+                    OptionalInt.empty(),
+                    three))
         .hasMessageContaining("must be at least 6 apart");
   }
 
@@ -126,7 +134,8 @@ class LocalRegionsTest {
 
   @Test
   void theSummaryListsTheWorkersOfEachRegion() {
-    Announcer announcer = new Announcer(layout(2, 2, GIVEN, Optional.empty()), Optional.empty());
+    Announcer announcer =
+        new Announcer(layout(2, 2, GIVEN, Optional.empty()), Optional.empty(), Optional.empty());
 
     assertThat(announcer.starting()).startsWith("Starting 4 workers");
     assertThat(announcer.lines(new Effect.SayUp(false), List.of(), 1000))
@@ -139,7 +148,15 @@ class LocalRegionsTest {
       int regions, int workers, LocalStorage storage, Optional<Path> settings) {
     LocalRegions all = new LocalRegions(regions, workers, storage);
     return new LocalLayout(
-        all.processes(), folder, 8551, 25551, settings, false, OptionalInt.empty(), all);
+        all.processes(),
+        folder,
+        8551,
+        25551,
+        settings,
+        false,
+        OptionalInt.empty(),
+        OptionalInt.empty(),
+        all);
   }
 
   private Path configFile(LocalLayout layout, int n) throws Exception {
