@@ -17,7 +17,7 @@ const TRAITS = {
 };
 
 /** These have builds of their own, which the stages "guides" and "android" and `PlugInTest` run. */
-const SEPARATE = /^(examples\/(plugin|spring-boot|template)|edge\/android)\//;
+const SEPARATE = /^(examples\/(plugin|spring-boot|template|template-pekko)|edge\/android)\//;
 
 /** @param {Source} source */
 const isTest = (source) => /(Test|IT)$/.test(source.name);

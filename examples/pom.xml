@@ -89,6 +89,66 @@
           <include>dist/*</include>
         </includes>
       </resource>
+      <resource>
+        <!-- The rest is for "converge new": its templates, and what it copies into their vendor directories. -->
+        <directory>template</directory>
+        <targetPath>dev/converge/templates/java</targetPath>
+        <includes>
+          <include>README.md</include>
+          <include>pom.xml</include>
+          <include>src/**</include>
+        </includes>
+      </resource>
+      <resource>
+        <directory>template-pekko</directory>
+        <targetPath>dev/converge/templates/pekko</targetPath>
+        <includes>
+          <include>README.md</include>
+          <include>pom.xml</include>
+          <include>src/**</include>
+        </includes>
+      </resource>
+      <resource>
+        <directory>template-react</directory>
+        <targetPath>dev/converge/templates/react</targetPath>
+        <includes>
+          <include>*</include>
+          <include>scripts/*</include>
+          <include>src/*</include>
+          <include>test/*</include>
+        </includes>
+      </resource>
+      <resource>
+        <directory>../edge/js</directory>
+        <targetPath>dev/converge/templates/react/vendor/edge</targetPath>
+        <includes>
+          <include>LICENSE</include>
+          <include>README.md</include>
+          <include>package.json</include>
+          <include>client/*</include>
+          <include>codemirror/*</include>
+          <include>expo/*</include>
+          <include>react/*</include>
+          <include>site/*</include>
+          <include>sqlite/*</include>
+          <include>yjs/*</include>
+        </includes>
+      </resource>
+      <resource>
+        <directory>..</directory>
+        <targetPath>dev/converge/templates/poms/converge-parent</targetPath>
+        <includes><include>pom.xml</include></includes>
+      </resource>
+      <resource>
+        <directory>../bom</directory>
+        <targetPath>dev/converge/templates/poms/converge-bom</targetPath>
+        <includes><include>pom.xml</include></includes>
+      </resource>
+      <resource>
+        <directory>../replicated-es</directory>
+        <targetPath>dev/converge/templates/poms/converge-replicated-es</targetPath>
+        <includes><include>pom.xml</include></includes>
+      </resource>
     </resources>
     <plugins>
       <plugin>

@@ -3,6 +3,7 @@ package dev.converge.node.cli;
 import dev.converge.node.ConvergeNode;
 import dev.converge.node.cli.common.CommandFailedException;
 import dev.converge.node.cli.probe.ProbeCommand;
+import dev.converge.node.cli.project.NewCommand;
 import dev.converge.node.cli.status.StatusCommand;
 import dev.converge.node.config.InvalidConfigException;
 import dev.converge.node.lifecycle.NodeRunner;
@@ -101,6 +102,7 @@ public final class Main {
 
   public static CommandLine commandLine(Class<?> mainClass, NodeRunner node) {
     CommandLine line = nodeCommands(mainClass, node);
+    line.addSubcommand(new NewCommand());
     line.addSubcommand(ExampleCommand.withExamples());
     for (String name : DATA_COMMANDS) {
       line.addSubcommand(name, dataCommand(name));

@@ -3,6 +3,7 @@ package dev.converge.node.cli.common;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.node.json.Json;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
 
@@ -61,5 +62,11 @@ public final class TerminalText {
         || (c >= 0x2028 && c <= 0x202e)
         || (c >= 0x2066 && c <= 0x2069)
         || (c >= Character.MIN_SURROGATE && c <= Character.MAX_SURROGATE);
+  }
+
+  /** Quotes a path for a shell if necessary. */
+  public static String quoted(Path path) {
+    String text = path.toString();
+    return text.matches("[A-Za-z0-9/._~+-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
   }
 }

@@ -1,5 +1,7 @@
 package dev.converge.node.cli.local;
 
+import static dev.converge.node.cli.common.TerminalText.quoted;
+
 import dev.converge.node.lifecycle.StartupException;
 import dev.converge.node.security.AtomicFiles;
 import dev.converge.node.security.CaCertificates;
@@ -113,11 +115,5 @@ record LocalSecurity(String token, SSLContext trust) {
   @Override
   public String toString() {
     return "the credentials of a local cluster";
-  }
-
-  /** Quotes a path for a shell if necessary. */
-  private static String quoted(Path path) {
-    String text = path.toString();
-    return text.matches("[A-Za-z0-9/._~+-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
   }
 }

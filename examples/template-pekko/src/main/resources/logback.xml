@@ -1,0 +1,4 @@
+<configuration>
+  <include resource="logback-console.xml"/>
+  <logger name="dev.converge" level="WARN"/>
+</configuration>
