@@ -9,6 +9,12 @@
   <packaging>pom</packaging>
   <name>Converge: bill of materials</name>
   <description>Compatible versions of the Converge artifacts. Import this BOM to omit their version numbers.</description>
+  <licenses>
+    <license>
+      <name>Apache License, Version 2.0</name>
+      <url>https://www.apache.org/licenses/LICENSE-2.0.txt</url>
+    </license>
+  </licenses>
   <dependencyManagement>
     <dependencies>
       <dependency>
@@ -111,4 +117,15 @@
       </dependency>
     </dependencies>
   </dependencyManagement>
+  <build>
+    <pluginManagement>
+      <plugins>
+        <plugin>
+          <!-- As in the parent. The default of Maven 3.8 has another syntax for the repository. -->
+          <artifactId>maven-deploy-plugin</artifactId>
+          <version>3.1.4</version>
+        </plugin>
+      </plugins>
+    </pluginManagement>
+  </build>
 </project>
