@@ -97,7 +97,7 @@ abstract class RecordedSet<E, W, V extends RecordedSet<E, W, V>>
 
   /**
    * Returns an unmodifiable view of the elements, in unspecified order. Creating it costs the same
-   * as {@link #size}.
+   * as {@link #size()}.
    */
   public final Set<E> elements() {
     return Views.keys(this::present, size(), this::contains);
