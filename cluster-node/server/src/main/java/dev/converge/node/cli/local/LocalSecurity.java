@@ -1,5 +1,7 @@
 package dev.converge.node.cli.local;
 
+import static dev.converge.node.cli.common.TerminalText.quoted;
+
 import dev.converge.node.lifecycle.StartupException;
 import dev.converge.node.security.AtomicFiles;
 import dev.converge.node.security.CaCertificates;
@@ -72,7 +74,8 @@ record LocalSecurity(String token, SSLContext trust) {
     }
   }
 
-  private static String token(Path data) throws IOException {
+  /** Returns the operator's token, which is created on first use. */
+  static String token(Path data) throws IOException {
     Path file = tokenFile(data);
     TokenLines known = TokenLines.in(tokensFile(data));
     if (Files.exists(file)) {
@@ -112,11 +115,5 @@ record LocalSecurity(String token, SSLContext trust) {
   @Override
   public String toString() {
     return "the credentials of a local cluster";
-  }
-
-  /** Quotes a path for a shell if necessary. */
-  private static String quoted(Path path) {
-    String text = path.toString();
-    return text.matches("[A-Za-z0-9/._~+-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
   }
 }
