@@ -61,6 +61,7 @@ final class RoutedPoll {
   private long nextFinalTo;
 
   private VersionVector held = VersionVector.empty();
+  private boolean hasLookedAgain;
   private boolean hasAwaitedIndex;
   private boolean hasAwaitedVerdicts;
   private boolean hasAwaitedMajority;
@@ -190,9 +191,17 @@ final class RoutedPoll {
           });
     } else if (keys.isEmpty() && !hasAwaitedIndex && !upTo.covers(held)) {
       awaitIndex();
+    } else if (!keys.isEmpty() && !hasLookedAgain && haveRoutersMoved()) {
+      // A key beyond the new cursor would be sent twice. Under load the routers never rest.
+      hasLookedAgain = true;
+      look();
     } else {
       read(keys);
     }
+  }
+
+  private boolean haveRoutersMoved() {
+    return subscriptions.stream().anyMatch(part -> !upTo.covers(part.router().upTo()));
   }
 
   private boolean mayWait() {
