@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Lists the entities that may have changed since a sync cursor. It looks in the session's feed,
- * among the recent changes, and then in the scope index. If the cursor is older than both, it lists
+ * among the recent changes, and then in the scope index. If the cursor is older than all, it lists
  * all selected entities, so no cursor is ever too old. Thread-safe.
  */
 final class ChangedKeys {
