@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterAll;
@@ -147,6 +148,26 @@ class DeviceWritesTest {
             }
           });
       assertThat(wrong).as("%d of %d", wrong.size(), cells.size()).isEmpty();
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aDocumentWithManyFieldsArrivesByPatchesAndByReads(Language language) throws Exception {
+    String id = "wide-" + language;
+    String fields =
+        IntStream.range(0, 300).mapToObj(n -> "'f" + n + "':" + n).collect(Collectors.joining(","));
+    try (TestDevice device = devices.open(language, node.writer(id), List.of("board"))) {
+      device.want("board", id);
+      for (String change :
+          List.of("'owner':'" + id + "'," + fields, "'f7':'é'", "'f0':null,'z':[1]", "'z':null")) {
+        assertThat(
+                node.send(OPERATOR, "POST", "/v1/entities/board/" + id, patch(change)).statusCode())
+            .isEqualTo(200);
+        device.sync();
+        assertThat(device.view("board", id)).hasToString(atNode("board", id).toString());
+      }
+      assertThat(device.read("board", id)).hasToString(atNode("board", id).toString());
     }
   }
 

@@ -13,6 +13,7 @@ import dev.converge.pekko.StoredStates;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A served type whose parsing and rendering fail with a {@link UserCodeException}, whatever they
@@ -31,6 +32,14 @@ public final class GuardedType<C, E, S> implements HostedType<C, E, S> {
   /** Returns a guarded view of a type. */
   public static <C, E, S> HostedType<C, E, S> of(HostedType<C, E, S> served) {
     return new GuardedType<>(served);
+  }
+
+  /** Works like {@link KeyedJson#of}, which cannot recognize a type behind its guard. */
+  public static <S> @Nullable KeyedJson<?> keyed(
+      HostedType<?, ?, S> type, S state, boolean isCodec) {
+    return type instanceof GuardedType<?, ?, S> guarded
+        ? keyed(guarded.served, state, isCodec)
+        : KeyedJson.of(type, state, isCodec);
   }
 
   @Override

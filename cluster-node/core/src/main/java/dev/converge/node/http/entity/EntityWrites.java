@@ -6,7 +6,9 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.engine.conflict.Decision;
 import dev.converge.engine.event.OriginId;
 import dev.converge.engine.fold.UserCodeException;
+import dev.converge.node.entity.GuardedType;
 import dev.converge.node.entity.HostedType;
+import dev.converge.node.entity.KeyedJson;
 import dev.converge.node.http.Batches;
 import dev.converge.node.http.Call;
 import dev.converge.node.http.HostedTypes;
@@ -382,8 +384,12 @@ final class EntityWrites {
 
   private static <S> boolean fits(
       HostedType<?, ?, S> type, EntityAnswer<S> answer, PageBudget budget) {
+    if (budget.isSpent()) {
+      return false;
+    }
     try {
-      return !budget.isSpent() && budget.admit(type.state(answer.state()));
+      KeyedJson<?> keyed = GuardedType.keyed(type, answer.state(), false);
+      return keyed == null ? budget.admit(type.state(answer.state())) : budget.admit(keyed);
     } catch (UserCodeException e) {
       return true; // Reported when the response is rendered, if the caller wants it at all.
     }

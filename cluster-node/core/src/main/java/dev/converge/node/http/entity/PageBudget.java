@@ -1,8 +1,11 @@
 package dev.converge.node.http.entity;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.converge.node.entity.KeyedJson;
+import dev.converge.node.entity.SortedTree;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 
 /** The room that is left in one response made of many items. Thread-safe. */
 final class PageBudget {
@@ -35,22 +38,53 @@ final class PageBudget {
    * need this single step, because all of them can find {@link #isSpent} false at once.
    */
   boolean admit(JsonNode item) {
-    Size size = new Size();
-    size.add(item);
-    return left.getAndAdd(-Math.max(size.chars, MIN_CHARS_PER_VALUE * size.values)) > 0;
+    Size size = Size.of(item);
+    return admit(size.chars, size.valueChars);
+  }
+
+  /** Works like {@link #admit(JsonNode)}, and renders only the members that it has not measured. */
+  <V> boolean admit(KeyedJson<V> item) {
+    Size shell = Size.of(item.shell());
+    return admit(
+        shell.chars + item.members().sum(new Chars<>(item.render())),
+        shell.valueChars + item.members().sum(new Values<>(item.render())));
+  }
+
+  private boolean admit(long chars, long valueChars) {
+    return left.getAndAdd(-Math.max(chars, valueChars)) > 0;
   }
 
   boolean isSpent() {
     return left.get() <= 0;
   }
 
-  /** The approximate characters of a tree, and its number of values. */
+  private record Chars<V>(Function<V, JsonNode> render) implements SortedTree.Measure<V> {
+    @Override
+    public long of(String key, V value) {
+      return key.length() + 3L + Size.of(render.apply(value)).chars;
+    }
+  }
+
+  private record Values<V>(Function<V, JsonNode> render) implements SortedTree.Measure<V> {
+    @Override
+    public long of(String key, V value) {
+      return Size.of(render.apply(value)).valueChars;
+    }
+  }
+
+  /** The approximate characters of a tree, and the least that its values count as. */
   private static final class Size {
     private long chars;
-    private long values;
+    private long valueChars;
+
+    static Size of(JsonNode node) {
+      Size size = new Size();
+      size.add(node);
+      return size;
+    }
 
     void add(JsonNode node) {
-      values++;
+      valueChars += MIN_CHARS_PER_VALUE;
       if (node.isTextual()) {
         chars += node.textValue().length() + 3L;
         return;

@@ -16,6 +16,7 @@ import dev.converge.engine.fold.UserCodeException;
 import dev.converge.node.changes.LogPositions;
 import dev.converge.node.changes.RecentChanges;
 import dev.converge.node.entity.Document;
+import dev.converge.node.entity.GuardedType;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.entity.KeyedJson;
 import dev.converge.node.security.access.AccessRules;
@@ -387,7 +388,7 @@ final class EncodedStates {
     long time = response.time().millis();
     S state = disclosed(name, response.state());
     StateCodec<S> codec = code ? type.type().states() : null;
-    KeyedJson<?> keyed = KeyedJson.of(type, state, codec != null);
+    KeyedJson<?> keyed = GuardedType.keyed(type, state, codec != null);
     Rendering sent = keyed == null ? render(type, codec, state) : defer(keyed, type, codec, state);
     String version = codec == null ? null : SessionToken.of(response.version()).text();
     int form = codec == null ? 0 : codec.version();

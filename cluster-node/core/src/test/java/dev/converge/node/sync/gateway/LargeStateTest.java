@@ -9,6 +9,7 @@ import dev.converge.engine.testkit.ReplicatedEntityTestKit;
 import dev.converge.node.entity.CartType;
 import dev.converge.node.entity.DocumentPolicy;
 import dev.converge.node.entity.DocumentType;
+import dev.converge.node.entity.GuardedType;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.entity.KeyedJson;
 import dev.converge.node.json.Fields;
@@ -41,7 +42,7 @@ class LargeStateTest {
     private EntityState device;
 
     Followed(HostedType<C, E, S> type, boolean isCodec) {
-      this.type = type;
+      this.type = GuardedType.of(type); // as a node serves it
       this.isCodec = isCodec;
       this.kit = EntityTestKit.of(type.type(), "a");
     }
@@ -54,7 +55,7 @@ class LargeStateTest {
     EntityState send() {
       S state = kit.at("a").state();
       var whole = EncodedStates.render(type, isCodec ? type.type().states() : null, state);
-      KeyedJson<?> keyed = KeyedJson.of(type, state, isCodec);
+      KeyedJson<?> keyed = GuardedType.keyed(type, state, isCodec);
       JsonNode held = whole.state();
       if (keyed != null) {
         LargeState<?> large =
