@@ -13,30 +13,11 @@ import java.util.stream.Collectors;
 
 /** Renders views of nodes, a row each. Pure. */
 final class StatusTable {
-  /**
-   * The alarms about resources, partitions and stuck work; the other tables explain the other
-   * causes.
-   */
-  private static final Set<String> SHOWN_ALARMS =
-      Set.of(
-          "member-suspended",
-          "unrecovered",
-          "disk-low",
-          "disk-full",
-          "database-unavailable",
-          "memory-exhausted",
-          "store-large",
-          "partition-unavailable",
-          "layout-mismatch",
-          "lost-commits",
-          "hook",
-          "timer",
-          "timers-paused",
-          "projection");
+  private static final Set<String> NAMING_THEIR_ENTITY = Set.of("timer", "projection");
 
   private StatusTable() {}
 
-  /** Returns the shown alarms and the warnings in responses of {@code /v1/status}. */
+  /** Returns the alarms and the warnings in responses of {@code /v1/status}. */
   static List<String> remarks(List<JsonNode> statuses) {
     List<String> lines = new ArrayList<>();
     for (JsonNode status : statuses) {
@@ -44,11 +25,13 @@ final class StatusTable {
       String node = status.path("worker").asText(region);
       for (JsonNode alarm : status.path("alarms")) {
         String kind = alarm.path("kind").asText();
-        if (SHOWN_ALARMS.contains(kind)) {
-          boolean isOfRegion = alarm.has("partition") || kind.equals("hook");
-          String subject = alarm.path("worker").asText(isOfRegion ? region : node);
-          lines.add(subject + " " + kind + ": " + alarm.path("detail").asText());
-        }
+        boolean isOfRegion = alarm.has("partition") || kind.equals("hook");
+        String subject = alarm.path("worker").asText(isOfRegion ? region : node);
+        String entity =
+            alarm.has("id") && !NAMING_THEIR_ENTITY.contains(kind)
+                ? alarm.path("type").asText() + " '" + alarm.path("id").asText() + "': "
+                : "";
+        lines.add(subject + " " + kind + ": " + entity + alarm.path("detail").asText());
       }
       status.path("warnings").forEach(text -> lines.add(node + " warning: " + text.asText()));
     }

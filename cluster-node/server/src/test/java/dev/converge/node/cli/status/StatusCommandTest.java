@@ -44,8 +44,21 @@ class StatusCommandTest {
     assertThat(out.toString()).contains("did not respond to /v1/status, so its alarms are unknown");
   }
 
+  @Test
+  void everyAlarmThatFailsTheCommandIsPrinted() {
+    String report =
+        """
+        {"node": "n1", "alarms": [
+          {"kind": "damaged", "type": "cart", "id": "ada", "detail": "bad checksum"},
+          {"kind": "link-compacted", "peer": "n2", "detail": "rows are missing"}]}""";
+    server.createContext("/v1/status", exchange -> respond(exchange, report));
+    assertThat(status("--fail-on-alarm")).isEqualTo(1);
+    assertThat(out.toString())
+        .contains("n1 damaged: cart 'ada': bad checksum", "n1 link-compacted: rows are missing");
+  }
+
   private int status(String... options) {
-    server.createContext("/", StatusCommandTest::respond);
+    server.createContext("/", exchange -> respond(exchange, "{}"));
     server.start();
     String url = "--url=http://127.0.0.1:" + server.getAddress().getPort();
     return new CommandLine(new StatusCommand())
@@ -53,8 +66,8 @@ class StatusCommandTest {
         .execute(Stream.concat(Stream.of(url), Stream.of(options)).toArray(String[]::new));
   }
 
-  private static void respond(HttpExchange exchange) throws IOException {
-    byte[] body = "{}".getBytes(StandardCharsets.UTF_8);
+  private static void respond(HttpExchange exchange, String json) throws IOException {
+    byte[] body = json.getBytes(StandardCharsets.UTF_8);
     try (exchange) {
       exchange.sendResponseHeaders(200, body.length);
       exchange.getResponseBody().write(body);
