@@ -11,10 +11,14 @@ import dev.converge.node.entity.DocumentPolicy;
 import dev.converge.node.entity.DocumentType;
 import dev.converge.pekko.TestCluster.Node;
 import dev.converge.pekko.journal.history.HistoryMark;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -102,6 +106,19 @@ class SettledStateTest {
     assertThat(rowsRead.sum()).isOne();
     assertThat(node.database.checkpoints(KEY)).as("nothing allows a compaction").isEmpty();
     assertThat(join(restart(node).get(TYPE, "d").history(0, 100)).events()).hasSize(41);
+  }
+
+  @Test
+  void a_stored_journal_is_read_from_its_settled_state() throws IOException {
+    try (InputStream journal = getClass().getResourceAsStream("/settled-state-1.db.gz")) {
+      Files.copy(
+          new GZIPInputStream(journal),
+          Files.createDirectory(folder.resolve("n1")).resolve("journal.db"));
+    }
+    Node node = restart(start("n1"));
+
+    assertThat(state(node).values()).hasSize(5).containsEntry("f4", TextNode.valueOf("v39"));
+    assertThat(rowsRead.sum()).isZero();
   }
 
   @Test
