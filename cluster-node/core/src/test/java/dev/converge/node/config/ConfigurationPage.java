@@ -113,6 +113,15 @@ final class ConfigurationPage {
           Map.entry(
               "documents.NAME.on-parent-deleted",
               "Whether the children of a [deleted parent](parents.md#deleted-parents) are only hidden, or also deleted."),
+          Map.entry("webhooks.NAME.url", "The receiver of the events."),
+          Map.entry("webhooks.NAME.types", "The types whose events are sent."),
+          Map.entry(
+              "webhooks.NAME.secret-file",
+              "The secrets that sign each request, in Base64, one on each line."),
+          Map.entry(
+              "webhooks.NAME.when",
+              "Whether an event is sent once it is final, or as soon as it is stored."),
+          Map.entry("webhooks.NAME.authorities", "The CA certificates to trust for the receiver."),
           Map.entry("documents.NAME.schema", "The [JSON Schema](schemas.md) of the fields."),
           Map.entry("documents.NAME.resolver", "How concurrent writes are resolved."),
           Map.entry(
@@ -126,7 +135,7 @@ final class ConfigurationPage {
   /** A key that has no default, but an example behind a comment sign. */
   private static final Pattern EXAMPLE = Pattern.compile("([a-z-]+) = (\\S+)(?: +# (.*))?");
 
-  private static final Pattern KEY = Pattern.compile("([a-z.-]+)(?: =)? (.+?)(?: +# (.*))?");
+  private static final Pattern KEY = Pattern.compile("([a-z0-9.-]+)(?: =)? (.+?)(?: +# (.*))?");
 
   private final Map<String, KnownKeys.Rule> rules;
   private final Map<String, String> values = new LinkedHashMap<>();
