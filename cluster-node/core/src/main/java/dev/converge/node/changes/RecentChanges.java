@@ -57,6 +57,7 @@ public final class RecentChanges implements RowListener {
   /** The positions of the newest batches, for the keys of {@link #newest} that have any. */
   private final Map<String, VersionVector> batched = new HashMap<>();
 
+  private final RecentBatches batches;
   private final ChangeRouter router;
 
   /** One for each worker that follows the partition. */
@@ -81,6 +82,7 @@ public final class RecentChanges implements RowListener {
     this.executor = executor;
     this.since = held;
     this.upTo = held;
+    this.batches = new RecentBatches(capacity);
     this.router = new ChangeRouter(1 + capacity / 4, held);
   }
 
@@ -108,6 +110,14 @@ public final class RecentChanges implements RowListener {
   public synchronized boolean mayHaveBatch(String key, VersionVector position) {
     return hasBatches
         && !(position.covers(since) && position.covers(batched.getOrDefault(key, position)));
+  }
+
+  /**
+   * Returns the keys of each remembered batch after a position. A worker cannot distinguish the
+   * batches of one {@link Delta}.
+   */
+  public synchronized List<Set<String>> batchesAfter(VersionVector position) {
+    return batches.after(position);
   }
 
   @Override
@@ -211,6 +221,7 @@ public final class RecentChanges implements RowListener {
     synchronized (this) {
       Set<String> byBatches = Objects.requireNonNullElse(delta.batched(), Set.of());
       hasBatches |= delta.batched() != null;
+      byBatches.forEach(key -> batches.add(delta.upTo(), key));
       changed.forEach(
           (key, rows) -> rows.forEach((log, lsn) -> note(key, log, lsn, byBatches.contains(key))));
       upTo = upTo.merge(delta.upTo());
@@ -238,8 +249,12 @@ public final class RecentChanges implements RowListener {
     }
     if (row.entry() instanceof LogEntry.Event event) {
       // Nothing is decoded for an application without batches.
-      boolean isInBatch = (hasBatches || event.known() != null) && BatchMark.of(row) != null;
-      note(event.key(), row.origin(), row.lsn(), isInBatch);
+      BatchMark mark = hasBatches || event.known() != null ? BatchMark.of(row) : null;
+      if (mark != null) {
+        batches.add(
+            VersionVector.empty().with(row.origin(), row.lsn() + mark.following()), event.key());
+      }
+      note(event.key(), row.origin(), row.lsn(), mark != null);
       changed.put(event.key(), Interest.NO_RULES);
     }
     return row.lsn() > before + 1;

@@ -259,7 +259,10 @@ final class ChangeLists {
     return all.thenApply(
         frame ->
             new Page(
-                ended(frame, mustComplete || lacksPartition, isLagging),
+                WaitingParts.withheldFrom(
+                    ended(frame, mustComplete || lacksPartition, isLagging),
+                    request,
+                    filled.urgent()),
                 filled.isDeferred(),
                 lacksPartition,
                 isOutdated,

@@ -5,22 +5,21 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import dev.converge.edge.protocol.Capabilities;
 import dev.converge.edge.protocol.EntityState;
 import dev.converge.edge.protocol.Frame;
-import dev.converge.engine.fold.FoldException;
 import dev.converge.engine.fold.UserCodeException;
 import dev.converge.node.changes.KeyPage;
 import dev.converge.node.changes.KeySelection;
 import dev.converge.node.sync.gateway.EncodedStates.Encoded;
 import dev.converge.node.sync.session.OpenSession;
 import dev.converge.node.sync.session.ScopedFilters;
-import dev.converge.pekko.EntityDamagedException;
 import dev.converge.pekko.EntityUnavailableException;
-import dev.converge.pekko.IncompatibleDataException;
 import dev.converge.pekko.SessionToken;
 import dev.converge.pekko.threads.Failures;
 import dev.converge.pekko.wire.Keys;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -85,11 +84,8 @@ final class ChangesPage {
   /** The keys whose reads have failed for a reason that may be transient. */
   private final List<String> failed = new ArrayList<>();
 
-  /** Whether a part of a batch cannot be read until it is repaired. */
-  private boolean hasBrokenPart;
-
-  /** Whether an item reports an erasure or the loss of access. */
-  private boolean isUrgent;
+  /** The keys of the items that report an erasure or the loss of access. */
+  private final Set<String> urgent = new HashSet<>();
 
   /** Creates an empty page; {@code reader} returns an entity as the caller may see it. */
   ChangesPage(
@@ -184,22 +180,11 @@ final class ChangesPage {
       String key = keys.get(next + i);
       if (reads.get(i).isCompletedExceptionally()) {
         failed.add(key);
-        hasBrokenPart |=
-            consistent != null
-                && consistent.isTogether(key)
-                && reads.get(i).handle((state, e) -> needsRepair(Failures.cause(e))).join();
       }
       reads.set(
           i, reads.get(i).exceptionally(e -> EncodedStates.unavailable(key, Failures.cause(e))));
     }
     return true;
-  }
-
-  private static boolean needsRepair(Throwable cause) {
-    return cause instanceof EntityDamagedException
-        || cause instanceof IncompatibleDataException
-        || cause instanceof FoldException
-        || cause instanceof UserCodeException;
   }
 
   /**
@@ -224,6 +209,10 @@ final class ChangesPage {
       }
       add(keys.get(next++), read.join());
     }
+  }
+
+  Set<String> urgent() {
+    return urgent;
   }
 
   ResponseStates states() {
@@ -255,7 +244,10 @@ final class ChangesPage {
 
   /** Discards a split page if another attempt may complete it. Returns whether it did. */
   boolean discardIfSplit() {
-    return !together.isEmpty() && end == null && !isUrgent && open.lists().holdsBack(isSplit());
+    return !together.isEmpty()
+        && end == null
+        && urgent.isEmpty()
+        && open.lists().holdsBack(isSplit());
   }
 
   /**
@@ -265,7 +257,6 @@ final class ChangesPage {
   private boolean withholdsBatches() {
     return consistent != null
         && isSplit()
-        && !hasBrokenPart
         && (isCutShort || next == keys.size())
         && keys.stream().allMatch(consistent::knowsBatches);
   }
@@ -325,7 +316,9 @@ final class ChangesPage {
     if (isTogether && items.size() > position) {
       together.add(position);
     }
-    isUrgent |= state.state() == null && items.size() > position;
+    if (state.state() == null && items.size() > position) {
+      urgent.add(key);
+    }
   }
 
   /**

@@ -8,7 +8,9 @@ import dev.converge.pekko.SessionToken;
 import dev.converge.pekko.partition.PartitionId;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +39,9 @@ public record SyncCursor(SessionToken token, @Nullable Page page, long time, int
 
   /** With a partition's suffix, names the entry that has {@link #timeOf} that partition. */
   private static final String OWN_TIME = "_time";
+
+  /** Names the entries whose incarnations hold the hashes of {@link WaitingParts}. */
+  private static final String WAITING = "_w";
 
   /** Covers nothing, but is no first load: entities that no filter takes are sent as gone. */
   static final SyncCursor AGAIN =
@@ -129,6 +134,31 @@ public record SyncCursor(SessionToken token, @Nullable Page page, long time, int
   SyncCursor verifiedIn(PartitionId partition) {
     ReplicaId entry = ownTime(partition);
     return token.positions().get(entry) == 0 ? this : with(without(token, entry::equals));
+  }
+
+  /** Returns the hashes of the {@link WaitingParts}. */
+  Set<Long> waiting() {
+    Set<Long> hashes = new HashSet<>();
+    token
+        .positions()
+        .forEach(
+            (entry, unused) -> {
+              if (isWaiting(entry)) {
+                hashes.add(entry.incarnation() - NO_REPLICA);
+              }
+            });
+    return hashes;
+  }
+
+  /** Returns a copy with other hashes, which have at most 62 bits. */
+  SyncCursor withWaiting(Set<Long> hashes) {
+    List<Dot> entries = without(token, SyncCursor::isWaiting).positions().lastDots();
+    hashes.forEach(hash -> entries.add(new Dot(new ReplicaId(WAITING, NO_REPLICA + hash), 1)));
+    return with(SessionToken.of(VersionVector.ofLastDots(entries)));
+  }
+
+  private static boolean isWaiting(ReplicaId entry) {
+    return entry.incarnation() >= NO_REPLICA && entry.name().equals(WAITING);
   }
 
   private SyncCursor with(SessionToken other) {

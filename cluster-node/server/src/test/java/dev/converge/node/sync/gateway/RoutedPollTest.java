@@ -104,6 +104,18 @@ class RoutedPollTest {
   }
 
   @Test
+  void aChangeThatArrivesWhileAPollLooksIsSentOnce() {
+    CompletableFuture<List<Frame>> first = poll(phone, connect(phone, Filter.all("tags", "")));
+    write(node, "north/a");
+    String from = changes(first).from();
+    // A poll reads that time between the positions and the keys.
+    node.partitionOf("north/b").onNewestEvent = () -> write(node, "north/b");
+    Frame.Changes second = changes(poll(phone, from));
+    assertThat(second.items()).extracting(EntityState::id).containsExactly("north/b");
+    assertThat(phone.changes(second.from()).items()).isEmpty();
+  }
+
+  @Test
   void aChangeWakesOnlyItsSubscribers() {
     Caller neighbor = device(gateway);
     CompletableFuture<List<Frame>> other =

@@ -202,6 +202,9 @@ final class SimulatedEntity implements EntityRef<Tag, Tag, List<String>> {
   @Override
   public CompletionStage<EntityAnswer<List<String>>> get(
       ReadLevel level, @Nullable Duration limit) {
+    if (node.unreadable.containsKey(key)) {
+      return CompletableFuture.failedFuture(node.unreadable.get(key));
+    }
     return node.readGate.get().thenCompose(now -> read(level));
   }
 

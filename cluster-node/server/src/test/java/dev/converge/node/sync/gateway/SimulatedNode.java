@@ -67,6 +67,15 @@ final class SimulatedNode implements HostedPartition {
   /** Completes when a read may run. */
   Supplier<CompletableFuture<Void>> readGate = CompletableFuture::allOf;
 
+  /** Runs once, when the time of the newest event is next read. */
+  Runnable onNewestEvent = () -> {};
+
+  /** The capacity of the recent changes after a restart. */
+  int recentKeys = 3;
+
+  /** The failures of reads, by key. */
+  final Map<String, RuntimeException> unreadable = new HashMap<>();
+
   /** Completes when a read of an earlier state may run. */
   CompletableFuture<Void> earlierReadGate = CompletableFuture.allOf();
 
@@ -104,7 +113,7 @@ final class SimulatedNode implements HostedPartition {
   private VersionVector vector = VersionVector.empty();
   private HybridLogicalClock clock = HybridLogicalClock.START;
   private final List<LogRow> unreported = new ArrayList<>();
-  private RecentChanges recent = new RecentChanges(3, vector, Runnable::run);
+  private RecentChanges recent = new RecentChanges(recentKeys, vector, Runnable::run);
 
   /**
    * Creates a node without data.
@@ -132,7 +141,7 @@ final class SimulatedNode implements HostedPartition {
 
   /** Forgets the recent changes, as when the partition opens. */
   void restart() {
-    recent = new RecentChanges(3, vector, Runnable::run);
+    recent = new RecentChanges(recentKeys, vector, Runnable::run);
     if (journal.stream().anyMatch(row -> row.mark() != null)) {
       recent.expectBatches();
     }
@@ -157,6 +166,9 @@ final class SimulatedNode implements HostedPartition {
 
   @Override
   public long newestEvent() {
+    Runnable once = onNewestEvent;
+    onNewestEvent = () -> {};
+    once.run();
     return journal.stream().mapToLong(row -> row.event().time().millis()).max().orElse(0);
   }
 
