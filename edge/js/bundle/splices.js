@@ -1,1 +1,1 @@
-import{ld as o}from"./index.js";import{li as h}from"./index.js";function c(t,r){return t.watch(o(t,(e,i)=>r(i,e)))}export{h as splicesBetween,c as watchSplices};
+import{ss as o}from"./index.js";import{it as h}from"./index.js";function c(t,r){return t.watch(o(t,(e,i)=>r(i,e)))}export{h as splicesBetween,c as watchSplices};

@@ -1,9 +1,11 @@
 /** @import { Indexes } from './indexes.js' */
 /** @import { Lazy } from './lazy.js' */
 /** @import { Change, Command, Confirmed, Contents, Filter, Json, Model, Named, Progress, View, Write } from './types.js' */
+
 import { demand } from './errors.js';
 import { frozen, isEqual } from './json.js';
 import { hasPrefixOf } from './ledger.js';
+import { incomplete } from './models.js';
 import { commandOf, isEmptied, isOnTop, keyOf, Queue } from './queue.js';
 import { Table } from './table.js';
 import { NOTHING } from './tokens.js';
@@ -171,7 +173,8 @@ export class Mirror {
 
   /** Tells whether a view rests on a state, on a listing that lacks the entity, or on the device's own writes. @param {Named} entity */
   isKnown(entity, countsOwn = true) {
-    const { isLoaded, pending, code } = this.view(entity);
+    const { isLoaded, pending, code, value } = this.view(entity);
+    if (incomplete.has(value)) return false;
     const isListed = this.hasListed((filter) => !filter.where && hasPrefixOf(filter, entity));
     return isLoaded || (countsOwn && pending > 0) || (isListed && !code && !this.lazy?.lacks(entity));
   }

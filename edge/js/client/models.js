@@ -40,16 +40,23 @@ const without = (set, element) => (set ?? []).filter((other) => !isEqual(other, 
 const ABSENT = live({});
 /** The state under each pending deletion. After a confirmed one, only nodes have the fields. */
 const beforeDeletion = new WeakMap();
+/** The states that lack the fields which a pending `restore` brings back. */
+export const incomplete = new WeakSet();
+/** @param {Json} state @param {boolean} isIncomplete */
+function marked(state, isIncomplete) {
+  if (isIncomplete) incomplete.add(state);
+  return state;
+}
 const DOCUMENT = model(ABSENT, {
   patch(state, { fields }) {
     if (!Object.keys(live(fields).fields).length) refuse('a patch must have at least one field; null removes one');
     const all = Object.entries({ ...state.fields, ...fields });
-    return live(Object.fromEntries(all.filter(([name]) => own(fields, name) !== null)));
+    return marked(live(Object.fromEntries(all.filter(([name]) => own(fields, name) !== null))), incomplete.has(state));
   },
   replace: (_, { fields }) => live(fields),
   edit: (state, { edits }) =>
     edits.length && edits.length <= 10_000
-      ? live(edits.reduce(edited, state.fields))
+      ? marked(live(edits.reduce(edited, state.fields)), incomplete.has(state))
       : refuse('a command must have 1 to 10,000 edits'),
   delete(state) {
     if (state === ABSENT || state.deleted) return state;
@@ -57,7 +64,8 @@ const DOCUMENT = model(ABSENT, {
     beforeDeletion.set(deleted, state);
     return deleted;
   },
-  restore: (state) => beforeDeletion.get(state) ?? state,
+  restore: (state) =>
+    beforeDeletion.get(state) ?? (state === ABSENT || state.deleted ? marked({ ...state }, true) : state),
 });
 
 /** @satisfies {Handlers} */

@@ -182,8 +182,9 @@ export class Sealing {
       /** @param {(draft: JsonObject) => void} change called again if the document changes concurrently */
       update: (change) =>
         writeFrom(async (view) => {
-          if (!view.isLoaded) await stored.update(() => {}); // loads an unknown document, or rejects
-          const edits = editsBy(change, (await this.open(stored.view())).value.fields);
+          const traps = view.isLoaded && !view.pending ? undefined : await loadOrTrap(stored);
+          const { fields } = (await this.open(stored.view())).value;
+          const edits = editsBy((draft) => change(traps ? new Proxy(draft, traps) : draft), fields);
           return edits.length ? { command: 'edit', edits } : undefined;
         }),
       ...sealedFiles(/** @type {SharedDocument} */ (stored), this.#isSealed, writeFrom),
@@ -203,4 +204,20 @@ function requireReadable({ unreadable }, field) {
   const why = own(unreadable, field);
   const message = `this device cannot read field '${field}' (${why}); set or remove it explicitly, or do not modify it`;
   demand(!why, message, 'unreadable', Error);
+}
+
+/**
+ * Loads an unknown document. If that fails, returns traps that reject whatever would depend on its fields.
+ * @param {Pick<SharedDocument, 'update'>} stored @returns {Promise<ProxyHandler<Json> | undefined>}
+ */
+function loadOrTrap(stored) {
+  return stored.update(Object.keys).then(
+    () => undefined,
+    (error) => {
+      const get = () => {
+        throw error;
+      };
+      return error.code === 'not-loaded' ? { get, has: get, ownKeys: get, deleteProperty: get } : get();
+    },
+  );
 }

@@ -5,6 +5,7 @@ import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { EdgeClient } from '../client/index.js';
 import { MemoryStore } from '../client/memory.js';
+import { Sealing } from '../client/sealed.js';
 import { watchSplices } from '../client/splices.js';
 
 /** @param {Options} [options] */
@@ -165,6 +166,28 @@ test('restore undoes a pending deletion at once', async () => {
   await job.delete();
   await job.restore();
   assert.deepEqual(job.view().value, { fields: { n: 1 }, deleted: false });
+});
+
+test('an update does not compute from the fields that a restore has yet to bring back', async () => {
+  const job = (await open()).document('job', 'a');
+  await job.restore();
+  await assert.rejects(job.update(Object.keys), { code: 'not-loaded' });
+  await job.patch({ seen: true });
+  await job.update((draft) => Object.assign(draft, { done: true }));
+  await assert.rejects(job.update(Object.keys), { code: 'not-loaded' });
+  await job.replace({ n: 1 });
+  await job.update((draft) => draft.n++);
+  assert.deepEqual(job.view().value.fields, { n: 2 });
+});
+
+test('an update of a sealed document that cannot be loaded may only set fields', async () => {
+  const sealing = new Sealing(['*'], [{ id: 'one', key: new Uint8Array(32) }]);
+  const job = sealing.document((await open()).document('job', 'a'));
+  await assert.rejects(job.update(Object.keys), { code: 'not-loaded' });
+  await job.restore();
+  await job.update((draft) => Object.assign(draft, { done: true }));
+  await assert.rejects(job.update(Object.keys), { code: 'not-loaded' });
+  assert.deepEqual((await job.view()).value.fields, { done: true });
 });
 
 test('an update that only sets fields needs no loaded document', async () => {

@@ -171,6 +171,25 @@ class DeviceWritesTest {
     }
   }
 
+  @ParameterizedTest
+  @EnumSource
+  void anEditAfterTheSecondOfTwoRestoresBuildsOnTheFields(Language language) throws Exception {
+    try (TestDevice device = user(language)) {
+      board(device, "");
+      device.write("seat", me, replace("'board':'" + me + "','user':'x','role':'view','n':41"));
+      device.write("seat", me, DELETE);
+      device.sync();
+      device.pause();
+      node.post(OPERATOR, "/v1/entities/seat/" + me, "{'command':'restore'}");
+      device.write("seat", me, "{'command':'restore'}");
+      device.write(
+          "seat", me, "{'command':'edit','edits':[{'op':'increment','path':'n','value':1}]}");
+      device.sync();
+      assertThat(atNode("seat", me).path("fields"))
+          .isEqualTo(json("{'board':'" + me + "','user':'x','role':'view','n':42}"));
+    }
+  }
+
   @Test
   void anHttpCommandWithAnEmptyContextHasItsEffectOrIsRefused() throws Exception {
     List<Cell> cells =

@@ -62,7 +62,8 @@ record WriteGuard<S>(
       public void deciding(@Nullable Object command) {
         isDecision = command == null;
         isRestore =
-            command instanceof Document.Command given
+            isDeleted
+                && command instanceof Document.Command given
                 && given.undated() instanceof Document.Command.Restore;
       }
 

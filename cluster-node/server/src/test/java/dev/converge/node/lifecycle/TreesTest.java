@@ -4,6 +4,7 @@ import static dev.converge.node.lifecycle.ClockedCluster.json;
 import static dev.converge.node.lifecycle.ClockedCluster.path;
 import static dev.converge.node.testing.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.typesafe.config.ConfigFactory;
@@ -426,6 +427,13 @@ class TreesTest {
       phone.pause();
       if (restores) {
         phone.document("member", id).restore();
+        phone.document("member", id).update(fields -> fields.put("role", "any"));
+        assertThatThrownBy(
+                () ->
+                    phone
+                        .document("member", id)
+                        .update(fields -> fields.put("n", fields.path("n").asInt() + 1)))
+            .hasMessageContaining("is not loaded");
       } else {
         phone.document("member", id).replace(Map.of("job", id, "user", "cay"));
       }

@@ -91,16 +91,20 @@ public final class EdgeDocument extends EdgeEntity {
    * @throws RefusedException with the code {@code not-loaded} if the document has not been
    *     {@linkplain View#isKnown loaded} yet, and the change reads or removes a field or replaces
    *     an array or object. It may read fields once the device has written to the document, and do
-   *     anything if the id comes from {@link EdgeClient#newId}
+   *     anything if the id comes from {@link EdgeClient#newId}. A document is not loaded either
+   *     while it lacks the fields of a pending {@link #restore}
    */
   public Optional<Written> update(Consumer<ObjectNode> change) {
     return client.locked(
         () -> {
           View view = view();
           JsonNode before = view.value().path("fields");
-          boolean isBlind = !view.isKnown() && !name.id().contains(client.author() + ".");
+          boolean isRestoring = client.writes.awaitsFields(name);
+          boolean isBlind =
+              isRestoring || (!view.isKnown() && !name.id().contains(client.author() + "."));
           ObjectNode after = Json.object();
-          if (isBlind && view.pending() == 0) {
+          if (isRestoring || (isBlind && view.pending() == 0)) {
+            after.setAll(fields(before));
             after.setAll(assignedBy(change));
           } else {
             change.accept(after.setAll(fields(before.deepCopy())));

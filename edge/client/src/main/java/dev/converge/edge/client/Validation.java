@@ -60,7 +60,7 @@ final class Validation {
     Map<String, JsonNode> before = fields(name, cached.stack.value());
     Map<String, JsonNode> after = fields(name, trial.value());
     Map<String, String> errors = new TreeMap<>(validator.errors(copy(after)));
-    if (!errors.isEmpty() && !isWhole(name, command, before)) {
+    if (!errors.isEmpty() && (trial.awaitsFields() || !isWhole(name, command, before))) {
       Map<String, String> earlier = validator.errors(copy(before));
       List<String> changed = new ArrayList<>();
       PathEdits.between(before, after).forEach(edit -> changed.add(pointer(edit)));

@@ -248,6 +248,13 @@ final class Writes {
     }
   }
 
+  /** Returns whether a document lacks the fields that a pending restore brings back. */
+  boolean awaitsFields(EntityName name) {
+    synchronized (loop) {
+      return views.of(name, types.get(name.type())).stack.awaitsFields();
+    }
+  }
+
   void requireNotErased(EntityName name) {
     SyncError error = reads.error(name);
     if (error != null && error.code().equals(SyncError.ERASED)) {

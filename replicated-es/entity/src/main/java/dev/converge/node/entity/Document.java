@@ -254,13 +254,7 @@ public final class Document
       return Effect.persist(new Patched(proposal.fields(), false));
     }
     if (command instanceof Command.Restore) {
-      return state.status() == Status.DELETED && author.state().status() == Status.DELETED
-          ? replace(
-              state,
-              state,
-              new State(Status.LIVE, state.fields(), state.deletions()).values(),
-              false)
-          : Effect.none();
+      return restore(state, author);
     }
     policy.sealed().check(command);
     State seen = author.state();
@@ -311,6 +305,19 @@ public final class Document
         command instanceof Command.Edit edit
             ? edited(base, names, edit.edits(), creates)
             : new Patched(((Command.Patch) command).fields(), creates));
+  }
+
+  private Effect<DocumentEvent> restore(State state, CommandAuthor<State> author) {
+    if (state.status() == Status.DELETED && author.state().status() == Status.DELETED) {
+      return replace(
+          state, state, new State(Status.LIVE, state.fields(), state.deletions()).values(), false);
+    }
+    // Someone else has restored it. The author's next whole write must build on these fields.
+    return state.status() == Status.LIVE
+            && policy.resolver() == Resolver.LAST_WRITER_WINS
+            && author.state().status() == Status.DELETED
+        ? Effect.persist(new Written(state.values(), false))
+        : Effect.none();
   }
 
   private static Set<String> namesIn(Command command) {

@@ -118,6 +118,7 @@ public final class EngineView<C, E, S> {
 
     private FoldCheckpoint<S, E> start;
     private EntityReplica<S, E> replica;
+    private boolean awaitsFields;
 
     private Stack(String id, @Nullable EntityState confirmed) {
       this.entity = type.type().factory().apply(id);
@@ -136,6 +137,7 @@ public final class EngineView<C, E, S> {
     private Stack(Stack other) {
       this.entity = other.entity;
       this.isOutdated = other.isOutdated;
+      this.awaitsFields = other.awaitsFields;
       this.start =
           checkpoint(other.replica.state(), other.replica.latestTime(), other.replica.vector());
       this.replica = replica(entity.model(), start);
@@ -149,6 +151,11 @@ public final class EngineView<C, E, S> {
     /** Returns whether an older version of the type wrote the confirmed state. */
     public boolean isOutdated() {
       return isOutdated;
+    }
+
+    /** Returns whether the state lacks the fields that a pending {@code restore} brings back. */
+    public boolean awaitsFields() {
+      return awaitsFields;
     }
 
     /** Returns whether the entity is a document that is absent or deleted. */
@@ -219,7 +226,13 @@ public final class EngineView<C, E, S> {
           events.clear();
         }
       }
-      return effect instanceof Effect.Refuse<E> refuse ? refuse.reason() : null;
+      if (effect instanceof Effect.Refuse<E> refuse) {
+        return refuse.reason();
+      }
+      String name = json.path("command").asText();
+      awaitsFields =
+          (awaitsFields && !name.equals("replace")) || (name.equals("restore") && lacksDocument());
+      return null;
     }
 
     private Effect<E> decide(C command) {
