@@ -5,7 +5,7 @@
 //
 //   factor=10          the larger size, as a multiple of N; 1 measures only N
 //   scale=1            multiplies N
-//   seconds=10         the longest time that one figure is measured for
+//   seconds=120        the longest time that one figure is measured for
 //   database=sqlite    or postgresql
 //   sides=both         or ours, or baseline
 //   compiler=c1        or default
@@ -20,7 +20,7 @@ import { parseArguments, shown, sidesOf, Trial } from './trial.mjs';
 
 /** Each has its `n`, what that counts (`of`), the `units` of its figures, and `measure(trial, size)`. */
 const SCENARIOS = { ...HISTORY, ...STATES, ...DEVICES, ...CLUSTER };
-const DEFAULTS = { factor: 10, scale: 1, seconds: 10, compiler: ['c1', 'default'] };
+const DEFAULTS = { factor: 10, scale: 1, seconds: 120, compiler: ['c1', 'default'] };
 
 await run(async () => {
   if (process.argv[2] === 'list') {

@@ -40,6 +40,9 @@ public record SyncCursor(SessionToken token, @Nullable Page page, long time, int
   /** With a partition's suffix, names the entry that has {@link #timeOf} that partition. */
   private static final String OWN_TIME = "_time";
 
+  /** No release parses a token with more entries. */
+  private static final int MAX_ENTRIES = 1_000;
+
   /** Names the entries whose incarnations hold the hashes of {@link WaitingParts}. */
   private static final String WAITING = "_w";
 
@@ -148,6 +151,11 @@ public record SyncCursor(SessionToken token, @Nullable Page page, long time, int
               }
             });
     return hashes;
+  }
+
+  /** Returns how many hashes fit beside the positions and the stamp. */
+  int roomForWaiting() {
+    return MAX_ENTRIES - 1 - without(token, SyncCursor::isWaiting).positions().entries().size();
   }
 
   /** Returns a copy with other hashes, which have at most 62 bits. */

@@ -72,7 +72,8 @@ final class WaitingParts {
           .forEach(keys -> batches.add(hashesAmong(keys, listed)));
     }
     addConnected(waiting, broken, batches);
-    if (waiting.size() > MAX_ENTITIES) {
+    SyncCursor reached = SyncCursor.parse(changes.from());
+    if (waiting.size() > Math.min(MAX_ENTITIES, reached.roomForWaiting())) {
       waiting.clear();
     }
 
@@ -89,9 +90,7 @@ final class WaitingParts {
       }
     }
     GroupCursor groups = GroupCursor.parse(changes.from());
-    String cursor =
-        SyncCursor.parse(changes.from()).withWaiting(waiting).text()
-            + (groups == null ? "" : groups.text());
+    String cursor = reached.withWaiting(waiting).text() + (groups == null ? "" : groups.text());
     return new Frame.Changes(
         changes.ask(),
         items,
