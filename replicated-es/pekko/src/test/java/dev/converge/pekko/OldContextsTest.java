@@ -73,6 +73,42 @@ class OldContextsTest {
     }
   }
 
+  @Test
+  void authors_from_before_the_first_snapshot_do_not_each_read_all_that_it_covers(
+      @TempDir Path folder) {
+    try (TestCluster cluster = new TestCluster(folder, "converge.memory.budget = 4 MiB")) {
+      LongAdder rowsRead = new LongAdder();
+      cluster.logs = log -> RowCounting.of(log, "entityRows", rowsRead);
+      Node node = cluster.start("n1", TYPE);
+      var board = node.get(TYPE, "b");
+      List<EntityAnswer<Board.State>> authors = new ArrayList<>();
+      for (int i = 0; i < 6; i++) {
+        authors.add(join(board.run(Board.Command.pin("a", "early" + i))));
+      }
+      for (int i = 0; i < EVENTS; i += 500) {
+        join(board.run(new Board.Command("a", Collections.nCopies(500, "t"))));
+      }
+      eventually(
+          () -> {
+            settle(cluster, node, node);
+            assertThat(node.database.checkpoints(TYPE.key("b"))).isNotEmpty();
+          });
+
+      for (int i = 0; i < authors.size(); i++) {
+        rowsRead.reset();
+        RunOptions late = RunOptions.DEFAULT.withSeen(authors.get(i).token());
+        Dot dot = join(board.run(Board.Command.pin("a", "late"), late)).written().get(0);
+        if (i > 1) {
+          assertThat(rowsRead.sum()).as("rows for write %d", i).isLessThan(EVENTS / 6);
+        }
+        Folded<Board.Event> outcome =
+            join(board.history((int) dot.sequence() - 1, 1)).events().get(0);
+        assertThat(outcome.effect().orElseThrow().text())
+            .startsWith("late" + BoardVariant.saw(authors.get(i).state()));
+      }
+    }
+  }
+
   private static void settle(TestCluster cluster, Node node, Node peer) {
     cluster.settle();
     eventually(

@@ -224,6 +224,10 @@ public final class JournalFold<S, E> {
     return memory.replica().fold().released() + memory.replica().fold().size() - begin;
   }
 
+  boolean startsFromNothing() {
+    return begin == 0;
+  }
+
   void foundSettled(EntitySnapshot<S, E> settled) {
     settledEvents = settled.fold().size();
   }

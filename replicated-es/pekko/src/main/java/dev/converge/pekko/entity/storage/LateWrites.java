@@ -104,9 +104,11 @@ final class LateWrites<S, E> {
     if (past == null || past.isStale()) {
       return null;
     }
-    if (fold.folded() > load.limits().fewEvents()) {
+    // Before a fold starts from nothing, all rows that the oldest snapshot covers are verified.
+    boolean hasVerified = !snapshots.isEmpty() && fold.startsFromNothing() && fold.folded() > 0;
+    if (hasVerified || fold.folded() > load.limits().fewEvents()) {
       fold.trim(fold.memory().replica().fold().size());
-      fold.tentative().writeForAuthors(fold.memory(), fold.position());
+      fold.tentative().writeForAuthors(fold.memory(), fold.position(), hasVerified);
     }
     return past;
   }

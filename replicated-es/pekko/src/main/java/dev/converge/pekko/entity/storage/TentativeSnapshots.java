@@ -120,15 +120,17 @@ public final class TentativeSnapshots<S, E> {
 
   /**
    * Writes a snapshot at an author's position, if it is much quicker to read than to fold again.
+   *
+   * @param isCostly whether the fold has read far more rows than it has folded
    */
-  void writeForAuthors(EntityMemory<S, E> memory, long position) {
+  void writeForAuthors(EntityMemory<S, E> memory, long position, boolean isCostly) {
     if (mayWrite(memory)) {
       long stretch = memory.replica().fold().released() / limits.batch();
       write(
           memory,
           () -> memory.thinSnapshot(position),
           SUMMARY_SLOT + 1 + (int) (stretch % AUTHOR_SLOTS),
-          ifSmall(memory, this::save));
+          isCostly ? this::save : ifSmall(memory, this::save));
     }
   }
 
