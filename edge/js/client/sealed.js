@@ -210,14 +210,18 @@ function requireReadable({ unreadable }, field) {
  * Loads an unknown document. If that fails, returns traps that reject whatever would depend on its fields.
  * @param {Pick<SharedDocument, 'update'>} stored @returns {Promise<ProxyHandler<Json> | undefined>}
  */
-function loadOrTrap(stored) {
-  return stored.update(Object.keys).then(
-    () => undefined,
-    (error) => {
+async function loadOrTrap(stored) {
+  let traps;
+  // A rejected update would fail its batch, so the refusal is caught inside it.
+  await stored.update((draft) => {
+    try {
+      Object.keys(draft);
+    } catch (refusal) {
       const get = () => {
-        throw error;
+        throw refusal;
       };
-      return error.code === 'not-loaded' ? { get, has: get, ownKeys: get, deleteProperty: get } : get();
-    },
-  );
+      traps = { get, has: get, ownKeys: get, deleteProperty: get };
+    }
+  });
+  return traps;
 }

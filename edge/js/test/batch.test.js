@@ -142,6 +142,15 @@ test('a batch waits for its sealed fields and attachments, and stores the files 
   assert.equal(await (await sealed.file((await sealed.view()).value.fields.photos[0])).text(), 'sealed');
 });
 
+test('a batch may set the fields of a sealed document that is not loaded', async (t) => {
+  const client = await offline(t);
+  const sealing = new Sealing(['*'], [{ id: 'one', key: new Uint8Array(32) }]);
+  await client.batch((batch) =>
+    sealing.document(batch.document('job', 'a')).update((draft) => Object.assign(draft, { done: true })),
+  );
+  assert.deepEqual((await sealing.document(client.document('job', 'a')).view()).value.fields, { done: true });
+});
+
 test('parts are not joined with other writes', async (t) => {
   const client = await offline(t, {
     types: { any: { empty: 0, predict: () => 1, coalesce: (/** @type {Json} */ it) => it } },
