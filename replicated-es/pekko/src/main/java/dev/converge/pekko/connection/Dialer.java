@@ -9,7 +9,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Keeps one outgoing connection open, to a node or to one worker of a region. Thread-safe. */
-final class Dialer implements Remote, SocketStage.Owner {
+final class Dialer implements Remote, SocketHandler.Owner {
   private static final Logger LOG = LoggerFactory.getLogger(PeerConnections.class);
 
   private final LocalEnd local;

@@ -2,16 +2,13 @@ package dev.converge.pekko.connection;
 
 import dev.converge.pekko.partition.PartitionLayout;
 import java.security.SecureRandom;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.apache.pekko.actor.ActorSystem;
-import org.apache.pekko.stream.javadsl.Tcp;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,7 +20,6 @@ final class LocalEnd {
   static final byte[] ANY_PROCESS = new byte[0];
 
   private static final Logger LOG = LoggerFactory.getLogger(PeerConnections.class);
-  private static final Duration UNBIND_LIMIT = Duration.ofSeconds(2);
   private static final int NUMBER_BYTES = 32;
 
   private final Sockets sockets;
@@ -36,12 +32,12 @@ final class LocalEnd {
   /** The id of this process in handshakes; empty on a configured port, which no other takes. */
   private final byte[] process;
 
-  private final List<Tcp.ServerBinding> bindings = new CopyOnWriteArrayList<>();
+  private final List<Integer> ports = new CopyOnWriteArrayList<>();
   private volatile Predicate<String> cut = peer -> false;
   private boolean isClosed;
 
   LocalEnd(ActorSystem system, String name, ConnectionSettings settings, PartitionLayout layout) {
-    this.sockets = new Sockets(system, settings.clientHost(), settings.tls());
+    this.sockets = new Sockets(system, settings);
     this.name = name;
     this.settings = settings;
     this.layout = layout;
@@ -80,13 +76,13 @@ final class LocalEnd {
   String address() {
     int port = settings.port();
     if (port == 0) {
-      port = bindings.stream().findFirst().map(it -> it.localAddress().getPort()).orElse(0);
+      port = ports.stream().findFirst().orElse(0);
     }
     return settings.host() + ":" + port;
   }
 
   boolean isListening() {
-    return !bindings.isEmpty();
+    return !ports.isEmpty();
   }
 
   /**
@@ -94,14 +90,14 @@ final class LocalEnd {
    *
    * @param owners returns the owner of each new connection; null to refuse it
    */
-  synchronized void listen(Supplier<SocketStage.@Nullable Owner> owners) {
-    while (!isClosed && bindings.size() < settings.bindPorts().size()) {
-      int port = settings.bindPorts().get(bindings.size());
-      bindings.add(sockets.listen(settings.bindHost(), port, () -> accept(owners.get())));
+  synchronized void listen(Supplier<SocketHandler.@Nullable Owner> owners) {
+    while (!isClosed && ports.size() < settings.bindPorts().size()) {
+      int port = settings.bindPorts().get(ports.size());
+      ports.add(sockets.listen(settings.bindHost(), port, () -> accept(owners.get())));
     }
   }
 
-  private @Nullable SocketStage accept(SocketStage.@Nullable Owner owner) {
+  private @Nullable SocketHandler accept(SocketHandler.@Nullable Owner owner) {
     if (owner == null) {
       return null;
     }
@@ -109,7 +105,7 @@ final class LocalEnd {
         Handshake.listener(name, settings.secret(), number())
             .withLayout(layout)
             .withProcess(process);
-    return new SocketStage(lineOf(Connection.listener(handshake, Line.now())), owner);
+    return new SocketHandler(lineOf(Connection.listener(handshake, Line.now())), owner);
   }
 
   /** Returns the handshake for a new outgoing connection. */
@@ -117,8 +113,9 @@ final class LocalEnd {
     return Handshake.caller(name, address(), peer, secret, number()).withLayout(layout);
   }
 
-  void open(String address, Handshake handshake, SocketStage.Owner owner) {
-    sockets.open(address, new SocketStage(lineOf(Connection.caller(handshake, Line.now())), owner));
+  void open(String address, Handshake handshake, SocketHandler.Owner owner) {
+    sockets.open(
+        address, new SocketHandler(lineOf(Connection.caller(handshake, Line.now())), owner));
   }
 
   private Line lineOf(Connection connection) {
@@ -141,15 +138,7 @@ final class LocalEnd {
   /** Closes the ports. */
   synchronized void close() {
     isClosed = true;
-    for (Tcp.ServerBinding binding : bindings) {
-      // A restart in this process binds the same port at once.
-      binding
-          .unbind()
-          .handle((unbound, error) -> true)
-          .toCompletableFuture()
-          .completeOnTimeout(false, UNBIND_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
-          .join();
-    }
-    bindings.clear();
+    sockets.unbind();
+    ports.clear();
   }
 }

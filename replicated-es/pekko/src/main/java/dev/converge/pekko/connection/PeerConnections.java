@@ -45,7 +45,7 @@ public final class PeerConnections implements AutoCloseable {
   private final Cancellable ticks;
 
   /** The handler of an incoming connection. */
-  private final class Guest implements SocketStage.Owner {
+  private final class Guest implements SocketHandler.Owner {
     private boolean isProved;
     private String name = "";
     private String address = "";
@@ -176,7 +176,7 @@ public final class PeerConnections implements AutoCloseable {
     local.listen(this::called);
   }
 
-  private SocketStage.@Nullable Owner called() {
+  private SocketHandler.@Nullable Owner called() {
     if (strangers.incrementAndGet() > STRANGERS) {
       strangers.decrementAndGet();
       return null;

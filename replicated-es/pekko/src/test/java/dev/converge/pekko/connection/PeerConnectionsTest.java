@@ -16,6 +16,7 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -96,6 +97,37 @@ class PeerConnectionsTest {
     a.transport.removePeer("b");
     await().atMost(LIMIT).until(() -> a.newWays.size() == 2);
     assertThat(a.transport.isUp("b")).isFalse();
+  }
+
+  @Test
+  void more_than_the_socket_can_take_arrives_in_order() {
+    Node a = new Node("a", Secret.NONE, 0);
+    Node b = new Node("b", Secret.NONE, 0);
+    a.connections.call("b", "localhost:" + port(b));
+    await().atMost(LIMIT).until(() -> a.connections.isUp("b"));
+    List<byte[]> sent = new ArrayList<>();
+    for (int i = 0; i < 250; i++) {
+      sent.add(new byte[60_000]);
+      new Random(i).nextBytes(sent.get(i));
+    }
+    sent.forEach(message -> a.transport.send("b", message));
+    await().atMost(LIMIT).until(() -> b.received.size() == sent.size());
+    assertThat(Arrays.deepEquals(b.received.toArray(), sent.toArray())).isTrue();
+  }
+
+  @Test
+  void a_closed_port_is_reported_as_such_and_can_be_opened_again_at_once() {
+    Node a = new Node("a", Secret.NONE, 0);
+    Node b = new Node("b", Secret.NONE, 0);
+    int port = port(b);
+    b.connections.close();
+    for (int i = 0; i < 10; i++) {
+      new Node("b", Secret.NONE, port).connections.close();
+    }
+    a.connections.call("b", "127.0.0.1:" + port);
+    await().atMost(LIMIT).until(() -> a.connections.trouble("b").contains("Connection refused"));
+    assertThat(port(new Node("b", Secret.NONE, port))).isEqualTo(port);
+    await().atMost(LIMIT).until(() -> a.connections.isUp("b"));
   }
 
   @Test

@@ -1,0 +1,162 @@
+package dev.converge.pekko.connection;
+
+import dev.converge.pekko.connection.Connection.Message;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.handler.codec.DecoderException;
+import java.io.IOException;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Connects a {@link Line} to a socket: passes bytes between them, and supplies the time. Confined
+ * to the socket's thread, except for {@link #failed}.
+ */
+final class SocketHandler extends SimpleChannelInboundHandler<ByteBuf> {
+  private static final Logger LOG = LoggerFactory.getLogger(PeerConnections.class);
+  private static final long TICK_MILLIS = 100;
+
+  /** A listener for a line's events, called on the socket's thread; must not block. */
+  interface Owner {
+    /** Signals that both ends are authenticated. */
+    void proved(Line line);
+
+    /** Handles a received message. */
+    void received(Message message);
+
+    /** Signals that the line has ended, with the reason. */
+    void ended(Line line, String why);
+  }
+
+  private final Line line;
+  private final Owner owner;
+  private final AtomicBoolean hasEnded = new AtomicBoolean();
+  private boolean wasUp;
+
+  SocketHandler(Line line, Owner owner) {
+    super(ByteBuf.class);
+    this.line = line;
+    this.owner = owner;
+  }
+
+  @Override
+  public void channelActive(ChannelHandlerContext context) {
+    Future<?> ticks =
+        context
+            .executor()
+            .scheduleWithFixedDelay(
+                () -> tick(context), TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
+    context.channel().closeFuture().addListener(closed -> ticks.cancel(false));
+    line.onWake(() -> writeSoon(context));
+    write(context);
+  }
+
+  private void tick(ChannelHandlerContext context) {
+    write(context);
+    String why = line.end();
+    if (why != null) {
+      end(why);
+      abort(context);
+    }
+  }
+
+  @Override
+  protected void channelRead0(ChannelHandlerContext context, ByteBuf bytes) {
+    if (hasEnded.get()) {
+      return;
+    }
+    List<Message> messages = line.received(bytes.nioBuffer());
+    if (!wasUp && line.isUp()) {
+      wasUp = true;
+      owner.proved(line);
+    }
+    messages.forEach(owner::received);
+    write(context);
+  }
+
+  @Override
+  public void channelWritabilityChanged(ChannelHandlerContext context) {
+    if (context.channel().isWritable()) {
+      writeSoon(context); // after the thread's other sockets have had their turn
+    }
+  }
+
+  private void writeSoon(ChannelHandlerContext context) {
+    try {
+      context.executor().execute(() -> write(context));
+    } catch (RejectedExecutionException e) {
+      LOG.debug("dropping messages for {}, because this node is stopping", line.peer(), e);
+    }
+  }
+
+  /** Leaves what the socket cannot take in the line, where small messages overtake large ones. */
+  private void write(ChannelHandlerContext context) {
+    while (!hasEnded.get() && context.channel().isWritable()) {
+      byte[] next = line.next();
+      if (next == null) {
+        closeIfEnded(context);
+        break;
+      }
+      context.write(Unpooled.wrappedBuffer(next), context.voidPromise());
+    }
+    context.flush();
+  }
+
+  private void closeIfEnded(ChannelHandlerContext context) {
+    String why = line.end();
+    if (why != null) {
+      end(why);
+      context.write(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
+    }
+  }
+
+  /** Closes the socket with all that waits in it, so that nothing old arrives later. */
+  private static void abort(ChannelHandlerContext context) {
+    if (context.channel().isOpen()) {
+      context.channel().config().setOption(ChannelOption.SO_LINGER, 0);
+      context.pipeline().firstContext().close(); // TLS would wait to send its last message
+    }
+  }
+
+  @Override
+  public void exceptionCaught(ChannelHandlerContext context, Throwable error) {
+    Throwable cause =
+        error instanceof DecoderException
+            ? Objects.requireNonNullElse(error.getCause(), error)
+            : error;
+    if (!(cause instanceof IOException)) {
+      LOG.error("closing the connection with {} after an unexpected error", line.peer(), cause);
+    }
+    failed(cause);
+    context.close();
+  }
+
+  @Override
+  public void channelUnregistered(ChannelHandlerContext context) {
+    end(
+        context.executor().isShuttingDown()
+            ? "this node is stopping"
+            : line.peer() + " closed the connection");
+  }
+
+  /** Ends the line, also if it never got a socket. */
+  void failed(Throwable cause) {
+    end(Objects.requireNonNullElse(cause.getMessage(), "the connection was closed"));
+  }
+
+  private void end(String why) {
+    if (hasEnded.compareAndSet(false, true)) {
+      owner.ended(line, why);
+    }
+  }
+}
