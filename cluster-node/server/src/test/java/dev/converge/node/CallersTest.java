@@ -28,6 +28,8 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Date;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
@@ -37,6 +39,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -154,6 +157,21 @@ class CallersTest {
     assertThat(enrol(fleet, "{'device':'d','until':'2101-01-01'}").statusCode()).isEqualTo(403);
     assertThat(enrol(fleet, "{'device':'d','until':'2001-01-01'}").statusCode()).isEqualTo(400);
     assertThat(json(enrol(OPERATOR, "{'device':'d'}")).has("until")).isFalse();
+  }
+
+  @Test
+  @Timeout(60)
+  void aStreamEndsWhenItsJwtExpires() throws Exception {
+    Instant end = Instant.now().plusSeconds(6).truncatedTo(ChronoUnit.SECONDS);
+    Date expiry = Date.from(end.minusSeconds(60)); // clock tolerance
+    String token = cluster.issuer.sign(cluster.issuer.claims().expirationTime(expiry).build());
+    HttpResponse<Void> events =
+        SecuredCluster.client(cluster.trust)
+            .send(
+                cluster.request(NEW, token, "/v1/sync?type=counter", ""),
+                BodyHandlers.discarding());
+    assertThat(events.statusCode()).isEqualTo(200);
+    assertThat(Instant.now()).isAfterOrEqualTo(end);
   }
 
   @Test

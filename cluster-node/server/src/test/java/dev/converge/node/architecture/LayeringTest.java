@@ -127,7 +127,7 @@ class LayeringTest {
     "io.reactivex.., edge.mqtt.BrokerConnection",
     "org.bouncycastle.., node.security.(CertificateAuthority|KeyFiles)",
     "io.netty.handler.codec.http2.., node.http.listener.Http2",
-    "com.nimbusds.., node.(security.jwt.(IssuerKeys|JwtCredentials)|cli.local.DevIssuer)",
+    "com.nimbusds.., node.(security.jwt.(IssuerKeys|JwtCredentials|VerifiedTokens)|cli.local.DevIssuer)",
     "dev.cel.., node.rules.(Expression|RuleCompiler|RuleKind|Usage)",
     "com.networknt.., node.rules.DocumentSchema",
     "com.google.re2j.., node.rules.DocumentSchema",

@@ -365,7 +365,11 @@ public final class AccessGuard {
 
   /** Returns the token of a request, from a header or by its cookie. */
   public Optional<String> token(HttpRequest request) {
-    return bearer(request).or(() -> Subprotocols.token(request)).or(() -> sessions.token(request));
+    return sentToken(request).or(() -> sessions.token(request));
+  }
+
+  static Optional<String> sentToken(HttpRequest request) {
+    return bearer(request).or(() -> Subprotocols.token(request));
   }
 
   private static Optional<String> bearer(HttpRequest request) {

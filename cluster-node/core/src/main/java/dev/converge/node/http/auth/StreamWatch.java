@@ -7,8 +7,11 @@ import dev.converge.node.http.message.HttpRequest;
 import dev.converge.node.security.access.Principal;
 import dev.converge.node.security.access.TokensFile;
 import dev.converge.pekko.threads.Failures;
+import java.time.Instant;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -21,6 +24,9 @@ import org.apache.pekko.stream.javadsl.Keep;
  * has other permissions. A client that reconnects learns the cause. Thread-safe.
  */
 public final class StreamWatch {
+  /** A JWT that has not expired can only lose its key, of which a node learns within minutes. */
+  private static final int ROUNDS_PER_JWT_CHECK = 10;
+
   private final AccessGuard access;
   private final Set<Watched> open = ConcurrentHashMap.newKeySet();
 
@@ -29,12 +35,22 @@ public final class StreamWatch {
     private final HttpRequest request;
     private final Principal who;
     private final Consumer<String> end;
+    private final boolean sendsJwt;
+    private final AtomicInteger rounds =
+        new AtomicInteger(ThreadLocalRandom.current().nextInt(ROUNDS_PER_JWT_CHECK));
 
     Watched(HttpRequest request, Principal who, Consumer<String> end) {
       this.request = request;
       this.who = who;
 
       this.end = end;
+      // A browser's session can also end by signing out.
+      this.sendsJwt =
+          who.isSubject() && who.device().isEmpty() && AccessGuard.sentToken(request).isPresent();
+    }
+
+    boolean isDue(Instant now) {
+      return !sendsJwt || who.hasEnded(now) || rounds.incrementAndGet() % ROUNDS_PER_JWT_CHECK == 0;
     }
   }
 
@@ -79,7 +95,11 @@ public final class StreamWatch {
   }
 
   private void checkAll() {
+    Instant now = Instant.now();
     for (Watched watched : open) {
+      if (!watched.isDue(now)) {
+        continue;
+      }
       access
           .who(watched.request)
           .whenComplete(

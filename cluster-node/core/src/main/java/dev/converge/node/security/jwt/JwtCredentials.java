@@ -21,15 +21,14 @@ import dev.converge.node.security.access.Principal;
 import dev.converge.node.security.access.Token;
 import dev.converge.pekko.threads.Daemon;
 import java.nio.ByteBuffer;
+import java.security.Key;
 import java.text.ParseException;
 import java.time.Duration;
-import java.time.Instant;
-import java.util.Map;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import org.slf4j.Logger;
@@ -60,22 +59,23 @@ public final class JwtCredentials implements Credentials {
   private static final Duration SKEW =
       Duration.ofSeconds(DefaultJWTClaimsVerifier.DEFAULT_MAX_CLOCK_SKEW_SECONDS);
 
-  private static final int MAX_KNOWN = 10_000;
   private static final int THREADS = 2;
   private static final int MAX_WAITING = 1_000;
 
   private final Claims claims;
   private final IssuerKeys issuer;
-  private final Duration checkedFor;
-  private final DefaultJWTProcessor<SecurityContext> processor = new DefaultJWTProcessor<>();
+
+  private final DefaultJWTProcessor<Selected> processor = new DefaultJWTProcessor<>();
 
   /** Checks signatures, which costs some tenths of a millisecond, and waits for the issuer. */
   private final ExecutorService threads;
 
-  /** Verified tokens by hash, so that look-up timing reveals nothing about other tokens. */
-  private final Map<ByteBuffer, Checked> known = new ConcurrentHashMap<>();
+  private final VerifiedTokens verified;
 
-  private record Checked(Principal who, Instant until) {}
+  /** The keys with which one verification has tried the signature. */
+  private static final class Selected implements SecurityContext {
+    List<Key> keys = List.of();
+  }
 
   /**
    * The lifetimes of cached keys and tokens.
@@ -83,7 +83,7 @@ public final class JwtCredentials implements Credentials {
    * @param keys the issuer's keys
    * @param ahead how long before their end they are fetched again
    * @param pause in which they are fetched twice at most
-   * @param token a checked token
+   * @param token how long verified tokens count before their key is looked up again
    */
   record Times(Duration keys, Duration ahead, Duration pause, Duration token) {
     static final Times DEFAULT =
@@ -91,7 +91,7 @@ public final class JwtCredentials implements Credentials {
             Duration.ofMinutes(5),
             Duration.ofMinutes(1),
             Duration.ofSeconds(30),
-            Duration.ofMinutes(1));
+            Duration.ofSeconds(30));
   }
 
   /** Creates credentials for an issuer, whose keys are fetched when the first token arrives. */
@@ -115,7 +115,7 @@ public final class JwtCredentials implements Credentials {
   JwtCredentials(JwtConfig config, JwtRules rules, Times times) {
     this.claims = new Claims(config, rules);
     this.issuer = new IssuerKeys(config);
-    this.checkedFor = times.token();
+
     this.threads = Daemon.pool("jwt", THREADS, MAX_WAITING);
     JWKSource<SecurityContext> keys =
         JWKSourceBuilder.create(issuer)
@@ -131,7 +131,13 @@ public final class JwtCredentials implements Credentials {
             new JOSEObjectType("at+jwt"),
             new JOSEObjectType("application/at+jwt"),
             null));
-    processor.setJWSKeySelector(new JWSVerificationKeySelector<>(ALGORITHMS, keys));
+    var published = new JWSVerificationKeySelector<>(ALGORITHMS, keys);
+    this.verified = new VerifiedTokens(published, times.token(), threads);
+    processor.setJWSKeySelector(
+        (header, selected) -> {
+          selected.keys = published.selectJWSKeys(header, null);
+          return selected.keys;
+        });
     JWTClaimsSet.Builder exact = new JWTClaimsSet.Builder().issuer(config.issuer().toString());
     boolean isInAud = rules.audienceClaim.equals("aud");
     if (!isInAud) {
@@ -158,20 +164,21 @@ public final class JwtCredentials implements Credentials {
       return CompletableFuture.completedFuture(Optional.empty());
     }
     ByteBuffer hash = ByteBuffer.wrap(Token.hash(token));
-    Checked checked = known.get(hash);
-    if (checked != null && Instant.now().isBefore(checked.until())) {
-      return CompletableFuture.completedFuture(Optional.of(checked.who()));
-    }
+    return verified
+        .find(hash)
+        .thenCompose(
+            who -> who.isPresent() ? CompletableFuture.completedFuture(who) : verify(token, hash));
+  }
+
+  private CompletionStage<Optional<Principal>> verify(String token, ByteBuffer hash) {
     CompletableFuture<Optional<Principal>> found = new CompletableFuture<>();
     try {
       threads.execute(
           () -> {
             try {
-              Principal who = check(token);
-              keep(hash, who);
-              found.complete(Optional.of(who));
+              found.complete(Optional.of(check(token, hash)));
             } catch (RefusedException | UnavailableException | RuntimeException e) {
-              known.remove(hash);
+              verified.remove(hash);
               found.completeExceptionally(e);
             }
           });
@@ -182,10 +189,16 @@ public final class JwtCredentials implements Credentials {
     return found;
   }
 
-  private Principal check(String token) throws RefusedException, UnavailableException {
+  private Principal check(String token, ByteBuffer hash)
+      throws RefusedException, UnavailableException {
     try {
-      JWTClaimsSet said = processor.process(SignedJWT.parse(token), null);
-      return claims.principal(said.getClaims(), said.getExpirationTime().toInstant().plus(SKEW));
+      SignedJWT jwt = SignedJWT.parse(token);
+      Selected selected = new Selected();
+      JWTClaimsSet said = processor.process(jwt, selected);
+      Principal who =
+          claims.principal(said.getClaims(), said.getExpirationTime().toInstant().plus(SKEW));
+      verified.add(hash, token.length(), who, jwt.getHeader(), selected.keys);
+      return who;
     } catch (ParseException e) {
       throw new RefusedException("the token is not a signed JWT");
     } catch (ExpiredJWTException e) {
@@ -202,13 +215,5 @@ public final class JwtCredentials implements Credentials {
       // The limit of fetching: the key is none of those that came a moment ago.
       throw new RefusedException("the token is signed with a key that its issuer does not publish");
     }
-  }
-
-  private void keep(ByteBuffer hash, Principal who) {
-    if (known.size() >= MAX_KNOWN) {
-      known.clear();
-    }
-    Instant end = Instant.now().plus(checkedFor);
-    known.put(hash, new Checked(who, who.until().filter(end::isAfter).orElse(end)));
   }
 }

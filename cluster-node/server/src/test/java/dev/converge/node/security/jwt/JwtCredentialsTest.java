@@ -306,17 +306,54 @@ class JwtCredentialsTest {
     assertThat(issuer.asked).as("strangers cannot have the issuer asked").hasValue(2);
   }
 
+  private JwtCredentials forgetful() {
+    return new JwtCredentials(
+        issuer.config(),
+        JwtRules.of(ConfigFactory.empty()),
+        new JwtCredentials.Times(
+            Duration.ofMillis(400),
+            Duration.ofMillis(200),
+            Duration.ofMillis(10),
+            Duration.ofMillis(1)));
+  }
+
+  @Test
+  void aTokenIsVerifiedOnceAndCountsUntilItsKeyIsWithdrawn() throws Exception {
+    JwtCredentials forgetful = forgetful();
+    String token = issuer.token("alice", "read");
+    Principal first = principal(forgetful, token);
+    await()
+        .until(
+            () -> {
+              assertThat(principal(forgetful, token)).isSameAs(first);
+              return issuer.asked.get() > 2;
+            });
+
+    issuer.rotate();
+    await()
+        .untilAsserted(
+            () ->
+                assertThat(catchThrowable(() -> principal(forgetful, token)))
+                    .hasCauseInstanceOf(RefusedException.class));
+  }
+
+  @Test
+  void aVerifiedTokenStillExpires() throws Exception {
+    principal(credentials, issuer.token("bob", "read"));
+    // Clocks may differ by a minute.
+    Instant expiry = Instant.now().minusSeconds(56);
+    String token = issuer.sign(issuer.claims().expirationTime(Date.from(expiry)).build());
+    principal(credentials, token);
+    await()
+        .untilAsserted(
+            () ->
+                assertThat(catchThrowable(() -> principal(credentials, token)))
+                    .hasMessageContaining("the token has expired"));
+  }
+
   @Test
   void theKeysStayWhileTheIssuerDoesNotAnswer() throws Exception {
-    JwtCredentials forgetful =
-        new JwtCredentials(
-            issuer.config(),
-            JwtRules.of(ConfigFactory.empty()),
-            new JwtCredentials.Times(
-                Duration.ofMillis(400),
-                Duration.ofMillis(200),
-                Duration.ofMillis(10),
-                Duration.ofMillis(1)));
+    JwtCredentials forgetful = forgetful();
     assertThat(principal(forgetful, issuer.token("alice", "read")).name()).isEqualTo("alice");
     issuer.isDown = true;
     int before = issuer.asked.get();
