@@ -5,6 +5,7 @@ import static dev.converge.pekko.TestCluster.join;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.pekko.Notes.Append;
+import dev.converge.pekko.entity.StateReader;
 import dev.converge.pekko.feed.FeedCursor;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -59,10 +60,11 @@ class EvictionTest {
     try (TestCluster cluster = new TestCluster(folder)) {
       TestCluster.Node writer = cluster.start("n1", type);
       TestCluster.Node node = cluster.start("n2", type);
+      TestCluster.Node third = cluster.start("n3", type);
       List<String> ids = IntStream.range(0, 50).mapToObj(i -> "e" + i).toList();
       ids.forEach(id -> join(writer.get(type, id).run(new Append(id))));
       cluster.settle();
-      join(writer.get(type, "e0").run(new Append("not final")));
+      join(third.get(type, "e0").run(new Append("not final")));
       cluster.shipAll();
 
       for (String id : ids) {
@@ -74,6 +76,30 @@ class EvictionTest {
 
       join(node.get(type, "e49").get());
       assertThat(node.entities.status().live()).isOne();
+    }
+  }
+
+  @Test
+  void an_entity_that_is_read_after_each_remote_update_is_loaded_once() {
+    try (TestCluster cluster = new TestCluster(folder)) {
+      TestCluster.Node writer = cluster.start("n1", type);
+      TestCluster.Node node = cluster.start("n2", type);
+      List<String> ids = List.of("followed", "indexed", "unread");
+      ids.forEach(id -> join(writer.get(type, id).run(new Append("created"))));
+      for (int events = 2; events <= 4; events++) {
+        Append update = new Append("update " + events);
+        ids.forEach(id -> join(writer.get(type, id).run(update)));
+        cluster.shipAll();
+        assertThat(join(node.get(type, "followed").get()).state()).hasSize(events);
+        List<String> indexed = join(writer.get(type, "indexed").get()).state();
+        eventually(
+            () ->
+                assertThat(node.entities.stateReader().readLive(List.of(type.key("indexed"))))
+                    .containsValue(new StateReader.Reading<>(indexed, true)));
+      }
+      assertThat(loads)
+          .as("at both nodes")
+          .isEqualTo(Map.of("followed", 2, "indexed", 2, "unread", 1));
     }
   }
 

@@ -27,14 +27,16 @@ import org.slf4j.LoggerFactory;
 final class ColdReads {
   private static final Logger LOG = LoggerFactory.getLogger(ColdReads.class);
 
-  /** An entity becomes live if it is read again within about so many reads of others. */
+  /**
+   * An entity becomes live if it is read within about so many uses of others after its last use.
+   */
   private static final int RECENT = 1_024;
 
   private static final FoldLimits LIMITS = FoldLimits.DEFAULT;
 
   private final EntityRuntime runtime;
 
-  /** Hashes of recently read keys. It has no lock, because a lost update costs only a load. */
+  /** Hashes of recently used keys. It has no lock, because a lost update costs only a load. */
   private final int[] recent = new int[RECENT];
 
   ColdReads(EntityRuntime runtime) {
@@ -116,11 +118,22 @@ final class ColdReads {
   }
 
   private boolean isRepeated(String key) {
-    int hash = (int) (((key.hashCode() + 1L) * 0x9E3779B97F4A7C15L) >>> 32);
-    int slot = Math.floorMod(hash, RECENT);
-    boolean isRepeated = recent[slot] == hash;
-    recent[slot] = hash;
+    boolean isRepeated = wasUsed(key);
+    used(key);
     return isRepeated;
+  }
+
+  /** Records a read or an update of an entity that is not in memory. */
+  void used(String key) {
+    recent[Math.floorMod(hash(key), RECENT)] = hash(key);
+  }
+
+  boolean wasUsed(String key) {
+    return recent[Math.floorMod(hash(key), RECENT)] == hash(key);
+  }
+
+  private static int hash(String key) {
+    return (int) (((key.hashCode() + 1L) * 0x9E3779B97F4A7C15L) >>> 32);
   }
 
   /** An entity for the time of one read. */

@@ -257,6 +257,10 @@ public final class EntityRuntime implements EntityHost {
           }
         } else {
           preloader.committed(event);
+          if (Preloader.sequence(event) > 1) {
+            // Devices and indexes read an entity after each change, and would fold it each time.
+            coldReads.used(event.key());
+          }
         }
         actors.changed(event.key(), !row.origin().equals(self()));
       }

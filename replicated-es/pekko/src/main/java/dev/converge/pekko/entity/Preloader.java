@@ -56,7 +56,8 @@ final class Preloader {
     }
   }
 
-  private static long sequence(LogEntry.Event event) {
+  /** Returns an event's number among those of its replica and entity. */
+  static long sequence(LogEntry.Event event) {
     EventRecord known = event.known();
     try {
       return (known != null ? known.dot() : EventHead.of(event.encoded()).dot()).sequence();

@@ -29,8 +29,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives derived data, such as indexes, the present states of one partition's entities. It starts no
- * actor, so a pass over many entities does not evict the busy ones. Thread-safe.
+ * Gives derived data, such as indexes, the present states of one partition's entities. It loads
+ * only recently updated ones, so a pass over many entities does not evict the busy ones.
+ * Thread-safe.
  */
 public final class StateReader {
   /** How long a live entity may take to respond before its journal is folded instead. */
@@ -144,17 +145,28 @@ public final class StateReader {
   }
 
   /**
-   * Works like {@link #read} for those of some entities that are in memory and respond. It asks
-   * them all at once, since each round trip to an actor is slow on a busy node. Blocks.
+   * Works like {@link #read} for those of some entities that are in memory or were just updated,
+   * and respond. It asks them all at once, since each round trip to an actor is slow on a busy
+   * node. Blocks.
    */
   public Map<String, Reading<?>> readLive(Collection<String> keys) {
     Map<String, CompletableFuture<Optional<Reading<?>>>> asked = new HashMap<>();
     if (!keys.isEmpty() && awaitDispatch()) {
-      keys.forEach(key -> asked.put(key, ask(key, () -> true)));
+      keys.forEach(key -> asked.put(key, isWorthLoading(key) ? load(key) : ask(key, () -> true)));
     }
     Map<String, Reading<?>> readings = new HashMap<>();
     asked.forEach((key, response) -> response.join().ifPresent(it -> readings.put(key, it)));
     return readings;
+  }
+
+  private boolean isWorthLoading(String key) {
+    return runtime.directory().slot(key) == null && runtime.coldReads().wasUsed(key);
+  }
+
+  private CompletableFuture<Optional<Reading<?>>> load(String key) {
+    EntityMsg.Query<Optional<Reading<?>>> query = newQuery();
+    runtime.give(key, query);
+    return responseTo(query);
   }
 
   /** A row is in the journal a moment before it is in the entity's inbox. */
@@ -171,14 +183,21 @@ public final class StateReader {
     if (handle == null || handle.cacheEntry.isLeaving() || handle.isOutdated.get()) {
       return CompletableFuture.completedFuture(Optional.empty());
     }
-    CompletableFuture<Optional<Reading<?>>> response = new CompletableFuture<>();
-    EntityMsg.Query<Optional<Reading<?>>> look =
-        new EntityMsg.Query<>(live -> ifExact(live.memory()), response);
-    if (!hasRows.getAsBoolean() || !handle.give(look)) {
-      return CompletableFuture.completedFuture(Optional.empty());
-    }
+    EntityMsg.Query<Optional<Reading<?>>> query = newQuery();
+    return hasRows.getAsBoolean() && handle.give(query)
+        ? responseTo(query)
+        : CompletableFuture.completedFuture(Optional.empty());
+  }
+
+  private static EntityMsg.Query<Optional<Reading<?>>> newQuery() {
+    return new EntityMsg.Query<>(live -> ifExact(live.memory()), new CompletableFuture<>());
+  }
+
+  private static CompletableFuture<Optional<Reading<?>>> responseTo(
+      EntityMsg.Query<Optional<Reading<?>>> query) {
     // The fold reports a failure if it persists.
-    return response
+    return query
+        .response()
         .orTimeout(LIVE_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
         .exceptionally(error -> Optional.empty());
   }
