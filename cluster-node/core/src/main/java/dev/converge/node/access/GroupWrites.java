@@ -68,10 +68,12 @@ final class GroupWrites {
             found.parent(),
             found.inherits());
     Links links = new Links(sql);
-    Link old = links.of(key);
+    // Most writes keep the link, and need only this statement.
+    Set<String> kept = passed.isEmpty() ? links.markIfLinked(link, step) : Set.of();
+    Link old = kept.isEmpty() ? links.of(key) : link;
     if (link.equals(old) && passed.isEmpty()) {
       // If an ancestor has changed, its rewrite reaches this entity.
-      Set<String> groups = markEntries(key);
+      Set<String> groups = kept.isEmpty() ? markEntries(key) : kept;
       changes.groups().addAll(groups);
       marked.changed(key, groups);
       return false;

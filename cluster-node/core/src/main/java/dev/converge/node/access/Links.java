@@ -16,6 +16,7 @@ import java.util.stream.Stream;
  */
 final class Links {
   private static final String COLUMNS = "entity, status, readers, parent";
+  private static final String VALUES = "(?1, ?2, iif(?3, ?4, NULL), nullif(?5, ''))";
 
   /** No group's name contains a control character. A leading one marks readers that extend. */
   private static final String SEPARATOR = "\n";
@@ -93,11 +94,25 @@ final class Links {
       sql.update("DELETE FROM link WHERE entity = ?", key);
       return;
     }
+    sql.update("REPLACE INTO link VALUES " + VALUES, valuesOf(link).toArray());
+  }
+
+  /** Marks an entity as changed in its groups, and returns them; none unless it has this link. */
+  Set<String> markIfLinked(Link link, long step) throws SQLException {
+    List<Object> values = new ArrayList<>(valuesOf(link));
+    values.add(step);
+    return sql.texts(
+        "UPDATE entry SET step = ?6 WHERE entity = ?1 AND left_at = 0"
+            + (" AND (SELECT " + COLUMNS + " FROM link WHERE entity = ?1) IS " + VALUES)
+            + " RETURNING grp",
+        values.toArray());
+  }
+
+  private static List<Object> valuesOf(Link link) {
     Set<String> readers = link.readers();
     String parent = link.parent();
-    sql.update(
-        "REPLACE INTO link VALUES (?, ?, iif(?, ?, NULL), nullif(?, ''))",
-        key,
+    return List.of(
+        link.key(),
         link.status().name(),
         readers == null ? 0 : 1,
         readers == null ? "" : (link.inherits() ? SEPARATOR : "") + String.join(SEPARATOR, readers),

@@ -35,6 +35,15 @@ public final class Deltas {
 
   private static final int HASH_BITS = 10;
 
+  /** Hash chains of the offsets in a base, ascending and plus one. */
+  private static final class Chains {
+    final short[] first = new short[1 << HASH_BITS];
+    final short[] next = new short[DICTIONARY.length + WINDOW + 1];
+  }
+
+  /** Rebuilt for each message, because chains of its own would triple the heap of a socket. */
+  private static final ThreadLocal<Chains> CHAINS = ThreadLocal.withInitial(Chains::new);
+
   /** The dictionary and the window, up to {@link #size}. */
   private byte[] base = DICTIONARY;
 
@@ -45,10 +54,10 @@ public final class Deltas {
 
   /** Encodes a message as {@link FrameCodec#write} gives it. O(message · window) at worst. */
   public byte[] encode(byte[] message) {
-    // Hash chains of the offsets in the base, ascending and plus one. Keeping them between messages
-    // would triple the heap of a socket.
-    short[] first = new short[1 << HASH_BITS];
-    short[] next = new short[size + 1];
+    Chains chains = CHAINS.get();
+    short[] first = chains.first;
+    short[] next = chains.next;
+    Arrays.fill(first, (short) 0);
     int four = 0;
     for (int from = size - 1; from >= 0; from--) {
       four = four << 8 | (base[from] & 0xff);
