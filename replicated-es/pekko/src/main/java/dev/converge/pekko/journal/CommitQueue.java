@@ -146,8 +146,12 @@ final class CommitQueue implements AutoCloseable {
     } else if (closed) {
       failQueued();
     } else {
-      committer.submitted();
+      committer.submitted(job);
     }
+  }
+
+  void confirmed(int writers) {
+    committer.confirmed(writers);
   }
 
   /** Returns the nanoseconds until there is something to take; at most 0 if there is now. */

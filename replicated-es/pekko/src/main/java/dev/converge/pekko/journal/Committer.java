@@ -72,9 +72,17 @@ final class Committer implements AutoCloseable {
   }
 
   /** Signals that a job has been queued. */
-  void submitted() {
+  void submitted(Job job) {
+    if (job instanceof Job.Store) {
+      pace.peerArrived();
+    }
     pace.arrived();
     wake();
+  }
+
+  /** See {@link ReplicaLog#confirmed}. */
+  void confirmed(int writers) {
+    pace.confirmed(System.nanoTime(), writers);
   }
 
   /** Signals that a queue has changed. */

@@ -324,6 +324,11 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
   }
 
   @Override
+  public void confirmed(int writers) {
+    commits.confirmed(writers);
+  }
+
+  @Override
   public CompletionStage<Void> write(String key, List<EventRecord> events) {
     CompletableFuture<Void> done = new CompletableFuture<>();
     commits.submit(Write.of(key, events, done));

@@ -55,6 +55,12 @@ public interface ReplicaLog {
   default void setMissingData(@Nullable MissingData missing) {}
 
   /**
+   * Reports how many callers were waiting when nearby replicas confirmed rows, so that the next
+   * commit can wait for their next writes.
+   */
+  default void confirmed(int writers) {}
+
+  /**
    * Returns the committed end of each log, including the local one: {origin → LSN}. From memory;
    * never decreases, unless the database loses commits.
    */

@@ -2,6 +2,7 @@ package dev.converge.pekko.membership;
 
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.pekko.threads.CommitPace;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -30,7 +31,13 @@ final class Confirmations {
     VersionVector safe();
   }
 
-  private record Wait(int replicas, VersionVector rows, long until, CompletableFuture<Void> done) {}
+  private record Wait(
+      int replicas,
+      VersionVector rows,
+      boolean isUrgent,
+      long since,
+      long until,
+      CompletableFuture<Void> done) {}
 
   private final MembershipContext context;
   private final Known known;
@@ -72,7 +79,8 @@ final class Confirmations {
     context.runOrFail(
         done,
         () -> {
-          Wait wait = new Wait(replicas, rows, context.nanos() + limit.toNanos(), done);
+          long now = context.nanos();
+          Wait wait = new Wait(replicas, rows, isUrgent, now, now + limit.toNanos(), done);
           if (!settles(wait)) {
             waits.add(wait);
             if (isUrgent) {
@@ -86,14 +94,22 @@ final class Confirmations {
 
   /** Completes the waits that are now satisfied. */
   void settle() {
+    if (!waits.isEmpty()
+        && context.nanos() - waits.get(0).since() < CommitPace.MAX_CONFIRMATION_NANOS
+        && isMet(waits.get(0))) {
+      context.log.confirmed((int) waits.stream().filter(Wait::isUrgent).count());
+    }
     waits.removeIf(this::settles);
   }
 
+  private boolean isMet(Wait wait) {
+    return wait.replicas() == 0
+        ? known.safe().covers(wait.rows())
+        : count(wait.rows(), wait.replicas()) >= wait.replicas();
+  }
+
   private boolean settles(Wait wait) {
-    boolean enough =
-        wait.replicas() == 0
-            ? known.safe().covers(wait.rows())
-            : count(wait.rows(), wait.replicas()) >= wait.replicas();
+    boolean enough = isMet(wait);
     if (enough) {
       wait.done().complete(null);
     }

@@ -84,6 +84,9 @@ final class LinkMachine {
 
   private long gathersSince;
 
+  /** Until then, a small commit counts as part of the load that a large one has shown. */
+  private long busyUntil = Long.MIN_VALUE;
+
   /** True while other partitions write so much that own rows wait for the tick that all share. */
   private boolean isNodeBusy;
 
@@ -439,7 +442,10 @@ final class LinkMachine {
     receiver.changed();
     long now = millis.getAsLong();
     peers.values().forEach(peer -> peer.tellSoon = true);
-    if (!isNodeBusy && (own < MANY || now - gathersSince >= GATHERING)) {
+    if (own >= MANY) {
+      busyUntil = now + GATHERING;
+    }
+    if (!isNodeBusy && (now >= busyUntil || now - gathersSince >= GATHERING)) {
       sendGathered(now);
     }
     store(now);

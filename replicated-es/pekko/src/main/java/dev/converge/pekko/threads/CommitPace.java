@@ -13,7 +13,11 @@ import org.jspecify.annotations.Nullable;
  * and those that arrived during it. Callers that wait for their responses are thus not held up by a
  * timer. For independent callers, the same rule keeps the committer busy for a third of the time.
  *
- * <p>Single-threaded, except for {@link #arrived}.
+ * <p>Callers that also wait for replicas return later, and would divide into several small groups,
+ * each with its own commit on every node. A transaction waits longer for them, so that they form
+ * one <em>round</em>.
+ *
+ * <p>Single-threaded, unless a method says otherwise.
  */
 public final class CommitPace {
   /** The number of writers in a transaction from which the next one is delayed. */
@@ -28,6 +32,19 @@ public final class CommitPace {
   /** The most by which that multiplies the interval. */
   private static final int MAX_FACTOR = 5;
 
+  /** The writers that fill a round. Further ones gain more from overlapping than from sharing. */
+  private static final int ROUND = 32;
+
+  /** Writers whose replicas take longer to confirm are not worth waiting for. */
+  public static final long MAX_CONFIRMATION_NANOS = APART_NANOS * MAX_FACTOR;
+
+  /** The writers that were last reported to wait for replicas, and until when that counts. */
+  private record Replicating(int writers, long until) {}
+
+  private volatile Replicating replicating = new Replicating(0, 0);
+  private volatile boolean isPeerWaiting;
+  private volatile boolean isInRound;
+
   /** The writers that have arrived since the last transaction took its own. */
   private final AtomicInteger arrivals = new AtomicInteger();
 
@@ -37,10 +54,24 @@ public final class CommitPace {
   private volatile @Nullable Thread waiter;
   private long next = System.nanoTime();
   private int lastWriters;
+  private long lastStart = next;
 
   /** Counts a writer that has been queued for the next transaction. Thread-safe. */
   public void arrived() {
     if (arrivals.incrementAndGet() == awaited) {
+      LockSupport.unpark(waiter);
+    }
+  }
+
+  /** Reports how many writers were waiting when replicas confirmed rows. Thread-safe. */
+  public void confirmed(long nanoTime, int writers) {
+    replicating = new Replicating(writers, nanoTime + 2 * MAX_CONFIRMATION_NANOS);
+  }
+
+  /** Ends the wait for a round, because the writers of another node need a commit. Thread-safe. */
+  public void peerArrived() {
+    isPeerWaiting = true;
+    if (isInRound) {
       LockSupport.unpark(waiter);
     }
   }
@@ -53,14 +84,29 @@ public final class CommitPace {
   public void await(BooleanSupplier isEnough) {
     int expected = expected(lastWriters, arrivals.get());
     waiter = Thread.currentThread();
-    awaited = expected;
-    for (long wait = next - System.nanoTime();
-        wait > 0 && arrivals.get() < expected && !isEnough.getAsBoolean();
-        wait = next - System.nanoTime()) {
+    await(expected, next, isEnough);
+    Replicating known = replicating;
+    if (known.writers() >= BUSY && known.until() - System.nanoTime() > 0) {
+      int round = Math.min(ROUND, Math.max(expected, known.writers() * 7 / 8));
+      isInRound = true;
+      await(
+          round,
+          lastStart + interval(round, MAX_FACTOR),
+          () -> isPeerWaiting || isEnough.getAsBoolean());
+      isInRound = false;
+    }
+    isPeerWaiting = false;
+    arrivals.set(0);
+  }
+
+  private void await(int writers, long deadline, BooleanSupplier isEnough) {
+    awaited = writers;
+    for (long wait = deadline - System.nanoTime();
+        wait > 0 && arrivals.get() < writers && !isEnough.getAsBoolean();
+        wait = deadline - System.nanoTime()) {
       LockSupport.parkNanos(wait);
     }
     awaited = 0;
-    arrivals.set(0);
   }
 
   /** Returns how many writers to wait for. Some of the last ones may never return. */
@@ -76,6 +122,7 @@ public final class CommitPace {
   /** Records a round of commits that started at a {@link System#nanoTime}. */
   public void began(long start, int writers, int journals) {
     lastWriters = writers;
+    lastStart = start;
     next = start + interval(writers, journals);
   }
 

@@ -180,12 +180,18 @@ class LinkSimulationTest {
     world.nodes.forEach(node -> node.commitDelay = 1);
     world.sent.clear();
     for (int i = 0; i < 20; i++) {
-      world.node(0).commit(10);
+      world.node(0).commit(i % 2 == 0 ? 10 : 1);
       world.run(2);
     }
     assertThat(world.sent.get("Rows")).isBetween(2 * 2, 2 * 7);
     world.run(25);
     assertThat(world.node(1).log.held()).isEqualTo(world.node(0).log.held());
+
+    for (int i = 0; i < 10; i++) {
+      world.node(0).commit(1);
+      world.run(5);
+      assertThat(world.node(2).log.held()).as("a lone write").isEqualTo(world.node(0).log.held());
+    }
 
     for (int i = 0; i < 10; i++) {
       world.node(0).commit(10);

@@ -50,4 +50,53 @@ class CommitPaceTest {
     pace.begin(1);
     pace.await(() -> fail("it has begun to wait"));
   }
+
+  /** Returns a wait after a small commit, while so many writers were last seen with replicas. */
+  private static CompletableFuture<Void> round(CommitPace pace, int writers) throws Exception {
+    long later = System.nanoTime() + TimeUnit.HOURS.toNanos(1);
+    pace.began(later, 1, 1);
+    pace.confirmed(later, writers);
+    CountDownLatch waits = new CountDownLatch(1);
+    CompletableFuture<Void> begun =
+        CompletableFuture.runAsync(
+            () ->
+                pace.await(
+                    () -> {
+                      waits.countDown();
+                      return false;
+                    }));
+    waits.await();
+    return begun;
+  }
+
+  @ParameterizedTest
+  @CsvSource({"16, 14", "256, 32"})
+  @Timeout(60)
+  void a_round_waits_for_the_writers_that_replicas_have_held_up(int writers, int enough)
+      throws Exception {
+    CommitPace pace = new CommitPace();
+    CompletableFuture<Void> begun = round(pace, writers);
+    IntStream.range(1, enough).forEach(writer -> pace.arrived());
+    assertThat(begun).isNotDone();
+    pace.arrived();
+    begun.get();
+  }
+
+  @Test
+  @Timeout(60)
+  void the_rows_of_a_peer_end_a_round() throws Exception {
+    CommitPace pace = new CommitPace();
+    CompletableFuture<Void> begun = round(pace, 16);
+    pace.peerArrived();
+    begun.get();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"5, 3600", "32, -1"})
+  void few_or_former_majority_writers_form_no_round(int writers, int seconds) {
+    CommitPace pace = new CommitPace();
+    pace.began(System.nanoTime() + TimeUnit.HOURS.toNanos(1), 1, 1);
+    pace.confirmed(System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds), writers);
+    pace.await(() -> fail("it has begun to wait"));
+  }
 }
