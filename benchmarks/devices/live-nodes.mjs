@@ -8,12 +8,12 @@ import { startNodes } from '../partitions/nodes.mjs';
 import { LiveDevice } from './live-device.mjs';
 import { TEAM } from './live-fleet.mjs';
 
-/** The main options that `converge local` gives to nodes that share a machine. */
+/** The main options that `converge local` gives to nodes that share a machine, and shorter pauses. */
 const JVM =
   '-XX:G1HeapRegionSize=4m -XX:FreqInlineSize=70 -XX:InlineSmallCode=500 -XX:MaxInlineLevel=6 ' +
-  '-XX:Tier4InvocationThreshold=3000 -XX:Tier4LoadFeedback=20';
+  '-XX:Tier4InvocationThreshold=3000 -XX:Tier4LoadFeedback=20 -XX:MaxGCPauseMillis=50';
 const CAPABILITIES = ['batches', 'delta', 'groups', 'history', 'patch', 'problems'];
-const BATCH = 500;
+const BATCH = 200;
 const DOCUMENTS = {
   member: { resolver: 'field-merge', 'on-create-create': 'first-wins' },
   team: { resolver: 'field-merge' },

@@ -1,6 +1,6 @@
 // Live sync for a fleet: devices in teams of five write at a fixed total rate, and each write has to show on the four
-// teammates' devices. Finds the highest rate with a p99 under 250 ms. The sides take turns, and stay connected
-// in between. Linux only.
+// teammates' devices. Finds the highest rate with a p99 under 250 ms. The sides run one after the other, because
+// even an idle fleet uses much of a small machine. Linux only.
 //
 //   node benchmarks/devices/live-sync.mjs [OPTION=VALUE...]
 //
@@ -11,10 +11,11 @@
 //   push=on                  the capability of that name
 //   warmup=150 seconds=20    the latter for each rate
 //   rates=search             or a list, such as 2000,500
-//   restart=on               ends with killing a node while devices write
+//   restart=on               ends with killing a node of the checkout while devices write
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
-import { checkOut, cpu, launcher, run } from '../documents/servers.mjs';
+import { setTimeout as pause } from 'node:timers/promises';
+import { checkOut, cpu, launcher, run, stopAll } from '../documents/servers.mjs';
 import { percentile } from '../statistics.mjs';
 import { Fleet } from './live-fleet.mjs';
 import { startFleetNodes } from './live-nodes.mjs';
@@ -37,8 +38,7 @@ for (const [name, value] of process.argv.slice(2).map((option) => option.split('
 }
 const P99 = 250;
 const LOWEST_RATE = 10;
-/** Ends a side's turns, so that its restart does not disturb those of the others. */
-const MEASURED = 'measured';
+const IDLE_SECONDS = 25;
 /** Each starts its servers, and returns their `pids()`, how to `open` a device, and possibly a `restart()`. */
 const SIDES = {
   checkout: () => startFleetNodes(launcher, options),
@@ -80,14 +80,21 @@ async function measure(fleet, pids, load) {
   return { rate: (writes * 1000) / (performance.now() - began), p50, p99, nodes, jit, devices };
 }
 
+async function idleCores(pids) {
+  const used = () => pids.reduce((sum, pid) => sum + cpu(pid) - compilers(pid), 0);
+  const before = used();
+  await pause(IDLE_SECONDS * 1000);
+  return (used() - before) / IDLE_SECONDS / 1e6;
+}
+
 const cells = ({ rate, p50, p99, nodes, jit, devices }) =>
   [rate, p50, p99, nodes, jit, devices].map((figure) => Math.round(figure)).join(' | ');
 
 /** Returns the highest rate that `isMet`, to within 10%; 0 if there is none. */
-async function* search(first, isMet) {
+async function search(first, isMet) {
   let [met, missed] = [0, Infinity];
   for (let rate = Math.max(LOWEST_RATE, first); missed > 1.1 * met && rate >= LOWEST_RATE; ) {
-    if (yield* isMet(rate)) met = rate;
+    if (await isMet(rate)) met = rate;
     else missed = rate;
     rate = Math.round(missed === Infinity ? 1.5 * met : (met + missed) / 2);
   }
@@ -108,8 +115,7 @@ async function restart(fleet, side, rate) {
   return (performance.now() - began) / 1000;
 }
 
-/** Yields between its turns, and returns the results. */
-async function* measureSide(name) {
+async function measureSide(name) {
   const side = await SIDES[name]();
   const pids = side.pids();
   const [empty, fleet, began] = [side.isJvm && liveHeap(pids[0]), new Fleet(), Date.now()];
@@ -124,28 +130,31 @@ async function* measureSide(name) {
   let warm = { rate: 200 };
   for (let left = options.warmup; left > 0; left -= 10) {
     // Without a backlog, since writes that pile up are sent and delivered together, by other code.
-    warm = await measure(fleet, pids, () => fleet.write(5000, Math.min(10, left), options.devices / 10));
+    warm = await measure(fleet, pids, () => fleet.write(5000, Math.min(10, left), options.devices / 25));
     console.error(`${name} | warm-up | ${cells(warm)}`);
   }
-  async function* isMet(rate) {
-    yield;
+  async function isMet(rate) {
     const figures = await measure(fleet, pids, () => fleet.write(rate, options.seconds));
     console.log(`| ${name} | ${rate} | ${cells(figures)} |`);
     return figures.p99 < P99 && fleet.counts.shown === fleet.counts.written;
   }
   let best = 0;
-  if (options.rates === 'search') best = yield* search(Math.round(warm.rate / 2), isMet);
-  else for (const rate of options.rates.split(',').map(Number)) if (yield* isMet(rate)) best = Math.max(best, rate);
-  const lines = [`${best} writes/s with a p99 under ${P99} ms`];
-  yield MEASURED;
-  if (options.restart === 'on' && side.restart) {
+  if (options.rates === 'search') best = await search(Math.round(warm.rate / 2), isMet);
+  else for (const rate of options.rates.split(',').map(Number)) if (await isMet(rate)) best = Math.max(best, rate);
+  const lines = [
+    `${best} writes/s with a p99 under ${P99} ms`,
+    `${(await idleCores(pids)).toFixed(2)} cores when idle`,
+  ];
+  if (options.restart === 'on' && name === 'checkout') {
     const seconds = await restart(fleet, side, Math.max(LOWEST_RATE, best / 2));
     lines.push(`all devices current ${seconds.toFixed(1)} s after a killed node was ready again`);
   }
   if (!(await fleet.reaches('safe', fleet.counts.written))) fleet.problem('writes were not confirmed');
   for (const [what, count] of [...fleet.interruptions, ...fleet.problems]) lines.push(`${count} times: ${what}`);
   for (const device of fleet.devices) device.close();
-  return { name, lines, hasFailed: fleet.problems.size > 0 };
+  await stopAll();
+  console.error(`${name}: ${lines.join('; ')}`);
+  return { hasFailed: fleet.problems.size > 0 };
 }
 
 await run(async () => {
@@ -153,13 +162,7 @@ await run(async () => {
   if (!names.every((name) => name in SIDES)) throw new Error(`the sides are ${Object.keys(SIDES)}`);
   console.log('| Side | Offered/s | Shown/s | p50 ms | p99 ms | Servers, µs per write | Of that, JIT | Devices, µs |');
   console.log('| --- | --- | --- | --- | --- | --- | --- | --- |');
-  const sides = names.map(measureSide);
-  for (const waiting = [...sides]; waiting.length; ) {
-    const side = waiting.shift();
-    if ((await side.next()).value !== MEASURED) waiting.push(side);
-  }
   const results = [];
-  for (const side of sides) results.push((await side.next()).value);
-  for (const { name, lines } of results) console.log(`\n${name}: ${lines.join('; ')}`);
+  for (const name of names) results.push(await measureSide(name));
   if (results.some((it) => it.hasFailed)) throw new Error('Devices had problems');
 });

@@ -1,23 +1,33 @@
 #!/usr/bin/env bash
-# Commands to one node of each of several builds. The nodes take short turns, so that a change in the machine's speed
+# Commands to a cluster of each of several builds. They take short turns, so that a change in the machine's speed
 # affects all of them. Prints each build's median turn, by rate, of those after the warm-up. Needs wrk.
 #
 #   benchmarks/http/in-turns.sh LAUNCHER...    absolute paths of the script converge in each checkout
+#
+# NODES is the size of each cluster, 3 by default, and WARM the seconds of its warm-up, 150 by default.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 . benchmarks/http/common.sh
 
-commands='commands to 1,000 entities' builds=("$@") ports=() pids=()
+workloads=('commands to 1,000 entities' 'commands, write=majority') builds=("$@") ports=() pids=()
 for i in "${!builds[@]}"; do
-  CONVERGE=${builds[i]} PORT=$((24700 + 100 * i)) start_converge "build-$i" --nodes 1
-  ports+=("$port") pids+=("${servers[0]}")
-  load "$commands" 32 45
+  CONVERGE=${builds[i]} PORT=$((24700 + 100 * i)) start_converge "build-$i" --nodes "${NODES:-3}"
+  ports+=("$port") pids+=("${servers[*]}")
+done
+# Also in turns, because an idle node gives up its entities and its heap.
+for _ in $(seq $((${WARM:-150} / 10))); do
+  for port in "${ports[@]}"; do
+    for workload in "${workloads[@]}"; do load "$workload" 32 5; done
+  done
 done
 for _ in 1 2 3 4 5; do
-  for i in "${!builds[@]}"; do
-    port=${ports[i]} servers=("${pids[i]}")
+  for w in "${!workloads[@]}"; do
     for connections in 32 256; do
-      row "$commands" ", ${builds[i]}" $connections 3 >>"$folder/turns-$i-$connections"
+      for i in "${!builds[@]}"; do
+        port=${ports[i]}
+        read -ra servers <<<"${pids[i]}"
+        row "${workloads[w]}" ", ${builds[i]}" $connections 3 >>"$folder/turns-$w-$connections-$i"
+      done
     done
   done
 done
