@@ -64,7 +64,6 @@ public final class JwtCredentials implements Credentials {
 
   private final Claims claims;
   private final IssuerKeys issuer;
-
   private final DefaultJWTProcessor<Selected> processor = new DefaultJWTProcessor<>();
 
   /** Checks signatures, which costs some tenths of a millisecond, and waits for the issuer. */
@@ -83,7 +82,7 @@ public final class JwtCredentials implements Credentials {
    * @param keys the issuer's keys
    * @param ahead how long before their end they are fetched again
    * @param pause in which they are fetched twice at most
-   * @param token how long verified tokens count before their key is looked up again
+   * @param token how long verified tokens count after their key was last found
    */
   record Times(Duration keys, Duration ahead, Duration pause, Duration token) {
     static final Times DEFAULT =
@@ -115,7 +114,6 @@ public final class JwtCredentials implements Credentials {
   JwtCredentials(JwtConfig config, JwtRules rules, Times times) {
     this.claims = new Claims(config, rules);
     this.issuer = new IssuerKeys(config);
-
     this.threads = Daemon.pool("jwt", THREADS, MAX_WAITING);
     JWKSource<SecurityContext> keys =
         JWKSourceBuilder.create(issuer)

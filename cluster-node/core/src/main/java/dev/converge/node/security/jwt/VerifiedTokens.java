@@ -81,30 +81,40 @@ final class VerifiedTokens {
   private final class Signer {
     private final JWSHeader header;
     private final List<? extends Key> keys;
-    private CompletableFuture<Boolean> isPublished = completedFuture(true);
-    private long checkedAt = System.nanoTime();
+    private CompletableFuture<Boolean> lookup = completedFuture(true);
+    private volatile long foundAt = System.nanoTime();
 
     Signer(JWSHeader header, List<? extends Key> keys) {
       this.header = header;
       this.keys = keys;
     }
 
-    synchronized CompletableFuture<Boolean> isPublished() {
-      long now = System.nanoTime();
-      if (now - checkedAt >= checkedFor.toNanos() && isPublished.isDone()) {
-        try {
-          isPublished = CompletableFuture.supplyAsync(this::check, blocking);
-          checkedAt = now;
-        } catch (RejectedExecutionException e) {
-          return completedFuture(false);
-        }
+    /** Looks ahead of time, so that known callers do not wait behind the tokens of new ones. */
+    CompletableFuture<Boolean> isPublished() {
+      long age = System.nanoTime() - foundAt;
+      if (age < checkedFor.toNanos() / 2) {
+        return completedFuture(true);
       }
-      return isPublished;
+      CompletableFuture<Boolean> next = lookUp();
+      return age < checkedFor.toNanos() ? completedFuture(true) : next;
+    }
+
+    private synchronized CompletableFuture<Boolean> lookUp() {
+      try {
+        lookup = lookup.isDone() ? CompletableFuture.supplyAsync(this::check, blocking) : lookup;
+        return lookup;
+      } catch (RejectedExecutionException e) {
+        return completedFuture(false);
+      }
     }
 
     private boolean check() {
       try {
-        return published.selectJWSKeys(header, null).containsAll(keys);
+        boolean isFound = published.selectJWSKeys(header, null).containsAll(keys);
+        if (isFound) {
+          foundAt = System.nanoTime();
+        }
+        return isFound;
       } catch (KeySourceException | RuntimeException e) {
         return false; // the verification of each token reports the cause
       }
