@@ -125,15 +125,13 @@ final class ColdReads {
 
   /** Records a read or an update of an entity that is not in memory. */
   void used(String key) {
-    recent[Math.floorMod(hash(key), RECENT)] = hash(key);
+    int hash = EvictionOrder.hash(key);
+    recent[Math.floorMod(hash, RECENT)] = hash;
   }
 
   boolean wasUsed(String key) {
-    return recent[Math.floorMod(hash(key), RECENT)] == hash(key);
-  }
-
-  private static int hash(String key) {
-    return (int) (((key.hashCode() + 1L) * 0x9E3779B97F4A7C15L) >>> 32);
+    int hash = EvictionOrder.hash(key);
+    return recent[Math.floorMod(hash, RECENT)] == hash;
   }
 
   /** An entity for the time of one read. */

@@ -43,7 +43,7 @@ final class EvictionOrder {
   }
 
   void add(EntityHandle entity) {
-    int hash = hash(entity);
+    int hash = hash(entity.key);
     (evicted[Math.floorMod(hash, evicted.length)] == hash ? kept : probation).add(entity);
   }
 
@@ -53,8 +53,9 @@ final class EvictionOrder {
     }
   }
 
-  private static int hash(EntityHandle entity) {
-    return (int) (((entity.key.hashCode() + 1L) * 0x9E3779B97F4A7C15L) >>> 32);
+  /** Spreads similar keys over a table of hashes. */
+  static int hash(String key) {
+    return (int) (((key.hashCode() + 1L) * 0x9E3779B97F4A7C15L) >>> 32);
   }
 
   /** Removes and returns an entity that overfills probation, or null. Amortized O(1). */
@@ -118,7 +119,7 @@ final class EvictionOrder {
   }
 
   private EntityHandle remembered(EntityHandle entity) {
-    int hash = hash(entity);
+    int hash = hash(entity.key);
     evicted[Math.floorMod(hash, evicted.length)] = hash;
     return entity;
   }

@@ -30,8 +30,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Gives derived data, such as indexes, the present states of one partition's entities. It loads
- * only recently updated ones, so a pass over many entities does not evict the busy ones.
- * Thread-safe.
+ * only recently updated ones, so a scan of many entities does not evict the busy ones. Thread-safe.
  */
 public final class StateReader {
   /** How long a live entity may take to respond before its journal is folded instead. */
