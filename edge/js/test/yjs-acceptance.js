@@ -165,9 +165,13 @@ test("a preview does not hide its user's cursor", async (t) => {
     t.after(() => preview.destroy());
     preview.awareness.setLocalState({ user: 'ada', cursor: readOnly ? 9 : null });
   }
+  // Yjs renews each state after 15 seconds, which would also bring back a hidden cursor.
+  const shown = new Set();
+  bob.provider.awareness.on('change', () => shown.add(cursors().join()));
   await ada.client.resume();
   ada.type('after the presence');
   await eventually(() => [bob.text(), cursors()], ['after the presence', [3]]);
+  assert.deepEqual([...shown], ['3']);
 });
 
 test('refused words can be recovered without the content around them', async (t) => {
