@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(value = 10, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class RegionUpgradeTest {
   private static final List<String> NAMES = List.of("eu-1", "eu-2");
-  private static final int WRITES_PER_STEP = 100;
+  private static final int WRITES_PER_STEP = Integer.getInteger("converge.writes", 100);
 
   /** The exit code after a graceful stop; a forced one has 1. */
   private static final int SIGTERM = 143;
@@ -101,9 +101,12 @@ class RegionUpgradeTest {
           String config = workers.configFile(name, "").toString();
           List<String> command = List.of("dev.converge.node.cli.Main", "node", "--config", config);
           released.put(name, Release.THIRD.java(folder.resolve(name + ".log"), List.of(), command));
-          join(workers, name);
+          awaitReady(workers, name);
         }
         awaitBalance(workers);
+        // Any earlier, the clients would only take the CPU from the starting processes.
+        NAMES.forEach(name -> loads.put(name, new Load(workers.http(name))));
+        awaitProgress();
         for (String name : NAMES) {
           loads.remove(name).stop();
           released.get(name).destroy();
@@ -112,36 +115,44 @@ class RegionUpgradeTest {
               .isEqualTo(SIGTERM);
           awaitProgress();
           workers.start(name, "");
-          join(workers, name);
+          awaitReady(workers, name);
+          loads.put(name, new Load(workers.http(name)));
           awaitBalance(workers);
+          awaitProgress();
         }
       } finally {
         loads.values().forEach(Load::stop);
         released.values().forEach(process -> process.destroyForcibly().onExit().join());
       }
 
-      assertThat(failures).isEmpty();
+      // The values come first, so that a timeout on a slow machine cannot hide a lost write.
       assertThat(acknowledged).hasSize(4);
       for (String name : NAMES) {
         acknowledged.forEach(
             (path, count) ->
                 assertThat(workers.http(name).get(path).body().findValue("value").asLong())
                     .as("%s at %s", path, name)
-                    .isEqualTo(count.get()));
+                    .isBetween(count.get(), count.get() + unknownOutcomes(path)));
       }
+      assertThat(failures).isEmpty();
       System.out.println("acknowledged writes: " + acknowledged);
     }
   }
 
-  private void join(Workers workers, String name) throws Exception {
+  private long unknownOutcomes(String path) {
+    return failures.stream()
+        .filter(it -> it.startsWith(path + ": ") && !it.contains("/problems/unavailable"))
+        .count();
+  }
+
+  private static void awaitReady(Workers workers, String name) throws Exception {
     workers.awaitHttp(name);
     Members.await(
         name + " is ready", () -> workers.http(name).get("/health/ready").status() == 200);
-    loads.put(name, new Load(workers.http(name)));
   }
 
   /** Waits until each worker hosts a partition, so that calls cross in both directions. */
-  private void awaitBalance(Workers workers) throws Exception {
+  private static void awaitBalance(Workers workers) throws Exception {
     Members.await(
         "each worker hosts a partition",
         () ->
@@ -150,7 +161,6 @@ class RegionUpgradeTest {
                     .filter(NAMES::contains)
                     .count()
                 == NAMES.size());
-    awaitProgress();
   }
 
   private void awaitProgress() throws Exception {
