@@ -219,7 +219,9 @@ public final class IndexedFold<S, E> {
     }
     // A replica that lacks evicted events still writes events that have them as rivals.
     if (!released.isTentative) {
-      conflicts.drop(released.drop(seenByAll(released.vector(), others, Entry::meetsOthers)));
+      VersionVector seen =
+          seenByAll(released.vector(), others, Entry::meetsOthers, released.dropped());
+      conflicts.drop(released.drop(seen));
     }
     resolutions.forget(released.dropped());
     if (!repeated.isEmpty() || origins.hasNumbered()) {
@@ -277,14 +279,29 @@ public final class IndexedFold<S, E> {
    */
   VersionVector seenByAll(
       VersionVector wanted, Collection<CausalContext> others, Predicate<Entry<S, E>> chosen) {
+    return seenByAll(wanted, others, chosen, VersionVector.empty());
+  }
+
+  /**
+   * Stops as soon as the result lies within {@code known}, and may then return more of {@code
+   * known} than was seen. An entity that waits for its hooks tries to release events after each
+   * call, and must not scan its backlog each time.
+   */
+  private VersionVector seenByAll(
+      VersionVector wanted,
+      Collection<CausalContext> others,
+      Predicate<Entry<S, E>> chosen,
+      VersionVector known) {
     VersionVector seen = wanted;
     for (CausalContext context : others) {
       seen = seen.meet(context.vector());
     }
-    for (int i = 0; i < tail.size(); i++) {
+    boolean isKnown = known.covers(seen);
+    for (int i = 0; i < tail.size() && !isKnown; i++) {
       Entry<S, E> entry = tail.get(i);
-      if (chosen.test(entry)) {
+      if (chosen.test(entry) && !entry.event.context().vector().covers(seen)) {
         seen = seen.meet(entry.event.context().vector());
+        isKnown = known.covers(seen);
       }
     }
     return seen;

@@ -3,11 +3,15 @@ package dev.converge.pekko.entity.hooks;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.pekko.wire.EventOrder;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
@@ -26,7 +30,14 @@ final class HookQueue {
   /** With so many failing entities the receiver is probably down, and the scan pauses. */
   static final int MAX_FAILING = 5_000;
 
-  private final TreeMap<Long, Waiting> entries = new TreeMap<>();
+  private final TreeMap<Long, Entry> entries = new TreeMap<>();
+
+  /** The same entries, in log order for each entity. No list is empty. */
+  private final Map<String, Deque<Entry>> byEntity = new HashMap<>();
+
+  /** Each entity's first entry, unless it is running, so that a turn skips an entity's backlog. */
+  private final TreeMap<Long, Entry> ready = new TreeMap<>();
+
   private final RetrySchedule failing = new RetrySchedule();
   private long scanned;
 
@@ -38,23 +49,14 @@ final class HookQueue {
     }
   }
 
-  private static final class Waiting {
-    final Entry entry;
-    boolean running;
-
-    Waiting(Entry entry) {
-      this.entry = entry;
-    }
-  }
-
   /**
    * Resumes from stored progress.
    *
-   * @param pending the events at its pending LSNs
+   * @param pending the events at its pending LSNs, in log order
    */
   HookQueue(HookProgress progress, List<Entry> pending, long now) {
     scanned = progress.scanned();
-    pending.forEach(entry -> entries.put(entry.lsn(), new Waiting(entry)));
+    pending.forEach(this::enqueue);
     progress.failing().forEach(entity -> failing.restore(entity, now));
   }
 
@@ -82,9 +84,18 @@ final class HookQueue {
     if (entry.lsn() > scanned) {
       scanned = entry.lsn();
       if (!failing.append(entry)) {
-        entries.put(entry.lsn(), new Waiting(entry));
+        enqueue(entry);
       }
     }
+  }
+
+  private void enqueue(Entry entry) {
+    entries.put(entry.lsn(), entry);
+    Deque<Entry> ofEntity = byEntity.computeIfAbsent(entry.key(), key -> new ArrayDeque<>(1));
+    if (ofEntity.isEmpty()) {
+      ready.put(entry.lsn(), entry);
+    }
+    ofEntity.add(entry);
   }
 
   /** Starts at most so many entries: those that are final and the first of their entity. */
@@ -99,14 +110,11 @@ final class HookQueue {
 
   private List<Entry> beginIf(Predicate<Entry> isDue, int most) {
     List<Entry> due = new ArrayList<>();
-    Set<String> seen = new HashSet<>();
-    for (Waiting waiting : entries.values()) {
-      if (due.size() >= most) {
-        break;
-      }
-      if (seen.add(waiting.entry.key()) && !waiting.running && isDue.test(waiting.entry)) {
-        waiting.running = true;
-        due.add(waiting.entry);
+    for (Iterator<Entry> all = ready.values().iterator(); due.size() < most && all.hasNext(); ) {
+      Entry entry = all.next();
+      if (isDue.test(entry)) {
+        all.remove();
+        due.add(entry);
       }
     }
     return due;
@@ -123,39 +131,52 @@ final class HookQueue {
     return entries.isEmpty() && failing.size() == 0;
   }
 
-  /** Removes a completed entry. */
+  /** Removes a completed entry, which {@link #begin} has returned. */
   void done(long lsn) {
-    entries.remove(lsn);
+    Entry entry = entries.remove(lsn);
+    if (entry == null) {
+      return; // erased meanwhile
+    }
+    Deque<Entry> ofEntity = Objects.requireNonNull(byEntity.get(entry.key()));
+    ofEntity.remove(entry);
+    Entry next = ofEntity.peek();
+    if (next == null) {
+      byEntity.remove(entry.key());
+    } else {
+      ready.put(next.lsn(), next);
+    }
   }
 
   /** Moves the entity of a failed entry, with its later entries, to the failing entities. */
   void failed(Entry entry, String error, long now, long wallMillis) {
-    if (entries.remove(entry.lsn()) == null) {
+    if (!entries.containsKey(entry.lsn())) {
       return; // erased meanwhile
     }
     failing.add(entry, error, now, wallMillis);
-    moveToFailing();
+    removeEntity(entry.key()).forEach(failing::append);
   }
 
   /** Works like {@link #failed} for an entry that was not called, because others come first. */
   void deferred(Entry entry, String reason, long now, long wallMillis) {
-    if (entries.remove(entry.lsn()) != null) {
+    if (entries.containsKey(entry.lsn())) {
       failing.addDeferred(entry, reason, now, wallMillis);
-      moveToFailing();
+      removeEntity(entry.key()).forEach(failing::append);
     }
   }
 
-  private void moveToFailing() {
-    for (Iterator<Waiting> all = entries.values().iterator(); all.hasNext(); ) {
-      if (failing.append(all.next().entry)) {
-        all.remove();
-      }
+  /** Removes an entity's entries from the window, and returns them in log order. */
+  private Collection<Entry> removeEntity(String key) {
+    Collection<Entry> removed = Objects.requireNonNullElse(byEntity.remove(key), List.of());
+    for (Entry entry : removed) {
+      entries.remove(entry.lsn());
+      ready.remove(entry.lsn());
     }
+    return removed;
   }
 
   /** Drops the events of an erased entity. */
   void forget(String key) {
-    entries.values().removeIf(waiting -> waiting.entry.key().equals(key));
+    removeEntity(key);
     failing.remove(key);
   }
 
@@ -175,12 +196,8 @@ final class HookQueue {
 
   /** Returns a progress that is exact for one entity, and omits the others. */
   HookProgress progressOf(String key) {
-    List<Long> pending = new ArrayList<>();
-    for (Waiting waiting : entries.values()) {
-      if (waiting.entry.key().equals(key)) {
-        pending.add(waiting.entry.lsn());
-      }
-    }
+    Deque<Entry> ofEntity = byEntity.get(key);
+    List<Long> pending = ofEntity == null ? List.of() : ofEntity.stream().map(Entry::lsn).toList();
     return new HookProgress(0, scanned, pending, failing.listOf(key));
   }
 

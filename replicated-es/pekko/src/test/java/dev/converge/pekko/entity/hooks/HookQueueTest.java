@@ -56,6 +56,23 @@ class HookQueueTest {
   }
 
   @Test
+  void a_call_that_ends_after_an_erasure_neither_repeats_nor_removes_the_next_entry() {
+    queue.add(entry(11, "a"));
+    queue.add(entry(12, "a"));
+    queue.add(entry(13, "b"));
+    assertThat(begin(11)).containsExactly(11L);
+    queue.forget("a");
+    queue.forget("b");
+    queue.add(entry(14, "a"));
+    assertThat(begin(99)).containsExactly(14L);
+    queue.done(11);
+    queue.failed(entry(11, "a"), "no", 0, 0);
+    assertThat(begin(99)).isEmpty();
+    assertThat(queue.progressOf("a").pending()).containsExactly(14L);
+    assertThat(queue.waiting()).isEqualTo(1);
+  }
+
+  @Test
   void a_row_that_was_looked_at_is_not_added_again() {
     queue.add(entry(11, "a"));
     queue.add(entry(11, "a"));
