@@ -16,9 +16,8 @@ import java.util.stream.Stream;
 final class SensorRuns {
   /** The flags of {@code docs/telemetry.md} for a small device. */
   static final String SMALL =
-      "-Xmx8m -Xmn1m -Xshare:off -XX:-UseCompressedClassPointers -XX:-UsePerfData -XX:-Inline"
-          + " -XX:CompileThresholdScaling=500 -XX:CICompilerCount=1 -XX:StringTableSize=4096"
-          + " -XX:TrimNativeHeapInterval=1000";
+      "-Xint -Xmx8m -Xmn1m -Xshare:off -XX:-UseCompressedClassPointers -XX:-UsePerfData"
+          + " -XX:StringTableSize=4096 -XX:TrimNativeHeapInterval=1000";
 
   private static final String LIBRARIES =
       "(converge|jackson|sqlite-jdbc|Java-WebSocket|slf4j-api)-.*";
@@ -34,7 +33,6 @@ final class SensorRuns {
         new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
                 "-XX:+ExitOnOutOfMemoryError",
                 "-Dslf4j.internal.verbosity=ERROR",
                 "-Djava.io.tmpdir=" + temporary)

@@ -295,7 +295,7 @@ class TelemetryOverHttpTest {
 
   @Test
   void aKilledSensorLosesAndDoublesNothing() throws Exception {
-    recordThroughKills("north-short", 600, 2, "-Xmx16m");
+    recordThroughKills("north-short", 600, 2, "-Xmx16m -XX:TieredStopAtLevel=1");
   }
 
   @Test
