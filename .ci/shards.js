@@ -61,7 +61,9 @@ export const SOAKS = {
   bank: { tests: 'BankTest ClientUnderFaultsTest', options: RANDOM },
   harness: { tests: 'multinode/harness/* multinode/planted/*' },
   processes: { tests: 'multinode-tests/*', options: RANDOM },
-  lifecycle: { tests: 'LifecycleTest TeamSimulationTest', pieces: 4, options: `${RANDOM} -Dconverge.seeds=5` },
+  lifecycle: { tests: 'LifecycleTest', method: 'everyNode*', pieces: 4, options: `${RANDOM} -Dconverge.seeds=5` },
+  'lifecycle-postgres': { tests: 'LifecycleTest', method: 'theSameHolds*', options: RANDOM },
+  teams: { tests: 'TeamSimulationTest', pieces: 2, options: `${RANDOM} -Dconverge.seeds=10` },
   simulations: {
     tests:
       'crdt/* replicated-es/engine/* replicated-es/entity/* cluster-node/core/* *HistoriesTest TimersAndReactionsTest',
@@ -69,7 +71,8 @@ export const SOAKS = {
   disks: { tests: 'node/disk/* pekko/journal/* node/backup/* KilledDeviceTest', options: RANDOM },
   regions: { tests: '@region LocalRegionsProcessTest', options: RANDOM },
   javascript: { tests: 'BrowserClientTest NativeClientTest SiteHubTest TillsTest', options: RANDOM },
-  devices: { tests: '*Device* Sync* TelemetryOverHttpTest', options: RANDOM },
+  devices: { tests: '*Device* Sync*', options: RANDOM },
+  telemetry: { tests: 'TelemetryOverHttpTest' },
   services: { tests: 'cluster-node/*', options: RANDOM },
   // Some races show only when threads are descheduled at arbitrary points.
   overload: { tests: 'node/device/* Sync* edge/client/* OrderNumbersTest', repeats: true, options: '-Dtests.forks=6' },
