@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.text.Normalizer;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.zip.ZipEntry;
@@ -21,12 +22,13 @@ final class MavenProject {
   private static final List<String> POMS =
       List.of("converge-bom", "converge-parent", "converge-replicated-es");
 
+  /** Not {@code project.baseUri}, because Maven decodes its non-ASCII characters wrongly. */
   private static final String REPOSITORY =
       """
         <repositories>
           <repository>
             <id>converge-vendor</id>
-            <url>${project.baseUri}vendor</url>
+            <url>file://${project.basedir}/vendor</url>
             <snapshots><updatePolicy>always</updatePolicy></snapshots>
           </repository>
         </repositories>
@@ -60,13 +62,23 @@ final class MavenProject {
   }
 
   private void completePom() throws IOException {
-    String name = directory.toRealPath().toFile().getName().replaceAll("[^\\w.-]+", "-");
+    String name = artifactId(directory.toRealPath().toFile().getName());
     Path pom = directory.resolve("pom.xml");
     Files.writeString(
         pom,
         Files.readString(pom)
             .replaceFirst("<artifactId>[^<]*", "<artifactId>" + name)
             .replace("</project>", REPOSITORY + "</project>"));
+  }
+
+  /** Returns the closest name that Maven accepts: "bücher" becomes "bucher". */
+  static String artifactId(String directory) {
+    String name =
+        Normalizer.normalize(directory, Normalizer.Form.NFD)
+            .replaceAll("\\p{M}", "")
+            .replaceAll("[^\\w.-]+", "-")
+            .replaceAll("^[.-]+|[.-]+$", "");
+    return name.isEmpty() ? "app" : name;
   }
 
   private void addIfLibrary(File file) throws IOException {
