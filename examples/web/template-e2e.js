@@ -65,6 +65,8 @@ test('two users share a note, edit it concurrently, and stop sharing it', async 
   await ann.getByText('Shared with').waitFor({ state: 'detached' });
   await ann.getByLabel('Synced').waitFor();
   await bob.getByLabel('Offline').click();
+  await bob.getByText('Your changes were not saved').waitFor();
+  await shoot(bob, 'refused');
   await press(bob, 'Discard');
   await bob.getByText('Shared by ann').waitFor({ state: 'detached' });
 });

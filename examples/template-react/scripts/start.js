@@ -15,7 +15,9 @@ try {
       watch: { ignored: [`${process.cwd()}/data/**`] },
     },
   });
-  await vite.listen();
+  await vite.listen().catch(({ message }) => {
+    throw new Error(`${message}. To use other ports, set PORT.`);
+  });
   console.log(`\nOpen http://127.0.0.1:${PORT} in two windows, and sign in as ann and as bob.`);
 } catch (error) {
   console.error(error.message);

@@ -45,7 +45,7 @@ export function NoteCard({ id, user }: { id: string; user: string }) {
             </div>
           ))}
           <form className="row" action={share}>
-            <input name="address" type="email" aria-label="Share with" placeholder="bob@example.com" required />
+            <input name="address" type="email" aria-label="Share with" placeholder="E-mail address" required />
             <button type="submit">Share</button>
             <button type="button" className="quiet" onClick={() => confirm('Delete this note?') && note.delete()}>
               Delete

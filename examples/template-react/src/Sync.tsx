@@ -26,14 +26,20 @@ export function Refusals() {
   }
 
   return (
-    <div className="card row" role="alert">
-      <p>Not saved: {refused[0].why}</p>
-      <button type="button" onClick={() => settle('retry')}>
-        Try again
-      </button>
-      <button type="button" className="quiet" onClick={() => settle('drop')}>
-        Discard
-      </button>
+    <div className="card" role="alert">
+      <strong>Your changes were not saved. The note may no longer be shared with you.</strong>
+      <details>
+        <summary>Details</summary>
+        <p>{refused[0].why}</p>
+      </details>
+      <div>
+        <button type="button" onClick={() => settle('retry')}>
+          Try again
+        </button>{' '}
+        <button type="button" className="quiet" onClick={() => settle('drop')}>
+          Discard
+        </button>
+      </div>
     </div>
   );
 }
