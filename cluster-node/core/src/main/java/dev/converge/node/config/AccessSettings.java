@@ -331,7 +331,11 @@ public record AccessSettings(
     DocumentTypeConfig document = documents.get(type);
     for (String key : List.of("delete", "recreate", "restore")) {
       if (document == null && rules.containsKey(key)) {
-        section.problem(key, "applies only to document types; use update for other types");
+        section.problem(
+            key,
+            ("applies only to document types, but converge.documents does not declare '%s';"
+                    + " declare it there, correct the name, or use update for another kind of type")
+                .formatted(type));
       }
     }
     if (rules.containsKey("grants") && (document == null || !keepsRemovals(document))) {

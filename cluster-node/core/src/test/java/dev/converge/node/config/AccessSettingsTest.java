@@ -61,7 +61,7 @@ class AccessSettingsTest {
           access.cart.update = u                                   | access.cart must have readers
           access.cart { readers = r, updte = u }                   | did you mean converge.access.cart.update?
           access.cart.readers = [a]                                | must be a CEL expression in quotes
-          access.cart { readers = r, delete = d }                  | applies only to document types
+          access.cart { readers = r, delete = d }                  | document types, but converge.documents does not declare
           access.cart { readers = r, grants = g }                  | grants requires converge.documents.cart
           access.text.like = text                                  | which has no readers of its own
           access { cart.readers = r, text { like = cart, create = c } } | not both
