@@ -50,7 +50,7 @@ const outages = (option) => ({
  * @type {Record<string, Soak>}
  */
 export const SOAKS = {
-  nemesis: { tests: 'NemesisTest', pieces: 3, options: `${RANDOM} -Dconverge.seeds=2` },
+  nemesis: { tests: 'NemesisTest', pieces: 6, options: `${RANDOM} -Dconverge.seeds=1` },
   'outages-three': outages('-Dconverge.nodes=3'),
   'outages-partitions': outages('-Dconverge.partitions.count=4'),
   'outages-five': outages('-Dconverge.nodes=5'),
