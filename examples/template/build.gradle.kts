@@ -14,4 +14,6 @@ dependencies {
 
 application { mainClass = "room.ThreeNodes" }
 
+tasks.compileJava { options.compilerArgs.add("-parameters") }
+
 tasks.test { useJUnitPlatform() }
