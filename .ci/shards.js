@@ -71,6 +71,7 @@ export const SOAKS = {
   disks: { tests: 'node/disk/* pekko/journal/* node/backup/* KilledDeviceTest', options: RANDOM },
   regions: { tests: '@region LocalRegionsProcessTest', options: RANDOM },
   javascript: { tests: 'BrowserClientTest NativeClientTest SiteHubTest TillsTest', options: RANDOM },
+  'device-writes': { tests: 'DeviceWritesTest', pieces: 2, options: `${RANDOM} -Dconverge.seeds=100` },
   devices: { tests: '*Device* Sync*', options: RANDOM },
   telemetry: { tests: 'TelemetryOverHttpTest' },
   services: { tests: 'cluster-node/*', options: RANDOM },
