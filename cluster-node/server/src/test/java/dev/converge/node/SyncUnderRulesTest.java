@@ -341,6 +341,21 @@ class SyncUnderRulesTest {
   }
 
   @Test
+  void sumsRemoveAnOldStateWhoseSuccessorWasSkippedOnceItsGroupIsLost() throws Exception {
+    RuledDevice device = memberWithJob("skipper");
+    Map<String, EntityState> old = Map.copyOf(device.held);
+    invite("skipper", "skipped");
+    assign(0, "skipper", "skipped");
+    device.sync();
+    assertThat(device.held.get("job|skipper").groups()).containsExactly("team:skipped");
+    // A client keeps the old state while the new one belongs to a blocked batch.
+    device.held.putAll(old);
+
+    remove("skipper", "skipped");
+    assertThat(device.sync()).isEmpty();
+  }
+
+  @Test
   void aLaggingGatewayDoesNotGiveALostGroupBack() throws Exception {
     RuledDevice gus = memberWithJob("gus");
     awaitAt(1, "job/gus", "team");

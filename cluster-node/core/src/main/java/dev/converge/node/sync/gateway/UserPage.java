@@ -184,6 +184,7 @@ final class UserPage {
       open.comparisons().sent(key, isAhead);
     }
     aheadOfIndex.forEach(key -> open.comparisons().sent(key, true));
+    open.comparisons().regrouped(user().groups());
     boolean isNew = hasNewGroups();
     String token =
         isNew

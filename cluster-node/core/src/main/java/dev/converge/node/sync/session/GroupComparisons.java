@@ -18,8 +18,12 @@ public final class GroupComparisons {
 
   private @Nullable KeySelection compared;
   private long comparedOpenings;
+  private Set<String> groups = Set.of();
 
-  /** Returns whether the device needs sums: after a hello, a new index, or too many ahead. */
+  /**
+   * Returns whether the device needs sums: after a hello, a new index, the loss of a group, or too
+   * many ahead.
+   */
   @SuppressWarnings("ReferenceEquality") // each hello makes a new one
   public synchronized boolean isDue(KeySelection want, long openings) {
     return compared != want || comparedOpenings != openings;
@@ -28,6 +32,18 @@ public final class GroupComparisons {
   public synchronized void compared(KeySelection want, long openings) {
     compared = want;
     comparedOpenings = openings;
+  }
+
+  /**
+   * Records the user's groups for a page. A lost group may have been the only reason that a state
+   * passed the last comparison. If the device had to skip the newer state, as it does for a blocked
+   * batch, it still holds the old one under other groups, and would not drop it.
+   */
+  public synchronized void regrouped(Set<String> present) {
+    if (!present.containsAll(groups)) {
+      compared = null;
+    }
+    groups = present;
   }
 
   public synchronized void sent(String key, boolean isAhead) {
