@@ -6,7 +6,7 @@ repositories {
 }
 
 dependencies {
-  implementation(platform("dev.converge:converge-bom:0.5.0-SNAPSHOT"))
+  implementation(platform("dev.converge:converge-bom:0.6.0-SNAPSHOT"))
   implementation("dev.converge:converge-cluster-node")
   testImplementation("org.junit.jupiter:junit-jupiter:5.14.4")
   testRuntimeOnly("org.junit.platform:junit-platform-launcher")

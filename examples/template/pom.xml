@@ -15,7 +15,7 @@
       <dependency>
         <groupId>dev.converge</groupId>
         <artifactId>converge-bom</artifactId>
-        <version>0.5.0-SNAPSHOT</version>
+        <version>0.6.0-SNAPSHOT</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
