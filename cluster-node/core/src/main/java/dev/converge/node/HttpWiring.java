@@ -55,6 +55,7 @@ record HttpWiring(HttpApi api, Optional<DeviceServices> edge) {
             backup,
             metrics,
             services.health(),
+            entities::warnings,
             leave);
     List<RouteGroup> routes =
         List.of(

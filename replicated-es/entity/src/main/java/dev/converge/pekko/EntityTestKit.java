@@ -1,11 +1,10 @@
 package dev.converge.pekko;
 
 import dev.converge.crdt.platform.Backports;
-import dev.converge.engine.fold.EntityModel;
 import dev.converge.engine.testkit.CommandOutcome;
 import dev.converge.engine.testkit.ReplicatedEntityTestKit;
-import dev.converge.pekko.codec.Cbor;
 import dev.converge.pekko.value.Copies;
+import dev.converge.pekko.value.GuardedModel;
 import java.util.function.UnaryOperator;
 
 /**
@@ -26,7 +25,7 @@ public final class EntityTestKit {
    */
   public static <C, E, S> ReplicatedEntityTestKit<S, E, C> of(
       ReplicatedEntity<C, E, S> entity, String... replicas) {
-    return create(entity, entity.model(), event -> event, replicas);
+    return create(entity, event -> event, replicas);
   }
 
   /**
@@ -38,13 +37,11 @@ public final class EntityTestKit {
   public static <C, E, S> ReplicatedEntityTestKit<S, E, C> of(
       EntityType<C, E, S> type, String... replicas) {
     ReplicatedEntity<C, E, S> entity = type.factory().apply("example");
-    EventCodec<E> events = type.events();
     StateCodec<S> states = type.states();
     ReplicatedEntityTestKit<S, E, C> kit =
         create(
             entity,
-            entity.model(),
-            event -> Cbor.verified(events, event, events.decode(events.encode(event))),
+            event -> StoredEvents.readBack(type, event, type.events().encode(event)),
             replicas);
     if (states != null) {
       kit.checkStates(StoredStates.current(states)::encode);
@@ -55,12 +52,9 @@ public final class EntityTestKit {
   }
 
   private static <C, E, S> ReplicatedEntityTestKit<S, E, C> create(
-      ReplicatedEntity<C, E, S> entity,
-      EntityModel<S, E> model,
-      UnaryOperator<E> stored,
-      String... replicas) {
+      ReplicatedEntity<C, E, S> entity, UnaryOperator<E> stored, String... replicas) {
     return ReplicatedEntityTestKit.create(
-        model,
+        GuardedModel.forTests(entity.model()),
         (state, command) -> {
           S own = Copies.of(state);
           return outcome(entity.onCommand(own, command, () -> own), stored);

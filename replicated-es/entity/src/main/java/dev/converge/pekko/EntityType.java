@@ -119,8 +119,8 @@ public record EntityType<C, E, S>(
   public EntityType<C, E, S> withStates() {
     JavaType type = EntityClasses.of(this).states();
     String what = "The states of '" + name + "'";
-    new TypeGraph(CborStates.MAPPER, type).requireReadable(what).requireNoComputedProperties(what);
-    return withStates(new CborStateCodec<S>(type));
+    new TypeGraph(CborStates.MAPPER, type).requireReadable(what);
+    return withStates(new CborStateCodec<S>(type, false));
   }
 
   /** Returns a copy that stores snapshots, with states encoded by {@code codec}. */
@@ -372,6 +372,16 @@ public record EntityType<C, E, S>(
   public EntityType<C, E, S> withCommands(EventCodec<C> codec) {
     Objects.requireNonNull(codec, "codec");
     return with(Revision.of(factory).withBehavior(behavior().withCommands(codec)));
+  }
+
+  /**
+   * Returns a copy that stores an event even if the codec loses a part of it, such as the class of
+   * a value in an {@code Object} field. By default, the command fails. The node names each such
+   * field once in its log and its status. Handlers get the event as it was stored, so use this only
+   * if none of them needs the lost part.
+   */
+  public EntityType<C, E, S> warnOnLossyEvents() {
+    return with(Revision.of(factory).withBehavior(behavior().acceptingLoss()));
   }
 
   private Revision.Behavior<E, S> behavior() {

@@ -3,7 +3,6 @@ package dev.converge.pekko;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.pekko.TypeCodecs.CborEventCodec;
-import dev.converge.pekko.codec.Cbor;
 import dev.converge.pekko.codec.StateTrees;
 import dev.converge.pekko.wire.WireException;
 import java.util.HashMap;
@@ -56,7 +55,6 @@ final class MigratingCodec<E> implements EventCodec<E> {
   @Override
   public byte[] encode(E event) {
     byte[] bytes = plain.encode(event);
-    var unused = Cbor.verified(plain, event, plain.decode(bytes));
     String name = names.get(event.getClass().getName());
     Entry entry = migrations.get(name);
     int version = entry == null ? 1 : entry.migration().currentVersion();

@@ -14,8 +14,9 @@ import dev.converge.pekko.value.GuardedModel;
  * <p>An instance serves one replica of one entity and is called by one thread at a time. {@link
  * #onEvent} and the resolver run again when an event arrives late, so they must be deterministic:
  * they must not use a clock, randomness or I/O. {@link #onEvent} may modify its state and return
- * it, because handlers and callers get copies of all that is mutable. Immutable states save these
- * copies. A resolver must not modify its arguments.
+ * it, because handlers and callers get copies of what is mutable. Immutable states save these
+ * copies, and a state that cannot be copied is rebuilt from its events instead. A resolver must not
+ * modify its arguments.
  *
  * @param <C> the command type
  * @param <E> the event type

@@ -67,13 +67,14 @@ record Revision<C, E, S>(
     return new Revision<>(factory, number, migrations, keepsHistory, timers, changed);
   }
 
-  /** The reactions and the internal commands of an entity type. */
+  /** The reactions of an entity type, and how it treats commands and events. */
   record Behavior<E, S>(
       List<NamedReaction<E, S>> reactions,
       List<Class<?>> internal,
-      @Nullable EventCodec<?> commands) {
+      @Nullable EventCodec<?> commands,
+      boolean acceptsLoss) {
     static <E, S> Behavior<E, S> none() {
-      return new Behavior<E, S>(List.of(), List.of(), null);
+      return new Behavior<E, S>(List.of(), List.of(), null, false);
     }
 
     Behavior<E, S> withReaction(String type, NamedReaction<E, S> reaction) {
@@ -87,7 +88,7 @@ record Revision<C, E, S>(
       }
       List<NamedReaction<E, S>> more = new ArrayList<>(reactions);
       more.add(reaction);
-      return new Behavior<>(List.copyOf(more), internal, commands);
+      return new Behavior<>(List.copyOf(more), internal, commands, acceptsLoss);
     }
 
     Behavior<E, S> withTargets(int index, List<String> types) {
@@ -99,17 +100,21 @@ record Revision<C, E, S>(
           index,
           new NamedReaction<>(
               old.name(), old.awaitsFinality(), old.events(), old.reaction(), targets));
-      return new Behavior<>(List.copyOf(changed), internal, commands);
+      return new Behavior<>(List.copyOf(changed), internal, commands, acceptsLoss);
     }
 
     Behavior<E, S> withInternal(Class<?> command) {
       List<Class<?>> more = new ArrayList<>(internal);
       more.add(command);
-      return new Behavior<>(reactions, List.copyOf(more), commands);
+      return new Behavior<>(reactions, List.copyOf(more), commands, acceptsLoss);
     }
 
     Behavior<E, S> withCommands(EventCodec<?> codec) {
-      return new Behavior<>(reactions, internal, codec);
+      return new Behavior<>(reactions, internal, codec, acceptsLoss);
+    }
+
+    Behavior<E, S> acceptingLoss() {
+      return new Behavior<>(reactions, internal, commands, true);
     }
 
     boolean isInternal(Class<?> command) {

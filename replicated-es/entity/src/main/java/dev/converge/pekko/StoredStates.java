@@ -5,6 +5,8 @@ import dev.converge.pekko.TypeCodecs.CborEventCodec;
 import dev.converge.pekko.TypeCodecs.CborStateCodec;
 import dev.converge.pekko.TypeCodecs.EntityClasses;
 import dev.converge.pekko.codec.CborStates;
+import dev.converge.pekko.value.Copies;
+import dev.converge.pekko.value.GuardedModel;
 import dev.converge.pekko.wire.TypeGraph;
 import dev.converge.pekko.wire.WireException;
 import java.lang.reflect.Field;
@@ -188,7 +190,9 @@ public final class StoredStates {
       @Override
       public S decode(byte[] bytes, int version) {
         try {
-          return reader.apply(bytes, version);
+          return GuardedModel.isBuiltIn(RevisedStates.plain(codec).getClass())
+              ? reader.apply(bytes, version)
+              : Copies.decoded(() -> reader.apply(bytes, version));
         } catch (WireException e) {
           throw e;
         } catch (RuntimeException | LinkageError | StackOverflowError e) {

@@ -34,7 +34,11 @@ public final class TypeCodecs<C, S> {
   /** The codec of {@link StateCodec#cbor}. */
   static final class CborStateCodec<S> extends CborStates<S> implements StateCodec<S> {
     CborStateCodec(JavaType type) {
-      super(type);
+      super(type, true);
+    }
+
+    CborStateCodec(JavaType type, boolean writesComputed) {
+      super(type, writesComputed);
     }
   }
 
@@ -66,10 +70,8 @@ public final class TypeCodecs<C, S> {
   private static <S> StateCodec<S> derivedStates(EntityType<?, ?, S> type) {
     try {
       JavaType states = argument(type, EntityClasses::states);
-      new TypeGraph(CborStates.MAPPER, states)
-          .requireReadable("They")
-          .requireNoComputedProperties("They");
-      return new CborStateCodec<>(states);
+      new TypeGraph(CborStates.MAPPER, states).requireReadable("They");
+      return new CborStateCodec<>(states, false);
     } catch (IllegalArgumentException e) {
       throw cannotTravel(type, "states", "withStates", e);
     }

@@ -4,7 +4,6 @@ import dev.converge.engine.event.ReplicatedEvent;
 import dev.converge.engine.fold.FoldException;
 import dev.converge.engine.fold.Folded;
 import dev.converge.engine.fold.NaiveFold;
-import dev.converge.pekko.codec.Cbor;
 import dev.converge.pekko.codec.FixtureFile;
 import dev.converge.pekko.codec.FixtureFile.Step;
 import dev.converge.pekko.value.Differences;
@@ -63,7 +62,7 @@ public final class TypeFixture {
               folded.event(),
               SessionToken.of(folded.event().context().vector()).text(),
               Math.max(entity.schemaVersion(), type.events().versionOf(event)),
-              stored(type.events(), event),
+              stored(type, event),
               stored(type.states(), NaiveFold.fold(entity.model(), events).state())));
     }
     new FixtureFile(FixtureFile.FORMAT, type.name(), type.revision(), type.keepsHistory(), steps)
@@ -88,7 +87,7 @@ public final class TypeFixture {
     for (Step step : old.steps()) {
       try {
         E event = read(type, entity.schemaVersion(), step);
-        stored(type.events(), event);
+        stored(type, event);
         events.add(step.event(SessionToken.parse(step.seen()).positions(), event));
         S refolded = NaiveFold.fold(entity.model(), events).state();
         stored(type.states(), refolded);
@@ -161,10 +160,12 @@ public final class TypeFixture {
     }
   }
 
-  private static <E> byte[] stored(EventCodec<E> codec, E event) {
-    byte[] bytes = codec.encode(event);
-    requireEqual(event, codec.decode(bytes));
-    var unused = Cbor.verified(codec, event, codec.decode(bytes));
+  private static <E> byte[] stored(EntityType<?, E, ?> type, E event) {
+    byte[] bytes = type.events().encode(event);
+    if (!Revision.of(type.factory()).behavior().acceptsLoss()) {
+      requireEqual(event, type.events().decode(bytes));
+    }
+    var unused = StoredEvents.readBack(type, event, bytes);
     return bytes;
   }
 

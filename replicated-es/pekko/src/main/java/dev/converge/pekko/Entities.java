@@ -577,6 +577,18 @@ public final class Entities {
   }
 
   /**
+   * Returns what this node has noticed about the code of its entity types, such as a state that
+   * cannot be copied or an event that loses information. Does not access the database.
+   */
+  public List<String> warnings() {
+    return placement.open().stream()
+        .flatMap(PartitionEntities::warnings)
+        .distinct()
+        .sorted()
+        .toList();
+  }
+
+  /**
    * Checks all journal rows of an entity and replaces damaged ones with copies from peers. If no
    * reachable peer has one of the rows, nothing is changed, and the report lists what would be
    * lost. After a successful repair, the entity is available again. It is rebuilt from its first

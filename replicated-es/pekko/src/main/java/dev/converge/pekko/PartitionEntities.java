@@ -27,6 +27,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.pekko.Done;
 import org.jspecify.annotations.Nullable;
 
@@ -194,6 +195,10 @@ final class PartitionEntities implements EntityPlacement {
         status.cameTooLate(),
         status.hooksWaiting(),
         status.hookFailures());
+  }
+
+  Stream<String> warnings() {
+    return care.warnings();
   }
 
   /** See {@link Entities#side}. */

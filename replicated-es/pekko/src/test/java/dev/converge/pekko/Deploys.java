@@ -103,7 +103,7 @@ final class Deploys {
             (key, checkpoint) -> node.entities.mayCompactTo(key, checkpoint),
             null,
             "",
-            100)
+            1_000)
         .rows();
   }
 

@@ -10,6 +10,7 @@ import dev.converge.pekko.Effect;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.ReplicatedEntity;
 import java.math.BigInteger;
+import java.util.LongSummaryStatistics;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
@@ -134,11 +135,17 @@ final class Ledgers {
 
     record Refund(int reference, long cents) implements Entry {}
 
-    record Balance(long cents, long points, BigInteger tips) {}
+    /** Cannot be copied, so nodes and devices rebuild each earlier state. */
+    static final class Balance {
+      public long cents;
+      public long points;
+      public BigInteger tips = BigInteger.ZERO;
+      final transient LongSummaryStatistics scratch = new LongSummaryStatistics();
+    }
 
     @Override
     public Balance emptyState() {
-      return new Balance(0, 0, BigInteger.ZERO);
+      return new Balance();
     }
 
     @Override
@@ -150,10 +157,11 @@ final class Ledgers {
     public Balance onEvent(Balance state, Entry event, EventContext context) {
       long cents = event instanceof Post post ? post.cents() : -((Refund) event).cents();
       long tip = event instanceof Post post ? post.tip().orElse(0L) : 0;
-      return new Balance(
-          state.cents() + cents,
-          state.points() + 2 * cents,
-          state.tips().add(BigInteger.valueOf(tip)));
+      state.scratch.accept(cents);
+      state.cents += cents;
+      state.points += 2 * cents;
+      state.tips = state.tips.add(BigInteger.valueOf(tip));
+      return state;
     }
   }
 

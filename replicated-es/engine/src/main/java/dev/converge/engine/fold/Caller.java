@@ -62,21 +62,22 @@ final class Caller<S, E> {
   }
 
   /**
-   * Asks the handler for the state after {@code effect}, the effect of an event.
+   * Applies {@code effect}, the effect of an event.
    *
    * @param context made anew for each call
-   * @param isOwn whether {@code before} is a {@link #copy} that nothing else refers to
    */
-  S apply(S before, E effect, Supplier<EventContext> context, boolean isOwn) {
-    if (!options.checked()) {
-      return applyOnce(before, effect, context.get(), isOwn);
+  void apply(Lineage<S, E> lineage, E effect, Supplier<EventContext> context) {
+    if (!options.checked() || lineage.isOpaque()) {
+      applyOnce(lineage, effect, context.get());
+      return;
     }
+    S before = lineage.keep();
     int stateWas = before.hashCode();
     int effectWas = effect.hashCode();
     EventContext first = context.get();
     Dot event = first.dot();
-    S after = applyOnce(before, effect, first, false);
-    S again = applyOnce(before, effect, context.get(), false);
+    S after = applyOnce(lineage, effect, first).keep();
+    S again = applyOnce(startAt(before), effect, context.get()).keep();
     if (before.hashCode() != stateWas) {
       throw impure(event, "modified its input state", "it is now " + before);
     }
@@ -97,30 +98,27 @@ final class Caller<S, E> {
                       ? "; if these should be equal, implement equals by value for the state"
                       : ""));
     }
-    return after;
   }
 
-  S copy(S state) {
-    return CopyingModel.copy(model, state);
+  Lineage<S, E> startAt(S state) {
+    return Lineage.of(model, state);
   }
 
   /** Returns whether one state can stand for the other; {@code equals} may compare only an id. */
   boolean areInterchangeable(S one, S other) {
     return one.equals(other)
-        && !(model instanceof CopyingModel<S, E> copying && copying.difference(one, other) != null);
+        && (!(model instanceof CopyingModel<S, E> copying)
+            || copying.areInterchangeable(one, other));
   }
 
   private FoldException impure(Dot event, String did, String evidence) {
     return FoldException.impure(options, event, handlerName(), did, evidence);
   }
 
-  private S applyOnce(S before, E effect, EventContext context, boolean isOwn) {
+  private Lineage<S, E> applyOnce(Lineage<S, E> lineage, E effect, EventContext context) {
     try {
-      return Objects.requireNonNull(
-          isOwn && model instanceof CopyingModel<S, E> copying
-              ? copying.applyInPlace(before, effect, context)
-              : model.apply(before, effect, context),
-          "the event handler returned null");
+      lineage.apply(effect, context);
+      return lineage;
     } catch (Throwable e) {
       UserCode.rethrowIfFatal(e);
       throw FoldException.threw(options, context.dot(), handlerName(), e);

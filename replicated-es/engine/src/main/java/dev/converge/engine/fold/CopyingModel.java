@@ -1,20 +1,31 @@
 package dev.converge.engine.fold;
 
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A model whose {@link #apply} is pure because it copies the state first. A fold avoids that copy
- * for states that it does not keep. For Converge's own modules; not part of the API.
+ * A model whose handler may modify its state. {@link #apply} is pure because it copies the state
+ * first, unless that is {@linkplain Lineage#isOpaque opaque}. For Converge's own modules; not part
+ * of the API.
  */
 public interface CopyingModel<S, E> extends EntityModel<S, E> {
-  /** Returns a state that may be modified without affecting this one. */
+  /** Returns a state that may be modified without affecting this one, unless it is opaque. */
   S copy(S state);
 
-  /** Works like {@link #apply}, but may modify the state. */
-  S applyInPlace(S state, E event, EventContext context);
+  /** Starts a lineage. If the state is opaque, the lineage takes it over and modifies it. */
+  Lineage<S, E> startAt(S state);
+
+  /** Returns a state from which lineages can start even if it is opaque, by asking for it again. */
+  S reproducible(Supplier<S> source);
+
+  /** Explains why a state cannot be copied; null if it can, or if only exempt fields cannot. */
+  @Nullable String obstacle(S state);
 
   /** Returns where two states differ, whatever their {@code equals} says; null if nowhere. */
   @Nullable String difference(S one, S other);
+
+  /** Returns whether all later events have the same effect on two equal states. */
+  boolean areInterchangeable(S one, S other);
 
   /** Returns a state that may be given to an application's code. */
   static <S> S copy(EntityModel<S, ?> model, S state) {
@@ -27,5 +38,13 @@ public interface CopyingModel<S, E> extends EntityModel<S, E> {
   static <S> boolean areEqual(EntityModel<S, ?> model, S one, S other) {
     return one.equals(other)
         || (model instanceof CopyingModel<S, ?> copying && copying.difference(one, other) == null);
+  }
+
+  /** Fails a test whose state a node would report as opaque. */
+  static <S> void requireCopyable(EntityModel<S, ?> model, S state) {
+    String obstacle = model instanceof CopyingModel<S, ?> copying ? copying.obstacle(state) : null;
+    if (obstacle != null) {
+      throw new AssertionError(obstacle);
+    }
   }
 }

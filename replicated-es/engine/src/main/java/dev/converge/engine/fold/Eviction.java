@@ -6,6 +6,7 @@ import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.event.ReplicatedEvent;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 
 /**
  * Bounds the memory of an {@link IndexedFold} while its events cannot become final, as during an
@@ -50,6 +51,16 @@ public final class Eviction<S, E> {
       fold.releaseFirst(count);
       released.isTentative = true;
     }
+  }
+
+  /**
+   * Names the source of released events. Without one, a fold whose state is {@linkplain
+   * Lineage#isOpaque opaque} retains them, because it needs them for each earlier state.
+   *
+   * @param journal returns a new fold of exactly the given events
+   */
+  public void rebuildWith(Function<VersionVector, IndexedFold<S, E>> journal) {
+    fold.journal = journal;
   }
 
   /** Returns whether a released event may not be final and stable. */

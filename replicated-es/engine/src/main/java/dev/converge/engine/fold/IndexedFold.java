@@ -18,7 +18,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An incremental fold of a growing set of events. It produces the same results as {@link NaiveFold}
@@ -57,6 +59,9 @@ public final class IndexedFold<S, E> {
   private HybridTimestamp finalTime = HybridTimestamp.ZERO;
   private final List<Dot> tooLate = new ArrayList<>();
 
+  /** See {@link Eviction#rebuildWith}. */
+  @Nullable Function<VersionVector, IndexedFold<S, E>> journal;
+
   /** Creates an empty fold. */
   public IndexedFold(EntityModel<S, E> model) {
     this(model, FoldOptions.DEFAULT);
@@ -69,6 +74,11 @@ public final class IndexedFold<S, E> {
 
   /** Creates a fold that starts from a snapshot. */
   public IndexedFold(EntityModel<S, E> model, FoldOptions options, FoldCheckpoint<S, E> start) {
+    this(model, options, start, Base.of(model, start.state()));
+  }
+
+  private IndexedFold(
+      EntityModel<S, E> model, FoldOptions options, FoldCheckpoint<S, E> start, Base<S, E> base) {
     this.model = model;
     this.options = options;
     Caller<S, E> user = new Caller<>(model, options);
@@ -82,8 +92,7 @@ public final class IndexedFold<S, E> {
     start.conflicts().forEach(resolutions::hold);
     this.judge = new Judge<>(user, conflicts, resolutions, repeated, this::isConcurrent);
     this.released = new Released<>(start);
-    this.tail =
-        new Tail<>(start.state(), released.kept(), model.commutes(), conflicts, resolutions, judge);
+    this.tail = new Tail<>(base, released.kept(), model.commutes(), conflicts, resolutions, judge);
     tail.settle();
   }
 
@@ -233,13 +242,39 @@ public final class IndexedFold<S, E> {
 
   void releaseFirst(int count) {
     finals = Math.max(0, finals - count);
-    for (Entry<S, E> entry : tail.removeFirst(count)) {
+    for (Entry<S, E> entry : tail.removeFirst(count, baseAfter(count))) {
       resolutions.release(entry);
       origins.release(entry);
       byDot.remove(entry.event.dot());
       released.add(entry);
     }
     origins.forget(released.time());
+  }
+
+  private Base<S, E> baseAfter(int count) {
+    S state = tail.reusableAfter(count);
+    if (state != null) {
+      return Base.of(model, state);
+    }
+    Function<VersionVector, IndexedFold<S, E>> refold = journal;
+    if (refold != null) {
+      VersionVector dots = released.vector();
+      for (int i = 0; i < count; i++) {
+        Dot dot = tail.get(i).event.dot();
+        dots = dots.with(dot.replica(), dot.sequence());
+      }
+      VersionVector upTo = dots;
+      return Base.rebuiltBy(() -> refold.apply(upTo).tail.finish());
+    }
+    List<Folded<E>> events = history(0, count).events();
+    return tail.base()
+        .then(
+            Reapplication.of(
+                model,
+                options,
+                events,
+                released.size(),
+                Reapplication.duplicatesFor(this, events)));
   }
 
   /** Returns the operations that bound this fold's memory. Internal to a node. */
@@ -253,7 +288,10 @@ public final class IndexedFold<S, E> {
 
   /** Returns a fold of the released events alone. */
   IndexedFold<S, E> ofReleased() {
-    IndexedFold<S, E> copy = new IndexedFold<>(model, options, checkpoint());
+    // An opaque base is passed on as it is, because only rebuilding it would give its state.
+    S known = tail.base().state();
+    FoldCheckpoint<S, E> start = checkpoint(known != null ? known : model.emptyState());
+    IndexedFold<S, E> copy = new IndexedFold<>(model, options, start, tail.base());
     if (released.isTentative || !released.omitted().isEmpty()) {
       copy.eviction().resume(eviction().omissions());
     }
@@ -309,8 +347,12 @@ public final class IndexedFold<S, E> {
 
   /** Returns a snapshot of the released events, for storage. Costs O(size of the snapshot). */
   public FoldCheckpoint<S, E> checkpoint() {
+    return checkpoint(tail.base().stateFor(model));
+  }
+
+  private FoldCheckpoint<S, E> checkpoint(S state) {
     return released.checkpoint(
-        tail.base(),
+        state,
         origins.released(),
         resolutions.held(),
         repeated.of(released.vector()),
@@ -372,6 +414,22 @@ public final class IndexedFold<S, E> {
    */
   public S state() {
     return tail.state();
+  }
+
+  /**
+   * Returns whether the state is {@linkplain Lineage#isOpaque opaque}. Each earlier state then
+   * costs a fold of all events, including the released ones. Internal to a node.
+   */
+  public boolean isOpaque() {
+    return tail.isOpaque();
+  }
+
+  /**
+   * Returns a lineage on which further events can be tried without affecting this fold. Internal to
+   * a node.
+   */
+  public Lineage<S, E> trial() {
+    return tail.after(tail.size());
   }
 
   /**

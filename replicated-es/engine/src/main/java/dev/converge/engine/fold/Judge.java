@@ -74,7 +74,7 @@ final class Judge<S, E> {
   }
 
   /** Decides about an entry, all before it being decided. */
-  void judge(Entry<S, E> entry, S before) {
+  void judge(Entry<S, E> entry, Lineage<S, E> before) {
     Dot duplicateOf = entry.insteadOf;
     boolean hasRival = false;
     if (duplicateOf == null && entry.lookups != null) {
@@ -93,12 +93,12 @@ final class Judge<S, E> {
       decision =
           NaiveFold.unlessSuperseded(
               resolutions.judge(entry, repeated.said(entry.said, entry.event)),
-              new IndexedConflict<>(before, entry, conflicts, new Lookup.Notes<>()));
+              new IndexedConflict<>(before.keep(), entry, conflicts, new Lookup.Notes<>()));
     } else if (hasRival || conflicts.hasRival(entry.touched, null, entry)) {
       judged++;
       entry.asked = true;
       Lookup.Notes<S, E> notes = new Lookup.Notes<>();
-      S state = readsState ? before : null;
+      S state = readsState ? before.keep() : null;
       decision =
           user.decide(entry.event, () -> new IndexedConflict<>(state, entry, conflicts, notes));
       entry.lookups = readsState ? null : notes.taken();
@@ -114,15 +114,15 @@ final class Judge<S, E> {
     }
   }
 
-  /** Returns the state after an entry that is decided. */
-  S apply(Entry<S, E> entry, S before) {
+  /** Applies an entry that is decided. */
+  void apply(Entry<S, E> entry, Lineage<S, E> lineage) {
     Optional<E> effect = entry.decision().effectOf(entry.event.payload());
     if (!effect.isPresent()) {
-      return before;
+      return;
     }
     applied++;
-    return user.apply(
-        before,
+    user.apply(
+        lineage,
         effect.get(),
         () ->
             new EventContext(
@@ -133,8 +133,7 @@ final class Judge<S, E> {
                 () -> {
                   readsConcurrency = true;
                   return isConcurrent.test(entry);
-                }),
-        true);
+                }));
   }
 
   private List<Dot> allRivals(Entry<S, E> entry) {

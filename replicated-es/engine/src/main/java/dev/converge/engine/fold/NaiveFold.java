@@ -39,13 +39,13 @@ public final class NaiveFold<S, E> {
   /** The event that each duplicate stands for. */
   private final Map<Dot, Dot> repeated = new HashMap<>();
 
-  private S state;
+  private final Lineage<S, E> state;
 
   private NaiveFold(EntityModel<S, E> model, FoldOptions options) {
     this.model = model;
     this.user = new Caller<>(model, options);
     this.resolver = user.resolver();
-    this.state = model.emptyState();
+    this.state = user.startAt(model.emptyState());
   }
 
   /**
@@ -73,7 +73,7 @@ public final class NaiveFold<S, E> {
       EntityModel<S, E> model, Collection<ReplicatedEvent<E>> events, FoldOptions options) {
     NaiveFold<S, E> fold = new NaiveFold<>(model, options);
     events.stream().sorted(ReplicatedEvent.TOTAL_ORDER).forEach(fold::next);
-    return new Result<>(fold.state, fold.history, fold.openConflicts());
+    return new Result<>(fold.state.finish(), fold.history, fold.openConflicts());
   }
 
   private void next(ReplicatedEvent<E> written) {
@@ -88,18 +88,16 @@ public final class NaiveFold<S, E> {
           !model.commutes() && FoldRules.tellsCounted(event)
               ? named -> DuplicateEvents.counted(named, written.context(), repeated::get)
               : UnaryOperator.identity();
-      state =
-          user.apply(
-              state,
-              effect.get(),
-              () ->
-                  new EventContext(
-                      event,
-                      decision,
-                      counted,
-                      () -> concurrentWith,
-                      () -> EventContext.isConcurrent(model, written, history.size())),
-              false);
+      user.apply(
+          state,
+          effect.get(),
+          () ->
+              new EventContext(
+                  event,
+                  decision,
+                  counted,
+                  () -> concurrentWith,
+                  () -> EventContext.isConcurrent(model, written, history.size())));
     }
     history.add(new Folded<>(written, decision, concurrentWith, first, false));
   }
@@ -157,12 +155,11 @@ public final class NaiveFold<S, E> {
       Resolution about = DuplicateEvents.about(resolution, written, event, this::isOpen);
       return unlessSuperseded(
           Escalation.judge(event, about, escalation(about.conflict())),
-          new PlainConflict<>(resolver, state, event, rivals));
+          new PlainConflict<>(resolver, state.keep(), event, rivals));
     }
-    S before = state;
     return rivals.isEmpty()
         ? Decision.apply()
-        : user.decide(event, () -> new PlainConflict<>(resolver, before, event, rivals));
+        : user.decide(event, () -> new PlainConflict<>(resolver, state.keep(), event, rivals));
   }
 
   /** Discards a recovered resolution that would replace a newer write; its conflict stays open. */

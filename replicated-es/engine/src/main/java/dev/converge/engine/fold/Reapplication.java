@@ -6,6 +6,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /**
  * Applies consecutive events whose outcomes are known to the state before them. It needs neither
@@ -15,12 +16,14 @@ public final class Reapplication<S, E> {
   private final EntityModel<S, E> model;
   private final Caller<S, E> user;
   private final DuplicateEvents repeated;
-  private S state;
-  private boolean isShared = true;
+  private final Lineage<S, E> state;
 
-  /** Starts at a state, with the {@link #duplicatesFor duplicates for} the events that follow. */
+  /** Continues a lineage, with the {@link #duplicatesFor duplicates for} the events that follow. */
   public Reapplication(
-      EntityModel<S, E> model, FoldOptions options, S start, List<RepeatedEvent> duplicates) {
+      EntityModel<S, E> model,
+      FoldOptions options,
+      Lineage<S, E> start,
+      List<RepeatedEvent> duplicates) {
     this.model = model;
     this.user = new Caller<>(model, options);
     this.state = start;
@@ -36,6 +39,21 @@ public final class Reapplication<S, E> {
     return new ArrayList<>(found);
   }
 
+  /** Returns an action that applies these events, the first of which has the given index. */
+  static <S, E> Consumer<Lineage<S, E>> of(
+      EntityModel<S, E> model,
+      FoldOptions options,
+      List<Folded<E>> events,
+      long first,
+      List<RepeatedEvent> duplicates) {
+    return lineage -> {
+      Reapplication<S, E> again = new Reapplication<>(model, options, lineage, duplicates);
+      for (int i = 0; i < events.size(); i++) {
+        again.apply(events.get(i), first + i);
+      }
+    };
+  }
+
   /**
    * Applies the next event.
    *
@@ -48,25 +66,15 @@ public final class Reapplication<S, E> {
       return;
     }
     ReplicatedEvent<E> event = outcome.event();
-    S own = isShared ? user.copy(state) : state;
-    state =
-        user.apply(
-            own,
-            effect.get(),
-            () ->
-                new EventContext(
-                    repeated.seenBy(event),
-                    outcome.decision(),
-                    repeated.countedBy(event),
-                    outcome::concurrentWith,
-                    () -> EventContext.isConcurrent(model, event, index)),
-            true);
-    isShared = state != own; // it may be a constant, such as the empty state
-  }
-
-  /** Returns the state, which later events will not modify. */
-  public S state() {
-    isShared = true;
-    return state;
+    user.apply(
+        state,
+        effect.get(),
+        () ->
+            new EventContext(
+                repeated.seenBy(event),
+                outcome.decision(),
+                repeated.countedBy(event),
+                outcome::concurrentWith,
+                () -> EventContext.isConcurrent(model, event, index)));
   }
 }

@@ -20,14 +20,14 @@ final class Tail<S, E> {
   private final IntermediateStates<S, E> checkpoints = new IntermediateStates<>();
 
   /** The state before the first entry. */
-  private S base;
+  private Base<S, E> base;
 
   /** The state after the first {@link #settled} entries; not valid while that is negative. */
-  private RunningState<S, E> state;
+  private Lineage<S, E> state;
 
   private int settled;
 
-  /** The position of the last entry with a checkpoint, or -1; valid while all is folded. */
+  /** The last position at which a checkpoint was due, or -1; valid while all is folded. */
   private int lastCheckpoint = -1;
 
   // What is still to do. Empty, unless the last fold failed.
@@ -39,14 +39,14 @@ final class Tail<S, E> {
   private long earlyStops;
 
   Tail(
-      S base,
+      Base<S, E> base,
       Collection<Entry<S, E>> kept,
       boolean commutes,
       ConflictIndex<S, E> conflicts,
       Resolutions<S, E> resolutions,
       Judge<S, E> judge) {
     this.base = base;
-    this.state = new RunningState<>(judge, base);
+    this.state = base.start();
     this.unindexed.addAll(kept);
     this.commutes = commutes;
     this.conflicts = conflicts;
@@ -78,8 +78,8 @@ final class Tail<S, E> {
         judge.index(entry);
         isIndexed = true;
       }
-      state.judge(entry);
-      state.apply(entry);
+      judge.judge(entry, state);
+      judge.apply(entry, state);
     } catch (FoldException e) {
       if (!isIndexed) {
         unindexed.add(entry);
@@ -92,7 +92,9 @@ final class Tail<S, E> {
     conflicts.settled();
     int at = settled++;
     if (IntermediateStates.isDue(lastCheckpoint, at, settled)) {
-      checkpoints.add(entry, state.keep());
+      if (!state.isOpaque()) {
+        checkpoints.add(entry, state.keep());
+      }
       lastCheckpoint = at;
       checkpoints.thin(timeline::position, settled);
     }
@@ -154,8 +156,8 @@ final class Tail<S, E> {
     }
     settled = -1;
     for (Entry<S, E> entry : toJudge) {
-      state.judge(entry);
-      state.apply(entry);
+      judge.judge(entry, state);
+      judge.apply(entry, state);
     }
     toJudge.forEach(entry -> entry.toJudge = false);
     toJudge.clear();
@@ -164,7 +166,8 @@ final class Tail<S, E> {
     Entry<S, E> before = checkpoints.before(last);
     int at = timeline.size() - 1;
     if (last.checkpoint == null
-        && IntermediateStates.isDue(before == null ? -1 : timeline.position(before), at, at + 1)) {
+        && IntermediateStates.isDue(before == null ? -1 : timeline.position(before), at, at + 1)
+        && !state.isOpaque()) {
       checkpoints.add(last, state.keep());
     }
   }
@@ -188,7 +191,7 @@ final class Tail<S, E> {
   /** Folds again from {@code first} until the end, or until nothing can differ any more. */
   private void refold(Entry<S, E> first) {
     int start = timeline.position(first);
-    RunningState<S, E> now;
+    Lineage<S, E> now;
     int last;
     Entry<S, E> checkpoint = checkpoints.before(first);
     last = checkpoint == null ? -1 : timeline.position(checkpoint);
@@ -198,7 +201,7 @@ final class Tail<S, E> {
       refolds++;
       now = from(checkpoint);
       for (int i = last + 1; i < start; i++) {
-        now.apply(timeline.get(i));
+        judge.apply(timeline.get(i), now);
       }
     }
     settled = -1;
@@ -206,9 +209,9 @@ final class Tail<S, E> {
       Entry<S, E> entry = timeline.get(i);
       try {
         if (judge.mayDiffer(entry)) {
-          now.judge(entry);
+          judge.judge(entry, now);
         }
-        now.apply(entry);
+        judge.apply(entry, now);
       } catch (FoldException e) {
         // The next attempt starts here. What is folded before this place stays.
         judgeLater(entry);
@@ -218,7 +221,9 @@ final class Tail<S, E> {
         entry.toJudge = false;
         toJudge.remove(entry);
       }
-      if (entry.checkpoint != null) {
+      if (entry.checkpoint != null && now.isOpaque()) {
+        checkpoints.dropFrom(entry);
+      } else if (entry.checkpoint != null) {
         last = i;
         if (judge.user().areInterchangeable(entry.checkpoint, now.keep())) {
           if (!judge.readsConcurrency() && skipFrom(entry)) {
@@ -228,7 +233,9 @@ final class Tail<S, E> {
           entry.checkpoint = now.keep();
         }
       } else if (IntermediateStates.isDue(last, i, timeline.size())) {
-        checkpoints.add(entry, now.keep());
+        if (!now.isOpaque()) {
+          checkpoints.add(entry, now.keep());
+        }
         last = i;
       }
     }
@@ -266,9 +273,10 @@ final class Tail<S, E> {
    * Takes the first entries away: all but their effect.
    *
    * @param count of them, from 1, all folded
+   * @param after the base after them
    */
-  List<Entry<S, E>> removeFirst(int count) {
-    base = stateAfter(count);
+  List<Entry<S, E>> removeFirst(int count, Base<S, E> after) {
+    base = after;
     Entry<S, E> last = timeline.get(count - 1);
     checkpoints.dropUpTo(last);
     settled -= count;
@@ -276,28 +284,53 @@ final class Tail<S, E> {
     return timeline.removeFirst(count);
   }
 
-  /** Returns the state after an entry in memory. */
+  /** Returns the state after an entry in memory, which later events will not modify. */
   S stateAfter(Entry<S, E> entry) {
+    return after(timeline.position(entry) + 1).finish();
+  }
+
+  /** Returns the state after the first entries if it can serve as a base; else null. */
+  @Nullable S reusableAfter(int count) {
+    if (isOpaque()) {
+      return null; // finding out would cost a rebuild for each release
+    }
+    Lineage<S, E> now = count == timeline.size() ? state : after(count);
+    return now.isOpaque() ? null : now.keep();
+  }
+
+  /** Returns a new lineage after the first entries. */
+  Lineage<S, E> after(int count) {
     requireFolded();
-    return stateAfter(timeline.position(entry) + 1);
-  }
-
-  private S stateAfter(int count) {
-    if (count == timeline.size()) {
-      return state.keep();
+    if (count == timeline.size() && !state.isOpaque()) {
+      return judge.user().startAt(state.keep());
     }
-    Entry<S, E> last = timeline.get(count - 1);
-    Entry<S, E> checkpoint = last.checkpoint == null ? checkpoints.before(last) : last;
-    RunningState<S, E> now = from(checkpoint);
+    Entry<S, E> checkpoint = null;
+    if (count > 0) {
+      Entry<S, E> last = timeline.get(count - 1);
+      checkpoint = last.checkpoint == null ? checkpoints.before(last) : last;
+    }
+    Lineage<S, E> now = from(checkpoint);
     for (int i = checkpoint == null ? 0 : timeline.position(checkpoint) + 1; i < count; i++) {
-      now.apply(timeline.get(i));
+      judge.apply(timeline.get(i), now);
     }
-    return now.keep();
+    return now;
   }
 
-  private RunningState<S, E> from(@Nullable Entry<S, E> checkpoint) {
-    return new RunningState<>(
-        judge, checkpoint == null ? base : Objects.requireNonNull(checkpoint.checkpoint));
+  private Lineage<S, E> from(@Nullable Entry<S, E> checkpoint) {
+    return checkpoint == null
+        ? base.start()
+        : judge.user().startAt(Objects.requireNonNull(checkpoint.checkpoint));
+  }
+
+  /** Returns whether the state after all entries is known and opaque. */
+  boolean isOpaque() {
+    return failure == null && state.isOpaque();
+  }
+
+  /** Hands over the lineage after all entries; the tail must not be used again. */
+  Lineage<S, E> finish() {
+    requireFolded();
+    return state;
   }
 
   /** Returns the number of leading entries that are folded: all, unless the last fold failed. */
@@ -319,7 +352,7 @@ final class Tail<S, E> {
   }
 
   /** Returns the state before the first entry. */
-  S base() {
+  Base<S, E> base() {
     return base;
   }
 

@@ -140,7 +140,7 @@ public final class EntityReplica<S, E> implements EntityView<S, E> {
       Function<Function<Dot, @Nullable ReplicatedEvent<E>>, CausalBuffer<E>> newBuffer) {
     this.held = new Held<>(model, options, start);
     this.buffer = newBuffer.apply(this::known);
-    this.minting = new Minting<>(self, model, held, buffer, inFlight);
+    this.minting = new Minting<>(self, held, buffer, inFlight);
     this.incoming = new IncomingEvents<>(held, buffer, inFlight, batchLimits);
   }
 

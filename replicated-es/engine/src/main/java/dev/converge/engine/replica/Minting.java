@@ -11,8 +11,8 @@ import dev.converge.engine.conflict.Decision;
 import dev.converge.engine.event.EventFields;
 import dev.converge.engine.event.OriginId;
 import dev.converge.engine.event.ReplicatedEvent;
-import dev.converge.engine.fold.EntityModel;
 import dev.converge.engine.fold.EventContext;
+import dev.converge.engine.fold.Lineage;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -22,7 +22,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class Minting<S, E> {
   private final ReplicaId self;
-  private final EntityModel<S, E> model;
   private final Held<S, E> held;
   private final CausalBuffer<E> buffer;
   private final InFlight<E> inFlight;
@@ -30,14 +29,8 @@ final class Minting<S, E> {
   /** The vector that local events count as seen. */
   private VersionVector ownFloor = VersionVector.empty();
 
-  Minting(
-      ReplicaId self,
-      EntityModel<S, E> model,
-      Held<S, E> held,
-      CausalBuffer<E> buffer,
-      InFlight<E> inFlight) {
+  Minting(ReplicaId self, Held<S, E> held, CausalBuffer<E> buffer, InFlight<E> inFlight) {
     this.self = self;
-    this.model = model;
     this.held = held;
     this.buffer = buffer;
     this.inFlight = inFlight;
@@ -124,11 +117,10 @@ final class Minting<S, E> {
   }
 
   S runningState() {
-    S state = held.fold().state();
+    Lineage<S, E> trial = held.fold().trial();
     for (ReplicatedEvent<E> event : inFlight.of(self)) {
-      state =
-          model.apply(state, event.payload(), EventContext.of(event, Decision.apply(), List.of()));
+      trial.apply(event.payload(), EventContext.of(event, Decision.apply(), List.of()));
     }
-    return state;
+    return trial.finish();
   }
 }

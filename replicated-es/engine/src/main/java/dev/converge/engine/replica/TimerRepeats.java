@@ -10,6 +10,7 @@ import dev.converge.engine.event.OriginId;
 import dev.converge.engine.event.ReplicatedEvent;
 import dev.converge.engine.fold.EntityModel;
 import dev.converge.engine.fold.EventContext;
+import dev.converge.engine.fold.Lineage;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -78,6 +79,13 @@ public final class TimerRepeats<S, E, T extends Comparable<T>> {
       VersionVector version,
       HybridTimestamp time,
       T now) {
+    if (Lineage.of(model, state).isOpaque()) {
+      throw new IllegalStateException(
+          ("the timer '"
+                  + item.timer()
+                  + "' is due again at a time at which it has fired, and that")
+              + " cannot be checked for a state that cannot be copied; set another due time");
+    }
     Trial trial = new Trial(state, self, CausalContext.of(version), time);
     trial.fire(item);
     boolean isEnded = !trial.isSet(item);

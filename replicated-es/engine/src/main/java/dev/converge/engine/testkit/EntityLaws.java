@@ -3,6 +3,7 @@ package dev.converge.engine.testkit;
 import static dev.converge.crdt.platform.Backports.listOf;
 
 import dev.converge.engine.event.ReplicatedEvent;
+import dev.converge.engine.fold.CopyingModel;
 import dev.converge.engine.fold.EntityModel;
 import dev.converge.engine.fold.FoldException;
 import dev.converge.engine.fold.FoldOptions;
@@ -208,7 +209,8 @@ public final class EntityLaws<S, E> {
 
   private Optional<Breach<E>> impure(List<ReplicatedEvent<E>> events) {
     try {
-      NaiveFold.fold(model, events, FoldOptions.DEFAULT.withChecks());
+      CopyingModel.requireCopyable(
+          model, NaiveFold.fold(model, events, FoldOptions.DEFAULT.withChecks()).state());
       return Optional.empty();
     } catch (FoldException e) {
       return Optional.of(breach(e));

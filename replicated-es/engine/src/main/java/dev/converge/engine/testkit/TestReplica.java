@@ -181,6 +181,9 @@ public final class TestReplica<S, E, C> {
   private void store(List<ReplicatedEvent<E>> events) {
     journal.addAll(events);
     replica.applied(events);
+    if (replica.fold().isOpaque()) {
+      CopyingModel.requireCopyable(model, replica.state());
+    }
     for (Consumer<S> check : checks) {
       events.forEach(event -> check.accept(CopyingModel.copy(model, stateAfter(event.dot()))));
       check.accept(state());

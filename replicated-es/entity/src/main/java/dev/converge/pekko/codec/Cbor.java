@@ -110,7 +110,18 @@ public abstract class Cbor<E> {
 
   public byte[] encode(E event) {
     byte[] plain = complete == mapper ? encode(writer(), event) : withoutPrivateFields(event);
-    return plain != null ? plain : encode(complete.writerFor(type), event);
+    return plain != null ? plain : withPrivateFields(event);
+  }
+
+  /** Leaves them out if Jackson cannot handle one, so that {@link #verified} names the field. */
+  private byte[] withPrivateFields(E event) {
+    try {
+      byte[] bytes = encode(complete.writerFor(type), event);
+      var unused = decode(bytes);
+      return bytes;
+    } catch (WireException e) {
+      return encode(writer(), event);
+    }
   }
 
   /** Encodes a command, and adds its actor references to {@code addresses}. */

@@ -12,6 +12,7 @@ import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
+import dev.converge.pekko.value.Copies;
 import dev.converge.pekko.value.Differences;
 import dev.converge.pekko.wire.TypeGraph;
 import dev.converge.pekko.wire.WireException;
@@ -72,20 +73,29 @@ public abstract class CborStates<S> {
   /** Omits empty optionals, which tells them from components that are null. */
   private final ObjectMapper withoutAbsent;
 
-  public CborStates(JavaType type) {
-    this(type, MAPPER, IN_ORDER);
+  /**
+   * Creates a codec.
+   *
+   * @param writesComputed see {@link TypeGraph#stateMapper}
+   */
+  public CborStates(JavaType type, boolean writesComputed) {
+    this(type, writesComputed, MAPPER, IN_ORDER);
   }
 
-  private CborStates(JavaType type, ObjectMapper sorting, ObjectMapper keepingOrder) {
+  private CborStates(
+      JavaType type, boolean writesComputed, ObjectMapper sorting, ObjectMapper keepingOrder) {
     this.type = type;
     this.graph = new TypeGraph(sorting, type);
     this.withPrivate =
-        sorting == MAPPER && !graph.privateFields().isEmpty() ? withPrivateFields(type) : null;
+        sorting == MAPPER && !graph.privateFields().isEmpty()
+            ? withPrivateFields(type, writesComputed)
+            : null;
+    ObjectMapper mapper = graph.stateMapper(writesComputed);
     this.sorted =
         graph.hasUnorderedKeys()
-            ? graph.mapper().copy().disable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS)
-            : graph.mapper();
-    this.inOrder = new TypeGraph(keepingOrder, type).mapper();
+            ? mapper.copy().disable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS)
+            : mapper;
+    this.inOrder = new TypeGraph(keepingOrder, type).stateMapper(writesComputed);
     this.withoutAbsent = inOrder.copy();
     for (Class<?> optional :
         Arrays.asList(
@@ -98,9 +108,9 @@ public abstract class CborStates<S> {
     }
   }
 
-  private static <S> CborStates<S> withPrivateFields(JavaType type) {
+  private static <S> CborStates<S> withPrivateFields(JavaType type, boolean writesComputed) {
     return new CborStates<>(
-        type, PrivateFields.addedTo(MAPPER), PrivateFields.addedTo(IN_ORDER)) {};
+        type, writesComputed, PrivateFields.addedTo(MAPPER), PrivateFields.addedTo(IN_ORDER)) {};
   }
 
   /**
@@ -186,6 +196,10 @@ public abstract class CborStates<S> {
    * @throws WireException if reading it back would give another state
    */
   public byte[] encodeVerified(S state) {
+    String obstacle = Copies.obstacle(state);
+    if (obstacle != null) {
+      throw new WireException(obstacle, null);
+    }
     if (withPrivate == null) {
       return verified(state);
     }

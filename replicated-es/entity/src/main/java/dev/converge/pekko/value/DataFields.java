@@ -44,10 +44,37 @@ public record DataFields(
     return known != null ? known : KNOWN.computeIfAbsent(type, DataFields::find);
   }
 
+  static boolean hasData(Shape shape) {
+    return shape.kind == Shape.Kind.OBJECT || shape.kind == Shape.Kind.CONTAINER;
+  }
+
+  /** Judges one of the {@link Parts}. Guava's collections have their data in transient fields. */
+  static boolean isExempt(Shape shape, int part) {
+    List<Field> data = part < shape.fields.size() ? of(shape.type).all : List.of();
+    return !data.isEmpty()
+        && data.size() < shape.fields.size()
+        && !shape.fields.get(part).isSynthetic()
+        && !data.contains(shape.fields.get(part));
+  }
+
+  /** Returns the fields that cannot be stored, and that version 0.5.0 left out without a check. */
+  public List<Field> unstorable() {
+    return select(
+        unwritten,
+        it -> {
+          Shape shape = Shape.of(it.getType());
+          boolean isSet = shape.kind == Shape.Kind.VALUE && !Modifier.isFinal(it.getModifiers());
+          return !hidden.contains(it)
+              && !shape.hasEquals
+              && shape.type.getName().startsWith("java.")
+              && (shape.kind == Shape.Kind.OPAQUE || isSet);
+        });
+  }
+
   private static DataFields find(Class<?> type) {
     Shape shape = Shape.of(type);
     List<Field> all = new ArrayList<>();
-    if (shape.kind == Shape.Kind.OBJECT || shape.kind == Shape.Kind.CONTAINER) {
+    if (hasData(shape)) {
       all.addAll(shape.fields);
     }
     all.removeIf(field -> field.isSynthetic() || Modifier.isTransient(field.getModifiers()));
@@ -118,7 +145,6 @@ public record DataFields(
     JsonProperty property = member.getAnnotation(JsonProperty.class);
     return (property != null && property.access() == JsonProperty.Access.WRITE_ONLY)
         || member.getRawType().isAnnotationPresent(JsonIgnoreType.class)
-        || member.getRawType().getName().startsWith("org.apache.pekko.actor.")
         || member.hasAnnotation(JsonIgnore.class)
         || member.hasAnnotation(JsonBackReference.class);
   }

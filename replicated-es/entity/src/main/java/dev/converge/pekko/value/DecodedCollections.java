@@ -9,13 +9,12 @@ import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
-import java.util.TreeMap;
-import java.util.TreeSet;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,21 +24,39 @@ import org.jspecify.annotations.Nullable;
 final class DecodedCollections {
   private DecodedCollections() {}
 
-  static boolean behaveAlike(Object one, Object decoded) {
-    return (one instanceof Set) == (decoded instanceof Set)
+  /** Compares what is behind any views; {@code mayChange} is false if nothing is added later. */
+  static boolean behaveAlike(Object container, Object decodedContainer, boolean mayChange) {
+    Object one = Objects.requireNonNullElse(SerialForm.backing(container), container);
+    Object decoded = Objects.requireNonNullElse(SerialForm.backing(decodedContainer), one);
+    Comparator<?> order = comparator(one);
+    Comparator<?> decodedOrder = comparator(decoded);
+    return (container instanceof Set) == (decodedContainer instanceof Set)
         && (one instanceof PriorityQueue) == (decoded instanceof PriorityQueue)
-        && hasComparator(one) == hasComparator(decoded)
-        && hasAccessOrder(one) == hasAccessOrder(decoded);
+        && !(one instanceof IdentityHashMap)
+        && hasAccessOrder(one) == hasAccessOrder(decoded)
+        && ((isNatural(order) || isNatural(decodedOrder))
+            ? isNatural(order) && isNatural(decodedOrder)
+            : Differences.find(
+                    Differences.Mode.STATE,
+                    Optional.ofNullable(order),
+                    Optional.ofNullable(decodedOrder))
+                == null)
+        && (!mayChange
+            || Shape.of(container.getClass()).isReadOnly
+            || !isSorted(one)
+            || isSorted(decoded));
   }
 
-  private static boolean hasComparator(Object it) {
-    Comparator<?> order =
-        it instanceof SortedMap<?, ?> map
-            ? map.comparator()
-            : it instanceof SortedSet<?> set
-                ? set.comparator()
-                : it instanceof PriorityQueue<?> queue ? queue.comparator() : null;
-    return order != null && !order.getClass().getName().contains("NaturalOrder");
+  static @Nullable Comparator<?> comparator(Object it) {
+    return it instanceof SortedMap<?, ?> map
+        ? map.comparator()
+        : it instanceof SortedSet<?> set
+            ? set.comparator()
+            : it instanceof PriorityQueue<?> queue ? queue.comparator() : null;
+  }
+
+  private static boolean isNatural(@Nullable Comparator<?> order) {
+    return order == null || order.getClass().getName().contains("NaturalOrder");
   }
 
   @SuppressWarnings("unchecked") // the probe is discarded
@@ -53,45 +70,30 @@ final class DecodedCollections {
     return probe.keySet().iterator().next().equals(2);
   }
 
-  /**
-   * Returns a field, even a transient one, whose collection is no longer sorted or a view of
-   * another; else null.
-   */
-  static @Nullable Field changedField(Object one, Object decoded, boolean mayChange) {
-    Shape shape = Shape.of(one.getClass());
-    if (shape.constructor != null || shape.type != decoded.getClass()) {
-      return null;
-    }
-    IdentityHashMap<Object, Object> earlier = new IdentityHashMap<>(4);
-    for (Field field : shape.fields) {
-      Object before = Shape.read(field, one);
-      Object after = Shape.read(field, decoded);
-      if (after != null && before != null && Shape.isContainer(before.getClass())) {
-        Object target = earlier.isEmpty() ? null : earlier.get(JdkCopies.viewedBy(before));
-        boolean isDetached = target != null && target != JdkCopies.viewedBy(after);
-        if ((isDetached && (mayChange || Modifier.isTransient(field.getModifiers())))
-            || (mayChange && isSorted(before) && !isSorted(after) && isBean(shape))) {
-          return field;
-        }
-        earlier.put(before, after);
+  /** Returns a transient field that showed another's collection, and no longer does; else null. */
+  static @Nullable Field detachedView(Object one, Object decoded) {
+    List<Field> fields = Shape.of(one.getClass()).fields;
+    for (Field view : one.getClass() == decoded.getClass() ? fields : List.<Field>of()) {
+      Object before = Modifier.isTransient(view.getModifiers()) ? content(view, one) : null;
+      Object after = before == null ? null : content(view, decoded);
+      if (after != null
+          && fields.stream()
+              .anyMatch(it -> content(it, one) == before && content(it, decoded) != after)) {
+        return view;
       }
     }
     return null;
   }
 
-  private static boolean isSorted(Object it) {
-    return it instanceof TreeMap
-        || it instanceof TreeSet
-        || it instanceof EnumMap
-        || it instanceof EnumSet;
+  private static @Nullable Object content(Field field, Object holder) {
+    Object value = Shape.read(field, holder);
+    return value != null && Shape.isContainer(value.getClass()) ? SerialForm.backing(value) : null;
   }
 
-  /**
-   * The handler of a bean adds to its collections, whereas one that builds a new state also sorts
-   * anew.
-   */
-  private static boolean isBean(Shape shape) {
-    return Stream.of(shape.type.getDeclaredConstructors())
-        .anyMatch(it -> it.getParameterTypes().length == 0);
+  private static boolean isSorted(Object it) {
+    return it instanceof SortedMap
+        || it instanceof SortedSet
+        || it instanceof EnumMap
+        || it instanceof EnumSet;
   }
 }

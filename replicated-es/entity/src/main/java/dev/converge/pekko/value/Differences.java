@@ -3,18 +3,23 @@ package dev.converge.pekko.value;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
 import java.lang.reflect.Field;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Calendar;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.Date;
 import java.util.IdentityHashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +32,8 @@ public final class Differences {
   public enum Mode {
     /** The result of the same computation. */
     REPEATED,
+    /** The result of another computation, whose sets and maps must also have the same order. */
+    ORDERED,
     /** A decoded state, from which the handler must continue as it would from the original. */
     STATE,
     /** A decoded event. Handlers never see the original, so only its information must survive. */
@@ -34,7 +41,13 @@ public final class Differences {
   }
 
   private final Mode mode;
-  private @Nullable IdentityHashMap<Object, Object> partners;
+  private final IdentityHashMap<Object, Object> partners = new IdentityHashMap<>(2);
+
+  /** The containers that were met otherwise than through a read-only view. */
+  private final Set<Object> writable = Collections.newSetFromMap(new IdentityHashMap<>(2));
+
+  /** The keys of {@link #partners} in order, so that a failed attempt can take its own back. */
+  private final List<Object> paired = new ArrayList<>();
 
   /** The innermost field that contains the difference. */
   private @Nullable Field field;
@@ -45,14 +58,25 @@ public final class Differences {
    */
   private boolean wasWritten;
 
-  private Differences(Mode mode) {
-    this.wasWritten = mode != Mode.REPEATED;
+  /** Whether handlers modify states of this class, instead of building new collections. */
+  private final boolean isModified;
+
+  /** Whether a handler may modify the present part, so that its decoded form must react alike. */
+  private boolean mayChange;
+
+  /** The class of the last value that had no equal. */
+  private @Nullable Class<?> lost;
+
+  private Differences(Mode mode, boolean isModified) {
+    this.isModified = isModified && mode == Mode.STATE;
+    this.mayChange = this.isModified;
+    this.wasWritten = mode == Mode.STATE || mode == Mode.EVENT;
     this.mode = mode;
   }
 
   /** Returns where two values differ, as in "the field shop.Cart.items"; null if nowhere. */
   public static @Nullable String find(Mode mode, Object one, Object other) {
-    Differences search = new Differences(mode);
+    Differences search = new Differences(mode, shapeOfState(one).isModified);
     try {
       if (search.same(one, other)) {
         return null;
@@ -62,66 +86,114 @@ public final class Differences {
     } catch (StackOverflowError e) {
       return "a part of " + one.getClass().getName() + " that is nested too deeply to be compared";
     }
-    return search.field == null
-        ? "the value of class " + one.getClass().getName()
-        : "the field " + search.field.getDeclaringClass().getName() + "." + search.field.getName();
+    String place = place(search.field, one);
+    return search.lost == null || mode == Mode.REPEATED
+        ? place
+        : place + ", which holds a " + search.lost.getName() + ",";
+  }
+
+  static String place(@Nullable Field field, Object root) {
+    return field == null
+        ? "the value of class " + root.getClass().getName()
+        : "the field " + field.getDeclaringClass().getName() + "." + field.getName();
+  }
+
+  /** Compares what an event handler was given with its original; null stands for an unknown one. */
+  static void noteModification(@Nullable Object before, Object given) {
+    Shape shape = shapeOfState(given);
+    if (!shape.isModified && (before == null || find(Mode.REPEATED, before, given) != null)) {
+      shape.isModified = true;
+    }
+  }
+
+  private static Shape shapeOfState(Object state) {
+    return Shape.of(
+        (state instanceof Optional<?> it && it.isPresent() ? it.get() : state).getClass());
   }
 
   private boolean same(@Nullable Object one, @Nullable Object other) {
     if (one == other || ((one instanceof String || one instanceof Number) && one.equals(other))) {
       return true;
-    } else if (one == null || other == null) {
-      return isLikeNull(Objects.requireNonNull(one == null ? other : one));
+    }
+    lost = one == null ? null : one.getClass();
+    if (one == null || other == null) {
+      // A logger may be created on first use. JSON has only one null.
+      Object present = Objects.requireNonNull(one == null ? other : one);
+      return Shape.of(present.getClass()).kind == Shape.Kind.SERVICE
+          || (mode == Mode.EVENT && present instanceof NullNode);
     }
     Shape shape = Shape.of(one.getClass());
-    if (shape.kind == Shape.Kind.JSON) {
+    if (shape.kind == Shape.Kind.OBJECT && !(one instanceof Collection || one instanceof Map)) {
+      return sameObject(one, other, shape);
+    } else if (mayChange && (!shape.isFixed || shape.isView) && isSplit(one, other, shape)) {
+      return false;
+    } else if (shape.kind == Shape.Kind.JSON) {
       return wasWritten
           || (other instanceof JsonNode tree
               && ((JsonNode) one).equals(Differences::compareLeaves, tree));
-    } else if (shape.kind == Shape.Kind.ARRAY) {
+    } else if (shape.type.isArray()) {
       return sameArray(one, other);
     } else if (shape.kind == Shape.Kind.CONTAINER
         || one instanceof Collection
         || one instanceof Map) {
-      return sameContents(one, other)
+      return (!(one instanceof Comparator) || shape.type == other.getClass())
+          && sameContents(one, other)
           && (shape.kind != Shape.Kind.CONTAINER || sameFields(one, other));
     }
-    return shape.kind == Shape.Kind.OBJECT
-        ? sameObject(one, other, shape)
-        : sameOpaque(one, other, shape);
+    return sameOpaque(one, other, shape);
   }
 
-  /** A logger may be created on first use, and Jackson reads null as an empty value. */
-  private boolean isLikeNull(Object value) {
-    Shape shape = Shape.of(value.getClass());
-    Collection<?> contents = Shape.contents(value);
-    return value instanceof NullNode
-        || value.equals(Optional.empty())
-        || (!shape.hasEquals
-            && (shape.kind == Shape.Kind.VALUE || shape.kind == Shape.Kind.FOREIGN))
-        || (mode == Mode.EVENT && (value.equals("") || (contents != null && contents.isEmpty())));
+  /** An object that occurs twice is decoded as two, and a modification would reach only one. */
+  private boolean isSplit(Object one, Object decoded, Shape shape) {
+    if (Shape.isShared(shape.kind) || Constants.of(one) != null) {
+      return false;
+    }
+    Object content = SerialForm.backing(one);
+    Object copy = Objects.requireNonNullElse(SerialForm.backing(decoded), decoded);
+    Object partner = content == null ? null : pair(content, copy);
+    if (content != null && !shape.isReadOnly) {
+      writable.add(content);
+    }
+    return partner != null && partner != copy && writable.contains(content);
+  }
+
+  /** Returns the object's first partner; null if it had none. */
+  private @Nullable Object pair(Object one, Object other) {
+    Object first = partners.putIfAbsent(one, other);
+    if (first == null) {
+      paired.add(one);
+    }
+    return first;
   }
 
   private boolean sameOpaque(Object one, Object other, Shape shape) {
+    boolean isSameClass = shape.type == other.getClass();
     if (one.equals(other)
         || isReadAsString(one, other)
-        || (wasWritten
-            && shape.type == other.getClass()
-            && shape.type.getName().startsWith("dev.converge."))) {
+        || (shape.kind == Shape.Kind.SERVICE && Shape.of(other.getClass()).kind == shape.kind)
+        || (wasWritten && isSameClass && shape.type.getName().startsWith("dev.converge."))) {
       return true;
-    } else if (one instanceof Number a && other instanceof Number b) {
-      // Under Object, CBOR keeps the value of a number, but not its class.
-      return (mode == Mode.EVENT || shape.type == other.getClass()) && sameNumber(a, b);
-    } else if (one instanceof CharSequence || shape.type.getName().endsWith("SummaryStatistics")) {
-      return one.toString().equals(other.toString());
     } else if (mode == Mode.EVENT && one instanceof Calendar a && other instanceof Calendar b) {
       return a.compareTo(b) == 0;
     } else if (one instanceof Date && other.getClass() == Date.class) {
       return other.equals(one); // a java.sql.Timestamp, with the precision that its field declares
+    } else if (one instanceof Number a && other instanceof Number b) {
+      // Under Object, CBOR keeps the value of a number, but not its class.
+      return (mode == Mode.EVENT || isSameClass) && sameNumber(a, b);
+    } else if (shape.hasEquals || !isSameClass) {
+      // A library compares its elements with equals, which mutable ones often lack.
+      return mode == Mode.REPEATED
+          && isSameClass
+          && shape.kind == Shape.Kind.PERSISTENT
+          && !Immutability.isProved(one);
+    } else if (shape.kind == Shape.Kind.VALUE || one instanceof CharSequence) {
+      return one.toString().equals(other.toString())
+          && !(one instanceof Pattern a && a.flags() != ((Pattern) other).flags());
     }
-    return !shape.hasEquals
-        && (shape.kind != Shape.Kind.CELL
-            || Arrays.equals(JdkCopies.serialized(one), JdkCopies.serialized(other)));
+    // What cannot be read is no evidence against a handler, and none for a codec.
+    return shape.kind == Shape.Kind.CELL
+        ? Arrays.equals(SerialForm.of(one).bytes(), SerialForm.of(other).bytes())
+        : mode == Mode.REPEATED;
   }
 
   /** Under Object, an enum, a character or a date keeps its value, but not its class. */
@@ -160,13 +232,13 @@ public final class Differences {
     Collection<?> right = Shape.contents(other);
     if (right == null
         || left.size() != right.size()
-        || (mode == Mode.STATE && !DecodedCollections.behaveAlike(one, other))) {
+        || (mode == Mode.STATE && !DecodedCollections.behaveAlike(one, other, mayChange))) {
       return false;
     }
     Iterator<?> candidates = right.iterator();
     for (Object element : left) {
       if (!attempt(element, candidates.next())) {
-        return left instanceof Set && sameInAnyOrder(left, right, other);
+        return left instanceof Set && mode != Mode.ORDERED && sameInAnyOrder(left, right, other);
       }
     }
     return true;
@@ -203,10 +275,16 @@ public final class Differences {
 
   private boolean attempt(@Nullable Object one, @Nullable Object other) {
     field = null;
-    return (one instanceof Map.Entry<?, ?> a && other instanceof Map.Entry<?, ?> b)
-        ? (same(a.getKey(), b.getKey()) || isKeyAsString(a.getKey(), b.getKey()))
-            && same(a.getValue(), b.getValue())
-        : same(one, other);
+    int before = paired.size();
+    boolean isSame =
+        (one instanceof Map.Entry<?, ?> a && other instanceof Map.Entry<?, ?> b)
+            ? (same(a.getKey(), b.getKey()) || isKeyAsString(a.getKey(), b.getKey()))
+                && same(a.getValue(), b.getValue())
+            : same(one, other);
+    while (!isSame && paired.size() > before) {
+      partners.remove(paired.remove(paired.size() - 1));
+    }
+    return isSame;
   }
 
   private boolean isKeyAsString(@Nullable Object key, @Nullable Object decoded) {
@@ -226,43 +304,37 @@ public final class Differences {
     } else if (shape.constructor != null) {
       return sameFields(one, other);
     }
-    var known = partners == null ? new IdentityHashMap<Object, Object>() : partners;
-    partners = known;
-    Object partner = known.put(one, other);
-    if (partner == other) {
-      return true;
-    }
-    // An object that occurs twice is decoded as two, and a modification would reach only one.
-    boolean isSplit = partner != null && mode == Mode.STATE && !shape.isFixed;
-    if (isSplit || !sameFields(one, other)) {
-      known.remove(one); // it may yet be paired with another element of a set
-      return false;
-    }
-    return true;
+    Object partner = pair(one, other);
+    boolean isSplit =
+        partner != null && mode == Mode.STATE && !shape.isFixed && Constants.of(one) == null;
+    return partner == other || (!isSplit && sameFields(one, other));
   }
 
   private boolean sameFields(Object one, Object other) {
     DataFields data = DataFields.of(one.getClass());
     boolean wasHolderWritten = wasWritten;
+    boolean mayHolderChange = mayChange;
+    // The handler of a bean adds to its collections, whereas one that builds a new state sorts
+    // anew.
+    boolean mayFieldsChange = isModified || (mode == Mode.STATE && Shape.of(one.getClass()).isBean);
     for (Field each : data.all()) {
       if (wasHolderWritten && data.formatted().contains(each)) {
         continue;
       }
       field = null;
       wasWritten = wasHolderWritten && !data.unwritten().contains(each);
+      mayChange = mayFieldsChange;
       boolean isSame =
           each.getDeclaringClass().isInstance(other)
               && same(Shape.read(each, one), Shape.read(each, other));
       wasWritten = wasHolderWritten;
+      mayChange = mayHolderChange;
       if (!isSame) {
         field = field == null ? each : field;
         return false;
       }
     }
-    field =
-        mode == Mode.REPEATED
-            ? null
-            : DecodedCollections.changedField(one, other, mode == Mode.STATE);
+    field = mode == Mode.REPEATED ? null : DecodedCollections.detachedView(one, other);
     return field == null;
   }
 }

@@ -50,6 +50,7 @@ final class GuardedResolver<S, E> implements ConflictResolver<S, E> {
     if (decision instanceof Decision.Replace<E> it) {
       E original = originals.get(it.event());
       if (original != null
+          && Copies.obstacle(original) == null
           && Differences.find(Differences.Mode.REPEATED, original, it.event()) == null) {
         return new Decision.Replace<>(original, it.reason());
       }

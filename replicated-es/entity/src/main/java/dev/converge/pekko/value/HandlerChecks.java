@@ -1,6 +1,7 @@
 package dev.converge.pekko.value;
 
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
@@ -16,6 +17,7 @@ public final class HandlerChecks {
 
   private final Map<Class<?>, AtomicLong> counts = new ConcurrentHashMap<>();
   private final Map<String, String> findings = new ConcurrentHashMap<>();
+  private final Set<String> warnings = ConcurrentHashMap.newKeySet();
 
   boolean isDue(Object event) {
     long count = counts.computeIfAbsent(event.getClass(), it -> new AtomicLong()).getAndIncrement();
@@ -25,6 +27,15 @@ public final class HandlerChecks {
   /** Records a finding with the first entity that shows it; returns whether it is new. */
   public boolean add(String finding, String entity) {
     return findings.size() < MAX_FINDINGS && findings.putIfAbsent(finding, entity) == null;
+  }
+
+  /** Records a warning; returns whether it is new. */
+  public boolean warn(String warning) {
+    return warnings.size() < MAX_FINDINGS && warnings.add(warning);
+  }
+
+  public Set<String> warnings() {
+    return Set.copyOf(warnings);
   }
 
   /** Calls an action with each finding and its entity. */

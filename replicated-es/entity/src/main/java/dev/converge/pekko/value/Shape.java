@@ -3,14 +3,19 @@ package dev.converge.pekko.value;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.util.ClassUtil;
 import dev.converge.crdt.platform.BeyondApi26;
+import dev.converge.pekko.ReplicatedEntity;
+import java.io.Serializable;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
+import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
+import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -24,40 +29,62 @@ import org.jspecify.annotations.Nullable;
 /** What reflection tells about a class whose instances occur in states or events. Thread-safe. */
 final class Shape {
   enum Kind {
-    /** Immutable, or without any effect on a state, as a logger is. */
+    /** Immutable, and unable to hold an object of the application. */
     VALUE,
-    /** A service, or an unknown class of the platform. It is never looked into. */
-    FOREIGN,
+    /** A logger, a lock or the entity, which is no data. */
+    SERVICE,
+    /** A part of a library's immutable structure, whose elements may be mutable. */
+    PERSISTENT,
     ARRAY,
     JSON,
-    /** A collection, map, entry or reference of the JDK, or a subclass of one. */
+    /** A collection, map, entry, reference or comparator of the JDK, or a subclass of one. */
     CONTAINER,
     /** A mutable class of the JDK that holds no objects of the application. */
     CELL,
-    /** Any other class, which consists of its fields. */
-    OBJECT
+    /** A class of the application, which consists of its fields. */
+    OBJECT,
+    /** Any other class. It is never copied. */
+    OPAQUE
+  }
+
+  enum Admits {
+    VALUES,
+    CONTAINERS_OF_VALUES,
+    ANYTHING
   }
 
   private static final Pattern VALUES =
       Pattern.compile(
-          "java\\.lang\\.(String|Boolean|Character|Byte|Short|Integer|Long|Float|Double|Class|Object)"
-              + "|java\\.(math|time|net|util\\.logging)\\..*|java\\..*Comparator.*"
+          "java\\.lang\\.(String|Boolean|Character|Byte|Short|Integer|Long|Float|Double|Class)"
+              + "|java\\.(math|time)\\.(?!.*(Builder|Exception|Temporal)).*"
+              + "|java\\.(io\\.File|net\\.(UR[IL]|Inet\\w*Address)|nio\\.(file\\.Path|charset\\.Charset))"
               + "|java\\.util\\.(UUID|Locale|Currency|Optional\\w+|regex\\.Pattern)"
-              + "|(org\\.slf4j|ch\\.qos|org\\.apache\\.(logging|log4j|commons\\.logging)"
-              + "|scala\\.collection\\.immutable|io\\.vavr|org\\.pcollections|clojure|org\\.joda"
-              + "|kotlinx\\.collections\\.immutable|com\\.google\\.protobuf"
-              + "|dev\\.converge\\.(crdt|engine|node\\.entity|telemetry))\\..*");
+              + "|org\\.apache\\.pekko\\.actor\\.(typed\\.)?ActorRef"
+              + "|dev\\.converge\\.(node\\.entity|telemetry)\\..*");
 
-  private static final Pattern FOREIGN =
+  private static final Pattern SERVICES =
       Pattern.compile(
-          "(javax?|jdk|sun|com\\.sun|android|scala|org\\.apache\\.pekko|com\\.typesafe|com\\.fasterxml"
+          ".*[.$](Logger|Log|LoggingAdapter)|java\\.util\\.concurrent\\.locks\\.\\w*Lock");
+
+  private static final Pattern LIBRARIES =
+      Pattern.compile(
+          "(scala\\.collection\\.immutable|io\\.vavr|org\\.pcollections|clojure|org\\.joda"
+              + "|kotlinx\\.collections\\.immutable|com\\.google\\.protobuf"
+              + "|dev\\.converge\\.(crdt|engine))\\..*");
+
+  private static final Pattern PLATFORM =
+      Pattern.compile("(javax?|jdk|sun|com\\.sun|android)\\..*");
+
+  private static final Pattern FRAMEWORKS =
+      Pattern.compile(
+          "(scala|org\\.apache\\.(pekko|logging|log4j|commons\\.logging)|com\\.typesafe|com\\.fasterxml"
               + "|com\\.google\\.(common\\.cache|gson)|com\\.github\\.benmanes|org\\.springframework"
-              + "|io\\.(micrometer|opentelemetry|prometheus))\\..*"
-              + "|dev\\.converge\\.pekko\\.(ReplicatedEntity|EntityType|Entities)");
+              + "|org\\.slf4j|ch\\.qos|io\\.(micrometer|opentelemetry|prometheus))\\..*"
+              + "|dev\\.converge\\.pekko\\.(EntityType|Entities)");
 
   private static final Pattern CELLS =
       Pattern.compile(
-          "java\\.(lang\\.StringBu\\w+|sql\\.(Date|Time\\w*)|util\\.(Date|\\w+Calendar|BitSet|Random"
+          "\\[.|java\\.(lang\\.StringBu\\w+|sql\\.(Date|Time\\w*)|util\\.(Date|\\w+Calendar|BitSet|Random"
               + "|concurrent\\.atomic\\.(Atomic(Boolean|Integer|Long)(Array)?|\\w+Adder)))");
 
   /** Superclasses without data of their own. */
@@ -66,8 +93,8 @@ final class Shape {
 
   private static final Pattern READ_ONLY =
       Pattern.compile(
-          "java\\.util\\.(Optional|KeyValueHolder|.*Immutable.*|Collections\\$(Unmodifiable|Empty|Singleton|Copies).*)"
-              + "|com\\.google\\.common\\.collect\\..*Immutable.*");
+          "java\\.util\\.(Optional|KeyValueHolder|CollSer|.*Immutable.*|Collections\\$(Unmodifiable|Empty|Singleton|Copies).*)"
+              + "|java\\..*Comparator.*|com\\.google\\.common\\.collect\\..*Immutable.*");
 
   private static final Map<Class<?>, Shape> KNOWN = new ConcurrentHashMap<>();
 
@@ -76,6 +103,9 @@ final class Shape {
 
   /** The instance fields that are not the JDK's; for a record in the order of its components. */
   final List<Field> fields = new ArrayList<>();
+
+  /** For each field, what its declared type admits. */
+  final List<Admits> admitted = new ArrayList<>();
 
   /** Creates a record or a lambda from its fields, which cannot be set; null for other classes. */
   final @Nullable Constructor<?> constructor;
@@ -86,13 +116,19 @@ final class Shape {
   /** Whether it is a container that is known to refuse changes. */
   final boolean isReadOnly;
 
-  /** The fields whose declared types admit something mutable. */
-  final Field[] references;
+  /** Whether it is a container of the JDK that shows the content of another, or of an array. */
+  final boolean isView;
+
+  /** Whether all its fields are declared as immutable. */
+  final boolean hasOnlyValues;
 
   final boolean hasEquals;
 
-  /** Read on first use, because that can initialize classes. */
-  private volatile @Nullable List<Object> constants;
+  /** Whether it is no record, and has a constructor without parameters. */
+  final boolean isBean;
+
+  /** Whether an event handler has been seen to modify a state of this class. */
+  volatile boolean isModified;
 
   static Shape of(Class<?> type) {
     Shape known = KNOWN.get(type);
@@ -102,61 +138,150 @@ final class Shape {
   private Shape(Class<?> type) {
     Kind found;
     Constructor<?> canonical = null;
-    boolean overrides = false;
+    boolean isFinal = false;
     try {
-      overrides =
-          type.isInterface()
-              || type.getMethod("equals", Object.class).getDeclaringClass() != Object.class;
-      found = classify(type, fields);
+      Class<?> hidden = collectFields(type, fields);
+      found = classify(type, hidden);
       if (found == Kind.OBJECT && (ClassUtil.isRecordType(type) || type.isSynthetic())) {
         canonical = canonical(type, fields);
       }
-      if (found == Kind.OBJECT || found == Kind.CONTAINER) {
-        fields.forEach(field -> field.setAccessible(true));
+      for (Field field : isShared(found) ? List.<Field>of() : fields) {
+        field.setAccessible(true);
+        Type declared = field.getGenericType();
+        admitted.add(
+            isValue(declared, 0)
+                ? Admits.VALUES
+                : holdsValues(declared, 0) ? Admits.CONTAINERS_OF_VALUES : Admits.ANYTHING);
       }
+      isFinal = hidden == null && found != Kind.ARRAY && found != Kind.CELL && areFinal(type);
     } catch (ReflectiveOperationException | RuntimeException | LinkageError inaccessible) {
-      found = Kind.FOREIGN;
+      found = Kind.OPAQUE;
     }
     this.type = type;
     this.kind = found;
     this.constructor = canonical;
-    this.references =
-        fields.stream()
-            .filter(it -> !it.getType().isPrimitive() && it.getType() != String.class)
-            .toArray(Field[]::new);
-    this.hasEquals = overrides;
-    this.isReadOnly = READ_ONLY.matcher(type.getName()).matches();
-    this.isFixed =
-        isReadOnly
-            || (found == Kind.OBJECT
-                && fields.stream().allMatch(field -> Modifier.isFinal(field.getModifiers())));
+    this.hasOnlyValues = admitted.stream().allMatch(Admits.VALUES::equals);
+    this.hasEquals = hasEquals(type);
+    this.isBean =
+        found == Kind.OBJECT
+            && canonical == null
+            && Stream.of(type.getDeclaredConstructors())
+                .anyMatch(it -> it.getParameterCount() == 0);
+    this.isReadOnly = found != Kind.OPAQUE && matches(READ_ONLY, type);
+    this.isFixed = isReadOnly || isFinal || found == Kind.PERSISTENT;
+    this.isView =
+        type.getName().matches("java\\.util\\..*\\$.*")
+            && isAny(type, Collection.class, Map.class)
+            && (!isReadOnly || type.getName().contains("Collections$Unmodifiable"));
   }
 
-  private static Kind classify(Class<?> type, List<Field> fields) {
-    if (type.isArray()) {
-      return Kind.ARRAY;
-    } else if (JsonNode.class.isAssignableFrom(type)) {
-      return Kind.JSON;
-    } else if (type == Object.class || Enum.class.isAssignableFrom(type)) {
-      return Kind.VALUE;
-    } else if (CELLS.matcher(type.getName()).matches()) {
-      return Kind.CELL;
-    } else if (isAny(type, AutoCloseable.class, Executor.class)) {
-      return Kind.FOREIGN;
-    }
-    for (Class<?> at = type;
-        at != null && !BASES.matcher(at.getName()).matches();
-        at = at.getSuperclass()) {
-      if (VALUES.matcher(at.getName()).matches()) {
-        return Kind.VALUE;
-      } else if (FOREIGN.matcher(at.getName()).matches()) {
-        return isContainer(at) ? Kind.CONTAINER : Kind.FOREIGN;
+  static boolean isShared(Kind kind) {
+    return kind == Kind.VALUE || kind == Kind.SERVICE;
+  }
+
+  /** Returns the superclass of the platform that hides further fields, if there is one. */
+  private static @Nullable Class<?> collectFields(Class<?> type, List<Field> fields) {
+    for (Class<?> at = type; at != null && !matches(BASES, at); at = at.getSuperclass()) {
+      if (matches(PLATFORM, at)) {
+        return at;
       }
-      Stream.of(at.getDeclaredFields())
-          .filter(field -> !Modifier.isStatic(field.getModifiers()))
-          .forEach(fields::add);
+      fieldsOf(at).forEach(fields::add);
     }
-    return Kind.OBJECT;
+    return null;
+  }
+
+  private static Kind classify(Class<?> type, @Nullable Class<?> hidden) {
+    boolean isForeign = matches(PLATFORM, type) || matches(FRAMEWORKS, type);
+    if (matches(CELLS, type)) {
+      return Kind.CELL;
+    } else if (type.isArray() || JsonNode.class.isAssignableFrom(type)) {
+      return type.isArray() ? Kind.ARRAY : Kind.JSON;
+    } else if (Enum.class.isAssignableFrom(type)
+        || matches(VALUES, type)
+        || (isForeign && inherits(VALUES, type))) {
+      return Kind.VALUE;
+    } else if (type == Object.class
+        || ReplicatedEntity.class.isAssignableFrom(type)
+        || (isForeign && inherits(SERVICES, type))) {
+      return Kind.SERVICE;
+    } else if (isAny(type, AutoCloseable.class, Executor.class)) {
+      return Kind.OPAQUE;
+    } else if (hidden != null) {
+      boolean isComparator = matches(READ_ONLY, type) && isAny(type, Serializable.class);
+      return isContainer(hidden) || isComparator ? Kind.CONTAINER : Kind.OPAQUE;
+    } else if (extendsAny(LIBRARIES, type)) {
+      return libraryKind(type);
+    }
+    return extendsAny(FRAMEWORKS, type) ? Kind.OPAQUE : Kind.OBJECT;
+  }
+
+  /** Tells a library's values and their nodes from its builders and iterators. */
+  private static Kind libraryKind(Class<?> type) {
+    boolean isPublic = Modifier.isPublic(type.getModifiers());
+    if (type.getName().matches(".*(Builder|Mutable|Transient|Iterator).*")
+        || (isPublic && !hasEquals(type) && !areFinal(type))) {
+      return Kind.OPAQUE;
+    }
+    boolean mayHoldObjects = type.getTypeParameters().length > 0 || isAny(type, Iterable.class);
+    return isPublic && hasEquals(type) && !mayHoldObjects ? Kind.VALUE : Kind.PERSISTENT;
+  }
+
+  /** Returns whether a declaration admits only immutable objects. */
+  private static boolean isValue(Type type, int depth) {
+    Class<?> raw =
+        (Class<?>)
+            (type instanceof ParameterizedType generic
+                ? generic.getRawType()
+                : type instanceof Class ? type : Object.class);
+    if (raw.isPrimitive() || raw.isEnum() || matches(VALUES, raw)) {
+      return true;
+    } else if (depth > 3 || !Modifier.isFinal(raw.getModifiers())) {
+      return false;
+    } else if (matches(LIBRARIES, raw)) {
+      Kind kind = libraryKind(raw);
+      return kind == Kind.VALUE || (kind == Kind.PERSISTENT && holdsValues(type, depth));
+    }
+    return ClassUtil.isRecordType(raw)
+        && fieldsOf(raw).allMatch(field -> isValue(field.getGenericType(), depth + 1));
+  }
+
+  private static boolean holdsValues(Type type, int depth) {
+    return type instanceof ParameterizedType generic
+        && Stream.of(generic.getActualTypeArguments()).allMatch(it -> isValue(it, depth + 1));
+  }
+
+  private static Stream<Field> fieldsOf(Class<?> type) {
+    return Stream.of(type.getDeclaredFields()).filter(it -> !Modifier.isStatic(it.getModifiers()));
+  }
+
+  private static boolean areFinal(@Nullable Class<?> type) {
+    return type == null
+        || matches(BASES, type)
+        || (fieldsOf(type).allMatch(field -> Modifier.isFinal(field.getModifiers()))
+            && areFinal(type.getSuperclass()));
+  }
+
+  private static boolean hasEquals(Class<?> type) {
+    try {
+      return type.getMethod("equals", Object.class).getDeclaringClass() != Object.class;
+    } catch (NoSuchMethodException | LinkageError isInterface) {
+      return true;
+    }
+  }
+
+  private static boolean matches(Pattern names, Class<?> type) {
+    return names.matcher(type.getName()).matches();
+  }
+
+  private static boolean extendsAny(Pattern names, @Nullable Class<?> type) {
+    return type != null && (matches(names, type) || extendsAny(names, type.getSuperclass()));
+  }
+
+  private static boolean inherits(Pattern names, @Nullable Class<?> type) {
+    return type != null
+        && (matches(names, type)
+            || inherits(names, type.getSuperclass())
+            || Stream.of(type.getInterfaces()).anyMatch(it -> inherits(names, it)));
   }
 
   static boolean isContainer(Class<?> type) {
@@ -183,35 +308,6 @@ final class Shape {
     return constructor;
   }
 
-  /**
-   * Returns whether a static final field of this class, or of one that encloses it, holds an
-   * object.
-   */
-  boolean hasConstant(Object value) {
-    List<Object> known = constants;
-    if (known == null) {
-      known = new ArrayList<>();
-      for (Class<?> at = type; kind == Kind.OBJECT && at != null; at = at.getEnclosingClass()) {
-        for (Field field : at.getDeclaredFields()) {
-          int modifiers = field.getModifiers();
-          if (Modifier.isStatic(modifiers)
-              && Modifier.isFinal(modifiers)
-              && !field.getType().isPrimitive()) {
-            field.setAccessible(true);
-            Optional.ofNullable(read(field, at)).ifPresent(known::add);
-          }
-        }
-      }
-      constants = known;
-    }
-    for (Object constant : known) {
-      if (constant == value) {
-        return true;
-      }
-    }
-    return false;
-  }
-
   static @Nullable Object read(Field field, Object holder) {
     try {
       return field.get(holder);
@@ -230,6 +326,8 @@ final class Shape {
       return Arrays.asList(entry.getKey(), entry.getValue());
     } else if (value instanceof Optional<?> optional) {
       return optional.isPresent() ? List.of(optional.get()) : List.of();
+    } else if (value instanceof Comparator && of(value.getClass()).kind == Kind.CONTAINER) {
+      return SerialForm.of(value).parts();
     }
     return value instanceof AtomicReference<?> it ? Collections.singletonList(it.get()) : null;
   }

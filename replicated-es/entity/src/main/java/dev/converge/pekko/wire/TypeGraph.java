@@ -13,11 +13,13 @@ import com.fasterxml.jackson.databind.BeanDescription;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.JsonSerializer;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import com.fasterxml.jackson.databind.annotation.JsonSerialize;
 import com.fasterxml.jackson.databind.introspect.Annotated;
+import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
 import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
 import com.fasterxml.jackson.databind.jsontype.NamedType;
 import com.fasterxml.jackson.databind.module.SimpleModule;
@@ -47,10 +49,11 @@ import java.util.stream.Stream;
 public final class TypeGraph {
   private final ObjectMapper base;
   private final Set<JavaType> visited = new HashSet<>();
+  private final Set<JavaType> built;
   private final Set<Class<?>> plainSealed = new HashSet<>();
   private final Set<NamedType> subtypes = new LinkedHashSet<>();
   private final List<String> problems = new ArrayList<>();
-  private final List<String> computed = new ArrayList<>();
+  private final Map<Class<?>, List<BeanPropertyDefinition>> computed = new HashMap<>();
   private final Map<JavaType, BeanDescription> keys = new HashMap<>();
   private final Set<JavaType> parsedKeys = new HashSet<>();
   private final Set<String> shape = new TreeSet<>();
@@ -99,6 +102,11 @@ public final class TypeGraph {
   }
 
   private TypeGraph(ObjectMapper base, JavaType root, Use use) {
+    this(base, root, use, new HashSet<>());
+  }
+
+  private TypeGraph(ObjectMapper base, JavaType root, Use use, Set<JavaType> built) {
+    this.built = built;
     this.base = base;
     this.root = root;
     this.use = use;
@@ -224,12 +232,28 @@ public final class TypeGraph {
     return this;
   }
 
-  /** Refuses getters without a field: they are written, and a strict reader then fails on them. */
-  public void requireNoComputedProperties(String what) {
-    if (!computed.isEmpty()) {
-      throw new IllegalArgumentException(
-          what + " cannot be read. Annotate " + String.join(", ", computed) + " with @JsonIgnore");
-    }
+  /**
+   * Works like {@link #mapper}, but ignores getters without a field, on which a strict reader
+   * fails.
+   *
+   * @param writesComputed whether they are written all the same, as earlier versions did for a
+   *     state class that was named explicitly. Those read a collection through its getter
+   */
+  public ObjectMapper stateMapper(boolean writesComputed) {
+    ObjectMapper mapper = computed.isEmpty() ? mapper() : mapper().copy();
+    computed.forEach(
+        (type, getters) -> {
+          Set<String> names = new HashSet<>();
+          getters.stream()
+              .filter(it -> !writesComputed || !it.getPrimaryType().isContainerType())
+              .forEach(it -> names.add(it.getName()));
+          JsonIgnoreProperties.Value ignored =
+              JsonIgnoreProperties.Value.forIgnoredProperties(names);
+          mapper
+              .configOverride(type)
+              .setIgnorals(writesComputed ? ignored.withAllowGetters() : ignored);
+        });
+    return mapper;
   }
 
   /**
@@ -268,16 +292,47 @@ public final class TypeGraph {
         && !type.isContainerType()
         && !type.isTypeOrSubTypeOf(JsonNode.class)) {
       BeanDescription bean = base.getDeserializationConfig().introspect(type);
-      privateFields.addAll(DataFields.of(type.getRawClass()).hidden());
+      DataFields data = DataFields.of(type.getRawClass());
+      privateFields.addAll(data.hidden());
+      privateFields.addAll(data.unstorable());
       if (hasOwnForm(bean)) {
-        return;
-      }
-      if (type.isAbstract()) {
+        visitBuilt(bean);
+      } else if (type.isAbstract()) {
         visitAbstract(bean);
       } else {
         visitConcrete(bean);
       }
     }
+  }
+
+  /**
+   * Teaches Jackson the parts of a class that a builder or a factory creates. They stay out of the
+   * fingerprint and the advice, because the class may not store them as they are declared.
+   */
+  private void visitBuilt(BeanDescription bean) {
+    BeanDescription writing = base.getSerializationConfig().introspect(bean.getType());
+    JsonSerialize custom = bean.getClassInfo().getAnnotation(JsonSerialize.class);
+    if (custom != null && custom.using() != JsonSerializer.None.class) {
+      return;
+    }
+    AnnotatedMember value = writing.findJsonValueAccessor();
+    Stream<AnnotatedMember> members =
+        value != null
+            ? Stream.of(value)
+            : writing.findProperties().stream().map(BeanPropertyDefinition::getAccessor);
+    members
+        .filter(it -> it != null && !hasOwnForm(it) && !it.hasAnnotation(JsonTypeInfo.class))
+        .filter(it -> built.add(it.getType()))
+        .forEach(
+            member -> {
+              TypeGraph part = new TypeGraph(base, member.getType(), Use.DATA, built);
+              needsModules |= part.needsModules;
+              if (use != Use.RENDERING) {
+                plainSealed.addAll(part.plainSealed);
+                subtypes.addAll(part.subtypes);
+                constructors.addAll(part.constructors);
+              }
+            });
   }
 
   private void visitKey(JavaType key) {
@@ -397,7 +452,7 @@ public final class TypeGraph {
           visit(property.getPrimaryType());
         }
       } else if (member != null && !bean.getClassInfo().hasAnnotation(JsonIgnoreProperties.class)) {
-        computed.add(name + "." + member.getName() + "()");
+        computed.computeIfAbsent(bean.getBeanClass(), it -> new ArrayList<>()).add(property);
       }
     }
     shape.add(components.toString());

@@ -1,5 +1,6 @@
 package dev.converge.node.entity;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -270,6 +271,14 @@ class PlainRecordsTest {
     assertThat(states.decode(states.encode(List.of(counted))).get(0).getCount()).isEqualTo(3);
   }
 
+  @Test
+  void aGetterWithoutAFieldIsNotStored() {
+    var states = EntityType.of("x", () -> new Idle<Cash, Cash, Basket>() {}).withStates().states();
+    List<Basket> baskets = List.of(new Basket(0));
+    assertThat(states.encode(baskets)).asString(ISO_8859_1).doesNotContain("empty");
+    assertThat(states.decode(states.encode(baskets))).isEqualTo(baskets);
+  }
+
   sealed interface Twins {
     record One() implements Twins {}
 
@@ -285,9 +294,6 @@ class PlainRecordsTest {
         .hasMessageContainingAll("$Point", "@JsonCreator");
     assertThatThrownBy(() -> EntityType.of("x", () -> new Idle<Cash, Twins, Cash>() {}))
         .hasMessageContainingAll("$Two", "@JsonTypeName");
-    assertThatThrownBy(
-            () -> EntityType.of("x", () -> new Idle<Cash, Cash, Basket>() {}).withStates())
-        .hasMessageContaining("Basket.isEmpty() with @JsonIgnore");
     assertThatThrownBy(
             () -> HostedType.of(EntityType.of("x", () -> new Idle<Long, Long, Long>() {})))
         .hasMessageContaining("Wrap it in a record");

@@ -1,8 +1,15 @@
 package dev.converge.pekko.value;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.converge.crdt.GSet;
+import dev.converge.crdt.LWWMap;
+import dev.converge.crdt.MVRegister;
+import dev.converge.crdt.ORSet;
+import dev.converge.crdt.algebra.Crdt;
+import dev.converge.crdt.clock.HybridTimestamp;
+import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.crdt.sequence.RGA;
 import java.math.BigDecimal;
 import java.time.DayOfWeek;
 import java.time.Instant;
@@ -32,6 +39,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 @SuppressWarnings({"JdkObsolete", "JavaUtilDate"}) // applications use these
@@ -46,7 +56,7 @@ class CopiesTest {
         new Line("tea", BigDecimal.TEN, Optional.of(Instant.EPOCH), List.of(new UUID(1, 2)));
     Object state =
         Collections.unmodifiableMap(new TreeMap<>(Map.of(DayOfWeek.MONDAY, Set.of(line))));
-    assertThat(new Copies().whole(state)).isSameAs(state);
+    assertThat(Copy.of(state).value()).isSameAs(state);
   }
 
   @Test
@@ -54,7 +64,7 @@ class CopiesTest {
     Link last = null;
     for (int i = 0; i < 20_000; i++) {
       last = new Link(last, i);
-      assertThat(new Copies().whole(last) == last).isTrue();
+      assertThat(Copy.of(last).value() == last).isTrue();
     }
   }
 
@@ -82,10 +92,72 @@ class CopiesTest {
             new LongAdder(),
             new Date(5),
             BitSet.valueOf(new long[] {5}))) {
-      Object copy = new Copies().whole(value);
+      Object copy = Copy.of(value).value();
       assertThat(copy).isNotSameAs(value).hasSameClassAs(value).hasToString(value.toString());
       assertThat(Differences.find(Differences.Mode.STATE, value, copy)).isNull();
     }
+  }
+
+  /** These are walked, because nothing declares their elements. */
+  @Test
+  void a_crdt_is_immutable_unless_an_element_is_not() {
+    List<Function<List<Object>, Object>> crdts =
+        List.of(
+            all -> merged(all, GSet.empty(), (it, replica, element) -> it.merge(it.add(element))),
+            all ->
+                merged(
+                    all,
+                    ORSet.empty(),
+                    (it, replica, element) -> it.merge(it.add(replica, element))),
+            all -> merged(all, MVRegister.empty(), MVRegister::withValue),
+            all ->
+                merged(
+                    all,
+                    RGA.empty(),
+                    (it, replica, element) -> it.withInserted(replica, 0, element)),
+            all ->
+                merged(
+                    all,
+                    LWWMap.<String, Object>empty(),
+                    (it, replica, element) ->
+                        it.with(replica, HybridTimestamp.ZERO, "" + element, element)));
+    List<Object> elements = new ArrayList<>(IntStream.range(0, 2_000).boxed().toList());
+    assertThat(crdts).allMatch(crdt -> Immutability.isProved(crdt.apply(elements)));
+    elements.add(new Tree());
+    assertThat(crdts).noneMatch(crdt -> Immutability.isProved(crdt.apply(elements)));
+  }
+
+  interface Addition<T> {
+    T apply(T crdt, ReplicaId replica, Object element);
+  }
+
+  private static <T extends Crdt<T>> T merged(List<Object> elements, T empty, Addition<T> add) {
+    List<T> replicas = new ArrayList<>(List.of(empty, empty));
+    for (int i = 0; i < elements.size(); i++) {
+      replicas.set(
+          i % 2, add.apply(replicas.get(i % 2), new ReplicaId("r" + i % 2, 1), elements.get(i)));
+    }
+    return replicas.get(0).merge(replicas.get(1));
+  }
+
+  @Test
+  void a_hash_map_keeps_the_order_that_its_capacity_gives() {
+    Map<Integer, int[]> map = new HashMap<>(1 << 10);
+    Stream.of(100, 17, 3).forEach(key -> map.put(key, new int[0]));
+    Map<Integer, int[]> copy = Copies.of(map);
+    Stream.of(map, copy).forEach(it -> it.put(64, new int[0]));
+    assertThat(copy.keySet()).containsExactly(3, 17, 64, 100);
+  }
+
+  record Counting(List<String> words, int copies) {
+    Counting {
+      copies++;
+    }
+  }
+
+  @Test
+  void a_record_whose_constructor_changes_its_arguments_is_opaque() {
+    assertThat(Copies.obstacle(new Counting(new ArrayList<>(), 0))).contains("Counting");
   }
 
   static final class Tree {
@@ -119,6 +191,6 @@ class CopiesTest {
   void a_value_whose_copy_would_behave_differently_is_left_as_it_is() {
     WithKeys state = new WithKeys();
     assertThat(Copies.of(state)).isSameAs(state);
-    assertThatThrownBy(() -> new Copies().whole(state)).hasMessageContaining("HashMap$KeySet");
+    assertThat(Copies.obstacle(state)).contains("WithKeys.keys", "HashMap$KeySet");
   }
 }

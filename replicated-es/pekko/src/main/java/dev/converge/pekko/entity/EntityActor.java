@@ -161,7 +161,7 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
       }
     } catch (Throwable e) {
       // An error of the type's code must not reach Pekko's dispatcher, which would end the JVM.
-      stop(EntityAlarms.codeFailed(key, host, e));
+      onReadFailed(e); // an opaque state is rebuilt from the journal within a turn
     }
     return !hasStopped;
   }

@@ -11,10 +11,12 @@ import dev.converge.pekko.memory.DecodedSize;
 import dev.converge.pekko.replication.ReplicaState.Frontier;
 import dev.converge.pekko.snapshot.EntitySnapshot;
 import dev.converge.pekko.snapshot.SnapshotCodec;
+import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /** The schedule for writing an entity's snapshots. Confined to the entity's actor. */
 final class SnapshotSchedule<S, E> {
@@ -153,11 +155,15 @@ final class SnapshotSchedule<S, E> {
     if (snapshotCodec == null || !memory.mayStoreSnapshot() || host.isRefolding(key)) {
       return;
     }
-    EntitySnapshot<S, E> snapshot = make.get();
-    if (snapshot.position() == 0) {
-      return; // it would cover nothing
-    }
     try {
+      if (memory.isOpaque()) {
+        // Making the snapshot costs a whole fold, which a refusal would waste.
+        Objects.requireNonNull(kind.states()).current().encode(memory.replica().state());
+      }
+      EntitySnapshot<S, E> snapshot = make.get();
+      if (snapshot.position() == 0) {
+        return; // it would cover nothing
+      }
       byte[] bytes = UserCode.call("the state codec", () -> snapshotCodec.encode(snapshot));
       memory.stateSize().measured(DecodedSize.of(bytes));
       if (covered - marked >= HistoryFold.spacing(bytes, HistoryFold.SPACING)) {
@@ -173,7 +179,9 @@ final class SnapshotSchedule<S, E> {
                 }
               });
     } catch (RuntimeException e) {
-      LOG.warn("cannot create a snapshot of {}: {}", key, e.getMessage());
+      // The model has already named an opaque field, once for the type.
+      LOG.atLevel(memory.isOpaque() ? Level.DEBUG : Level.WARN)
+          .log("cannot create a snapshot of {}: {}", key, e.getMessage());
     }
   }
 }

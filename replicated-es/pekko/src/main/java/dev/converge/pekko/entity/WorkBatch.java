@@ -61,9 +61,12 @@ final class WorkBatch<C, E, S> {
     this.publisher = publisher;
   }
 
-  /** Returns whether further work should wait for the next commit, to bound the heap. */
+  /**
+   * Returns whether further work should wait for the next commit: to bound the heap, or because it
+   * would modify the opaque parts of a state that a response is about to show.
+   */
   boolean isFull() {
-    return bytes >= MAX_BYTES;
+    return bytes >= MAX_BYTES || (!responses.isEmpty() && live.memory().isOpaque());
   }
 
   /** Returns the events to store. */

@@ -8,6 +8,7 @@ import dev.converge.engine.conflict.Decision;
 import dev.converge.engine.event.EventFields;
 import dev.converge.engine.event.ReplicatedEvent;
 import dev.converge.engine.fold.EventContext;
+import dev.converge.engine.fold.Lineage;
 import dev.converge.pekko.entity.ActorLink;
 import dev.converge.pekko.value.Copies;
 import dev.converge.pekko.value.Differences;
@@ -80,19 +81,29 @@ final class ActorInstance {
     if (folding == null) {
       return;
     }
-    Object state = before;
+    var own = trial(behavior, before);
+    var folded = trial(folding, before);
     var replica = new ReplicaId(replication.replicaId().id(), 1);
     for (Object event : events) {
+      if (own.isOpaque()) {
+        return; // the handlers would modify the entity's own state
+      }
       EventContext context =
           EventContext.of(
               eventAfter(
                   version, replica, Objects.requireNonNull(replication.link).nowMillis(), event),
               Decision.apply(),
               List.of());
-      Object own = behavior.onEvent(Copies.of(state), Copies.of(event), context);
-      state = folding.onEvent(state, Copies.of(event), context);
-      requireEqual("the state after " + event.getClass().getSimpleName(), own, state);
+      own.apply(event, context);
+      folded.apply(event, context);
+      requireEqual(
+          "the state after " + event.getClass().getSimpleName(), own.keep(), folded.keep());
     }
+  }
+
+  private static Lineage<Optional<Object>, Object> trial(
+      ReplicatedEventSourcedBehavior<Object, Object, Object> behavior, Object state) {
+    return Lineage.of(new NullableEntity<>(behavior).model(), Optional.ofNullable(state));
   }
 
   /** Returns an event that is not stored, for calling an event handler. */

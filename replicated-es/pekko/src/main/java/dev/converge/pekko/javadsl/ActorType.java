@@ -45,7 +45,6 @@ final class ActorType
           "emptyState() of entity type '%s' returns null; define it with nullableActorType"
               .formatted(name));
     }
-    var unused = example.model(); // finds the constants that the class compares with ==
     var type = new EntityType<>(name, actors.plain().events(), actors);
     return (EntityType<C, E, S>) example.retentionCriteria().applyTo(type);
   }

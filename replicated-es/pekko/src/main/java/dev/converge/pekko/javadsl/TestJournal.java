@@ -3,23 +3,24 @@ package dev.converge.pekko.javadsl;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.conflict.Decision;
+import dev.converge.engine.fold.CopyingModel;
 import dev.converge.engine.fold.EntityModel;
 import dev.converge.engine.fold.EventContext;
 import dev.converge.engine.fold.Folded;
+import dev.converge.engine.fold.Lineage;
 import dev.converge.engine.fold.UserCode;
 import dev.converge.pekko.CommandRefusedException;
 import dev.converge.pekko.Effect;
 import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.SessionToken;
+import dev.converge.pekko.StoredEvents;
 import dev.converge.pekko.StoredStates;
-import dev.converge.pekko.codec.Cbor;
 import dev.converge.pekko.entity.ActorLink;
 import dev.converge.pekko.value.Copies;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -104,9 +105,7 @@ final class TestJournal implements ActorLink {
     List<Folded<Object>> stored = new ArrayList<>();
     VersionVector version = after;
     for (Object payload : payloads) {
-      Object decoded =
-          Cbor.verified(
-              type.events(), payload, type.events().decode(type.events().encode(payload)));
+      Object decoded = StoredEvents.readBack(type, payload, type.events().encode(payload));
       var event = ActorInstance.eventAfter(version, REPLICA, nowMillis(), decoded);
       stored.add(new Folded<>(event, Decision.apply(), List.of(), null, true));
       version = version.with(REPLICA, event.dot().sequence());
@@ -115,16 +114,12 @@ final class TestJournal implements ActorLink {
   }
 
   private synchronized void append(List<Folded<Object>> more) {
-    Object after = state;
+    Lineage<Object, Object> trial = Lineage.of(model, state);
     for (Folded<Object> one : more) {
-      after =
-          Objects.requireNonNull(
-              model.apply(
-                  after,
-                  one.event().payload(),
-                  EventContext.of(one.event(), one.decision(), List.of())),
-              "the event handler has returned null; define the type with nullableActorType");
+      trial.apply(one.event().payload(), EventContext.of(one.event(), one.decision(), List.of()));
     }
+    Object after = trial.finish();
+    CopyingModel.requireCopyable(model, after);
     if (type.states() != null) {
       var unused = StoredStates.current(type.states()).encode(after);
     }

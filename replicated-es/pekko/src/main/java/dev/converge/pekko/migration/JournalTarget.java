@@ -11,7 +11,7 @@ import dev.converge.engine.fold.IndexedFold;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.NodeClock;
 import dev.converge.pekko.ReplicatedEntity;
-import dev.converge.pekko.codec.Cbor;
+import dev.converge.pekko.StoredEvents;
 import dev.converge.pekko.journal.JournalDatabase;
 import dev.converge.pekko.wire.EventRecord;
 import dev.converge.pekko.wire.EventRecordCodec;
@@ -166,7 +166,7 @@ public final class JournalTarget<E, S> implements MigrationTarget<E> {
       int version = Math.max(code.schemaVersion(), type.events().versionOf(migrated.event()));
       try {
         byte[] payload = type.events().encode(migrated.event());
-        var unused = Cbor.verified(type.events(), migrated.event(), type.events().decode(payload));
+        var unused = StoredEvents.readBack(type, migrated.event(), payload);
         ContentHash hash = ContentHash.of(dot, time, context, version, migrated.request(), payload);
         EventRecord record =
             new EventRecord(

@@ -18,10 +18,12 @@ import dev.converge.pekko.Partitions;
 import dev.converge.pekko.ReplicaNames;
 import dev.converge.pekko.connection.Secret;
 import dev.converge.pekko.region.Region;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** The routes for operators. Comes after the groups whose routes it relays to other nodes. */
 public final class AdminApi implements RouteGroup {
@@ -38,6 +40,7 @@ public final class AdminApi implements RouteGroup {
       NodeBackup backup,
       NodeMetrics metrics,
       Supplier<Health> health,
+      Supplier<List<String>> typeWarnings,
       Runnable drain) {}
 
   /**
@@ -124,8 +127,11 @@ public final class AdminApi implements RouteGroup {
     new MetricsRoutes(setup.metrics()).addTo(router);
     new RegionRoutes(() -> region.map(RegionStates::view)).addTo(router);
     String rulesHash = context.rules().rules().hash();
+    Supplier<List<String>> warnings =
+        () ->
+            Stream.concat(access.warnings().stream(), setup.typeWarnings().get().stream()).toList();
     new StatusRoutes(
-            placement.state(), cluster.faults()::cutOff, setup.names(), access::warnings, rulesHash)
+            placement.state(), cluster.faults()::cutOff, setup.names(), warnings, rulesHash)
         .addTo(
             router,
             setup.metrics().stuck()::alarms,

@@ -30,8 +30,8 @@ import dev.converge.pekko.EventCodec;
 import dev.converge.pekko.ReplicatedEntity;
 import dev.converge.pekko.SessionToken;
 import dev.converge.pekko.StateCodec;
+import dev.converge.pekko.StoredEvents;
 import dev.converge.pekko.StoredStates;
-import dev.converge.pekko.codec.Cbor;
 import dev.converge.pekko.wire.WireException;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -138,12 +138,23 @@ public final class EngineView<C, E, S> {
       this.entity = other.entity;
       this.isOutdated = other.isOutdated;
       this.awaitsFields = other.awaitsFields;
-      this.start =
-          checkpoint(other.replica.state(), other.replica.latestTime(), other.replica.vector());
-      this.replica = replica(entity.model(), start);
+      this.start = other.start;
+      this.replica = other.replica;
+      this.events.addAll(other.events);
+      restart(!replica.fold().isOpaque());
     }
 
-    /** Returns a stack with the same state, on which commands can be tried. O(1). */
+    /** Replaces the fold. An opaque state cannot be a start, so all its events are retained. */
+    private void restart(boolean fromPresentState) {
+      if (fromPresentState) {
+        start = checkpoint(replica.state(), replica.latestTime(), replica.vector());
+        events.clear();
+      }
+      replica = replica(entity.model(), start);
+      replica.load(events);
+    }
+
+    /** Returns a stack with the same state, on which commands can be tried. */
     public Stack fork() {
       return new Stack(this);
     }
@@ -215,15 +226,12 @@ public final class EngineView<C, E, S> {
           events.addAll(fold(persist.events()));
         } catch (Throwable e) {
           UserCode.rethrowIfFatal(e);
-          replica = replica(entity.model(), start);
-          replica.load(events);
+          restart(false);
           Throwable cause = e instanceof FoldException ? e.getCause() : null;
           throw UserCode.failure(code("folding an event"), cause == null ? e : cause);
         }
-        if (events.size() >= MOST_EVENTS) {
-          start = checkpoint(replica.state(), replica.latestTime(), replica.vector());
-          replica = replica(entity.model(), start);
-          events.clear();
+        if (events.size() >= MOST_EVENTS && !replica.fold().isOpaque()) {
+          restart(true);
         }
       }
       if (effect instanceof Effect.Refuse<E> refuse) {
@@ -259,7 +267,7 @@ public final class EngineView<C, E, S> {
         HybridTimestamp time = replica.latestTime().next();
         ReplicatedEvent<E> made =
             replica.mint(
-                Cbor.verified(codec, event, codec.decode(bytes)),
+                StoredEvents.readBack(type.type(), event, bytes),
                 bytes,
                 time,
                 entity.schemaVersion(),

@@ -1,5 +1,6 @@
 package dev.converge.pekko.entity.command;
 
+import dev.converge.engine.fold.IndexedFold;
 import org.jspecify.annotations.Nullable;
 
 /** Runs the steps of a request's {@link CommandGuard}, each of which rejects by throwing. */
@@ -11,9 +12,13 @@ final class AccessChecks {
   static <S> CommandGuard.@Nullable Check<S> admit(
       LiveEntity<?, ?, S> live, CommandRequest request) {
     CommandGuard<S> guard = (CommandGuard<S>) request.guard();
-    return guard == null
-        ? null
-        : guard.admit(live.state(), !live.version().isEmpty() || !live.memory().parked().isEmpty());
+    if (guard == null) {
+      return null;
+    }
+    // The check compares this state with the next one, so the command's events must not modify it.
+    IndexedFold<S, ?> fold = live.replica().fold();
+    S state = fold.isOpaque() ? fold.trial().finish() : live.state();
+    return guard.admit(state, !live.version().isEmpty() || !live.memory().parked().isEmpty());
   }
 
   /**

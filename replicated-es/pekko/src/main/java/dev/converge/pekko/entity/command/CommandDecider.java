@@ -14,7 +14,6 @@ import dev.converge.pekko.OpenConflict;
 import dev.converge.pekko.StaleContextException;
 import dev.converge.pekko.entity.memory.RefoldNeededException;
 import dev.converge.pekko.replication.ReplicaState;
-import dev.converge.pekko.value.Copies;
 import dev.converge.pekko.wire.ConfiguredEntity;
 import dev.converge.pekko.wire.DeltaEntity;
 import java.util.List;
@@ -114,12 +113,12 @@ public final class CommandDecider<C, E, S> {
     Effect<E> effect;
     try {
       if (restoration != null) {
-        effect = restoration.decide(live.entity(), Copies.of(live.state()));
+        effect = restoration.decide(live.entity(), live.kind().copy(live.state()));
       } else if (author != null && context.isStale()) {
         by = staleContexts.authorOf(request);
         effect = staleContexts.decide(command, author, by);
       } else if (onConflict != null) {
-        effect = onConflict.apply(Copies.of(live.state()));
+        effect = onConflict.apply(live.kind().copy(live.state()));
       } else {
         by = authorOf(request, author, context.seen(), check);
         effect = live.onCommand(command, by);
@@ -163,7 +162,7 @@ public final class CommandDecider<C, E, S> {
     return new RequestAuthor<>(live, request) {
       @Override
       public S state() {
-        S state = Copies.of(stateSeenBy(author, seen));
+        S state = live.kind().copy(stateSeenBy(author, seen));
         return check == null ? state : check.disclosed(state);
       }
     };

@@ -9,6 +9,7 @@ import dev.converge.engine.event.EventFields;
 import dev.converge.engine.event.ReplicatedEvent;
 import dev.converge.engine.fold.CopyingModel;
 import dev.converge.engine.fold.EventContext;
+import dev.converge.engine.fold.Lineage;
 import dev.converge.engine.replica.EntityReplica;
 import dev.converge.pekko.entity.memory.EntityKind;
 import java.util.List;
@@ -33,7 +34,11 @@ final class ContextProbe {
     CausalContext own = CausalContext.empty();
     Dot dot = replica.vector().next(replica.self());
     for (E event : events) {
-      if (!resolver.conflictKeys(event).isEmpty() || resolver.resolution(event).isPresent()) {
+      // An opaque state cannot be tried twice, and its results could not be compared.
+      if (replica.fold().isOpaque()
+          || Lineage.of(kind.model(), state).isOpaque()
+          || !resolver.conflictKeys(event).isEmpty()
+          || resolver.resolution(event).isPresent()) {
         return true;
       }
       S informed = apply(kind, state, event, dot, time, all, false);
@@ -46,7 +51,7 @@ final class ContextProbe {
       own = own.with(dot);
       dot = new Dot(dot.replica(), dot.sequence() + 1);
     }
-    return false;
+    return Lineage.of(kind.model(), state).isOpaque();
   }
 
   private static <S, E> S apply(

@@ -33,7 +33,7 @@ public final class EntityResponses {
   static <S> EntityAnswer<S> beforeCommit(LiveEntity<?, ?, S> live) {
     return new EntityAnswer<>(
         live.id(),
-        Copies.of(live.state()),
+        live.kind().copy(live.state()),
         live.version(),
         false,
         SessionToken.EMPTY,
@@ -82,7 +82,7 @@ public final class EntityResponses {
     VersionVector seen = live.memory().positions().lsnsOf(version);
     return new EntityAnswer<>(
         live.id(),
-        Copies.of(state),
+        live.kind().copy(state),
         version,
         isFinal,
         SessionToken.of(seen),

@@ -26,7 +26,6 @@ import dev.converge.pekko.entity.memory.Unsettled;
 import dev.converge.pekko.entity.storage.HistoryFold;
 import dev.converge.pekko.replication.HybridClock;
 import dev.converge.pekko.replication.ReplicaState.Frontier;
-import dev.converge.pekko.value.Copies;
 import dev.converge.pekko.wire.LoggedEvent;
 import java.util.List;
 import java.util.Optional;
@@ -131,7 +130,7 @@ public final class LiveEntity<C, E, S> {
 
   /** Calls the command handler with a copy of the state. */
   Effect<E> onCommand(C command, CommandAuthor<S> author) {
-    S own = Copies.of(state());
+    S own = kind.copy(state());
     return borrower == null ? entity.onCommand(own, command, author) : borrower.apply(own, author);
   }
 

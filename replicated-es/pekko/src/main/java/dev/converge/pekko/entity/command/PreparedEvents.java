@@ -9,9 +9,10 @@ import dev.converge.engine.event.EventFields;
 import dev.converge.engine.event.OriginId;
 import dev.converge.engine.event.ReplicatedEvent;
 import dev.converge.engine.fold.EventContext;
+import dev.converge.engine.fold.Lineage;
 import dev.converge.engine.fold.TailNeeded;
 import dev.converge.pekko.CommandTooLateException;
-import dev.converge.pekko.codec.Cbor;
+import dev.converge.pekko.StoredEvents;
 import dev.converge.pekko.entity.memory.FoldLimits;
 import dev.converge.pekko.entity.memory.RefoldNeed;
 import dev.converge.pekko.entity.memory.RefoldNeededException;
@@ -75,7 +76,8 @@ record PreparedEvents<E>(
       versions[i] = schema.versionOf(events.get(i));
       try {
         E read = schema.decode(payloads.get(i), versions[i]);
-        decoded.add(Cbor.verified(live.kind().type().events(), events.get(i), read));
+        decoded.add(
+            StoredEvents.verified(live.kind().type(), events.get(i), read, live.kind().warnings()));
       } catch (Throwable e) {
         throw live.notStored("decoding", e);
       }
@@ -137,7 +139,7 @@ record PreparedEvents<E>(
 
   /** Returns the entity's state with these events on top, before conflicts are resolved. */
   <S> S preview(LiveEntity<?, E, S> live) {
-    S state = live.state();
+    Lineage<S, E> trial = live.replica().fold().trial();
     Dot dot = live.version().next(live.self());
     HybridTimestamp at = time;
     CausalContext after = context;
@@ -150,7 +152,7 @@ record PreparedEvents<E>(
         EventContext applied =
             EventContext.of(
                 event, Decision.apply(), List.of(), !context.vector().covers(live.version()));
-        state = live.kind().model().apply(state, event.payload(), applied);
+        trial.apply(event.payload(), applied);
       } catch (Throwable e) {
         throw live.notStored("folding", e);
       }
@@ -158,6 +160,6 @@ record PreparedEvents<E>(
       dot = new Dot(dot.replica(), dot.sequence() + 1);
       at = at.next();
     }
-    return state;
+    return trial.finish();
   }
 }

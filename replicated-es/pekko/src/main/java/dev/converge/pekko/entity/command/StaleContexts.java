@@ -5,7 +5,6 @@ import dev.converge.pekko.Effect;
 import dev.converge.pekko.StaleCommands;
 import dev.converge.pekko.StaleContextException;
 import dev.converge.pekko.entity.memory.RefoldNeededException;
-import dev.converge.pekko.value.Copies;
 import dev.converge.pekko.wire.DiscardingEntity;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -68,7 +67,9 @@ final class StaleContexts<C, E, S> {
     if (handler != null) {
       return handler
           .onStaleCommand(
-              Copies.of(live.state()), command, event -> author.saw(event).orElseThrow(this::stale))
+              live.kind().copy(live.state()),
+              command,
+              event -> author.saw(event).orElseThrow(this::stale))
           .orElseThrow(this::stale);
     }
     Effect<E> effect = live.onCommand(command, withoutState);

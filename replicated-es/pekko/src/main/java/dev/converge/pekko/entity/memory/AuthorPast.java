@@ -49,6 +49,13 @@ public final class AuthorPast<S, E> {
       String key, EntityModel<S, E> model, EntitySnapshot<S, E> start, Author author) {
     IndexedFold<S, E> fromStart =
         new IndexedFold<>(model, new FoldOptions(key, false), start.fold());
+    // Its events come in order, so it need not retain them for an opaque state.
+    fromStart
+        .eviction()
+        .rebuildWith(
+            dots -> {
+              throw new IllegalStateException("an author's past of " + key + " has a late event");
+            });
     this.author = author;
     this.fold = fromStart;
     this.context = CausalContext.of(start.fold().vector());

@@ -1,5 +1,6 @@
 package dev.converge.pekko.entity.memory;
 
+import dev.converge.engine.fold.CopyingModel;
 import dev.converge.engine.fold.EntityModel;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.ReplicatedEntity;
@@ -11,6 +12,8 @@ import dev.converge.pekko.value.HandlerChecks;
 import dev.converge.pekko.wire.BuiltInEntity;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * An entity type with what the code of its entities determines: the event schema and the snapshot
@@ -19,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param snapshotCodec writes snapshots, and reads those that this code could have written; null if
  *     the type stores none
  * @param staleCommands the entity, if it decides commands from beyond the offline horizon
+ * @param warnings gets what the type's author should know, but is no alarm
  * @param states null if the type has no snapshots
  */
 public record EntityKind<C, E, S>(
@@ -28,10 +32,13 @@ public record EntityKind<C, E, S>(
     @Nullable SnapshotCodec<S, E> snapshotCodec,
     @Nullable StaleCommands<C, E, S> staleCommands,
     @Nullable SnapshotStates<S> states,
-    boolean isBuiltIn) {
+    boolean isBuiltIn,
+    Consumer<String> warnings) {
+  private static final Logger LOG = LoggerFactory.getLogger(EntityKind.class);
+
   public static <C, E, S> EntityKind<C, E, S> of(
       EntityType<C, E, S> type, ReplicatedEntity<C, E, S> entity) {
-    return of(type, entity, entity.model(), finding -> {});
+    return of(type, entity, entity.model(), finding -> {}, warning -> {});
   }
 
   /** Returns the kind of a live entity, whose handler is checked. */
@@ -40,14 +47,23 @@ public record EntityKind<C, E, S>(
       ReplicatedEntity<C, E, S> entity,
       HandlerChecks checks,
       Consumer<String> findings) {
-    return of(type, entity, GuardedModel.checking(entity.model(), checks, findings), findings);
+    Consumer<String> warnings =
+        cause -> {
+          String warning = "entity type '" + type.name() + "': " + cause;
+          if (checks.warn(warning)) {
+            LOG.warn("{}", warning);
+          }
+        };
+    EntityModel<S, E> model = GuardedModel.checking(entity.model(), checks, findings, warnings);
+    return of(type, entity, model, findings, warnings);
   }
 
   private static <C, E, S> EntityKind<C, E, S> of(
       EntityType<C, E, S> type,
       ReplicatedEntity<C, E, S> entity,
       EntityModel<S, E> model,
-      Consumer<String> findings) {
+      Consumer<String> findings,
+      Consumer<String> warnings) {
     Schema<E> schema = new Schema<>(type, entity.schemaVersion());
     SnapshotStates<S> states =
         type.states() == null
@@ -60,7 +76,8 @@ public record EntityKind<C, E, S>(
         states == null ? null : new SnapshotCodec<>(schema.complete(), states.current()),
         staleCommandsOf(entity),
         states,
-        entity instanceof BuiltInEntity);
+        entity instanceof BuiltInEntity,
+        warnings);
   }
 
   private static void reportLacking(Consumer<String> findings, String fields) {
@@ -75,6 +92,11 @@ public record EntityKind<C, E, S>(
   private static <C, E, S> @Nullable StaleCommands<C, E, S> staleCommandsOf(
       ReplicatedEntity<C, E, S> entity) {
     return entity instanceof StaleCommands<?, ?, ?> ? (StaleCommands<C, E, S>) entity : null;
+  }
+
+  /** Returns a state that may be given to an application's code. */
+  public S copy(S state) {
+    return CopyingModel.copy(model, state);
   }
 
   /** Returns a reader that converts snapshots of other code; null if the type stores none. */

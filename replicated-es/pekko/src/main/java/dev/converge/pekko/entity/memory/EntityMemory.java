@@ -265,6 +265,11 @@ public final class EntityMemory<S, E> {
             .allMatch(first -> released.get(first.getKey()) < first.getValue());
   }
 
+  /** Returns whether the state cannot be copied, so that each earlier one costs a whole fold. */
+  public boolean isOpaque() {
+    return replica.fold().isOpaque();
+  }
+
   /**
    * Adds rows that were committed. Those that need released events are {@linkplain #hasDeferred
    * deferred}.

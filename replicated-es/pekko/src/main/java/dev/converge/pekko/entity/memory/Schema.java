@@ -8,6 +8,7 @@ import dev.converge.pekko.EntityType;
 import dev.converge.pekko.IncompatibleDataException;
 import dev.converge.pekko.Upcaster;
 import dev.converge.pekko.snapshot.SnapshotCodec;
+import dev.converge.pekko.value.Copies;
 import dev.converge.pekko.wire.EventRecord;
 import dev.converge.pekko.wire.Keys;
 import dev.converge.pekko.wire.LoggedEvent;
@@ -87,7 +88,8 @@ public final class Schema<E> implements SnapshotCodec.Payloads<E> {
         present = upcaster.upcast(present);
       }
     }
-    return type.events().decode(present, skipped);
+    byte[] upcast = present;
+    return Copies.decoded(() -> type.events().decode(upcast, skipped));
   }
 
   /** Returns the payloads of snapshots that this code could have written: it skips nothing. */

@@ -36,6 +36,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -162,6 +163,11 @@ public final class EntityMaintenance {
   /** Calls an action with each finding about a type's code, and the entity that first showed it. */
   public void forEachFinding(BiConsumer<String, String> action) {
     runtime.directory().checks.values().forEach(checks -> checks.forEach(action));
+  }
+
+  /** Returns the warnings about the types' code. */
+  public Stream<String> warnings() {
+    return runtime.directory().checks.values().stream().flatMap(it -> it.warnings().stream());
   }
 
   /** Returns the status of this node's entities. */

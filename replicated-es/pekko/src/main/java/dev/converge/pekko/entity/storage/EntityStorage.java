@@ -1,7 +1,9 @@
 package dev.converge.pekko.entity.storage;
 
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.engine.fold.IndexedFold;
 import dev.converge.pekko.EntityType;
+import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.IncompatibleDataException;
 import dev.converge.pekko.entity.memory.EntityKind;
 import dev.converge.pekko.entity.memory.EntityMemory;
@@ -26,6 +28,7 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import scala.concurrent.BlockContext;
 
 /**
  * Access to one entity's stored snapshots and rows. Blocks on the database and propagates its
@@ -205,6 +208,18 @@ public final class EntityStorage<S, E> {
         .finish();
   }
 
+  /** Folds exactly these events again, for an entity whose state cannot be copied. */
+  IndexedFold<S, E> foldOf(VersionVector dots) {
+    // An entity's actor waits for this, so its dispatcher may start another thread meanwhile.
+    EntityMemory<S, E> memory =
+        BlockContext.current().blockOn(() -> loadUpTo(dots, snapshotStore.checkpoints(key)), null);
+    if (!memory.replica().vector().equals(dots)) {
+      throw new EntityUnavailableException(
+          Keys.shown(key) + " cannot be rebuilt, because its journal has changed; try again", null);
+    }
+    return memory.replica().fold();
+  }
+
   private FoldSearch.Attempt<S, E> attempt(Load load, @Nullable VersionVector upTo) {
     return attempt(load, upTo, Long.MAX_VALUE);
   }
@@ -277,9 +292,9 @@ public final class EntityStorage<S, E> {
     }
   }
 
-  /** Returns whether a snapshot of this memory may be stored now. */
+  /** Returns whether a tentative snapshot of this memory may be stored now. */
   boolean mayStore(EntityMemory<S, E> memory) {
-    return memory.mayStoreSnapshot() && mayWrite.getAsBoolean();
+    return memory.mayStoreSnapshot() && !memory.isOpaque() && mayWrite.getAsBoolean();
   }
 
   /** Returns all rows in the journal's order; reads them page by page as they are iterated. */

@@ -252,6 +252,7 @@ public final class HistoryFold<S, E> {
         || fold.released() < nextMark
         || fold.eviction().time().compareTo(end.finalTime()) > 0
         || !memory.parked().isEmpty()
+        || memory.isOpaque()
         || !memory.mayStoreSnapshot()) {
       return;
     }

@@ -81,6 +81,7 @@ public final class JournalFold<S, E> {
     this.begin = start.fold().size();
     this.rows = new OrderedRows(storage.log(), key, start, upTo);
     this.memory = new EntityMemory<>(key, storage.log().self(), storage.kind(), start, limits);
+    memory.replica().fold().eviction().rebuildWith(storage::foldOf);
     this.tentative = new TentativeSnapshots<>(storage, limits, start.fold().size());
     if (upTo != null) {
       memory.requireOrder();

@@ -5,6 +5,7 @@ import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.engine.fold.FoldOptions;
 import dev.converge.engine.fold.Folded;
+import dev.converge.engine.fold.Lineage;
 import dev.converge.engine.fold.Reapplication;
 import dev.converge.engine.fold.UserCode;
 import dev.converge.pekko.StateCodec;
@@ -185,8 +186,9 @@ final class ResultReader<S, E> {
               && block.versionAt((int) offset).equals(held.version());
       S start = held != null && continues ? held.state() : stateBefore(block);
       if (start != null) {
-        apply(start, continues ? (int) offset : 0, path, offsets);
-        previous.put(found.get(found.size() - 1), continues ? held : null);
+        if (apply(start, continues ? (int) offset : 0, path, offsets)) {
+          previous.put(found.get(found.size() - 1), continues ? held : null);
+        }
         return;
       }
       prefix = preceding(block);
@@ -211,10 +213,14 @@ final class ResultReader<S, E> {
     return block.first() == 0 ? kind.model().emptyState() : null;
   }
 
-  /** Applies a path from an offset in its first block, and adds the wanted events of its last. */
-  private void apply(S start, int firstOffset, Deque<Prefix> path, int[] wanted) {
-    S state = start;
-    for (int offset = firstOffset; !path.isEmpty(); offset = 0) {
+  /**
+   * Applies a path from an offset in its first block, and adds the wanted events of its last.
+   *
+   * @return false if it has met an opaque state, for which the caller must fold the journal
+   */
+  private boolean apply(S start, int firstOffset, Deque<Prefix> path, int[] wanted) {
+    Lineage<S, E> state = Lineage.of(storage.kind().model(), start);
+    for (int offset = firstOffset; !path.isEmpty() && !state.isOpaque(); offset = 0) {
       Prefix prefix = path.removeFirst();
       ResultBlock block = prefix.block();
       Reapplication<S, E> running =
@@ -226,12 +232,15 @@ final class ResultReader<S, E> {
       for (Folded<E> outcome : outcomes(block, IntStream.range(offset, prefix.end()).toArray())) {
         running.apply(outcome, block.first() + offset);
         if (path.isEmpty() && Arrays.binarySearch(wanted, offset) >= 0) {
-          add(block, offset, outcome, running.state());
+          if (state.isOpaque()) {
+            return false;
+          }
+          add(block, offset, outcome, state.keep());
         }
         offset++;
       }
-      state = running.state();
     }
+    return !state.isOpaque();
   }
 
   private List<Folded<E>> outcomes(ResultBlock block, int[] offsets) {

@@ -127,7 +127,9 @@ final class ResultWriter<S, E> {
     version = block.after();
     lsns = block.lsnsAt(items.size());
     state =
-        states == null ? null : fold.stateAfter(items.get(items.size() - 1).dot()).orElseThrow();
+        states == null || memory.isOpaque()
+            ? null
+            : fold.stateAfter(items.get(items.size() - 1).dot()).orElseThrow();
   }
 
   /** A state takes at most half as much space as the rows that pay for it. */

@@ -101,7 +101,7 @@ public final class TentativeSnapshots<S, E> {
 
   /** Writes the snapshot from which a reader of the newest history continues. */
   void writeForReaders(EntityMemory<S, E> memory, long position, ResultStore.View results) {
-    if (storage.kind().snapshotCodec() != null && memory.mayStoreSnapshot()) {
+    if (storage.kind().snapshotCodec() != null && memory.mayStoreSnapshot() && !memory.isOpaque()) {
       write(
           memory,
           () -> memory.thinSnapshot(position),
