@@ -113,14 +113,18 @@ function* ofNode(name, { worker, ready, notReady, replicas, partitions, alarms, 
 }
 
 /**
- * Reports the warnings about the configuration once, since nodes usually share them.
- * @type {(nodes: ClusterNode[]) => Finding[]}
+ * Reports the warnings about the configuration, or about entity types, once, since nodes usually share them.
+ * @type {(nodes: ClusterNode[], areAboutTypes: boolean) => Finding[]}
  */
-function ofConfiguration(nodes) {
-  const texts = new Set(nodes.flatMap(({ status }) => status?.warnings ?? []));
-  const names = nodes.filter(({ status }) => status?.warnings?.length).map(({ name }) => name);
-  const title = `Check the configuration of ${list(names)}`;
-  return texts.size > 0 ? [warning(title, `${[...texts].join('. ')}.`, 'security.html')] : [];
+function ofWarnings(nodes, areAboutTypes) {
+  /** @param {ClusterNode} node */
+  const chosen = ({ status }) =>
+    (status?.warnings ?? []).filter((it) => it.startsWith('entity type ') === areAboutTypes);
+  const texts = new Set(nodes.flatMap(chosen));
+  const names = nodes.filter((node) => chosen(node).length > 0).map(({ name }) => name);
+  const title = `Check the ${areAboutTypes ? 'entity types' : 'configuration'} of ${list(names)}`;
+  const manual = areAboutTypes ? 'states-and-events.html#warnings' : 'security.html';
+  return texts.size > 0 ? [warning(title, `${[...texts].join('. ')}.`, manual)] : [];
 }
 
 /**
@@ -170,7 +174,8 @@ export function findingsOf(nodes, links, now, laggingSince) {
       const alarm = suspensionOf(name, nodes);
       return alarm ? warning(`${name} is suspended`, alarm.detail, 'node-down.html') : [];
     }),
-    ...ofConfiguration(nodes),
+    ...ofWarnings(nodes, false),
+    ...ofWarnings(nodes, true),
     ...links.flatMap((link) => [...ofLink(link)]),
     ...(now - laggingSince > FINALITY_GRACE_MILLIS ? ofFinality(nodes) : []),
   ];
