@@ -4,10 +4,13 @@ import dev.converge.node.config.NodeConfig;
 import dev.converge.pekko.Effect;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.ReplicatedEntity;
+import dev.converge.pekko.RunOptions;
+import dev.converge.pekko.WriteLevel;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Scanner;
+import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
@@ -29,18 +32,18 @@ public final class StateCost {
     IntStream.range(0, ENTRIES).forEach(i -> full.put("item" + i, 0L));
     BiFunction<Stock, Added, Stock> counting =
         (it, event) -> new Stock(it.total() + event.count(), it.counts());
+    BiFunction<Stock, Added, Stock> modifying =
+        (it, event) -> {
+          it.counts().merge(event.item(), event.count(), Long::sum);
+          return it;
+        };
     Map<String, EntityType<Added, Added, Stock>> types =
         Map.of(
             "small", type("small", Map::of, counting),
             "large", type("large", () -> Map.copyOf(full), counting),
-            "mutable",
-                type(
-                    "mutable",
-                    () -> new HashMap<>(full),
-                    (it, event) -> {
-                      it.counts().merge(event.item(), event.count(), Long::sum);
-                      return it;
-                    }));
+            "mutable", type("mutable", () -> new HashMap<>(full), modifying),
+            "opaque", type("opaque", () -> new WeakHashMap<>(full), modifying),
+            "rebuilt", type("rebuilt", () -> new WeakHashMap<>(full), modifying));
     int port = Integer.parseInt(arguments[1]);
     var builder =
         ConvergeNode.builder(
@@ -54,6 +57,10 @@ public final class StateCost {
     for (Scanner in = new Scanner(System.in); in.hasNext(); ) {
       var type = types.get(in.next());
       int commands = in.nextInt();
+      if (type.name().equals("rebuilt")) {
+        System.out.println("cost " + finalWrites(node, type, commands));
+        continue;
+      }
       long before = cpuNanos();
       for (int round = 0; round < commands / ENTITIES; round++) {
         Added added = new Added("item" + round % ENTRIES, 1);
@@ -67,6 +74,22 @@ public final class StateCost {
       System.out.println("cost " + (cpuNanos() - before) / 1e3 / commands);
     }
     node.stop();
+  }
+
+  /** A final write responds with the state after its event, which costs what a late event does. */
+  private static double finalWrites(
+      ConvergeNode node, EntityType<Added, Added, Stock> type, int commands) {
+    var entity = node.entities().get(type, "e" + System.nanoTime());
+    Added added = new Added("item0", 1);
+    for (int i = 0; i < ENTRIES; i++) {
+      entity.run(added).toCompletableFuture().join();
+    }
+    RunOptions isFinal = RunOptions.DEFAULT.withLevel(WriteLevel.finality());
+    long before = cpuNanos();
+    for (int i = 0; i < commands; i++) {
+      entity.run(added, isFinal).toCompletableFuture().join();
+    }
+    return (cpuNanos() - before) / 1e3 / commands;
   }
 
   private static long cpuNanos() {

@@ -1,7 +1,7 @@
 // The CPU time of a command to a custom entity type, by the kind of its state, beside another commit. The two embedded
 // nodes take turns, and the table has the medians.
 //
-//   node benchmarks/releases/state-cost.mjs [COMMIT [ROUNDS]]    64047ab4 (0.4.0) and 15 by default
+//   node benchmarks/releases/state-cost.mjs [COMMIT [ROUNDS]]    2e80fa0c (0.5.0) and 15 by default
 //
 // BASELINE names the launcher of an existing checkout, which saves building the commit.
 import { execFileSync, spawn } from 'node:child_process';
@@ -13,10 +13,16 @@ import { createInterface } from 'node:readline';
 import { checkOut, launcher, run } from '../documents/servers.mjs';
 import { median } from '../statistics.mjs';
 
-const commit = process.argv[2] ?? '64047ab4';
+const commit = process.argv[2] ?? '2e80fa0c';
 const rounds = Number(process.argv[3] ?? 15);
 /** For each type of StateCost.java: the commands of one turn, and the turns that only warm up. */
-const MEASURES = { small: [20_000, 15], large: [20_000, 3], mutable: [4_000, 3] };
+const MEASURES = {
+  small: [20_000, 15],
+  large: [20_000, 3],
+  mutable: [4_000, 3],
+  opaque: [4_000, 3],
+  rebuilt: [50, 3],
+};
 
 /** @param {string} command @param {number} index */
 function start(command, index) {
