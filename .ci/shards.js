@@ -9,7 +9,7 @@ export const GATE = `
   StrangerOverHttpTest RegionOverHttpTest StoreOnPostgresqlTest TimersTest CoreClassPathTest`;
 
 /** These start several processes or depend on leases, so no other test JVM runs beside them. */
-export const ALONE = 'multinode-tests/* *ProcessTest @region';
+export const ALONE = 'multinode-tests/* *ProcessTest @region LostAccessInRegionTest';
 
 /**
  * The first matching shard gets a class. The further shard `partitions` repeats all that are tagged `any-partitions`.
@@ -18,7 +18,8 @@ export const ALONE = 'multinode-tests/* *ProcessTest @region';
 export const SHARDS = {
   releases: 'multinode/release/*',
   postgres: 'multinode/postgres/* DatabaseFailoverTest *OnPostgresqlTest',
-  regions: '@region RegionNemesisTest LocalRegionsProcessTest node/region/* cluster-node/sharding/*',
+  regions: `@region RegionNemesisTest LocalRegionsProcessTest LostAccessInRegionTest node/region/*
+    cluster-node/sharding/*`,
   faults: 'multinode-tests/* node/disk/*',
   cores: 'crdt/* replicated-es/* node/store/* LifecycleTest',
   devices: `edge/* node/device/* node/sync/* node/files/* cluster-node/access/* Sync* *Device* *UnderRulesTest

@@ -133,7 +133,20 @@ public final class UserGroups implements AutoCloseable {
     index.notifier().expectWaiter();
   }
 
-  /** Returns a user with the groups of every membership that this node had before the call. */
+  /** Returns what decides whether a caller may see the result of a read. */
+  public GroupCheck check(User caller) {
+    return check(caller, List.of());
+  }
+
+  /** Works like {@link #check(User)}; see {@link #member} for the stamps. */
+  public GroupCheck check(User caller, List<TimedPositions> seen) {
+    return new GroupCheck(() -> member(caller, seen).thenApply(Member::user));
+  }
+
+  /**
+   * Returns a user with the groups of every membership that this node had before the call. They
+   * must not decide on a state that is read afterwards; use {@link #check(User)} for that.
+   */
   public CompletionStage<User> of(User user) {
     return member(user, List.of()).thenApply(Member::user);
   }

@@ -12,6 +12,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import dev.converge.node.access.UserGroups;
 import dev.converge.pekko.Partitions;
 import dev.converge.pekko.region.Region;
 import java.time.Instant;
@@ -260,6 +261,21 @@ class LayeringTest {
             "dev.converge.pekko.replication")
         .should()
         .accessTargetWhere(target(owner(equivalentTo(System.class))).and(target(name("nanoTime"))))
+        .check(all);
+  }
+
+  /**
+   * These use the groups to admit writes, to wake streams, or to begin a page that is confirmed.
+   */
+  @Test
+  void responses_get_the_groups_of_a_user_from_a_group_check() {
+    noClasses()
+        .that()
+        .haveNameNotMatching(".*\\.(UserGroups|Readers|HttpApi|UserPage|WriteValidator\\$Upload)")
+        .should()
+        .accessTargetWhere(
+            target(owner(equivalentTo(UserGroups.class)))
+                .and(target(name("of").or(name("member")))))
         .check(all);
   }
 

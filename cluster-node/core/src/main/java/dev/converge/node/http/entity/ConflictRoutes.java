@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -98,26 +99,25 @@ public final class ConflictRoutes {
 
   private CompletionStage<List<EntityKey>> keys(
       Call call, List<EntityKey> all, EntityKey after, int limit) {
-    Stream<EntityKey> inScope =
-        all.stream()
-            .filter(key -> key.compareTo(after) > 0)
-            .filter(key -> types.find(key.type()).isPresent())
-            .filter(key -> call.who().scopes().hasEntity(key.type(), key.id()));
+    Supplier<Stream<EntityKey>> inScope =
+        () ->
+            all.stream()
+                .filter(key -> key.compareTo(after) > 0)
+                .filter(key -> types.find(key.type()).isPresent())
+                .filter(key -> call.who().scopes().hasEntity(key.type(), key.id()));
     if (!RuleCheck.applies(call)) {
-      return CompletableFuture.completedFuture(inScope.limit(limit).toList());
+      return CompletableFuture.completedFuture(inScope.get().limit(limit).toList());
     }
-    return rules
-        .user(call)
-        .thenApplyAsync(
-            user -> inScope.filter(key -> isReadable(user, key)).limit(limit).toList(),
-            rules.readers().blocking());
+    return rules.withGroups(
+        call,
+        user ->
+            CompletableFuture.supplyAsync(
+                () -> inScope.get().filter(key -> isReadable(user, key)).limit(limit).toList(),
+                rules.readers().blocking()));
   }
 
   private boolean isReadable(User user, EntityKey key) {
-    return rules
-        .readers()
-        .readable(user, types.named(key.type()).type(), List.of(key.id()))
-        .contains(key.id());
+    return rules.readers().isListed(user, types.named(key.type()).type(), key.id());
   }
 
   private CompletionStage<HttpResponse> page(Call call, List<EntityKey> page, int limit) {

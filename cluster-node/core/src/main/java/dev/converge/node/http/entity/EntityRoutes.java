@@ -17,6 +17,7 @@ import dev.converge.node.http.message.HttpResponse;
 import dev.converge.node.http.rules.RuleCheck;
 import dev.converge.node.json.Fields;
 import dev.converge.node.json.Json;
+import dev.converge.node.security.access.User;
 import dev.converge.pekko.EntityRef;
 import dev.converge.pekko.PartitionUnavailableException;
 import dev.converge.pekko.ReadLevel;
@@ -28,6 +29,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.pekko.stream.javadsl.JavaFlowSupport;
 
 /** {@code /v1/entities}: commands, states, histories and changes of replicated entities. */
@@ -174,23 +177,26 @@ public final class EntityRoutes {
     int from = call.number("from", 0, -MAX_PAGE, Integer.MAX_VALUE);
     int limit = call.number("limit", 1_000, 1, MAX_PAGE);
     EntityRef<C, E, S> ref = ref(type, call.key("id"));
-    return rules.reading(
-        call,
-        type.type(),
-        ref.id(),
-        () ->
-            requireHistory(call, type.type().name(), ref.id())
-                .thenCompose(allowed -> historyPage(type, ref, from, limit)));
+    if (!RuleCheck.applies(call)) {
+      return historyPage(type, ref, from, limit);
+    }
+    Function<User, CompletionStage<HttpResponse>> read =
+        user -> {
+          Supplier<CompletionStage<Void>> check =
+              () -> requireHistory(user, type.type().name(), ref.id());
+          return check
+              .get()
+              .thenCompose(
+                  allowed -> RuleCheck.checked(historyPage(type, ref, from, limit), check));
+        };
+    return rules.reading(call, type.type(), ref.id(), () -> rules.withGroups(call, read));
   }
 
   /** A history shows values from before a user became a reader, so it has a rule of its own. */
-  private CompletionStage<Void> requireHistory(Call call, String type, String id) {
-    if (!RuleCheck.applies(call)) {
-      return CompletableFuture.allOf();
-    }
+  private CompletionStage<Void> requireHistory(User user, String type, String id) {
     return rules
-        .user(call)
-        .thenCompose(user -> rules.rules().mayReadHistory(type, id, user, entities))
+        .rules()
+        .mayReadHistory(type, id, user, entities)
         .thenAccept(
             isAllowed -> {
               if (!isAllowed) {

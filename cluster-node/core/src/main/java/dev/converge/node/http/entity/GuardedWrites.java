@@ -185,10 +185,9 @@ final class GuardedWrites {
    */
   private <S> CompletionStage<EntityAnswer<S>> shown(
       Call call, EntityType<?, ?, S> type, EntityAnswer<S> answer, boolean isFinal) {
-    Readers readers = rules.readers();
-    return readers
-        .of(type, answer)
-        .thenCompose(groups -> readers.user(call.who()).thenApply(user -> user.isInAny(groups)))
+    return rules
+        .readers()
+        .mayRead(call.who(), type, answer)
         .handle(
             (isReader, error) -> {
               if (error == null && isReader) {

@@ -135,16 +135,17 @@ final class IndexReads {
                 .thenApply(Responses::json);
     // Events of an unreachable node are awaited first, so that the wait does not occupy a turn.
     return EntityLevels.awaitList(call, entities, prefixes)
-        .thenCompose(
-            reached -> call.share().list(() -> candidates(call, type, prefixes).thenCompose(read)));
+        .thenCompose(reached -> call.share().list(() -> amongReadable(call, type, prefixes, read)));
   }
 
-  private CompletionStage<Optional<Candidates>> candidates(
-      Call call, EntityType<?, ?, ?> type, List<String> prefixes) {
-    if (!RuleCheck.applies(call)) {
-      return CompletableFuture.completedFuture(Optional.empty());
-    }
-    return rules.readers().listable(call.who(), type, prefixes).thenApply(Optional::<Candidates>of);
+  private CompletionStage<HttpResponse> amongReadable(
+      Call call,
+      EntityType<?, ?, ?> type,
+      List<String> prefixes,
+      Function<Optional<Candidates>, CompletionStage<HttpResponse>> read) {
+    return RuleCheck.applies(call)
+        ? rules.readers().list(call.who(), type, prefixes, among -> read.apply(Optional.of(among)))
+        : Failures.attempt(() -> read.apply(Optional.empty()));
   }
 
   private List<IndexStatus> indexesOf(EntityType<?, ?, ?> type) {

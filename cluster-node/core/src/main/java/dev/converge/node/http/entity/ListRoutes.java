@@ -139,9 +139,13 @@ public final class ListRoutes {
       Function<UserList, ObjectNode> read) {
     return rules
         .readers()
-        .listable(call.who(), type.type(), prefixes)
-        .thenApply(UserList::new)
-        .thenApplyAsync(list -> Responses.json(read.apply(list)), blocking);
+        .list(
+            call.who(),
+            type.type(),
+            prefixes,
+            readable ->
+                CompletableFuture.supplyAsync(
+                    () -> Responses.json(read.apply(new UserList(readable))), blocking));
   }
 
   /** Counts the ids page by page, so that other requests get the shared threads in between. */

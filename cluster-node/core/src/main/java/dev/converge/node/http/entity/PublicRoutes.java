@@ -21,6 +21,7 @@ import dev.converge.pekko.wire.Keys;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
@@ -91,17 +92,24 @@ final class PublicRoutes {
             call.query("after", ""),
             call.number("limit", DEFAULT_PAGE, 1, MAX_PAGE));
     Readers readers = rules.readers();
+    HostedType<?, ?, ?> child = types.named(name);
+    Function<ReadableEntities, CompletionStage<ObjectNode>> read =
+        readable ->
+            readers
+                .groups()
+                .children(query)
+                .thenApplyAsync(ids -> page(readable, child, query, ids), readers.blocking());
     return state(call, parent)
-        .thenCompose(isPublic -> readers.groups().children(query))
-        .thenApplyAsync(
-            ids -> Responses.json(page(call, types.named(name), query, ids)), readers.blocking());
+        .thenCompose(isPublic -> readers.list(call.who(), child.type(), List.of(), read))
+        .thenApply(Responses::json);
   }
 
   /** The index only proposes the ids; a child may have moved or become private since. Blocks. */
   private <S> ObjectNode page(
-      Call call, HostedType<?, ?, S> type, GroupQuery.Children query, List<String> ids) {
-    ReadableEntities readable =
-        rules.readers().readable(call.who().user().orElseThrow(), type.type(), List.of());
+      ReadableEntities readable,
+      HostedType<?, ?, S> type,
+      GroupQuery.Children query,
+      List<String> ids) {
     StatePage page = new StatePage();
     for (String id : ids) {
       Predicate<S> isChild =

@@ -25,6 +25,7 @@ import dev.converge.pekko.threads.Failures;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 
 /**
  * Uploads and downloads of attachments. Both need the right to read the entity, except that the
@@ -80,10 +81,12 @@ public final class FileApi implements RouteGroup {
 
   private CompletionStage<HttpResponse> write(
       Call call, RuleCheck rules, HostedType<?, ?, ?> type, String id) {
-    return rules
-        .requireReader(call, type.type(), id)
-        .exceptionallyCompose(denial -> requireAuthor(call, type, id, denial))
-        .thenCompose(allowed -> upload(request(call, type, id)));
+    Supplier<CompletionStage<Void>> check =
+        () ->
+            rules
+                .requireReader(call, type.type(), id)
+                .exceptionallyCompose(denial -> requireAuthor(call, type, id, denial));
+    return check.get().thenCompose(allowed -> upload(request(call, type, id), check));
   }
 
   /** Fails with the denial in every other case, so that a stranger learns nothing. */
@@ -129,10 +132,11 @@ public final class FileApi implements RouteGroup {
             size -> Download.of(request.call(), files.store(), key, size).addHeader(offset(size)));
   }
 
-  private static CompletionStage<HttpResponse> upload(Request request) {
+  private static CompletionStage<HttpResponse> upload(
+      Request request, Supplier<CompletionStage<Void>> check) {
     Call call = request.call();
     long offset = call.body().length == 0 ? 0 : offsetOf(call);
-    return referencedSize(request, true, ProblemType.FILE_NOT_REFERENCED)
+    return RuleCheck.checked(referencedSize(request, true, ProblemType.FILE_NOT_REFERENCED), check)
         .thenCompose(
             size ->
                 request

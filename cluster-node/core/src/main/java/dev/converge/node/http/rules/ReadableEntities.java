@@ -1,5 +1,6 @@
 package dev.converge.node.http.rules;
 
+import dev.converge.node.access.AccessLostException;
 import dev.converge.node.access.UserGroups;
 import dev.converge.node.http.HostedTypes;
 import dev.converge.node.index.Candidates;
@@ -16,8 +17,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The entities of one type that a user may read, for one request. The index of groups proposes them
@@ -34,8 +37,13 @@ public final class ReadableEntities implements Candidates {
   private final EntityType<?, ?, ?> type;
   private final List<String> prefixes;
 
-  /** Like the user's groups, an ancestor is read once for the request, and not for each child. */
+  /** An ancestor is not read again for each child, but in {@link #confirmAncestors}. */
   private final Map<String, Chain.Link> ancestors = new ConcurrentHashMap<>();
+
+  /** One of the included children for each way in which their ancestors have decided. */
+  private final Map<Descent, Chain.Link> included = new ConcurrentHashMap<>();
+
+  private record Descent(String parent, @Nullable Set<String> readers, boolean inherits) {}
 
   ReadableEntities(
       AccessRules rules,
@@ -95,9 +103,32 @@ public final class ReadableEntities implements Candidates {
 
   @Override
   public boolean includes(String id, Object state) {
+    Chain.Link link = rules.link(type.name(), id, state);
+    boolean isReadable = isReadable(link);
+    String parent = link.parent();
+    if (isReadable && parent != null) {
+      included.putIfAbsent(new Descent(parent, link.readers(), link.inherits()), link);
+    }
+    return isReadable;
+  }
+
+  /**
+   * Returns the result of a list, if its children are also readable by ancestors that are not older
+   * than they are.
+   *
+   * @throws AccessLostException if they are not
+   */
+  <T> T confirmAncestors(T result) {
+    ancestors.clear();
+    if (!included.values().stream().allMatch(this::isReadable)) {
+      throw new AccessLostException();
+    }
+    return result;
+  }
+
+  private boolean isReadable(Chain.Link link) {
     try {
-      Chain chain = Chain.of(rules.link(type.name(), id, state)).complete(this::ancestor);
-      return user.isInAny(chain.readers());
+      return user.isInAny(Chain.of(link).complete(this::ancestor).readers());
     } catch (RuntimeException e) {
       rethrowUnlessCausedByEntity(e);
       return false;
@@ -129,7 +160,7 @@ public final class ReadableEntities implements Candidates {
   }
 
   /** Returns whether the user may read an entity, without loading a foreign one. */
-  public boolean contains(String id) {
+  boolean contains(String id) {
     return proposed(id, "", 1).contains(id) && confirms(id);
   }
 

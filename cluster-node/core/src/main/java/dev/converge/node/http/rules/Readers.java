@@ -4,6 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.converge.engine.fold.FoldException;
 import dev.converge.engine.fold.UserCodeException;
+import dev.converge.node.access.GroupCheck;
 import dev.converge.node.access.UserGroups;
 import dev.converge.node.http.Call;
 import dev.converge.node.http.ClientContext;
@@ -31,10 +32,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 
 /**
- * Finds out whether a user is among the readers of an entity. The user's groups are looked up after
- * the entity is read, so that a slow read cannot outlast a membership. Thread-safe; nothing blocks.
+ * Finds out whether a user is among the readers of an entity, with a {@link GroupCheck}.
+ * Thread-safe; nothing blocks.
  */
 public final class Readers {
   private final AccessRules rules;
@@ -77,8 +79,12 @@ public final class Readers {
   }
 
   /** Returns a user with all present groups; fails with 503 beyond {@code max-lag}. */
-  public CompletionStage<User> user(Principal who) {
+  CompletionStage<User> user(Principal who) {
     return groups.of(who.user().orElseThrow());
+  }
+
+  GroupCheck check(Principal who) {
+    return groups.check(who.user().orElseThrow());
   }
 
   /** Returns whether a user may read the present state of an entity. */
@@ -90,24 +96,26 @@ public final class Readers {
   }
 
   private CompletionStage<Boolean> isReader(Principal who, EntityType<?, ?, ?> type, String id) {
-    return rules
-        .readersOf(type.name(), id, entities::get)
-        .exceptionallyCompose(
-            error ->
-                isHidden(who, type, id, error)
-                    .thenApply(
-                        hidden -> {
-                          if (hidden) {
-                            return Set.<String>of();
-                          }
-                          throw new CompletionException(Failures.cause(error));
-                        }))
-        .thenCompose(readers -> user(who).thenApply(user -> user.isInAny(readers)));
+    CompletionStage<Set<String>> readers =
+        rules
+            .readersOf(type.name(), id, entities::get)
+            .exceptionallyCompose(
+                error ->
+                    isHidden(who, type, id, error)
+                        .thenApply(
+                            hidden -> {
+                              if (hidden) {
+                                return Set.<String>of();
+                              }
+                              throw new CompletionException(Failures.cause(error));
+                            }));
+    return check(who).isAmong(readers);
   }
 
-  /** Returns the groups that may read one state of an entity. */
-  public CompletionStage<Set<String>> of(EntityType<?, ?, ?> type, EntityAnswer<?> answer) {
-    return chain(type, answer).thenApply(Chain::readers);
+  /** Returns whether a user may read one state of an entity. */
+  public CompletionStage<Boolean> mayRead(
+      Principal who, EntityType<?, ?, ?> type, EntityAnswer<?> answer) {
+    return check(who).isAmong(chain(type, answer).thenApply(Chain::readers));
   }
 
   private CompletionStage<Chain> chain(EntityType<?, ?, ?> type, EntityAnswer<?> answer) {
@@ -117,18 +125,17 @@ public final class Readers {
 
   /** Fails with 404 unless a user may read one state of an entity; returns what has decided. */
   CompletionStage<Chain> require(Principal who, EntityType<?, ?, ?> type, EntityAnswer<?> answer) {
-    return chain(type, answer)
-        .exceptionallyCompose(error -> this.<Chain>fail(who, type, answer.id(), error))
-        .thenCompose(
-            chain ->
-                user(who)
-                    .thenApply(
-                        user -> {
-                          if (!user.isInAny(chain.readers())) {
-                            throw notFound(type, answer.id());
-                          }
-                          return chain;
-                        }));
+    CompletionStage<Chain> read =
+        chain(type, answer).exceptionallyCompose(error -> fail(who, type, answer.id(), error));
+    return check(who)
+        .after(
+            read,
+            (chain, user) -> {
+              if (!user.isInAny(chain.readers())) {
+                throw notFound(type, answer.id());
+              }
+              return chain;
+            });
   }
 
   /** Fails with what a user may learn of the failure to read an entity. */
@@ -154,8 +161,8 @@ public final class Readers {
     // An entity that is like another has readers even without events, which the index lacks.
     String indexed =
         rules.parent(type.name()).filter(Parent::isLike).map(Parent::followed).orElse(type.name());
-    return user(who)
-        .thenCompose(user -> groups.ids(user.groups(), indexed, id, "", 1))
+    return check(who)
+        .around(user -> groups.ids(user.groups(), indexed, id, "", 1))
         .thenApply(ids -> !ids.contains(id));
   }
 
@@ -168,30 +175,48 @@ public final class Readers {
   }
 
   /**
-   * Returns the entities of a type that a user may read.
+   * Returns whether a user may read an entity, without loading a foreign one. Blocks.
    *
-   * @param prefixes those of the ids that the user requests and has in scope
+   * @param user from {@link RuleCheck#withGroups}
    */
-  public ReadableEntities readable(User user, EntityType<?, ?, ?> type, List<String> prefixes) {
+  public boolean isListed(User user, EntityType<?, ?, ?> type, String id) {
+    return readable(user, type, List.of(id)).contains(id);
+  }
+
+  private ReadableEntities readable(User user, EntityType<?, ?, ?> type, List<String> prefixes) {
     return new ReadableEntities(rules, groups, entities, types, user, type, prefixes);
   }
 
   /**
-   * Works like {@link #readable} for a caller's present groups. It waits for a rewrite of
-   * descendants here, where that takes no thread from other users.
+   * Reads among the entities of a type that a user may read, and again if the user loses access
+   * meanwhile.
+   *
+   * @param prefixes those of the ids that the user requests and has in scope
    */
-  public CompletionStage<ReadableEntities> listable(
-      Principal who, EntityType<?, ?, ?> type, List<String> prefixes) {
-    return user(who)
-        .thenCompose(
+  public <T> CompletionStage<T> list(
+      Principal who,
+      EntityType<?, ?, ?> type,
+      List<String> prefixes,
+      Function<ReadableEntities, CompletionStage<T>> read) {
+    return check(who)
+        .around(
             user -> {
-              ReadableEntities entities = readable(user, type, prefixes);
-              return rules.parent(type.name()).isEmpty() || prefixes.isEmpty()
-                  ? completedFuture(entities)
-                  : groups
-                      .ids(user.groups(), type.name(), prefixes.get(0), "", 1)
-                      .thenApply(indexed -> entities);
+              ReadableEntities readable = readable(user, type, prefixes);
+              if (rules.parent(type.name()).isEmpty()) {
+                return read.apply(readable);
+              }
+              return awaitRewrite(user, type, prefixes)
+                  .thenCompose(indexed -> read.apply(readable))
+                  .thenApplyAsync(readable::confirmAncestors, blocking);
             });
+  }
+
+  /** Waits for a rewrite of descendants here, where that takes no thread from other users. */
+  private CompletionStage<?> awaitRewrite(
+      User user, EntityType<?, ?, ?> type, List<String> prefixes) {
+    return prefixes.isEmpty()
+        ? CompletableFuture.allOf()
+        : groups.ids(user.groups(), type.name(), prefixes.get(0), "", 1);
   }
 
   public UserGroups groups() {

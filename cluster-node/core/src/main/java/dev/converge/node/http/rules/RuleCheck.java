@@ -7,10 +7,12 @@ import dev.converge.node.security.access.User;
 import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityRef;
 import dev.converge.pekko.EntityType;
+import dev.converge.pekko.threads.Failures;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -51,10 +53,18 @@ public final class RuleCheck {
 
   /**
    * Returns the calling user with all groups. The groups include the memberships that the request's
-   * session has seen, unless the request asks for a local read.
+   * session has seen, unless the request asks for a local read. They are for writes: to decide on a
+   * read, use {@link #withGroups}.
    */
   public CompletionStage<User> user(Call call) {
     return readers().awaitSession(call).thenCompose(reached -> readers().user(call.who()));
+  }
+
+  /** Reads with the groups of {@link #user}, and again if the user loses one of them meanwhile. */
+  public <T> CompletionStage<T> withGroups(Call call, Function<User, CompletionStage<T>> read) {
+    return readers()
+        .awaitSession(call)
+        .thenCompose(reached -> readers().check(call.who()).around(read));
   }
 
   /** Completes if the caller may read an entity. */
@@ -75,16 +85,23 @@ public final class RuleCheck {
 
   /**
    * Reads something other than the state of an entity. The first check keeps the read's failures
-   * from a stranger, and the second a result from after the caller lost access.
+   * from a stranger, and the second an outcome from after the caller lost access.
    */
   public <T> CompletionStage<T> reading(
       Call call, EntityType<?, ?, ?> type, String id, Supplier<CompletionStage<T>> read) {
     if (!applies(call)) {
       return read.get();
     }
-    return requireReader(call, type, id)
-        .thenCompose(allowed -> read.get())
-        .thenCompose(result -> requireReader(call, type, id).thenApply(allowed -> result));
+    Supplier<CompletionStage<Void>> check = () -> requireReader(call, type, id);
+    return check.get().thenCompose(allowed -> checked(Failures.attempt(read), check));
+  }
+
+  /** Returns the result or failure of a read only if a check passes after it. */
+  public static <T> CompletionStage<T> checked(
+      CompletionStage<T> read, Supplier<CompletionStage<Void>> check) {
+    return read.handle((result, error) -> true)
+        .thenCompose(ended -> check.get())
+        .thenCompose(allowed -> read);
   }
 
   /** Returns the result of a read of an entity's state, if the caller may read that state. */

@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.edge.protocol.Capabilities;
 import dev.converge.edge.protocol.Frame;
+import dev.converge.node.access.GroupCheck;
 import dev.converge.node.changes.KeyPage;
 import dev.converge.node.load.CallerScheduler;
 import dev.converge.node.metrics.SyncMetrics;
@@ -97,6 +98,13 @@ final class ChangeLists {
     private static Page deferred(Frame.Changes unchanged, long cost) {
       return new Page(unchanged, true, false, false, cost, null, null);
     }
+
+    boolean hasContent() {
+      return changes.more()
+          || !changes.items().isEmpty()
+          || changes.access() != null
+          || changes.sums() != null;
+    }
   }
 
   /** Makes a page in the caller's turn; defers it if the caller's other pages take too long. */
@@ -132,7 +140,9 @@ final class ChangeLists {
     long finalTo = wanted.finalTo();
     GroupCursor held = request.held();
     CompletionStage<Page> made =
-        held == null ? fill(request, finalTo, null, null) : userPage(request, finalTo, held);
+        held == null
+            ? fill(request, finalTo, null, null)
+            : GroupCheck.repeated(() -> userPage(request, finalTo, held));
     return made.handle((page, error) -> wanted.isCurrent())
         .thenCompose(
             isCurrent -> {
@@ -162,7 +172,9 @@ final class ChangeLists {
                 lists.regroup(user.user().groups());
                 return userPage(request, finalTo, held);
               }
-              return fill(request, finalTo, user, cut);
+              return fill(request, finalTo, user, cut)
+                  .thenCompose(
+                      page -> page.hasContent() ? user.confirm(page) : completedFuture(page));
             });
   }
 

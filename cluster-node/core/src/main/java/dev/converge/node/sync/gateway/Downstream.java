@@ -164,7 +164,7 @@ final class Downstream {
       open.activity().behind(0);
     }
     // After the last page of a list, the device must send a request with its new cursor.
-    if (hasContent(page.changes()) || !mayWait(request, until) || request.from().page() != null) {
+    if (page.hasContent() || !mayWait(request, until) || request.from().page() != null) {
       return completedFuture(feed.sent(page));
     }
     if (page.isOutdated()) {
@@ -177,13 +177,6 @@ final class Downstream {
                 open.state().forget(wake) && open.state().attachment() == feed
                     ? poll(request, until)
                     : completedFuture(page.changes()));
-  }
-
-  private static boolean hasContent(Frame.Changes changes) {
-    return changes.more()
-        || !changes.items().isEmpty()
-        || changes.access() != null
-        || changes.sums() != null;
   }
 
   private CompletionStage<Boolean> afterDeferral(long began) {

@@ -94,7 +94,7 @@ final class RoomAccess {
   }
 
   private CompletionStage<Boolean> mayRead(User user, String room) {
-    return node.groups().of(user).thenCompose(all -> checks.mayJoin(all, room));
+    return checks.mayJoin(node.groups().check(user), room);
   }
 
   /** Checks the memberships again that {@code which} selects by user id and entity id. */

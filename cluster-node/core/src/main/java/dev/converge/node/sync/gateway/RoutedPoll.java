@@ -5,7 +5,6 @@ import dev.converge.crdt.clock.VersionVector;
 import dev.converge.edge.protocol.Capabilities;
 import dev.converge.edge.protocol.EntityState;
 import dev.converge.edge.protocol.Frame;
-import dev.converge.node.access.UserGroups;
 import dev.converge.node.changes.Interest;
 import dev.converge.node.changes.RecentChanges;
 import dev.converge.node.changes.Subscription;
@@ -215,12 +214,17 @@ final class RoutedPoll {
       step.run();
       return;
     }
-    CompletableFuture<UserGroups.Member> member =
-        node.groups().member(open.who().user().orElseThrow(), known.stamps()).toCompletableFuture();
+    CompletableFuture<Boolean> isSame =
+        node.groups()
+            .check(open.who().user().orElseThrow(), known.stamps())
+            .after(
+                CompletableFuture.allOf(),
+                (read, user) -> user.groups().equals(known.user().groups()))
+            .toCompletableFuture();
     after(
-        member,
+        isSame,
         () -> {
-          if (member.join().user().groups().equals(known.user().groups())) {
+          if (isSame.join()) {
             step.run();
           } else {
             end(null);
@@ -280,7 +284,6 @@ final class RoutedPoll {
           if (isAheadOfIndex.get() || !arePlain(keys, reads)) {
             end(null);
           } else if (keys.size() != 1 || !mayWait() || !awaitsOwnWrite(reads.get(0).join())) {
-            // The groups come last, so that they are not older than any state.
             withSameGroups(() -> end(changes(keys, reads)));
           }
         });

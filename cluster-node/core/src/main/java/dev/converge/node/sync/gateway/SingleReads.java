@@ -91,8 +91,6 @@ final class SingleReads {
                 EncodedStates.isTransient(Failures.cause(error))
                     ? CompletableFuture.failedFuture(error)
                     : completedFuture(EncodedStates.unavailable(key, Failures.cause(error))))
-        .thenCompose(
-            state ->
-                node.groups().of(caller).thenCompose(user -> userStates.shownTo(user, key, state)));
+        .thenCompose(state -> userStates.shownTo(node.groups().check(caller), key, state));
   }
 }

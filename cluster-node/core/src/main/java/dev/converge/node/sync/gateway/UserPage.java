@@ -7,6 +7,7 @@ import dev.converge.edge.protocol.Capabilities;
 import dev.converge.edge.protocol.EntityState;
 import dev.converge.edge.protocol.Filter;
 import dev.converge.edge.protocol.Frame;
+import dev.converge.node.access.GroupCheck;
 import dev.converge.node.access.GroupQuery;
 import dev.converge.node.access.UserGroups;
 import dev.converge.node.changes.KeyPage;
@@ -93,8 +94,8 @@ final class UserPage {
             .map(number -> groups.catchUp(number).thenAccept(upTo -> indexed.put(number, upTo)))
             .map(CompletionStage::toCompletableFuture)
             .toArray(CompletableFuture<?>[]::new);
-    // Cached states must not be older than the index. The groups come last, so that they are not
-    // older than any listed change.
+    // Cached states must not be older than the index. Nor must the groups, or the cursor could
+    // pass a change in a group that the user has just joined.
     return CompletableFuture.allOf(all)
         .thenCompose(done -> node.refresh(indexed.keySet(), VersionVector.empty()))
         .thenCompose(
@@ -107,6 +108,19 @@ final class UserPage {
 
   User user() {
     return member.user();
+  }
+
+  /** Works like {@link GroupCheck#confirm} for the finished page. */
+  <T> CompletionStage<T> confirm(T page) {
+    return node.groups()
+        .check(open.who().user().orElseThrow())
+        .confirm(user(), completedFuture(page))
+        .whenComplete(
+            (same, error) -> {
+              if (error != null) {
+                open.comparisons().discarded();
+              }
+            });
   }
 
   /**

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.NullNode;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.edge.protocol.EntityState;
 import dev.converge.edge.protocol.Frame;
+import dev.converge.node.access.GroupCheck;
 import dev.converge.node.access.GroupQuery;
 import dev.converge.node.entity.Document.Status;
 import dev.converge.node.security.access.AccessRules.Parent;
@@ -58,25 +59,31 @@ final class UserStates {
     this.source = source;
   }
 
+  /** An entity with its ancestors, as far as they could be read. */
+  private record Lineage(Encoded read, Chain chain, List<Encoded> above) {}
+
   /** Returns a state with only the user's groups as its readers, or the notice that it is gone. */
-  CompletionStage<Encoded> shownTo(User user, String key, Encoded read) {
-    return shownTo(user, key, read, ancestors -> {});
+  CompletionStage<Encoded> shownTo(GroupCheck check, String key, Encoded read) {
+    return check
+        .after(lineage(key, read), (lineage, user) -> decide(user, lineage, ancestors -> {}))
+        .thenCompose(shown -> shown);
   }
 
   /**
-   * Works like {@link #shownTo(User, String, Encoded)}.
+   * Works like {@link #shownTo(GroupCheck, String, Encoded)} for one of the states of a page, whose
+   * caller has to {@linkplain GroupCheck#confirm confirm} the groups at the end.
    *
    * @param decidedBy gets the positions of the ancestors' events, if the entity has a parent
    */
   CompletionStage<Encoded> shownTo(
       User user, String key, Encoded read, Consumer<SessionToken> decidedBy) {
-    Chain.Link link = linkOf(key, read);
-    if (read.state().problem() != null && link.parent() == null) {
-      return problemFor(user, key, read);
-    }
+    return lineage(key, read).thenCompose(lineage -> decide(user, lineage, decidedBy));
+  }
+
+  private CompletionStage<Lineage> lineage(String key, Encoded read) {
     // They are read after the state, so that none is older.
     List<Encoded> above = new ArrayList<>();
-    return Chain.of(link)
+    return Chain.of(linkOf(key, read))
         .completeAsync(
             ancestor ->
                 source
@@ -88,14 +95,19 @@ final class UserStates {
                               ? linkOf(ancestor, next)
                               : Chain.Link.none(ancestor);
                         }))
-        .thenCompose(chain -> decide(user, read, chain, above, decidedBy));
+        .thenApply(chain -> new Lineage(read, chain, above));
   }
 
   private CompletionStage<Encoded> decide(
-      User user, Encoded read, Chain chain, List<Encoded> above, Consumer<SessionToken> decidedBy) {
+      User user, Lineage lineage, Consumer<SessionToken> decidedBy) {
+    Encoded read = lineage.read();
+    Chain chain = lineage.chain();
     String key = chain.links().get(0).key();
+    if (read.state().problem() != null && chain.links().get(0).parent() == null) {
+      return problemFor(user, key, read);
+    }
     SessionToken seen = SessionToken.EMPTY;
-    for (Encoded ancestor : above) {
+    for (Encoded ancestor : lineage.above()) {
       if (ancestor.state().problem() != null) {
         return problemFor(user, key, ancestor);
       }
@@ -124,10 +136,10 @@ final class UserStates {
   }
 
   /** Returns whether a user may read an entity that is not deleted. */
-  CompletionStage<Boolean> mayJoin(User user, String key) {
+  CompletionStage<Boolean> mayJoin(GroupCheck check, String key) {
     // The state of a text changes with every key stroke, and does not matter here.
     CompletionStage<Encoded> own = isLike(key) ? completedFuture(UNREAD) : source.apply(key);
-    return own.thenCompose(read -> shownTo(user, key, read))
+    return own.thenCompose(read -> shownTo(check, key, read))
         .thenApply(shown -> !shown.state().gone() && linkOf(key, shown).status() != Status.DELETED);
   }
 

@@ -143,6 +143,7 @@ final class WriteValidator {
     private CompletionStage<Void> run(List<WriteItem> stage, @Nullable User user) {
       return new Overtaking(open.held(), footprints, user)
           .run(stage, free -> submit(free, user))
+          .thenCompose(decided -> VerdictReasons.shownTo(user, open, node, decided))
           .thenAccept(decided -> decided.forEach(this::add));
     }
 

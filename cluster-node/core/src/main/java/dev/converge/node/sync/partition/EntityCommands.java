@@ -52,6 +52,9 @@ import org.slf4j.LoggerFactory;
 public final class EntityCommands implements Commands {
   private static final Logger LOG = LoggerFactory.getLogger(EntityCommands.class);
 
+  /** The rule of a refusal by the type's command handler. */
+  public static final String COMMAND = "command";
+
   /** The rule of a refusal because the type's code threw on this write. */
   public static final String CODE_FAILED = "code-failed";
 
@@ -403,7 +406,7 @@ public final class EntityCommands implements Commands {
     if (cause instanceof CommandRefusedException
         || cause instanceof IllegalArgumentException
         || cause instanceof BadInputException) {
-      String rule = why.startsWith(Verdict.NOT_LOADED + ": ") ? Verdict.NOT_LOADED : "command";
+      String rule = why.startsWith(Verdict.NOT_LOADED + ": ") ? Verdict.NOT_LOADED : COMMAND;
       return Refusals.at(node, item, rule, why, finalTo);
     }
     if (cause instanceof EntityErasedException) {

@@ -56,6 +56,11 @@ public final class GroupComparisons {
     }
   }
 
+  /** Notes that a page does not reach the device, although its sums and states were recorded. */
+  public synchronized void discarded() {
+    compared = null;
+  }
+
   /** Returns the entities to check again with the next page. */
   public synchronized List<String> ahead() {
     return List.copyOf(ahead);
