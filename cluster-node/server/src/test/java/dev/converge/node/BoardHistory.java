@@ -15,6 +15,8 @@ import dev.converge.node.BoardModel.Name;
 import dev.converge.node.TestDevice.Verdict;
 import dev.converge.node.TestDevices.Language;
 import dev.converge.node.json.Json;
+import dev.converge.node.testing.SentStates;
+import dev.converge.node.testing.SentStates.Membership;
 import java.net.http.HttpResponse;
 import java.security.MessageDigest;
 import java.time.Duration;
@@ -22,6 +24,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
@@ -49,6 +52,12 @@ final class BoardHistory implements AutoCloseable {
   private final Random random;
   private final String prefix;
   private final boolean hasHubs;
+  private final SentStates sent;
+  private final List<Membership> memberships = new ArrayList<>();
+
+  /** When the last upload had ended. The model's groups were the node's then. */
+  private long syncedAt;
+
   private int counter;
 
   /** What has happened, for the report of a failure. */
@@ -78,6 +87,7 @@ final class BoardHistory implements AutoCloseable {
     this.random = new Random(seed * 0x9E3779B97F4A7C15L);
     this.prefix = (hasHubs ? "h" : "s") + seed + "-";
     this.devices = devices;
+    this.sent = new SentStates(node.url(), RuledNode.OPERATOR);
     for (int i = 0; i < 3; i++) {
       users.add(withNewDevice(prefix + "u" + i));
     }
@@ -127,6 +137,14 @@ final class BoardHistory implements AutoCloseable {
       user.device().sync();
       eventually(() -> checkDevice(user));
     }
+    noteGroups(Long.MAX_VALUE);
+    assertThat(sent.judge(memberships, Map.of())).as("the sent states").isPositive();
+  }
+
+  /** Notes that the model's present groups may have held at any time since the last upload. */
+  private void noteGroups(long until) {
+    users.forEach(
+        it -> memberships.add(new Membership(it.id(), model.groups(it.id()), syncedAt, until)));
   }
 
   private <T> T any(List<T> all) {
@@ -232,6 +250,8 @@ final class BoardHistory implements AutoCloseable {
 
   private void sync(User user) {
     user.device().sync();
+    long now = System.currentTimeMillis();
+    noteGroups(now);
     List<Write> refused = new ArrayList<>();
     for (Write write : user.unsent()) {
       Verdict verdict = user.device().verdict(write.number());
@@ -254,7 +274,9 @@ final class BoardHistory implements AutoCloseable {
       if (verdict.isRefused()) {
         refused.add(write);
       }
+      noteGroups(now);
     }
+    syncedAt = now;
     user.unsent().clear();
     user.device().dropRefused();
   }
@@ -401,5 +423,6 @@ final class BoardHistory implements AutoCloseable {
   @Override
   public void close() {
     everyDevice.forEach(user -> user.device().close());
+    sent.close();
   }
 }

@@ -70,21 +70,24 @@ final class BoardModel {
   }
 
   private boolean may(String user, String right, String board) {
-    Set<String> rights = new HashSet<>();
+    return groups(user).contains(right + ":" + board);
+  }
+
+  /** Returns the groups that documents grant to a user. */
+  Set<String> groups(String user) {
+    Set<String> groups = new HashSet<>();
     docs.forEach(
         (name, doc) -> {
           if (doc.isDeleted()) {
             return;
           }
-          if (name.equals(new Name("board", board)) && doc.get("owner").equals(user)) {
-            rights.addAll(List.of("view", "edit", "own"));
-          } else if (name.type().equals("seat")
-              && doc.get("board").equals(board)
-              && doc.get("user").equals(user)) {
-            rights.addAll(List.of("view", doc.get("role")));
+          if (name.type().equals("board") && doc.get("owner").equals(user)) {
+            List.of("view", "edit", "own").forEach(it -> groups.add(it + ":" + name.id()));
+          } else if (name.type().equals("seat") && doc.get("user").equals(user)) {
+            List.of("view", doc.get("role")).forEach(it -> groups.add(it + ":" + doc.get("board")));
           }
         });
-    return rights.contains(right);
+    return groups;
   }
 
   boolean mayRead(String user, Name name) {

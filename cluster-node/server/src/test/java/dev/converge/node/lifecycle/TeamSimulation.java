@@ -31,7 +31,8 @@ final class TeamSimulation implements AutoCloseable {
   private static final TeamRules RULES = TeamRules.FIRST;
   private static final Deployment DEPLOYMENT =
       new Deployment(
-          Deployment.BUILT_IN.offers(), node -> RULES.addTo(node).settings(ChildRoutes.SETTINGS));
+          Deployment.BUILT_IN.offers(),
+          node -> RULES.addTo(node).settings(ChildRoutes.SETTINGS).settings(Removals.SETTINGS));
   private static final List<String> USERS = List.of("ann", "bob", "cay", "dan");
   private static final List<String> TEAMS = List.of("north", "south", "west");
   private static final List<Kind> KINDS =
@@ -58,6 +59,7 @@ final class TeamSimulation implements AutoCloseable {
   private final Accounts accounts;
   private final ClockedCluster cluster;
   private final TeamPages pages;
+  private final TeamTraffic traffic;
   private final List<UserDevice> devices = new ArrayList<>();
   private final List<String> log = new ArrayList<>();
 
@@ -79,8 +81,9 @@ final class TeamSimulation implements AutoCloseable {
   TeamSimulation(long seed, Path folder) throws Exception {
     this.random = new Random(seed * 0x9E3779B97F4A7C15L);
     this.accounts = new Accounts(folder);
-    this.cluster =
-        new ClockedCluster(folder, NODES, TestClock.inThePast(), Lifecycle.SQLITE, accounts);
+    TestClock clock = TestClock.inThePast();
+    this.cluster = new ClockedCluster(folder, NODES, clock, Lifecycle.SQLITE, accounts);
+    this.traffic = new TeamTraffic(cluster, clock);
     this.pages = new TeamPages(cluster, new Random(~seed * 0x9E3779B97F4A7C15L), USERS, log);
   }
 
@@ -91,9 +94,10 @@ final class TeamSimulation implements AutoCloseable {
 
   /** Returns the numbers that show how much a run covered. */
   String summary() {
-    return "%d steps, %d comparisons of routes, %d accepted and %d refused batches of devices, %d undone moves"
+    return "%d steps, %d sent states, %d comparisons of routes, %d accepted and %d refused batches of devices, %d undone moves"
         .formatted(
             log.size(),
+            traffic.judged(),
             comparisons,
             acceptedBatches,
             refusedBatches,
@@ -120,7 +124,11 @@ final class TeamSimulation implements AutoCloseable {
         .isGreaterThan(devices.stream().mapToInt(device -> device.contents().size()).sum());
     pages.restoreAll();
     verifyOnlineDevices();
+    log.add("removals while devices load");
+    Removals.run(cluster, traffic, anyNode());
     cascade();
+    cluster.running().forEach(node -> traffic.judge(node, devices));
+    assertThat(traffic.judged()).as("the sent states").isPositive();
     assertThat(comparisons).as("the comparisons of HTTP routes").isPositive();
     assertThat(batches).as("the batches without a verified outcome").isEmpty();
   }
@@ -150,6 +158,7 @@ final class TeamSimulation implements AutoCloseable {
 
   private void begin() {
     cluster.start(DEPLOYMENT, 0, 1, 2);
+    cluster.running().forEach(traffic::record);
     for (int i = 0; i < TEAMS.size(); i++) {
       patch(0, newMember(), membership(USERS.get(i), TEAMS.get(i), "lead"));
     }
@@ -190,10 +199,12 @@ final class TeamSimulation implements AutoCloseable {
   private void outage() {
     int node = anyNode();
     log.add(cluster.name(node) + " stops");
+    traffic.judge(node, devices);
     cluster.stop(node);
     steps();
     log.add(cluster.name(node) + " starts");
     cluster.start(DEPLOYMENT, node);
+    traffic.record(node);
   }
 
   private void steps() {
@@ -403,6 +414,7 @@ final class TeamSimulation implements AutoCloseable {
               sent.forEach(batch -> batch.verify(all, everDeleted));
               stream.ifPresent(it -> verifyStream(it, all));
             });
+    cluster.running().forEach(traffic::findDeletions);
     int accepted = (int) sent.stream().filter(it -> it.refusals().isEmpty()).count();
     acceptedBatches += accepted;
     refusedBatches += sent.size() - accepted;
@@ -428,12 +440,14 @@ final class TeamSimulation implements AutoCloseable {
   private void patch(int node, String key, Map<String, String> fields) {
     var command = json("{'command':'patch','fields':{}}");
     fields.forEach((name, value) -> command.withObject("/fields").put(name, value));
+    traffic.writing(key, fields);
     send(node, key, command);
   }
 
   private void delete(int node, String key) {
     everDeleted.add(key);
     send(node, key, json("{'command':'delete'}"));
+    traffic.deleted(node, key);
   }
 
   private void send(int node, String key, JsonNode command) {
@@ -443,6 +457,7 @@ final class TeamSimulation implements AutoCloseable {
 
   private void patch(UserDevice device, String key, Map<String, String> fields) {
     note(device, "patches " + key + " with " + fields);
+    traffic.writing(key, fields);
     device.document(key).patch(fields);
   }
 
@@ -488,6 +503,7 @@ final class TeamSimulation implements AutoCloseable {
   public void close() {
     stream.ifPresent(ChildStream::close);
     devices.forEach(UserDevice::close);
+    traffic.close();
     cluster.close();
     accounts.close();
   }
