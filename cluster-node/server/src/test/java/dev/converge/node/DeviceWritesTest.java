@@ -13,6 +13,7 @@ import dev.converge.edge.client.WritePolicy;
 import dev.converge.edge.client.core.Priority;
 import dev.converge.node.TestDevices.Language;
 import dev.converge.node.UnloadedWrites.Cell;
+import dev.converge.node.testing.SoundFastPaths;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -35,6 +37,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** An acknowledged write has its effect, or its author is told: both clients, at one node. */
 @Tag("integration")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@ExtendWith(SoundFastPaths.class)
 class DeviceWritesTest {
   private static final String LARGE = "x".repeat(20_000);
 

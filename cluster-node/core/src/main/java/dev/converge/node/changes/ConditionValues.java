@@ -4,6 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.pekko.entity.storage.FastPath;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -82,13 +83,18 @@ final class ConditionValues {
   private Read read(String key, Set<List<String>> paths, VersionVector at, List<Runnable> later) {
     CompletableFuture<Map<List<String>, Integer>> hashes = new CompletableFuture<>();
     later.add(
-        () -> {
-          completedFuture(key)
-              .thenCompose(same -> states.at(key, at))
-              .thenApply(state -> state.map(it -> hashes(it, paths)).orElse(Map.of()))
-              .whenComplete((found, error) -> hashes.complete(error == null ? found : Map.of()));
-          hashes.completeOnTimeout(Map.of(), LIMIT_MILLIS, TimeUnit.MILLISECONDS);
-        });
+        () ->
+            completedFuture(key)
+                .thenCompose(same -> states.at(key, at))
+                .thenApply(state -> state.map(it -> hashes(it, paths)).orElse(Map.of()))
+                .orTimeout(LIMIT_MILLIS, TimeUnit.MILLISECONDS)
+                .whenComplete(
+                    (found, error) -> {
+                      hashes.complete(error == null ? found : Map.of());
+                      if (error != null) {
+                        FastPath.CONDITION_VALUES.failed(key, error);
+                      }
+                    }));
     return new Read(Set.copyOf(paths), hashes);
   }
 

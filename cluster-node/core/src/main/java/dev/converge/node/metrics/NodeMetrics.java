@@ -54,6 +54,7 @@ public final class NodeMetrics {
     JvmGarbageCollectorMetrics.builder().register(registry);
     JvmThreadsMetrics.builder().register(registry);
     ProcessMetrics.builder().register(registry);
+    FastPathMetrics.register(registry);
   }
 
   /** Returns the state from which the metrics are made. */

@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.node.TextNode;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.edge.protocol.Filter;
+import dev.converge.pekko.entity.storage.FastPath;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -79,6 +80,15 @@ class ChangeRouterTest {
   private Set<String> assign(String team) {
     setTeam(position + 1, team);
     return change(KEY);
+  }
+
+  @Test
+  void aDefectInAReadIsCountedAndWakesEverybody() {
+    teams();
+    long before = FastPath.CONDITION_VALUES.unexpectedFailures();
+    state(at(2)).completeExceptionally(new IllegalStateException("a defect"));
+    assertThat(change(KEY)).hasSize(100);
+    assertThat(FastPath.CONDITION_VALUES.unexpectedFailures()).isEqualTo(before + 1);
   }
 
   @Test

@@ -2,12 +2,14 @@ package dev.converge.node.lifecycle;
 
 import dev.converge.node.config.DatabaseConfig;
 import dev.converge.node.region.TestPostgres;
+import dev.converge.node.testing.SoundFastPaths;
 import java.nio.file.Path;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -18,6 +20,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Tag("integration")
 @Tag("any-partitions")
+@ExtendWith(SoundFastPaths.class)
 class LifecycleTest {
   private static final long FIRST = Long.getLong("converge.seed", 1);
   private static final long SEEDS_IN_CI =

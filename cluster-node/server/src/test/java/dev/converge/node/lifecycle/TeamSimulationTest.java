@@ -1,8 +1,10 @@
 package dev.converge.node.lifecycle;
 
+import dev.converge.node.testing.SoundFastPaths;
 import java.nio.file.Path;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -10,6 +12,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Real nodes and Java devices under access rules: see {@link TeamSimulation}. */
 @Tag("integration")
 @Tag("any-partitions")
+@ExtendWith(SoundFastPaths.class)
 class TeamSimulationTest {
   private static final long FIRST = Long.getLong("converge.seed", 1);
   private static final long SEEDS =

@@ -1,7 +1,12 @@
 package dev.converge.node.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
@@ -12,6 +17,7 @@ import dev.converge.node.health.Health;
 import dev.converge.node.security.NodeTls;
 import dev.converge.pekko.EntitiesStatus;
 import dev.converge.pekko.TypesStatus;
+import dev.converge.pekko.entity.storage.FastPath;
 import dev.converge.pekko.membership.ReplicasStatus;
 import dev.converge.pekko.peer.LinkReport;
 import dev.converge.pekko.peer.PeerStatus;
@@ -22,7 +28,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 class NodeMetricsTest {
   private static final ReplicaId SELF = new ReplicaId("node-1", 7);
@@ -106,6 +115,41 @@ class NodeMetricsTest {
         .allMatch(name -> name.matches("(converge|jvm|process)_[a-z0-9_]+"))
         .noneMatch(name -> name.matches(".*(milli|micro|nano|kilo|mega).*"))
         .contains("jvm_memory_used_bytes", "jvm_gc_collection_seconds", "jvm_threads_current");
+  }
+
+  @Test
+  void theFailuresOfAFastPathAreCountedByTheirCause() {
+    String series = "converge_fast_path_failures_total{cause=\"%s\",path=\"fold-ahead\"}";
+    Map<String, Double> before = scrape().samples();
+    FastPath.FOLD_AHEAD.failed("cart|c", new CompletionException(new TimeoutException()));
+    FastPath.FOLD_AHEAD.failed("cart|c", new IllegalStateException());
+    assertThatThrownBy(() -> FastPath.FOLD_AHEAD.failed("cart|c", new OutOfMemoryError()))
+        .isInstanceOf(OutOfMemoryError.class);
+
+    String expected = series.formatted("expected");
+    String unexpected = series.formatted("unexpected");
+    assertThat(scrape().samples())
+        .containsEntry(expected, before.get(expected) + 1)
+        .containsEntry(unexpected, before.get(unexpected) + 2);
+  }
+
+  @Test
+  void onlyTheFirstUnexpectedFailureOfAFastPathIsAWarning() {
+    Logger log = (Logger) LoggerFactory.getLogger(FastPath.class);
+    ListAppender<ILoggingEvent> lines = new ListAppender<>();
+    lines.start();
+    log.addAppender(lines);
+    try {
+      FastPath.SETTLED_STATE.failed("cart", new TimeoutException("expected"));
+      FastPath.SETTLED_STATE.failed("cart", new IllegalStateException("first"));
+      FastPath.SETTLED_STATE.failed("cart", new IllegalStateException("second"));
+    } finally {
+      log.detachAppender(lines);
+    }
+    assertThat(lines.list)
+        .filteredOn(line -> line.getLevel() == Level.WARN)
+        .extracting(line -> line.getThrowableProxy().getMessage())
+        .containsExactly("first");
   }
 
   @Test

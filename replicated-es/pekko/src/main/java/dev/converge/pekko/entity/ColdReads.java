@@ -7,6 +7,7 @@ import dev.converge.pekko.entity.memory.EntityKind;
 import dev.converge.pekko.entity.memory.EntityMemory;
 import dev.converge.pekko.entity.memory.FoldLimits;
 import dev.converge.pekko.entity.storage.EntityStorage;
+import dev.converge.pekko.entity.storage.FastPath;
 import dev.converge.pekko.entity.storage.SettledState;
 import dev.converge.pekko.journal.history.HistoryMark;
 import dev.converge.pekko.replication.ReplicaState.Frontier;
@@ -16,8 +17,6 @@ import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Serves reads of entities that are not in memory from the journal, without making them live.
@@ -25,8 +24,6 @@ import org.slf4j.LoggerFactory;
  * Thread-safe; nothing blocks the caller.
  */
 final class ColdReads {
-  private static final Logger LOG = LoggerFactory.getLogger(ColdReads.class);
-
   /**
    * An entity becomes live if it is read within about so many uses of others after its last use.
    */
@@ -97,7 +94,7 @@ final class ColdReads {
       return direct.apply(new Entity<>(type, key));
     } catch (Throwable e) {
       // If it is an error, the actor meets it again and reports it.
-      LOG.trace("reading {} needs its actor", key, e);
+      FastPath.COLD_READ.failed(key, e);
       return null;
     }
   }

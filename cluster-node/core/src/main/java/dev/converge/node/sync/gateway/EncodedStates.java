@@ -285,8 +285,7 @@ final class EncodedStates {
 
   /** Returns whether a read's failure may be transient, or specific to this node. */
   static boolean isTransient(Throwable cause) {
-    return cause instanceof ReadDeferredException
-        || cause instanceof TimeoutException
+    return cause instanceof TimeoutException
         || cause instanceof JournalException
         || cause instanceof RejectedExecutionException
         || (cause instanceof EntityUnavailableException

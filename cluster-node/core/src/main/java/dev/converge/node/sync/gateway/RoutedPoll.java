@@ -17,6 +17,7 @@ import dev.converge.node.sync.partition.GatewayPartition;
 import dev.converge.node.sync.session.LastBatch;
 import dev.converge.node.sync.session.OpenSession;
 import dev.converge.pekko.SessionToken;
+import dev.converge.pekko.entity.storage.FastPath;
 import dev.converge.pekko.sql.IdOrder;
 import dev.converge.pekko.wire.Keys;
 import java.util.ArrayList;
@@ -94,7 +95,8 @@ final class RoutedPoll {
   }
 
   /**
-   * Responds to a change, a notification or the deadline. Yields null if it gives up; never fails.
+   * Responds to a change, a notification or the deadline. Yields null if it gives up, and fails
+   * only with a fatal error.
    */
   CompletionStage<Frame.@Nullable Changes> run() {
     if (feed.isPolling.compareAndSet(false, true)) {
@@ -109,16 +111,25 @@ final class RoutedPoll {
   private void after(CompletionStage<?> stage, Runnable step) {
     stage.whenComplete(
         (done, error) -> {
+          if (error != null) {
+            failed(error);
+            return;
+          }
           try {
-            if (error == null) {
-              step.run();
-            } else {
-              end(null);
-            }
+            step.run();
           } catch (RuntimeException | Error e) {
-            end(null);
+            failed(e);
           }
         });
+  }
+
+  private void failed(Throwable error) {
+    try {
+      FastPath.ROUTED_POLL.failed(open, error);
+    } catch (VirtualMachineError fatal) {
+      response.completeExceptionally(fatal);
+    }
+    end(null);
   }
 
   private void afterAll(List<? extends CompletableFuture<?>> stages, Runnable step) {
@@ -347,8 +358,9 @@ final class RoutedPoll {
     if (!wanted.hasBatches() || !open.can(Capabilities.BATCHES)) {
       return true;
     }
-    RecentChanges recent = node.findFor(Keys.idOf(key)).orElseThrow().recent();
-    return recent.upTo().covers(state.seen().positions())
+    RecentChanges recent = node.findFor(Keys.idOf(key)).map(GatewayPartition::recent).orElse(null);
+    return recent != null
+        && recent.upTo().covers(state.seen().positions())
         && !recent.mayHaveBatch(key, from.token().positions());
   }
 

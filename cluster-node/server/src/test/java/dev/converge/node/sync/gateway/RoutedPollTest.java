@@ -16,6 +16,7 @@ import dev.converge.node.metrics.SyncMetrics;
 import dev.converge.node.sync.gateway.TagsType.Tag;
 import dev.converge.node.sync.session.SessionState;
 import dev.converge.pekko.PeerQuestions;
+import dev.converge.pekko.entity.storage.FastPath;
 import dev.converge.pekko.memory.MemoryBudget;
 import dev.converge.pekko.partition.PartitionLayout;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
@@ -113,6 +114,40 @@ class RoutedPollTest {
     Frame.Changes second = changes(poll(phone, from));
     assertThat(second.items()).extracting(EntityState::id).containsExactly("north/b");
     assertThat(phone.changes(second.from()).items()).isEmpty();
+  }
+
+  private CompletableFuture<List<Frame>> pollThatFailsOnce(Runnable failure) {
+    String from = connect(phone, Filter.all("tags", ""));
+    write(node, "north/a");
+    from = changes(poll(phone, from)).from();
+    write(node, "north/b");
+    node.partitionOf("north/b").onNewestEvent = failure;
+    return poll(phone, from);
+  }
+
+  @Test
+  void aDefectIsCountedAndTheListResponds() {
+    long before = FastPath.ROUTED_POLL.unexpectedFailures();
+    CompletableFuture<List<Frame>> poll =
+        pollThatFailsOnce(
+            () -> {
+              throw new IllegalStateException("a defect");
+            });
+    assertThat(changes(poll).items()).extracting(EntityState::id).containsExactly("north/b");
+    assertThat(FastPath.ROUTED_POLL.unexpectedFailures()).isEqualTo(before + 1);
+  }
+
+  @Test
+  void aFatalErrorFailsThePoll() {
+    CompletableFuture<List<Frame>> poll =
+        pollThatFailsOnce(
+            () -> {
+              throw new OutOfMemoryError("simulated");
+            });
+    assertThat(poll.orTimeout(30, TimeUnit.SECONDS).join())
+        .singleElement()
+        .isInstanceOfSatisfying(
+            Frame.Problem.class, it -> assertThat(it.detail()).isEqualTo("simulated"));
   }
 
   @Test

@@ -17,8 +17,6 @@ import dev.converge.pekko.wire.CborRecords;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One fold of an entity's released events, in bounded memory. It finds some wanted events, and
@@ -30,8 +28,6 @@ import org.slf4j.LoggerFactory;
  * <p>Single-threaded; blocks on the database and propagates its errors unchanged.
  */
 public final class HistoryFold<S, E> {
-  private static final Logger LOG = LoggerFactory.getLogger(HistoryFold.class);
-
   /** The least number of events between two marks. */
   public static final int SPACING = 1_000;
 
@@ -179,8 +175,7 @@ public final class HistoryFold<S, E> {
     try {
       foldAhead();
     } catch (Throwable e) {
-      UserCode.rethrowIfFatal(e);
-      LOG.debug("cannot fold {} beyond the events that were requested", task.storage().key(), e);
+      FastPath.FOLD_AHEAD.failed(task.storage().key(), e);
     }
     long ahead = folded() - 1 - result.get(result.size() - 1).index();
     if (ahead > FEW_AHEAD || folded() - begin.events() >= task.limits().fewEvents()) {

@@ -7,7 +7,6 @@ import dev.converge.engine.fold.FoldOptions;
 import dev.converge.engine.fold.Folded;
 import dev.converge.engine.fold.Lineage;
 import dev.converge.engine.fold.Reapplication;
-import dev.converge.engine.fold.UserCode;
 import dev.converge.pekko.StateCodec;
 import dev.converge.pekko.entity.memory.EntityKind;
 import dev.converge.pekko.entity.memory.Schema;
@@ -30,16 +29,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One look-up in an entity's stored results, which it joins with the rows. It omits the events for
  * which something is missing. Single-threaded; blocks on the database.
  */
 final class ResultReader<S, E> {
-  private static final Logger LOG = LoggerFactory.getLogger(ResultReader.class);
-
   /** The most blocks that are held in memory on the way back to a state. */
   private static final int MAX_BLOCKS = 256;
 
@@ -117,9 +112,8 @@ final class ResultReader<S, E> {
     try {
       read.run();
     } catch (Throwable e) {
-      UserCode.rethrowIfFatal(e);
       // If the fault is not in the stored results, the fold meets it again and reports it.
-      LOG.debug("cannot use the stored outcomes of {}", storage.key(), e);
+      FastPath.OUTCOME_READ.failed(storage.key(), e);
     }
     return found;
   }

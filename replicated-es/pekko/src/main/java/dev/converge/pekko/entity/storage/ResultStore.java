@@ -25,8 +25,6 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One journal's stored results of folds, and the rules for their validity. Thread-safe.
@@ -41,7 +39,6 @@ import org.slf4j.LoggerFactory;
  * </ul>
  */
 final class ResultStore {
-  private static final Logger LOG = LoggerFactory.getLogger(ResultStore.class);
   private static final SecureRandom RANDOM = new SecureRandom();
   private static final long COMMIT_SECONDS = 1;
 
@@ -135,7 +132,7 @@ final class ResultStore {
       } catch (TimeoutException e) {
         slowCommit = commit;
       } catch (ExecutionException e) {
-        LOG.debug("cannot store the outcomes of {}; they will be folded again", key, e);
+        FastPath.OUTCOME_WRITE.failed(key, e);
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
       }

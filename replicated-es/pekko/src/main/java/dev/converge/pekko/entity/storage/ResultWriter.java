@@ -4,7 +4,6 @@ import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.fold.Folded;
 import dev.converge.engine.fold.IndexedFold;
 import dev.converge.engine.fold.Reapplication;
-import dev.converge.engine.fold.UserCode;
 import dev.converge.pekko.StateCodec;
 import dev.converge.pekko.entity.memory.EntityKind;
 import dev.converge.pekko.entity.memory.EntityMemory;
@@ -13,16 +12,12 @@ import dev.converge.pekko.memory.DecodedSize;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Stores the results of one fold as it advances. A failure only ends the storing. Single-threaded;
  * blocks on the database.
  */
 final class ResultWriter<S, E> {
-  private static final Logger LOG = LoggerFactory.getLogger(ResultWriter.class);
-
   /** The most events of a block. */
   static final int BLOCK = 64;
 
@@ -87,8 +82,7 @@ final class ResultWriter<S, E> {
         try {
           addBlock(events.subList(from, to));
         } catch (Throwable e) {
-          UserCode.rethrowIfFatal(e);
-          LOG.debug("cannot encode the outcomes of an entity of type {}", kind.type().name(), e);
+          FastPath.OUTCOME_WRITE.failed(kind.type().name(), e);
           hasFailed = true;
         }
         from = to;

@@ -8,8 +8,6 @@ import dev.converge.pekko.snapshot.EntitySnapshot;
 import dev.converge.pekko.snapshot.SnapshotCodec;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The state after an entity's final events, from which reads start until a snapshot is due. It is a
@@ -17,8 +15,6 @@ import org.slf4j.LoggerFactory;
  * built-in entities have one, as others follow changed code until their first snapshot.
  */
 public final class SettledState {
-  private static final Logger LOG = LoggerFactory.getLogger(SettledState.class);
-
   /** The number of events after which it is written again. */
   public static final int SPACING = 16;
 
@@ -54,7 +50,7 @@ public final class SettledState {
       String dots = HistoryFold.markOf(snapshot).dots();
       save.accept(new HistoryMark(KEY.events(), snapshot.position(), dots), codec.encode(snapshot));
     } catch (RuntimeException e) {
-      LOG.debug("cannot store the settled state of an entity of type {}", kind.type().name(), e);
+      FastPath.SETTLED_STATE.failed(kind.type().name(), e);
     }
   }
 }
