@@ -49,7 +49,7 @@ public final class AtomicFiles {
         if (isPosix && keepsReaders) {
           keepReaders(file, part);
         }
-        out.getFD().sync();
+        DurableFiles.syncContent(out.getFD(), part);
       }
       Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
     } catch (IOException e) {

@@ -92,7 +92,7 @@ final class ColdDirectory {
       }
       out.flush();
       gzip.finish();
-      file.getFD().sync();
+      DurableFiles.syncContent(file.getFD(), folder.resolve(name));
     }
     manifest.files.add(
         new Manifest.ColdFile(

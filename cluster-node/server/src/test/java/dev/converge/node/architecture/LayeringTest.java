@@ -15,6 +15,8 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import dev.converge.node.access.UserGroups;
 import dev.converge.pekko.Partitions;
 import dev.converge.pekko.region.Region;
+import java.io.FileDescriptor;
+import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.util.Timer;
 import java.util.UUID;
@@ -276,6 +278,19 @@ class LayeringTest {
         .accessTargetWhere(
             target(owner(equivalentTo(UserGroups.class)))
                 .and(target(name("of").or(name("member")))))
+        .check(all);
+  }
+
+  /** On macOS, {@code FileDescriptor.sync} alone does not survive a power failure. */
+  @Test
+  void files_are_flushed_past_the_cache_of_the_drive() {
+    noClasses()
+        .that()
+        .haveNameNotMatching(".*\\.(DurableFiles|FileScrubber)")
+        .should()
+        .callMethod(FileDescriptor.class, "sync")
+        .orShould()
+        .accessField(StandardOpenOption.class, "SYNC")
         .check(all);
   }
 

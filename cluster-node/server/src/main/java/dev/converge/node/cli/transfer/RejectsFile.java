@@ -2,6 +2,8 @@ package dev.converge.node.cli.transfer;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.converge.edge.platform.DurableFiles;
+import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.FileChannel;
@@ -46,12 +48,10 @@ record RejectsFile(Path path, RowSource source) {
   long append(String rows) {
     try {
       boolean isNew = !Files.exists(path) || Files.size(path) == 0;
-      Files.write(
-          path,
-          (isNew ? source.rejectsHeader() + rows : rows).getBytes(UTF_8),
-          StandardOpenOption.CREATE,
-          StandardOpenOption.APPEND,
-          StandardOpenOption.SYNC);
+      try (FileOutputStream out = new FileOutputStream(path.toFile(), true)) {
+        out.write((isNew ? source.rejectsHeader() + rows : rows).getBytes(UTF_8));
+        DurableFiles.syncContent(out.getFD(), path);
+      }
       return Files.size(path);
     } catch (IOException e) {
       throw new TransferException(

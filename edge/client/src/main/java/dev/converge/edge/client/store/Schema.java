@@ -27,6 +27,8 @@ final class Schema {
     database.value("PRAGMA locking_mode = EXCLUSIVE");
     database.value("PRAGMA journal_mode = WAL");
     database.value("PRAGMA synchronous = " + (options.survivesPowerLoss() ? "FULL" : "NORMAL"));
+    // On macOS, an ordinary fsync leaves the data in the drive's cache.
+    database.value("PRAGMA fullfsync = " + (options.survivesPowerLoss() ? "ON" : "OFF"));
     int format = format(database);
     if (format > Tables.ENCRYPTED_FORMAT) {
       throw new StoreException(

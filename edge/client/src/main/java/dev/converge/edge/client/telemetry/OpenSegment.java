@@ -17,6 +17,7 @@ final class OpenSegment implements Closeable {
   /** Unlike a channel, this stays open when a thread that appends is interrupted. */
   private final RandomAccessFile file;
 
+  private final Path path;
   private final boolean syncs;
   private final LogCipher cipher;
   private final List<Reading> readings = new ArrayList<>();
@@ -28,6 +29,7 @@ final class OpenSegment implements Closeable {
       throws IOException {
     this.cipher = cipher;
     recover(path, segments);
+    this.path = path;
     this.syncs = syncs;
     this.file = new RandomAccessFile(path.toFile(), "rw");
     file.setLength(0);
@@ -67,7 +69,7 @@ final class OpenSegment implements Closeable {
       file.seek(length);
       file.write(line);
       if (syncs) {
-        file.getFD().sync();
+        DurableFiles.syncContent(file.getFD(), path);
       }
     } catch (IOException e) {
       file.setLength(length);

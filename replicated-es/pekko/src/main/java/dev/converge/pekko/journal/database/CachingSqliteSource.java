@@ -37,7 +37,8 @@ public final class CachingSqliteSource extends SQLiteDataSource {
   @Override
   public SQLiteConnection getConnection(@Nullable String user, @Nullable String password)
       throws SQLException {
-    return new CachingConnection(getUrl(), file, (Properties) settings.clone());
+    return SqliteBackend.flushingFully(
+        new CachingConnection(getUrl(), file, (Properties) settings.clone()));
   }
 
   /** A connection, used by one thread at a time. Closing it finalizes all its statements. */

@@ -53,7 +53,22 @@ public final class SqliteBackend implements FileBackend {
 
   /** Opens a file directly, because {@code DriverManager} would load all other drivers too. */
   static Connection open(Path file, Properties settings) throws SQLException {
-    return JDBC.createConnection(url(file), settings);
+    return flushingFully(JDBC.createConnection(url(file), settings));
+  }
+
+  /**
+   * Makes a connection's flushes reach the disk on macOS, where {@code fsync} leaves the data in
+   * the drive's cache. Every durability needs that, for forced commits and for checkpoints. The
+   * driver has no such setting.
+   */
+  static <C extends Connection> C flushingFully(C connection) throws SQLException {
+    try (Statement statement = connection.createStatement()) {
+      statement.execute("PRAGMA fullfsync = ON");
+    } catch (SQLException e) {
+      connection.close();
+      throw e;
+    }
+    return connection;
   }
 
   @Override

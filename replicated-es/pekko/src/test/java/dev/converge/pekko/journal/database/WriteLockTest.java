@@ -2,12 +2,18 @@ package dev.converge.pekko.journal.database;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.zaxxer.hikari.HikariConfig;
+import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.Statement;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** How SQLite is told to commit. */
 class WriteLockTest {
@@ -24,6 +30,25 @@ class WriteLockTest {
         assertThat(row.getInt(1)).isEqualTo(synchronous);
       }
       turn.commit(connection);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void every_connection_flushes_the_cache_of_the_drive(boolean isFlushed, @TempDir Path folder)
+      throws Exception {
+    String url = SqliteBackend.url(folder.resolve("journal.db"));
+    HikariConfig pool = new HikariConfig();
+    pool.setJdbcUrl(url);
+    SqliteBackend.INSTANCE.configure(pool, Duration.ofSeconds(1), isFlushed);
+    try (Connection pooled = pool.getDataSource().getConnection();
+        Connection single = SqliteBackend.INSTANCE.connect(url, "", "")) {
+      for (Connection connection : List.of(pooled, single)) {
+        try (Statement statement = connection.createStatement();
+            ResultSet row = statement.executeQuery("PRAGMA fullfsync")) {
+          assertThat(row.getInt(1)).isOne();
+        }
+      }
     }
   }
 }
