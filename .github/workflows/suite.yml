@@ -25,11 +25,13 @@ jobs:
       - run: apt-get update && apt-get install -y --no-install-recommends openjdk-17-jdk-headless maven jq
       - uses: actions/checkout@v5
         with:
-          fetch-depth: 0
+          fetch-depth: 0 # the jars of releases come from the history
           persist-credentials: false
       - uses: actions/cache@v5
         with:
-          path: /root/.m2/repository
+          path: |
+            /root/.m2/repository
+            /root/.cache/converge
           key: maven-${{ hashFiles('**/pom.xml') }}
           restore-keys: maven-
       - name: ${{ inputs.command }}

@@ -25,6 +25,7 @@ class FirewalledUpgradeTest {
   @Test
   void nodesTakeWritesAndConvergeThereAndBackWithOnlyTwoPortsOpen(@TempDir Path folder)
       throws Exception {
+    Release.SECOND.requireJars();
     Path log = folder.resolve("scenario.log");
     try (Namespaces network = network()) {
       network.openOnly(1, FIRST_PORT, FIRST_PORT + Members.PORTS - 1);

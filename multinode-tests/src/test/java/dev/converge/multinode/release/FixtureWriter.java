@@ -80,7 +80,7 @@ final class FixtureWriter {
     this.members = new Members(folder);
   }
 
-  /** Writes all fixtures to a release's folder, which has its jars and its program's sources. */
+  /** Writes all fixtures to a release's folder, which has its client and its program's sources. */
   static void write(Path kept, Path folder) throws Exception {
     Release release = Release.at(kept);
     Path classes = folder.resolve("classes");

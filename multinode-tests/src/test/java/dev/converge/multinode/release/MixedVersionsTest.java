@@ -110,6 +110,7 @@ class MixedVersionsTest {
 
   @Test
   void aPeerOfTheFirstReleaseIsRefusedWithTheUpgradeStepAndItsDataStillOpens() throws Exception {
+    Release.FIRST.requireJars();
     CompletableFuture<ReleasedNode> starting =
         CompletableFuture.supplyAsync(() -> startFirstRelease(1));
     ReleasedNode old = startFirstRelease(2);

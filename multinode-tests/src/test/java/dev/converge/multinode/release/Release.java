@@ -1,5 +1,9 @@
 package dev.converge.multinode.release;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
+
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -11,7 +15,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** A former release's preserved jars and data. */
+/** A former release's preserved data, and its jars, which {@code release-jars} provides. */
 final class Release {
   /** The first one, by its commit. */
   static final Release FIRST = new Release("3b84951");
@@ -26,14 +30,23 @@ final class Release {
   /** {@code .ci/api} and {@code keep-release} take the last of these for the latest release. */
   static final Release FOURTH = new Release("64047ab4");
 
+  /** The exit code of {@code release-jars} in a copy without the git history. */
+  private static final int NO_HISTORY = 77;
+
+  private final Path home;
   private final Path folder;
   private final Path lib;
 
   Release(String name) {
-    this(resources().resolve(name), resources().resolve(name).resolve("lib"));
+    this(resources().resolve(name));
   }
 
-  private Release(Path folder, Path lib) {
+  private Release(Path home) {
+    this(home, home, Path.of("target/release", "" + home.getFileName(), "lib").toAbsolutePath());
+  }
+
+  private Release(Path home, Path folder, Path lib) {
+    this.home = home;
     this.folder = folder;
     this.lib = lib;
   }
@@ -48,17 +61,17 @@ final class Release {
 
   /** Returns the release that is kept in a folder. */
   static Release at(Path folder) {
-    return new Release(folder, folder.resolve("lib"));
+    return new Release(folder);
   }
 
   /** Returns a version of which nothing is kept, but whose jars are in a folder. */
   static Release in(Path lib) {
-    return new Release(lib, lib);
+    return new Release(lib, lib, lib);
   }
 
   /** Returns this release with the files of a subfolder, such as {@code region}. */
   Release part(String subfolder) {
-    return new Release(folder.resolve(subfolder), lib);
+    return new Release(home, folder.resolve(subfolder), lib);
   }
 
   /** Returns one of the release's files. */
@@ -68,22 +81,43 @@ final class Release {
 
   /** Returns the plugin and program that was compiled for the release. */
   Path program() {
-    return lib.resolveSibling("program.jar");
+    return home.resolve("program.jar");
   }
 
   /** Returns the JavaScript client's npm package. */
   Path client() {
-    return lib.resolveSibling("client.tgz");
+    return home.resolve("client.tgz");
   }
 
   /** Returns whether the fixtures have {@link FourthFeatures}, as they do from release 4 on. */
   boolean hasFourthFeatures() {
-    return Files.exists(lib.resolveSibling("program/depot/Seats.java"));
+    return Files.exists(home.resolve("program/depot/Seats.java"));
   }
 
-  /** Returns the release's own jars. */
-  List<Path> jars() {
-    try (Stream<Path> files = Files.list(lib)) {
+  /**
+   * Returns the folder of the release's jars. Aborts the test in a copy without the git history, so
+   * call it first if another thread or process starts the release.
+   */
+  Path requireJars() {
+    if (!Files.isDirectory(lib)) {
+      try {
+        Process script =
+            new ProcessBuilder("./release-jars", "" + home.getFileName())
+                .redirectErrorStream(true)
+                .start();
+        String output = new String(script.getInputStream().readAllBytes(), UTF_8);
+        int status = script.onExit().join().exitValue();
+        assumeFalse(status == NO_HISTORY, output);
+        assertThat(status).as("%s", output).isZero();
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    }
+    return lib;
+  }
+
+  private List<Path> jars() {
+    try (Stream<Path> files = Files.list(requireJars())) {
       return files.sorted().toList();
     } catch (IOException e) {
       throw new UncheckedIOException(e);

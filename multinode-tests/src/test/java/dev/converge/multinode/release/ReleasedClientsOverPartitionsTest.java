@@ -51,6 +51,7 @@ class ReleasedClientsOverPartitionsTest {
 
   @Test
   void theReleasedNodeRefusesPartitionedData() {
+    Release.SECOND.requireJars();
     node.stop();
     assertThatThrownBy(() -> ReleasedNode.start(Release.SECOND, members.config(1)).close())
         .hasStackTraceContaining("partitioned");

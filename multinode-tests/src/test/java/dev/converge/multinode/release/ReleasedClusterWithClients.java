@@ -34,7 +34,7 @@ abstract class ReleasedClusterWithClients extends ReleasedCluster {
     ConvergeNode node = empty.start(1);
     try (node) {
       String output = release.run(folder, ClientTour.class, empty.url(1), folder.toString());
-      String lib = release.program().resolveSibling("lib").toRealPath().toString();
+      String lib = release.requireJars().toRealPath().toString();
       assertThat(output).contains(lib + "/converge-client", lib + "/converge-edge-client");
     }
   }

@@ -141,6 +141,7 @@ class RollingReplacementTest {
   }
 
   private void startAll(Release release, Members members) {
+    release.requireJars();
     IntStream.rangeClosed(1, 3)
         .mapToObj(node -> CompletableFuture.supplyAsync(() -> start(release, members, node)))
         .toList()
