@@ -50,18 +50,15 @@ async function openSite(api, other, device) {
 }
 
 /** Sends the same write each time, as a terminal that missed the acknowledgment does. @param {string} url */
-async function resend(url) {
+const resend = (url) => send(url, 'k', 1, { type: 'counter', id: 'site/resent', command: { command: 'increment' } });
+
+/** Sends a terminal's first write. @param {string} url @param {string} letter @param {number} protocol @param {object} fields */
+async function send(url, letter, protocol, fields) {
   const socket = new WebSocket(url);
-  const write = {
-    n: 1,
-    type: 'counter',
-    id: 'site/resent',
-    command: { command: 'increment' },
-    seen: 'AQA',
-    version: 1,
-  };
+  const write = { n: 1, seen: 'AQA', version: 1, ...fields };
+  const hello = { kind: 'hello', protocol: [protocol, protocol], token: 'till', key: letter.repeat(16), revision: -1 };
   await once(socket, 'open');
-  socket.send(JSON.stringify({ kind: 'hello', protocol: [1, 1], token: 'till', key: 'k'.repeat(16), revision: -1 }));
+  socket.send(JSON.stringify(hello));
   for await (const [message] of on(socket, 'message')) {
     const { kind, error, results } = JSON.parse(message);
     assert.notEqual(kind, 'problem', error);
@@ -94,9 +91,13 @@ const steps = {
     }
     const file = await phone.document('profile', 'phone').attach('photos', new Blob(['photo']));
     const receipt = await resend(url);
+    // The second terminal has missed the first one's write, so the hub stores its `basis`.
+    const raced = { type: 'profile', id: 'raced' };
+    for (const by of ['a', 'b'])
+      await send(url, by, 2, { ...raced, command: { command: 'patch', fields: { by } }, basis: 0, creates: true });
     writeFileSync(
       snapshotFile,
-      JSON.stringify({ at: Date.now(), file, receipt, phone: snapshot(phone), hub: snapshot(hub) }),
+      JSON.stringify({ at: Date.now(), file, receipt, raced, phone: snapshot(phone), hub: snapshot(hub) }),
     );
     for (const client of [phone, till, hub]) await client.close();
   },
@@ -130,6 +131,14 @@ const steps = {
       assert.deepEqual(await drain(hub), []);
     }
     await assertSold('site', 4);
+    // Hubs have protocol 2 from release 5 on.
+    if (then.raced) {
+      const { events } = await (await fetch(`${node}/v1/entities/profile/raced/history`)).json();
+      assert.deepEqual(
+        events.map((/** @type {Json} */ { concurrentWith }) => concurrentWith.length),
+        [0, 1],
+      );
+    }
     assert.equal((await atNode('counter', 'site/resent')).value, 1);
     await eventually(() => site.till.entity('counter', 'site/sold').view().value.value, 4);
   },

@@ -1,7 +1,5 @@
 package dev.converge.multinode.release;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.multinode.suite.Databases;
 import java.nio.file.Files;
@@ -88,6 +86,7 @@ final class FixtureWriter {
     Programs.pack(release.file("program"), classes, release.program());
     new FixtureWriter(release, folder.resolve("plain"), false).write();
     new FixtureWriter(release.part("partitioned"), folder.resolve("partitioned"), true).write();
+    new OutageFixtureWriter(release.part("outage"), folder.resolve("outage")).write();
     release.run(folder, RegionFixtureWriter.class, kept.toString(), folder + "/region");
   }
 
@@ -188,12 +187,8 @@ final class FixtureWriter {
     }
     awaitFinal(List.of("cart/old", "profile/old", "ledger/old"));
     // When they leave memory they are given checkpoints.
-    Members.await("all are out of memory", () -> isIdle(1) && isIdle(2) && isIdle(3));
-  }
-
-  private boolean isIdle(int node) throws Exception {
-    String metrics = new String(members.bytes(node, "/metrics"), UTF_8);
-    return metrics.contains("\nconverge_entities_live 0");
+    Members.await(
+        "all are out of memory", () -> members.isIdle(1) && members.isIdle(2) && members.isIdle(3));
   }
 
   private void everything() throws Exception {

@@ -1,5 +1,6 @@
 package dev.converge.multinode.release;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assumptions.abort;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -229,6 +230,24 @@ final class Members {
                     .header("Content-Type", "application/json")
                     .header("Idempotency-Key", "once")
                     .POST(BodyPublishers.ofString("{\"command\":\"increment\",\"by\":5}"))));
+  }
+
+  /** Returns whether a node has no entity in memory. */
+  boolean isIdle(int node) throws Exception {
+    return new String(bytes(node, "/metrics"), UTF_8).contains("\nconverge_entities_live 0");
+  }
+
+  /** Returns the names of the members that a node knows to be suspended. */
+  List<String> suspended(int node) {
+    return http(node)
+        .get("/v1/replicas")
+        .expectSuccess()
+        .body()
+        .path("members")
+        .valueStream()
+        .filter(it -> it.path("suspended").asBoolean())
+        .map(it -> it.path("replica").asText())
+        .toList();
   }
 
   /** Returns a node's raw response. */

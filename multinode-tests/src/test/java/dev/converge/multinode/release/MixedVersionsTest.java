@@ -30,6 +30,8 @@ import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** A node of a release and one of today in one cluster, until the old one is replaced. */
 @Tag("integration")
@@ -184,14 +186,16 @@ class MixedVersionsTest {
     }
   }
 
-  /**
-   * Each node runs on what the other version wrote. The former version is the last release, or any
-   * commit with {@code multinode-tests/beside}.
-   */
-  @Test
-  void aFormerCommitAndTodayAgreeThereAndBack() throws Exception {
+  /** Returns the commit that {@code multinode-tests/beside} has built, or else releases. */
+  static List<Release> formerVersions() {
     String lib = System.getProperty("converge.former");
-    Release former = lib == null ? Release.SECOND : Release.in(Path.of(lib));
+    return lib == null ? RollingReplacementTest.releases() : List.of(Release.in(Path.of(lib)));
+  }
+
+  /** Each node runs on what the other version wrote. */
+  @ParameterizedTest
+  @MethodSource("formerVersions")
+  void aFormerCommitAndTodayAgreeThereAndBack(Release former) throws Exception {
     NodeConfig config = config(1).toBuilder().database(DatabaseConfig.DEFAULT).build();
     // With a secret, the versions have only the link in common.
     String secret = "converge.link.secret = the-secret-of-both-versions";

@@ -27,8 +27,10 @@ final class Release {
 
   static final Release THIRD = new Release("bf356546");
 
-  /** {@code .ci/api} and {@code keep-release} take the last of these for the latest release. */
   static final Release FOURTH = new Release("64047ab4");
+
+  /** {@code .ci/api} and {@code keep-release} take the last of these for the latest release. */
+  static final Release FIFTH = new Release("2e80fa0c");
 
   /** The exit code of {@code release-jars} in a copy without the git history. */
   private static final int NO_HISTORY = 77;
@@ -102,9 +104,7 @@ final class Release {
     if (!Files.isDirectory(lib)) {
       try {
         Process script =
-            new ProcessBuilder("./release-jars", "" + home.getFileName())
-                .redirectErrorStream(true)
-                .start();
+            new ProcessBuilder("./release-jars", toString()).redirectErrorStream(true).start();
         String output = new String(script.getInputStream().readAllBytes(), UTF_8);
         int status = script.onExit().join().exitValue();
         assumeFalse(status == NO_HISTORY, output);
@@ -165,6 +165,11 @@ final class Release {
             .redirectOutput(ProcessBuilder.Redirect.appendTo(output.toFile()));
     process.environment().put("CLASSPATH", classPath(more));
     return process.start();
+  }
+
+  @Override
+  public String toString() {
+    return home.getFileName().toString();
   }
 
   String classPath(List<Path> more) {

@@ -57,7 +57,7 @@ class ReleasedDataTest {
   }
 
   static List<Release> releases() {
-    return List.of(Release.FIRST, Release.SECOND, Release.THIRD, Release.FOURTH);
+    return List.of(Release.FIRST, Release.SECOND, Release.THIRD, Release.FOURTH, Release.FIFTH);
   }
 
   @ParameterizedTest

@@ -24,7 +24,8 @@ class ReleasedProgramTest {
         Arguments.of(Release.FIRST, "shop.Shop"),
         Arguments.of(Release.SECOND, "depot.Depot"),
         Arguments.of(Release.THIRD, "depot.Depot"),
-        Arguments.of(Release.FOURTH, "depot.Depot"));
+        Arguments.of(Release.FOURTH, "depot.Depot"),
+        Arguments.of(Release.FIFTH, "depot.Depot"));
   }
 
   @TempDir Path folder;

@@ -23,6 +23,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Three nodes of a release are upgraded one by one while clients write. */
 @Tag("integration")
@@ -48,10 +50,16 @@ class RollingReplacementTest {
     replaced.values().forEach(RestartingNode::stop);
   }
 
-  @Test
-  void nothingIsLostOrCountedTwiceThereAndBack() throws Exception {
+  /** The oldest release that can be in a cluster with this one, and the latest. */
+  static List<Release> releases() {
+    return List.of(Release.SECOND, Release.FIFTH);
+  }
+
+  @ParameterizedTest
+  @MethodSource("releases")
+  void nothingIsLostOrCountedTwiceThereAndBack(Release release) throws Exception {
     Members members = new Members(folder);
-    startAll(Release.SECOND, members);
+    startAll(release, members);
     CompletableFuture<Void> writes = CompletableFuture.runAsync(() -> write(members));
 
     for (int node = 1; node <= 3; node++) {
@@ -62,7 +70,7 @@ class RollingReplacementTest {
     for (int node = 1; node <= 3; node++) {
       awaitRounds(5, writes);
       replaced.get(node).stop();
-      released.add(start(Release.SECOND, members, node));
+      released.add(start(release, members, node));
       awaitConnected(members);
     }
     assertEachWriteOnce(members, writes);
@@ -92,14 +100,14 @@ class RollingReplacementTest {
     awaitFinality(members);
     replaced.get(3).stop();
     awaitFinality(members);
-    assertThat(suspended(members)).containsExactly("node-3");
+    assertThat(members.suspended(1)).containsExactly("node-3");
     awaitRounds(5, writes);
     replaced.put(
         3, members.builder(3).settings(ConfigFactory.parseString(SUSPENDS)).startRestarting());
     Members.await(
         "node 3 has returned",
         () ->
-            suspended(members).isEmpty()
+            members.suspended(1).isEmpty()
                 && replaced.get(3).node().isReady()
                 && !replaced.get(3).node().over().toCompletableFuture().isDone());
     assertEachWriteOnce(members, writes);
@@ -113,7 +121,7 @@ class RollingReplacementTest {
     Members.await(
         "finality waits for the stopped node",
         () -> {
-          assertThat(suspended(members)).isEmpty();
+          assertThat(members.suspended(1)).isEmpty();
           return replicas(members).path("finalityLagMillis").asLong() > SUSPENSION_OVERDUE_MILLIS;
         });
   }
@@ -129,15 +137,6 @@ class RollingReplacementTest {
 
   private static JsonNode replicas(Members members) {
     return members.http(1).get("/v1/replicas").expectSuccess().body();
-  }
-
-  private static List<String> suspended(Members members) {
-    return replicas(members)
-        .path("members")
-        .valueStream()
-        .filter(it -> it.path("suspended").asBoolean())
-        .map(it -> it.path("replica").asText())
-        .toList();
   }
 
   private void startAll(Release release, Members members) {

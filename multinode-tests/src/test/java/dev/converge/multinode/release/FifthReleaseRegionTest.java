@@ -1,0 +1,11 @@
+package dev.converge.multinode.release;
+
+import org.junit.jupiter.api.Tag;
+
+/** The region of release 5, and a worker of that release. */
+@Tag("integration")
+class FifthReleaseRegionTest extends ReleasedRegion {
+  FifthReleaseRegionTest() {
+    super(Release.FIFTH.part("region"));
+  }
+}
