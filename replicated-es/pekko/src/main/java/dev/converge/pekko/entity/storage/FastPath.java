@@ -11,6 +11,7 @@ import dev.converge.pekko.entity.memory.RefoldNeededException;
 import dev.converge.pekko.entity.memory.UnreadableException;
 import dev.converge.pekko.journal.JournalException;
 import dev.converge.pekko.threads.Failures;
+import dev.converge.pekko.wire.WireException;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.RejectedExecutionException;
@@ -47,6 +48,7 @@ public enum FastPath {
           EntityDamagedException.class,
           EntityErasedException.class,
           UnreadableException.class,
+          WireException.class,
           JournalFold.TooLongException.class,
           JournalFold.TooLargeException.class,
           RefoldNeededException.class,
