@@ -17,7 +17,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedSet;
+import java.util.NavigableSet;
 import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
@@ -43,7 +43,7 @@ final class PlainLoop<E, S> {
   private Function<S, ?> identities = state -> "";
 
   /** The numbers of the acknowledged events that each node has. They ascend in the total order. */
-  private final Map<String, SortedSet<Integer>> held = new HashMap<>();
+  private final Map<String, NavigableSet<Integer>> held = new HashMap<>();
 
   private volatile String seenByCommand;
   private Throwable failure;
@@ -140,7 +140,7 @@ final class PlainLoop<E, S> {
 
   /** Sends a command, and returns the check of its response. */
   private Runnable write(Node node, int number) {
-    SortedSet<Integer> own = held.computeIfAbsent(node.name, name -> new TreeSet<>());
+    NavigableSet<Integer> own = held.computeIfAbsent(node.name, name -> new TreeSet<>());
     CompletionStage<EntityAnswer<S>> response = node.get(type, ID).run(number);
     return () ->
         step(
@@ -189,7 +189,7 @@ final class PlainLoop<E, S> {
     wasCompacted = rows < held.get(node.name).size();
   }
 
-  private String expected(SortedSet<Integer> numbers) {
+  private String expected(NavigableSet<Integer> numbers) {
     S state = empty.get();
     for (int number : numbers) {
       state = handler.apply(state, events.apply(number));

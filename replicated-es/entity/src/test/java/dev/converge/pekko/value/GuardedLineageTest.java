@@ -45,6 +45,7 @@ class GuardedLineageTest {
             }
           });
 
+  @SuppressWarnings("UnnecessaryStringBuilder") // it is the mutable state
   private static Object next(Object state, int event) {
     String text = event + ",";
     return switch (event) {
