@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
 import dev.converge.edge.client.EdgeClient;
 import dev.converge.edge.client.EdgeConfig;
 import dev.converge.node.ConvergeNode;
@@ -42,14 +43,17 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
@@ -73,6 +77,8 @@ public final class ClockedCluster implements AutoCloseable {
   private Optional<SecondWorkers> regions = Optional.empty();
   private SessionToken acknowledged = SessionToken.EMPTY;
   private boolean restartsNodes;
+  private final Set<Integer> withoutPeers = ConcurrentHashMap.newKeySet();
+  private Config settings = ConfigFactory.empty();
 
   private record Storage(Path folder, DatabaseConfig database) {}
 
@@ -118,6 +124,17 @@ public final class ClockedCluster implements AutoCloseable {
     restartsNodes = true;
   }
 
+  /** Adds settings in HOCON, for later starts. */
+  void settings(String hocon) {
+    settings = ConfigFactory.parseString(hocon).withFallback(settings);
+  }
+
+  /** Chooses the nodes whose configuration names no peers, for later starts. */
+  void configureWithoutPeers(Integer... nodes) {
+    withoutPeers.clear();
+    withoutPeers.addAll(List.of(nodes));
+  }
+
   public static ObjectNode json(String template, Object... values) {
     String text = template.replace('\'', '"').formatted(values);
     return (ObjectNode) Json.read(text.getBytes(StandardCharsets.UTF_8));
@@ -160,7 +177,7 @@ public final class ClockedCluster implements AutoCloseable {
         .database(own.database())
         .http(self.http())
         .remote(self.remote())
-        .peers(peers)
+        .peers(withoutPeers.contains(node) ? List.of() : peers)
         .faultsEnabled(true)
         .documents(documents)
         .access(accounts.map(Accounts::config).orElse(AccessConfig.DEFAULT))
@@ -188,6 +205,11 @@ public final class ClockedCluster implements AutoCloseable {
     replicate();
   }
 
+  /** Starts a node, and waits for nothing. */
+  void launch(int node) {
+    launch(node, config(node, Deployment.BUILT_IN), Deployment.BUILT_IN);
+  }
+
   /** Starts a retired node on its old data, and again as a new incarnation once it has heard. */
   public void rejoin(Deployment deployment, int node) {
     launch(node, config(node, deployment), deployment);
@@ -202,7 +224,7 @@ public final class ClockedCluster implements AutoCloseable {
         own -> deployment.types().apply(ConvergeNode.builder(own).clock(clock::wallMillis));
     try {
       if (regions.isEmpty()) {
-        ConvergeNode started = builder.apply(config).start();
+        ConvergeNode started = builder.apply(config).settings(settings).start();
         running.put(node, started);
         if (restartsNodes) {
           started
@@ -256,21 +278,27 @@ public final class ClockedCluster implements AutoCloseable {
   public void restore(Path file, Deployment deployment) throws Exception {
     close();
     storage.clear();
-    NodeConfig first = config(0, deployment);
-    if (regions.isEmpty()) {
-      OfflineRestore.run(first, file, BackupContents.check(file), null);
-    } else {
-      Config settings = regions.get().settings(first);
-      OfflineRestore.run(
-          first,
-          RegionSettings.from(settings, first),
-          PartitionSettings.from(settings),
-          file,
-          BackupContents.check(file),
-          null);
-    }
+    restoreFirst(file, deployment, null);
     for (int node = 0; node < peers.size(); node++) {
       start(deployment, node);
+    }
+  }
+
+  /** Restores a backup on a new disk of the first node, up to a time if one is given. */
+  void restoreFirst(Path file, Deployment deployment, @Nullable Instant until) throws Exception {
+    wipe(0);
+    NodeConfig first = config(0, deployment);
+    if (regions.isEmpty()) {
+      OfflineRestore.run(first, file, BackupContents.check(file), until);
+    } else {
+      Config region = regions.get().settings(first);
+      OfflineRestore.run(
+          first,
+          RegionSettings.from(region, first),
+          PartitionSettings.from(region),
+          file,
+          BackupContents.check(file),
+          until);
     }
   }
 

@@ -12,6 +12,7 @@ import dev.converge.engine.membership.MembershipMessage;
 import dev.converge.engine.membership.ReplicaSet;
 import dev.converge.engine.membership.Roster;
 import dev.converge.engine.membership.Step;
+import dev.converge.pekko.journal.ReplicaLog;
 import dev.converge.pekko.membership.codec.MembershipCodec;
 import dev.converge.pekko.membership.codec.Message;
 import java.time.Duration;
@@ -21,6 +22,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -81,6 +83,11 @@ final class Epochs {
                 stored.promised(),
                 stored.vote(),
                 stored.fenced()));
+  }
+
+  /** Returns the state in a journal; null if its replica never was a member. May block. */
+  static Membership.@Nullable Durable storedIn(ReplicaLog log) {
+    return log.state(STATE).map(MembershipCodec::durable).orElse(null);
   }
 
   Membership membership() {

@@ -19,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * After a crash it starts again; request ids deduplicate the events already recovered.
  *
  * <p>Entities that cannot be recovered raise an alarm, and are retried in the background. Their
- * former database is kept.
+ * former database is kept, and so is one with events that are not known to be present.
  */
 final class LostEventRecovery {
   /**
@@ -36,7 +37,7 @@ final class LostEventRecovery {
    */
   static final String OVER = "over";
 
-  /** Selects the former incarnation's rows after the cut-off of its retirement. */
+  /** Leaves it to the {@link FormerJournal} to find where the members' copy of the log ends. */
   static final long AS_RETIRED = -1;
 
   private static final int FORMAT_VERSION = 1;
@@ -56,6 +57,11 @@ final class LostEventRecovery {
   private final List<ReplicaLog> toRetry = new ArrayList<>();
 
   private final Map<ReplicaLog, List<BlockedEntity>> blocked = new LinkedHashMap<>();
+
+  /** What each former database may have that is neither recovered nor known to be present. */
+  private final Map<ReplicaId, String> doubts = new LinkedHashMap<>();
+
+  private final List<ReplicaId> formerIds;
   private long rows;
   private long rowsDone;
   private String failure = "";
@@ -66,8 +72,9 @@ final class LostEventRecovery {
       MembershipContext context, List<ReplicaLog> formerLogs, Supplier<Membership> membership) {
     this.context = context;
     this.membership = membership;
+    this.formerIds = formerLogs.stream().map(ReplicaLog::self).toList();
     for (ReplicaLog former : formerLogs) {
-      if (context.log.state(doneState(former)).isPresent()) {
+      if (loadDoubt(former, formerLogs) || context.log.state(doneState(former)).isPresent()) {
         recovered.add(former.self());
         continue;
       }
@@ -83,6 +90,29 @@ final class LostEventRecovery {
     pending.sort(Comparator.comparing(blocked::containsKey));
   }
 
+  /**
+   * Returns whether an earlier incarnation has finished a database that is kept for a doubt. That
+   * may be long ago, when a second recovery would no longer be deduplicated.
+   */
+  private boolean loadDoubt(ReplicaLog former, List<ReplicaLog> formerLogs) {
+    boolean isDone = false;
+    for (ReplicaLog from : Stream.concat(formerLogs.stream(), Stream.of(context.log)).toList()) {
+      byte[] doubt = from.state(doubtState(former)).orElse(null);
+      if (doubt != null) {
+        doubts.put(former.self(), decodeDoubt(doubt));
+        isDone |= from.state(doneState(former)).isPresent();
+      }
+    }
+    String doubt = doubts.get(former.self());
+    if (doubt != null) {
+      context.log.putState(doubtState(former), encodeDoubt(doubt));
+    }
+    if (isDone) {
+      context.log.putState(doneState(former), new byte[] {1});
+    }
+    return isDone;
+  }
+
   private boolean loadBlocked(ReplicaLog former, ReplicaLog from) {
     Optional<byte[]> stored = from.state(blockedState(former));
     stored.ifPresent(bytes -> blocked.put(former, BlockedEntity.decode(bytes)));
@@ -96,6 +126,14 @@ final class LostEventRecovery {
   static long readOver(byte[] bytes) {
     return VersionedReader.read(
         "the end of an incarnation", FORMAT_VERSION, bytes, VersionedReader::number);
+  }
+
+  static byte[] encodeDoubt(String doubt) {
+    return VersionedWriter.write(FORMAT_VERSION, out -> out.text(doubt));
+  }
+
+  private static String decodeDoubt(byte[] bytes) {
+    return VersionedReader.read("the unproved rows", FORMAT_VERSION, bytes, VersionedReader::text);
   }
 
   /** Begins the recovery, if there is anything to recover. Call it once writes are accepted. */
@@ -134,7 +172,14 @@ final class LostEventRecovery {
                         .formatted(entities.size() - MAX_ALARMS, former.self()));
           }
         });
+    doubts.forEach((former, doubt) -> alarms.add(describe(former, doubt)));
     return alarms;
+  }
+
+  private static String describe(ReplicaId former, String doubt) {
+    return ReplicasStatus.UNRECOVERED
+        + "some entities: the cluster may lack %s. The old journal of %s is kept in the attic; stop the node and delete it to accept the loss"
+            .formatted(doubt, former);
   }
 
   private void recoverNext() {
@@ -149,13 +194,21 @@ final class LostEventRecovery {
     Membership set = membership.get();
     List<BlockedEntity> left = blocked.getOrDefault(former, List.of());
     read(
-        () ->
-            left.stream().mapToLong(it -> it.from() - 1).min().orElseGet(() -> after(former, set)),
-        after -> {
+        () -> FormerJournal.compare(former, context.log, set, formerIds),
+        journal -> {
+          long after = left.stream().mapToLong(it -> it.from() - 1).min().orElse(journal.after());
           TailReader reader = new TailReader(former, after, context.settings.pageBytes());
           rows = pending.contains(former) ? reader.rowsLeft() : rows;
-          page(former, reader, new TailWriter(context, left));
+          page(new Pass(former, journal, reader, new TailWriter(context, left)));
         });
+  }
+
+  /** One attempt to recover a former log. */
+  private record Pass(
+      ReplicaLog former, FormerJournal journal, TailReader reader, TailWriter writer) {}
+
+  private static String doubtState(ReplicaLog formerLog) {
+    return "unproved." + formerLog.self();
   }
 
   private static String blockedState(ReplicaLog formerLog) {
@@ -164,12 +217,6 @@ final class LostEventRecovery {
 
   private static String doneState(ReplicaLog formerLog) {
     return "carried." + formerLog.self();
-  }
-
-  private static long after(ReplicaLog formerLog, Membership set) {
-    long over = formerLog.state(OVER).map(LostEventRecovery::readOver).orElse(AS_RETIRED);
-    EpochChange end = set.retirementOf(formerLog.self());
-    return over != AS_RETIRED ? over : end == null ? 0 : end.cutOff(formerLog.self());
   }
 
   private void again(Throwable error, Runnable task) {
@@ -187,14 +234,38 @@ final class LostEventRecovery {
   }
 
   /** Recovers one page after the other, which bounds the writes in flight and their memory. */
-  private void page(ReplicaLog former, TailReader reader, TailWriter writer) {
+  private void page(Pass pass) {
     failure = "";
-    rowsDone = pending.contains(former) ? rows - reader.rowsLeft() : rowsDone;
-    if (reader.rowsLeft() == 0) {
-      store(former, writer.blocked());
+    rowsDone = pending.contains(pass.former) ? rows - pass.reader.rowsLeft() : rowsDone;
+    if (pass.reader.rowsLeft() == 0) {
+      storeDoubts(pass);
     } else {
-      read(reader::next, units -> writer.write(units, () -> page(former, reader, writer)));
+      read(
+          () -> pass.reader.next().stream().filter(pass.journal::keeps).toList(),
+          units -> pass.writer.write(units, () -> page(pass)));
     }
+  }
+
+  /** Only the first pass counts: later ones begin elsewhere, and find more rows compacted. */
+  private void storeDoubts(Pass pass) {
+    ReplicaLog former = pass.former;
+    List<String> found = new ArrayList<>(pass.journal.doubts());
+    if (pass.reader.compacted() > 0) {
+      found.add("%d compacted rows of %s".formatted(pass.reader.compacted(), former.self()));
+    }
+    if (found.isEmpty() || !pending.contains(former) || doubts.containsKey(former.self())) {
+      store(former, pass.writer.blocked());
+      return;
+    }
+    String doubt = String.join(", and ", found);
+    context.then(
+        context.log.putState(doubtState(former), encodeDoubt(doubt)),
+        stored -> {
+          doubts.put(former.self(), doubt);
+          LOG.error(describe(former.self(), doubt));
+          store(former, pass.writer.blocked());
+        },
+        error -> again(error, () -> storeDoubts(pass)));
   }
 
   private void store(ReplicaLog former, List<BlockedEntity> left) {
@@ -212,7 +283,9 @@ final class LostEventRecovery {
 
   private void finished(ReplicaLog former, List<BlockedEntity> left) {
     if (left.isEmpty()) {
-      LOG.info("all writes that only {} had acknowledged are recovered", former.self());
+      if (!doubts.containsKey(former.self())) {
+        LOG.info("all writes that only {} had acknowledged are recovered", former.self());
+      }
       blocked.remove(former);
       recovered.add(former.self());
     } else {
@@ -240,7 +313,8 @@ final class LostEventRecovery {
     recovered.removeIf(
         former -> {
           EpochChange end = membership.get().retirementOf(former);
-          boolean isDone = end == null || everybodyHas.covers(end.base());
+          boolean isDone =
+              !doubts.containsKey(former) && (end == null || everybodyHas.covers(end.base()));
           if (isDone) {
             context.host.formerRecovered(former);
           }

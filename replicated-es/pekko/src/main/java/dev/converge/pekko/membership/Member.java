@@ -81,6 +81,7 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener, Resumpt
   private final Floors floors;
   private final LostEventRecovery recovery;
   private final RelayedWatermarks relayed = new RelayedWatermarks();
+  private final UnconfirmedRows unconfirmed;
   private final BaseFetch base;
   private final List<String> notes = new ArrayList<>();
   private final @Nullable JoinRecord joins;
@@ -189,6 +190,7 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener, Resumpt
     this.watermarks = new WatermarkPublisher(context, this::refreshWatermark);
     this.floors = new Floors(context, summary);
     this.recovery = new LostEventRecovery(context, formerLogs, epochs::membership);
+    this.unconfirmed = new UnconfirmedRows(context);
     this.base = new BaseFetch(context, epochs);
     this.markRows = new MembershipRecords(context, summary, epochs, frontiers);
   }
@@ -203,6 +205,7 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener, Resumpt
     if (disk.compareTo(DiskCheck.Finding.CRASHED) >= 0 || (oldCopy != null && isAlone())) {
       lost(disk == DiskCheck.Finding.LOST);
     }
+    unconfirmed.start();
     lifecycle.start();
     if (joins != null) {
       lifecycle.take(new LifecycleInput.Joined(joins));
@@ -292,6 +295,11 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener, Resumpt
   @Override
   public boolean mayHandOver() {
     return oldCopy == null || lifecycle.awaited().isEmpty();
+  }
+
+  @Override
+  public boolean mayHaveForked() {
+    return unconfirmed.areBefore(epochs.roster().cutOffs().getOrDefault(context.self(), 0L));
   }
 
   /** Recovers the tails of former incarnations, and then tells the members. */
@@ -599,6 +607,10 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener, Resumpt
       over(LostEventRecovery.AS_RETIRED);
       return;
     }
+    if (epochs.set().contains(replica)) {
+      // Also from a member that is still starting, and has not named its set yet.
+      succession.progressReported(held, peerWatermarks.keySet());
+    }
     LifecycleInput.PeerHas has =
         new LifecycleInput.PeerHas(
             replica,
@@ -640,6 +652,9 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener, Resumpt
     epochs.meet(from, epoch);
     if (over) {
       return;
+    }
+    if (takesPart() && epoch == epochs.set().epoch()) {
+      unconfirmed.confirmed(held.get(context.self()));
     }
     hold.reported(from, epoch);
     frontiers.confirmed(from, epoch, held);

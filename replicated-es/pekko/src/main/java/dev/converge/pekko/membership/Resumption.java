@@ -54,6 +54,9 @@ final class Resumption {
      * Returns whether the database is known to have all votes, or every member has reported on it.
      */
     boolean mayHandOver();
+
+    /** Returns whether rows up to the own cut-off may differ from the members', like a tail. */
+    boolean mayHaveForked();
   }
 
   private final MembershipContext context;
@@ -97,7 +100,7 @@ final class Resumption {
   private void advance() {
     Roster roster = epochs.roster();
     ReplicaId self = context.self();
-    boolean hasTail = roster.hasTail(context.log.held());
+    boolean hasTail = roster.hasTail(context.log.held()) || listener.mayHaveForked();
     if (epochs.isActive()) {
       status = "waiting for its join record from " + epochs.membership().sponsorOf(self);
       if (summary.recordOf(self) == null

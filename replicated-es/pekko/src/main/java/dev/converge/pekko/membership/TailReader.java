@@ -31,6 +31,7 @@ final class TailReader {
   private final long pageBytes;
   private final long end;
   private long position;
+  private long compacted;
 
   // The unit that is being read, which can span pages.
   private Map<String, List<EventRecord>> events = new LinkedHashMap<>();
@@ -49,13 +50,21 @@ final class TailReader {
     return Math.max(0, end - position);
   }
 
+  /** Returns how many of the rows that were passed are compacted, and so cannot be recovered. */
+  long compacted() {
+    return compacted;
+  }
+
   /** Returns the writes that end in the next page. After an exception, it can be called again. */
   List<Unit> next() {
     List<Unit> units = new ArrayList<>();
     try {
       List<LogRow> rows = log.log(log.self(), position, PAGE, pageBytes);
       rows.forEach(row -> read(row, units));
-      position = rows.isEmpty() ? end : position;
+      if (rows.isEmpty()) {
+        compacted += rowsLeft();
+        position = end;
+      }
     } catch (DamagedRowException e) {
       position = Math.max(position + 1, e.lsn());
       damaged(e.persistenceId(), e, units);
@@ -67,6 +76,7 @@ final class TailReader {
   }
 
   private void read(LogRow row, List<Unit> units) {
+    compacted += row.lsn() - position - 1;
     position = row.lsn();
     if (!(row.entry() instanceof LogEntry.Event event)) {
       finish(units);

@@ -15,11 +15,21 @@ public final class PublicIncarnations {
   /** About 35 years. Unlike setting a bit, adding keeps the order beyond 2039. */
   private static final long OFFSET = 1L << 60;
 
+  private static final int RANDOM_BITS = 20;
+
   private PublicIncarnations() {}
 
   /** Returns the public incarnation for a number of milliseconds and 20 random bits. */
   public static long of(long generated) {
     return generated + OFFSET;
+  }
+
+  /**
+   * Returns when an incarnation began by its node's clock, in milliseconds since the Unix epoch.
+   */
+  public static long millisOf(ReplicaId replica) {
+    long incarnation = replica.incarnation();
+    return (incarnation >= FIRST ? incarnation - OFFSET : incarnation) >> RANDOM_BITS;
   }
 
   /**

@@ -16,13 +16,20 @@ import dev.converge.pekko.journal.JournalDatabase;
 import dev.converge.pekko.journal.ReplicaLog;
 import dev.converge.pekko.journal.Samples;
 import dev.converge.pekko.journal.TestDatabase;
+import dev.converge.pekko.membership.codec.MembershipCodec;
 import dev.converge.pekko.replication.LostWrite;
 import dev.converge.pekko.threads.Scheduler;
 import dev.converge.pekko.threads.ThreadScheduler;
 import dev.converge.pekko.wire.BatchMark;
 import dev.converge.pekko.wire.EventRecord;
+import dev.converge.pekko.wire.EventRecordCodec;
+import dev.converge.pekko.wire.LogEntry;
+import dev.converge.pekko.wire.LogRow;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -53,12 +60,16 @@ class LostEventRecoveryTest {
   private TestDatabase attic;
   private JournalDatabase former;
   private JournalDatabase present;
+  private Path presentFolder;
+  private Membership set;
 
   @BeforeEach
   void open(@TempDir Path one, @TempDir Path other) {
     attic = TestDatabase.create(TestDatabase.Kind.SQLITE, one);
     former = attic.open();
     present = JournalDatabase.open(other, "node-1", () -> 99);
+    presentFolder = other;
+    set = Membership.first(present.self(), ReplicaSet.first(List.of(present.self())));
   }
 
   @AfterEach
@@ -121,7 +132,6 @@ class LostEventRecoveryTest {
             }
           }
         };
-    Membership set = Membership.first(present.self(), ReplicaSet.first(List.of(present.self())));
     return new LostEventRecovery(
         new MembershipContext(
             loop, thread, present, null, null, new Host(), ReplicasSettings.DEFAULT, new Random(1)),
@@ -197,6 +207,112 @@ class LostEventRecoveryTest {
     assertThat(written).containsOnlyKeys("t|ok", "t|fine");
     assertThat(written.get("t|ok")).hasSize(2);
     assertThat(released).isEmpty();
+  }
+
+  /** Gives the members the former log's first rows, then other rows, and retires it after those. */
+  private void retireWithMembersHaving(int same, int different) {
+    List<LogRow> rows = new ArrayList<>(former.log(former.self(), 0, same, Long.MAX_VALUE));
+    LogEntry.Event model = (LogEntry.Event) rows.get(0).entry();
+    for (int lsn = same + 1; lsn <= same + different; lsn++) {
+      LogEntry entry = new LogEntry.Event("t|other" + lsn, model.encoded());
+      rows.add(new LogRow(former.self(), lsn, VersionVector.empty(), entry, 0));
+    }
+    Samples.await(present.store(rows));
+    set = Membership.restored(present.self(), List.of(former.self()), present.held());
+  }
+
+  private void compactAtMembers() throws SQLException {
+    String url = "jdbc:sqlite:" + presentFolder.resolve("journal.db");
+    try (Connection connection = DriverManager.getConnection(url);
+        Statement statement = connection.createStatement()) {
+      assertThat(statement.executeUpdate("DELETE FROM \"event_log\"")).isPositive();
+    }
+  }
+
+  private void putInDoubtAfter(long lsn) {
+    Samples.await(
+        former.putState(UnconfirmedRows.STATE, UnconfirmedRows.encode(former.self(), lsn)));
+  }
+
+  private void assertReleased() {
+    LostEventRecovery recovery = runUntil(LostEventRecovery::isDone);
+    recovery.settle(present.held());
+    assertThat(recovery.alarms()).isEmpty();
+    assertThat(released).containsExactly(former.self());
+  }
+
+  private void assertKeptFor(String doubt) {
+    for (LostEventRecovery recovery : List.of(runUntil(LostEventRecovery::isDone), restart())) {
+      recovery.settle(present.held());
+      assertThat(recovery.alarms()).singleElement().asString().contains(doubt, "kept in the attic");
+    }
+    assertThat(released).isEmpty();
+  }
+
+  @Test
+  void rowsThatDifferBelowTheCutOffAreRecovered() {
+    List.of("a", "b", "c", "d").forEach(this::write);
+    retireWithMembersHaving(2, 5);
+
+    assertReleased();
+    assertThat(written).containsOnlyKeys("t|c", "t|d");
+  }
+
+  @Test
+  void confirmedRowsCountAsPresentAfterTheirCompaction() throws SQLException {
+    List.of("a", "b", "c").forEach(this::write);
+    putInDoubtAfter(2);
+    retireWithMembersHaving(2, 0);
+    compactAtMembers();
+
+    assertReleased();
+    assertThat(written).containsOnlyKeys("t|c");
+  }
+
+  @Test
+  void unconfirmedRowsThatCannotBeComparedKeepTheAttic() throws SQLException {
+    List.of("a", "b", "c", "d").forEach(this::write);
+    putInDoubtAfter(2);
+    retireWithMembersHaving(2, 5);
+    compactAtMembers();
+
+    assertKeptFor("2 rows of " + former.self());
+    assertThat(written).isEmpty();
+  }
+
+  @Test
+  void compactedRowsThatNoMemberHasKeepTheAttic() throws SQLException {
+    List.of("a", "b", "c").forEach(this::write);
+    attic.run("DELETE FROM \"event_log\" WHERE \"lsn\" IN (1, 3)");
+
+    assertKeptFor("2 compacted rows");
+    assertThat(written).containsOnlyKeys("t|b");
+  }
+
+  @Test
+  void theRowsOfOtherMembersOfAFormerSetKeepTheAttic() {
+    write("a");
+    ReplicaId other = new ReplicaId("node-2", 5);
+    byte[] payload = {1};
+    ReplicatedEvent<byte[]> foreign =
+        ReplicatedEvent.of(
+            new Dot(other, 1),
+            new HybridTimestamp(1, 0),
+            upTo(former, 0),
+            1,
+            null,
+            EventFields.NONE,
+            payload,
+            payload);
+    LogEntry event =
+        new LogEntry.Event("t|b", EventRecordCodec.encode(EventRecord.of(foreign, payload)));
+    Samples.await(former.store(List.of(new LogRow(other, 1, VersionVector.empty(), event, 0))));
+    Membership left =
+        Membership.first(former.self(), ReplicaSet.first(List.of(former.self(), other)));
+    Samples.await(former.putState(Epochs.STATE, MembershipCodec.durable(left.durable())));
+
+    assertKeptFor("rows 1 to 1 of " + other);
+    assertThat(written).containsOnlyKeys("t|a");
   }
 
   /** Does not deduplicate, as if the request ids had expired. */

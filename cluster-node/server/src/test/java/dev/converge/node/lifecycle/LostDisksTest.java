@@ -1,0 +1,86 @@
+package dev.converge.node.lifecycle;
+
+import static dev.converge.node.lifecycle.ClockedCluster.Deployment.BUILT_IN;
+
+import dev.converge.node.config.DatabaseConfig;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What clients and operators see when a node starts from an older copy of its disk, or none. */
+@Tag("integration")
+class LostDisksTest {
+  @TempDir private Path folder;
+  private final TestClock clock = TestClock.inThePast();
+  private ClockedCluster cluster;
+  private Operator operator;
+
+  @BeforeEach
+  void create() {
+    cluster = new ClockedCluster(folder, 3, clock, () -> DatabaseConfig.DEFAULT);
+    operator = new Operator(cluster);
+    cluster.restartEndedNodes();
+  }
+
+  @AfterEach
+  void stop() {
+    cluster.close();
+  }
+
+  private void increment(int node, int times) {
+    for (int i = 0; i < times; i++) {
+      // Only a refusal is repeated, which has changed nothing.
+      operator.eventually(() -> operator.increment(node, "c", "").expect(200));
+    }
+  }
+
+  private void awaitSuspension() {
+    operator.awaitAlarm(0, "member-suspended");
+  }
+
+  private static void copy(Path from, Path to) throws IOException {
+    try (Stream<Path> files = Files.walk(from)) {
+      for (Path file : files.toList()) {
+        Files.copy(file, to.resolve(from.relativize(file).toString()));
+      }
+    }
+  }
+
+  @ParameterizedTest(name = "after a return: {0}")
+  @ValueSource(booleans = {true, false})
+  void writesOnAnOlderCopyAreRecovered(boolean hasReturned) throws IOException {
+    cluster.settings("converge.replicas.suspend-after = 10s");
+    cluster.start(BUILT_IN, 0, 1, 2);
+    increment(2, 2);
+    cluster.settle();
+    cluster.stop(2);
+    Path backup = folder.resolve("backup");
+    copy(cluster.dataFolder(2), backup);
+    cluster.start(BUILT_IN, 2);
+    increment(2, 20);
+    cluster.settle();
+    cluster.stop(2);
+    awaitSuspension();
+    if (hasReturned) {
+      cluster.launch(2);
+      cluster.running().forEach(operator::awaitNoAlarm);
+    }
+    cluster.close();
+    Files.move(cluster.dataFolder(2), folder.resolve("lost"));
+    Files.move(backup, cluster.dataFolder(2));
+    cluster.launch(2);
+    increment(2, 3);
+    cluster.launch(0);
+    cluster.launch(1);
+
+    cluster.running().forEach(node -> operator.awaitCount(node, "c", 25));
+    cluster.running().forEach(operator::awaitNoAlarm);
+  }
+}
