@@ -10,7 +10,7 @@ export const GATE = `
   StrangerOverHttpTest RegionOverHttpTest StoreOnPostgresqlTest TimersTest CoreClassPathTest`;
 
 /** These start several processes or depend on leases, so no other test JVM runs beside them. */
-export const ALONE = 'multinode-tests/* *ProcessTest @region LostAccessInRegionTest';
+export const ALONE = 'multinode-tests/* *ProcessTest @region LostAccessInRegionTest ForeignPeersTest';
 
 /**
  * The first matching shard gets a class. The further shard `partitions` repeats all that are tagged `any-partitions`.

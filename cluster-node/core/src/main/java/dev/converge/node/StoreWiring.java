@@ -11,7 +11,9 @@ import dev.converge.node.store.StoreLimits;
 import dev.converge.node.store.StoreShare;
 import dev.converge.node.store.region.RegionStore;
 import dev.converge.pekko.Partition;
+import dev.converge.pekko.Partitions;
 import dev.converge.pekko.connection.PartitionTransport;
+import dev.converge.pekko.partition.PartitionId;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -74,7 +76,16 @@ final class StoreWiring {
             storage.partitions().open().stream()
                 .flatMap(partition -> partition.replicas().olderMembers().stream())
                 .toList());
-    store.connect(replication.connections().channel(Channels.STORE), members::names);
+    Partitions partitions = storage.partitions();
+    store
+        .condition()
+        .withholdQuorumsWhile(
+            () -> partitions.open().stream().anyMatch(it -> it.replicas().isSplit()));
+    SameSetTransport transport =
+        new SameSetTransport(
+            replication.connections().channel(Channels.STORE), PartitionId::replicaName);
+    partitions.onOpen(transport::follow);
+    store.connect(transport, members::names);
     store.ended().thenAccept(lifetime.ended()::complete);
     return store;
   }
@@ -101,12 +112,14 @@ final class StoreWiring {
               PartitionTransport transport =
                   Channels.store(replication.connections(), partition.id());
               partition.onClose(transport::close);
+              SameSetTransport sameSet = new SameSetTransport(transport, (id, replica) -> replica);
+              sameSet.follow(partition);
               StoreMembers members = new StoreMembers(() -> List.of(partition));
               store.host(
                   partition,
                   () ->
                       new RegionStore.Peers(
-                          transport,
+                          sameSet,
                           initialNodes(config, List.of(partition), members),
                           members::names,
                           members::isRetired),

@@ -348,6 +348,16 @@ public final class Replication implements AutoCloseable {
     }
 
     @Override
+    public void greeted(String peer, byte[] greeting) {
+      late.membership().greeted(peer, greeting);
+    }
+
+    @Override
+    public boolean isForeign(String peer) {
+      return late.membership().isForeign(peer);
+    }
+
+    @Override
     public byte[] greeting() {
       return late.membership().greeting();
     }

@@ -27,7 +27,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Announces a node that is not in a replica set yet to its configured peers, so that it can join
- * nodes whose configuration does not name it, and accepts such announcements.
+ * nodes whose configuration does not name it, and accepts such announcements. A node that is alone
+ * in its set announces itself too, or it would never learn that its peers have another one.
  */
 final class Introduction {
   private static final Logger LOG = LoggerFactory.getLogger(Introduction.class);
@@ -132,6 +133,12 @@ final class Introduction {
   }
 
   private boolean needsIntroduction() {
+    return partitions.open().stream()
+        .map(partition -> partition.replicas().set())
+        .anyMatch(set -> set == null || set.voters().size() == 1);
+  }
+
+  private boolean lacksSet() {
     return partitions.open().stream().anyMatch(partition -> partition.replicas().set() == null);
   }
 
@@ -144,7 +151,7 @@ final class Introduction {
     rounds++;
     for (NodeConfig.Peer peer : config.peers()) {
       overLink(peer.name());
-      if (rounds % 2 == 0 && mayNeedHttp(peer)) {
+      if (rounds % 2 == 0 && lacksSet() && mayNeedHttp(peer)) {
         overHttp(peer);
       }
     }

@@ -333,7 +333,7 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
             return new TakeoverAttempt(takeover.from(), isRetired)
                 .run(this, key, takeover, consistency);
           }
-          int required = required(consistency);
+          int required = requiredOfWrite(consistency);
           LocalBucket.Step step = apply(key, mutation, required > 1);
           return replicate(Buckets.of(key.name()), step, required, consistency, step.valueOf(key));
         });
@@ -371,12 +371,19 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
   /** Waits until enough nodes have a saved write, which was not made as an awaited one. */
   CompletionStage<Void> confirm(int bucket, long base, ByteString delta, Consistency consistency) {
     Quorum quorum =
-        new Quorum(numbers.incrementAndGet(), bucket, base, delta, required(consistency), others());
+        new Quorum(
+            numbers.incrementAndGet(), bucket, base, delta, requiredOfWrite(consistency), others());
     // A peer refuses the delta until it has the earlier writes of the same commit.
     return Objects.requireNonNull(saver)
         .handedOver()
         .thenCompose(
             outgoing -> await(quorum, consistency.timeout(), QuorumNotReachedException::ofRead));
+  }
+
+  private int requiredOfWrite(Consistency consistency) {
+    return consistency.level() != Consistency.Level.LOCAL && condition().withholdsQuorums()
+        ? nodes() + 1
+        : required(consistency);
   }
 
   private int required(Consistency consistency) {
@@ -413,7 +420,7 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
   public CompletionStage<Boolean> delete(String key, Consistency consistency) {
     return Failures.attempt(
         () -> {
-          int required = required(consistency);
+          int required = requiredOfWrite(consistency);
           LocalBucket.Step step = remove(key, required > 1);
           return replicate(Buckets.of(key), step, required, consistency, step.isChange());
         });

@@ -12,6 +12,7 @@ public final class StoreCondition {
   private final boolean isSuspendable;
   private volatile @Nullable String suspension;
   private volatile BooleanSupplier mayLackCommits = () -> false;
+  private volatile BooleanSupplier isSplit = () -> false;
 
   /** Creates a condition; {@code isSuspendable} tells whether writes may need the local disk. */
   public StoreCondition(
@@ -41,6 +42,16 @@ public final class StoreCondition {
   /** Refuses reads while the database server may have lost acknowledged commits. */
   public void refuseReadsWhile(BooleanSupplier isChecking) {
     mayLackCommits = isChecking;
+  }
+
+  /** Lets no write reach its quorum while a configured peer belongs to another replica set. */
+  public void withholdQuorumsWhile(BooleanSupplier hasForeignPeer) {
+    isSplit = hasForeignPeer;
+  }
+
+  /** Returns whether writes cannot reach a quorum, however many members store them. */
+  public boolean withholdsQuorums() {
+    return isSplit.getAsBoolean();
   }
 
   void checkRead() {

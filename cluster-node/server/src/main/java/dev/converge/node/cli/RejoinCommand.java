@@ -23,6 +23,7 @@ import picocli.CommandLine.Spec;
       "Use it after a node's files or database were replaced with an old backup. The"
           + " running node rejoins as a new incarnation, fetches all data from its peers, and"
           + " contributes the events that only it holds. Requires exactly one --url, and a reachable peer.",
+      "If the node's configured peers belong to another replica set (alarm foreign-peer), it moves to that set.",
       "This command does not read a backup file; see converge restore-from."
     },
     mixinStandardHelpOptions = true)

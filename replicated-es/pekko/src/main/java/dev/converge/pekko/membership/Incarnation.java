@@ -20,7 +20,9 @@ import dev.converge.pekko.wire.LogRow;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -54,6 +56,7 @@ final class Incarnation {
   private final MembershipContext context;
   private final List<ReplicaLog> formerLogs;
   private final Peers peers;
+  private final SetMove move;
   private final Confirmations confirmations;
   private final DiskCheck disk;
   private final LostLogs losses;
@@ -68,6 +71,10 @@ final class Incarnation {
   private volatile @Nullable Membership membership;
   private volatile PendingTails tails = PendingTails.NONE;
   private volatile @Nullable String refusal = "this node is starting";
+
+  /** Unlike {@link #refusal}, it does not mean that this incarnation is still starting. */
+  private volatile @Nullable String outdated;
+
   private volatile ReplicaLifecycle.Phase phase = ReplicaLifecycle.Phase.JOINING;
   private final CompletableFuture<Boolean> succeeded = new CompletableFuture<>();
   private Succession.@Nullable Choice choice;
@@ -81,6 +88,13 @@ final class Incarnation {
     this.formerLogs = List.copyOf(formerLogs);
     this.peers = new Peers(context, this::state, this::first);
     this.confirmations = new Confirmations(context, new KnownSet());
+    this.move =
+        new SetMove(
+            context,
+            peers.sets(),
+            () -> member,
+            confirmations,
+            () -> over(LostEventRecovery.AS_RETIRED));
     this.disk = new DiskCheck(context);
     this.losses = new LostLogs(context);
     this.formatVersion = new FormatVersionTracker(context);
@@ -100,21 +114,17 @@ final class Incarnation {
         log.state(BootstrapDriver.STATE)
             .map(Bootstrap.Durable::decode)
             .orElse(Bootstrap.Durable.NONE);
-    List<EpochChange> former = new ArrayList<>();
+    Map<SetName, List<EpochChange>> former = new HashMap<>();
     for (ReplicaLog formerLog : formerLogs) {
-      formerLog
-          .state(Epochs.STATE)
-          .map(MembershipCodec::durable)
-          .filter(durable -> durable.changes().size() > former.size())
-          .ifPresent(
-              durable -> {
-                former.clear();
-                former.addAll(durable.changes());
-              });
+      Membership.Durable durable = Epochs.storedIn(formerLog);
+      if (durable != null) {
+        former.merge(SetName.of(durable), durable.changes(), (a, b) -> b.size() > a.size() ? b : a);
+      }
     }
     summary = log.state(MARKS).map(LogSummary::decode).orElseGet(LogSummary::new);
     summary.load(log);
     peers.load();
+    move.load(formerLogs);
     formatVersion.load();
     consent.load();
     losses.load(formerLogs);
@@ -171,6 +181,7 @@ final class Incarnation {
     }
     formatVersion.tick(members());
     losses.tick();
+    move.tick();
     if (context.random.nextInt(4) == 0) {
       peers.sendDescription(false);
     }
@@ -179,7 +190,7 @@ final class Incarnation {
 
   // Phase transitions
 
-  private void form(Bootstrap.Durable stored, List<EpochChange> former) {
+  private void form(Bootstrap.Durable stored, Map<SetName, List<EpochChange>> former) {
     BootstrapDriver open =
         new BootstrapDriver(
             context,
@@ -216,7 +227,7 @@ final class Incarnation {
    * Joins a set that others have formed. A replica joins with an empty local log. If it has
    * written, even in an earlier process run, a new incarnation recovers those writes.
    */
-  private void join(List<EpochChange> former) {
+  private void join(Map<SetName, List<EpochChange>> former) {
     refusal = "this replica is joining an existing replica set";
     refuseReads(JOINING, true);
     context.then(
@@ -236,12 +247,13 @@ final class Incarnation {
         });
   }
 
-  private void beginToJoin(List<EpochChange> former) {
+  private void beginToJoin(Map<SetName, List<EpochChange>> former) {
     Joining fresh =
         new Joining(
             context,
             formerLogs,
             former,
+            peers.sets(),
             peers::addresses,
             new Joining.Listener() {
               @Override
@@ -338,6 +350,7 @@ final class Incarnation {
               }
             });
     member = now;
+    peers.sets().belongsTo(SetName.of(durable));
     now.start();
     publish();
   }
@@ -457,10 +470,12 @@ final class Incarnation {
     formatVersion.look(members());
     phase = now.lifecycle().phase();
     refusal = now.refusesWrites();
+    outdated = move.refusesWrites();
     tails = now.tails(); // first, so that no reader sees a cut-off without its pending tail
     membership = now.membership();
     Frontier next = now.frontier();
-    if (!next.equals(frontier)) {
+    // The other set may decide otherwise, so nothing more is final until the two have merged.
+    if (!next.equals(frontier) && !peers.sets().isSplit()) {
       frontier = next;
       frontierListeners.forEach(Runnable::run);
     }
@@ -488,6 +503,9 @@ final class Incarnation {
     if (unformed != null) {
       unformed.described(replica, received);
     }
+    if (member != null) {
+      publish();
+    }
   }
 
   /** Handles committed rows; before this replica is a member, only marks matter. */
@@ -511,7 +529,8 @@ final class Incarnation {
   }
 
   @Nullable String refusesWrites() {
-    return refusal;
+    String why = refusal;
+    return why != null ? why : outdated;
   }
 
   ReplicaLifecycle.Phase phase() {
@@ -598,6 +617,10 @@ final class Incarnation {
     return peers;
   }
 
+  SetMove move() {
+    return move;
+  }
+
   Confirmations confirmations() {
     return confirmations;
   }
@@ -636,6 +659,7 @@ final class Incarnation {
     if (member != null) {
       consent.note(member.epochs().roster()).ifPresent(notes::add);
     }
+    notes.addAll(move.notes());
     notes.addAll(formatVersion.notes());
     notes.addAll(losses.notes());
     return notes;
@@ -650,7 +674,7 @@ final class Incarnation {
 
     @Override
     public VersionVector safe() {
-      return member == null ? VersionVector.empty() : member.safe();
+      return member == null || peers.sets().isSplit() ? VersionVector.empty() : member.safe();
     }
   }
 }

@@ -44,7 +44,11 @@ final class Joining {
   private final Listener listener;
   private final List<ReplicaLog> formerLogs;
   private final Supplier<Map<String, String>> addresses;
-  private final List<EpochChange> former;
+  private final PeerSets sets;
+
+  /** The longest history that a former incarnation knows of each set. */
+  private final Map<SetName, List<EpochChange>> former;
+
   private int turn;
   private @Nullable JournalCopy copy;
   private String status = "no peer has been contacted yet";
@@ -52,12 +56,14 @@ final class Joining {
   Joining(
       MembershipContext context,
       List<ReplicaLog> formerLogs,
-      List<EpochChange> former,
+      Map<SetName, List<EpochChange>> former,
+      PeerSets sets,
       Supplier<Map<String, String>> addresses,
       Listener listener) {
     this.context = context;
     this.formerLogs = formerLogs;
     this.former = former;
+    this.sets = sets;
     this.addresses = addresses;
     this.listener = listener;
   }
@@ -79,7 +85,7 @@ final class Joining {
   private void ask() {
     List<String> reachable = new ArrayList<>();
     for (String peer : context.link.peers()) {
-      if (context.link.isReachable(peer)) {
+      if (context.link.isReachable(peer) && !sets.isForeign(peer)) {
         reachable.add(peer);
       }
     }
@@ -89,7 +95,9 @@ final class Joining {
       return;
     }
     String peer = reachable.get(Math.floorMod(turn++, reachable.size()));
-    byte[] request = new JoinCodec.Request(former, addresses.get()).encode();
+    // The decisions of one set mean nothing in another.
+    List<EpochChange> changes = former.getOrDefault(sets.setOf(peer), List.of());
+    byte[] request = new JoinCodec.Request(changes, addresses.get()).encode();
     context.then(
         context.link.ask(peer, JoinCodec.JOIN, request, LIMIT),
         response -> onResponse(peer, response),

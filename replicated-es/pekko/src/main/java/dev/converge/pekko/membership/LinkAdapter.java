@@ -59,6 +59,20 @@ record LinkAdapter(MembershipContext context, Incarnation incarnation) implement
   }
 
   @Override
+  public void greeted(String peer, byte[] greeting) {
+    NodeDescription received = Peers.decode(peer, greeting);
+    if (received != null && !context.isOver()) {
+      incarnation.peers().sets().heard(peer, new SetName(received.first()));
+      incarnation.publish();
+    }
+  }
+
+  @Override
+  public boolean isForeign(String peer) {
+    return incarnation.peers().sets().isForeign(peer);
+  }
+
+  @Override
   public void met(
       String peer,
       ReplicaId replica,
@@ -133,6 +147,7 @@ record LinkAdapter(MembershipContext context, Incarnation incarnation) implement
       unformed.take(new Bootstrap.Input.Pledged(from, pledge.founder()));
     } else if (received instanceof Message.EpochMessage change
         && member != null
+        && !isForeign(peer)
         && (change.to().equals(context.self())
             || change.to().equals(member.epochs().roster().seatOf(context.self())))) {
       member.came(from, change.message());

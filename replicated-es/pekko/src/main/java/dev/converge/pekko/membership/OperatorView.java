@@ -81,18 +81,6 @@ final class OperatorView {
     if (!refused.isEmpty()) {
       all.add("last rejection: " + refused);
     }
-    for (ReplicaId replica : member.set().members()) {
-      Bootstrap.Peer met = peers.met(replica.name());
-      if (met != null
-          && met.id().equals(replica)
-          && met.description().state() == NodeDescription.State.FORMED
-          && !peers.isOfSameSet(replica)) {
-        all.add(
-            replica
-                + " belongs to another replica set, which was formed by "
-                + met.description().first());
-      }
-    }
     member.set().superseded().stream()
         .map(ReplicaId::name)
         .distinct()

@@ -23,6 +23,7 @@ final class Peers {
 
   private final MembershipContext context;
   private final TreeSet<String> configured;
+  private final PeerSets sets;
   private final Supplier<NodeDescription.State> state;
   private final Supplier<TreeSet<ReplicaId>> first;
   private final Map<String, Bootstrap.Peer> met = new TreeMap<>();
@@ -43,6 +44,11 @@ final class Peers {
     this.first = first;
     this.configured = new TreeSet<>(context.link.peers());
     configured.add(context.self().name());
+    this.sets = new PeerSets(context, configured);
+  }
+
+  PeerSets sets() {
+    return sets;
   }
 
   TreeSet<String> configured() {
@@ -51,6 +57,7 @@ final class Peers {
 
   /** Reads what was learned before; may block. */
   void load() {
+    sets.load();
     String own = context.settings.address();
     if (own != null) {
       addresses.put(context.self().name(), own);
@@ -66,6 +73,7 @@ final class Peers {
 
   /** Connects to the peers whose addresses were stored. */
   void start() {
+    sets.start();
     addresses.forEach(this::connect);
   }
 
@@ -86,7 +94,10 @@ final class Peers {
   /** Records a peer's description. */
   void described(ReplicaId peer, NodeDescription description) {
     met.put(peer.name(), new Bootstrap.Peer(peer, description));
-    learn(peer.name(), description.addresses());
+    sets.heard(peer.name(), new SetName(description.first()));
+    if (!sets.isForeign(peer.name())) {
+      learn(peer.name(), description.addresses());
+    }
   }
 
   /** Learns addresses from a peer, which is the authority on its own. */
@@ -163,11 +174,14 @@ final class Peers {
         .isPresent();
   }
 
-  /** Returns whether a reachable peer belongs to a replica set, and so has data to copy. */
+  /** Returns whether a reachable peer belongs to this replica's set, and so has data to copy. */
   boolean reachesMember() {
     return met.values().stream()
         .anyMatch(
-            it -> it.description().state() == NodeDescription.State.FORMED && isAlive(it.id()));
+            it ->
+                it.description().state() == NodeDescription.State.FORMED
+                    && isAlive(it.id())
+                    && !sets.isForeign(it.id().name()));
   }
 
   /** Sends this node's membership state to the peers. */

@@ -311,6 +311,24 @@ public final class Replicas implements ReplicaState {
     return incarnation.isRolledBack();
   }
 
+  /**
+   * Returns whether a peer belongs to another replica set, so that no data may be exchanged with
+   * it; null until it has said so. Does not block.
+   */
+  public @Nullable Boolean isForeign(String peer) {
+    return incarnation.peers().sets().verdictOn(peer);
+  }
+
+  /** Calls a listener, which must not block, whenever {@link #isForeign} has changed for a peer. */
+  public void onForeignPeers(Runnable listener) {
+    incarnation.peers().sets().onChange(listener);
+  }
+
+  /** Returns whether a configured peer is foreign, so that no majority may be confirmed. */
+  public boolean isSplit() {
+    return incarnation.peers().sets().isSplit();
+  }
+
   /** Returns whether the node of this name was retired and has not joined again. */
   public boolean isRetired(String name) {
     return incarnation.isRetired(name);
@@ -451,7 +469,10 @@ public final class Replicas implements ReplicaState {
     return restored(false);
   }
 
-  /** Works like {@link #restored()}, but refuses unless a peer with data is reachable. */
+  /**
+   * Works like {@link #restored()}, but refuses unless a peer with data is reachable. If the
+   * configured peers belong to another replica set, the new incarnation joins that one.
+   */
   public CompletionStage<Void> rejoin() {
     return restored(true);
   }
@@ -461,6 +482,10 @@ public final class Replicas implements ReplicaState {
     context.runOrFail(
         response,
         () -> {
+          if (incarnation.move().isWanted()) {
+            incarnation.move().rejoin(response);
+            return;
+          }
           ReplicaSet set = incarnation.set();
           if (set != null && set.members().size() == 1) {
             response.completeExceptionally(alone(context.self()));

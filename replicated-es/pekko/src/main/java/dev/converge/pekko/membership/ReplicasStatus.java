@@ -42,6 +42,12 @@ public record ReplicasStatus(
   /** The words that identify a note about writes that this replica cannot recover. */
   public static final String UNRECOVERED = "cannot recover the writes to ";
 
+  /** The words that identify a note about a peer of another replica set. */
+  public static final String FOREIGN = " belongs to another replica set";
+
+  /** The words in such a note if a rejoin would move this replica to the other set. */
+  public static final String REJOIN_HERE = "'converge rejoin' on this node";
+
   public ReplicasStatus {
     members = List.copyOf(members);
     heldBackBy = List.copyOf(heldBackBy);

@@ -3,6 +3,7 @@ package dev.converge.pekko.peer;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.pekko.journal.ReplicaLog;
+import dev.converge.pekko.replication.LinkSide;
 import dev.converge.pekko.replication.LinkSide.AskHandler;
 import dev.converge.pekko.replication.MembershipSide;
 import dev.converge.pekko.replication.PeerException;
@@ -284,6 +285,7 @@ final class LinkMachine {
           ended(peer);
           fetches.restarted(peer.name);
         }
+        membership.greeted(peer.name, hello.greeting());
         clock(peer, hello.state());
         greeter.greeted(peer, hello);
       }
@@ -296,18 +298,33 @@ final class LinkMachine {
     if (message instanceof PeerMessage.MembershipData data) {
       membership.came(peer.name, from, data.message());
     } else if (message instanceof PeerMessage.Ask ask) {
-      questions.asked(peer, from, ask);
+      if (mayAsk(peer, ask.topic())) {
+        questions.asked(peer, from, ask);
+      } else {
+        questions.refuse(peer, ask, "the nodes belong to different replica sets");
+      }
     } else if (message instanceof PeerMessage.Answer answer) {
       questions.answered(peer.name, answer);
     } else if (peer.peering.isUp()) {
-      if (message instanceof Rows rows) {
+      if (message instanceof Rows rows && exchangesRows(peer)) {
         rows(peer, rows, now);
       } else if (message instanceof Progress progress) {
         onProgress(peer, from, progress, now);
-      } else if (message instanceof PeerMessage.Fetch fetch) {
+      } else if (message instanceof PeerMessage.Fetch fetch && exchangesRows(peer)) {
         server.serve(peer, fetch);
       }
     }
+  }
+
+  private boolean exchangesRows(Peer peer) {
+    return peer.peering.isUp() && !membership.isForeign(peer.name);
+  }
+
+  /** The handshake must complete with a foreign peer too, so that it counts as reachable. */
+  private boolean mayAsk(Peer peer, String topic) {
+    return !membership.isForeign(peer.name)
+        || topic.equals(LinkSide.BETWEEN_SETS)
+        || topic.equals(HandshakeDriver.ROW_HASH);
   }
 
   private void incompatible(Peer peer, PeerEnvelope envelope) {
@@ -476,7 +493,7 @@ final class LinkMachine {
   }
 
   private void pump(Peer peer, long now) {
-    if (!peer.peering.isUp()) {
+    if (!exchangesRows(peer)) {
       return;
     }
     for (LogSender.Step step = peer.sender.step(now, sendable);
@@ -507,7 +524,7 @@ final class LinkMachine {
     Map<String, Fetches.Source> sources = new TreeMap<>();
     for (Peer peer : peers.values()) {
       ReplicaId replica = peer.peering.replica();
-      if (peer.peering.isUp() && replica != null) {
+      if (exchangesRows(peer) && replica != null) {
         sources.put(peer.name, new Fetches.Source(replica, peer.peering.held()));
       }
     }
@@ -598,6 +615,10 @@ final class LinkMachine {
       answer.completeExceptionally(
           new PeerException(
               peer == null ? "peer '" + name + "' not found" : name + " is unreachable"));
+      return;
+    }
+    if (!mayAsk(peer, topic)) {
+      answer.completeExceptionally(new PeerException(name + " belongs to a different replica set"));
       return;
     }
     questions.ask(name, topic, body, millis.getAsLong() + limitMillis, answer);

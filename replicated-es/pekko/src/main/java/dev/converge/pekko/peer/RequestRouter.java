@@ -86,7 +86,7 @@ final class RequestRouter {
     }
   }
 
-  private void refuse(Peer peer, PeerMessage.Ask ask, String why) {
+  void refuse(Peer peer, PeerMessage.Ask ask, String why) {
     effects.send(peer.name, new PeerMessage.Answer(ask.id(), new byte[0], why));
   }
 

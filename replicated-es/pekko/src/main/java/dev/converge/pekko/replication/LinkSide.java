@@ -12,6 +12,9 @@ import java.util.concurrent.CompletionStage;
  * replica's loop.
  */
 public interface LinkSide {
+  /** The only topic of requests that pass between nodes of different replica sets. */
+  String BETWEEN_SETS = "between-sets";
+
   /** Returns the names of the peers that are configured or were added. */
   Set<String> peers();
 

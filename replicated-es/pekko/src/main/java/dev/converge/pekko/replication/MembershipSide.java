@@ -38,6 +38,12 @@ public interface MembershipSide {
   /** Returns the opaque bytes that each handshake carries, for {@link #met}. */
   byte[] greeting();
 
+  /** Receives a peer's greeting before any other message of its session is handled. */
+  void greeted(String peer, byte[] greeting);
+
+  /** Returns whether a peer belongs to another replica set, so that no data may pass. */
+  boolean isForeign(String peer);
+
   /**
    * Signals a completed handshake with a peer, first or repeated.
    *

@@ -78,6 +78,14 @@ final class FakeMembership implements MembershipSide {
   }
 
   @Override
+  public void greeted(String peer, byte[] greeting) {}
+
+  @Override
+  public boolean isForeign(String peer) {
+    return false;
+  }
+
+  @Override
   public byte[] greeting() {
     return ("from " + log.self()).getBytes(StandardCharsets.UTF_8);
   }

@@ -60,7 +60,15 @@ final class PartitionedReplicas implements ReplicaHost {
 
   @Override
   public CompletionStage<Void> restored() {
-    return inEach("the request to rejoin", REJOIN_LIMIT, this::rejoin).thenRun(givenUp::clear);
+    return report()
+        .thenApply(Report::toRejoin)
+        .thenCompose(
+            wanted ->
+                inEach(
+                    "the request to rejoin",
+                    REJOIN_LIMIT,
+                    it -> wanted.test(it.id().number()) ? rejoin(it) : CompletableFuture.allOf()))
+        .thenRun(givenUp::clear);
   }
 
   /** Skips a partition that has a newer incarnation than in the previous, incomplete attempt. */

@@ -106,7 +106,15 @@ final class RegionReplicas implements ReplicaHost {
 
   @Override
   public CompletionStage<Void> restored() {
-    return inEach("the request to rejoin", REJOIN_LIMIT, this::rejoin).thenRun(givenUp::clear);
+    return report()
+        .thenApply(Report::toRejoin)
+        .thenCompose(
+            wanted ->
+                inEach(
+                    "the request to rejoin",
+                    REJOIN_LIMIT,
+                    number -> wanted.test(number) ? rejoin(number) : CompletableFuture.allOf()))
+        .thenRun(givenUp::clear);
   }
 
   private CompletionStage<?> rejoin(int number) {

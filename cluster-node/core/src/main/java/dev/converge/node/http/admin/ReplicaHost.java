@@ -7,8 +7,11 @@ import dev.converge.pekko.membership.Replicas;
 import dev.converge.pekko.membership.ReplicasStatus;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.function.IntPredicate;
 
 /**
  * The routes' view of a node's part in the set of replicas: {@link Replicas}, {@link
@@ -26,6 +29,21 @@ interface ReplicaHost {
         }
       }
       return status;
+    }
+
+    /**
+     * Returns the partitions that a rejoin concerns: those that it moves to another replica set, or
+     * else all. The others may be in that set already.
+     */
+    IntPredicate toRejoin() {
+      Set<Integer> moving = new HashSet<>();
+      for (PartitionStatus partition : partitions) {
+        List<String> notes = partition.replicas().map(ReplicasStatus::notes).orElse(List.of());
+        if (notes.stream().anyMatch(note -> note.contains(ReplicasStatus.REJOIN_HERE))) {
+          moving.add(partition.id().number());
+        }
+      }
+      return number -> moving.isEmpty() || moving.contains(number);
     }
   }
 

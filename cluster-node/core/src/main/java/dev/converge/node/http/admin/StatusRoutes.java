@@ -155,6 +155,7 @@ final class StatusRoutes {
         .replicas()
         .filter(set -> set.finalityLagMillis() > FINALITY_ALARM.toMillis())
         .ifPresent(set -> add(alarms, "journal-growing", journalGrowing(set)));
+    state.replicas().ifPresent(set -> addForeign(alarms, set));
     state.replicas().ifPresent(set -> addSuspended(alarms, set));
     state.replicas().ifPresent(set -> addUnrecovered(alarms, set, scopes));
     if (scopes.isAll()) { // The texts of these may name any entity.
@@ -204,6 +205,13 @@ final class StatusRoutes {
         .distinct()
         .limit(ALARMS_OF_A_KIND)
         .forEach(detail -> add(alarms, "unrecovered", detail));
+  }
+
+  private static void addForeign(ArrayNode alarms, ReplicasStatus set) {
+    set.notes().stream()
+        .filter(note -> note.contains(ReplicasStatus.FOREIGN))
+        .limit(ALARMS_OF_A_KIND)
+        .forEach(detail -> add(alarms, "foreign-peer", detail));
   }
 
   private static void addSuspended(ArrayNode alarms, ReplicasStatus set) {

@@ -37,7 +37,9 @@ record WriteReceipt(boolean isSaved, int regions, int bucket, long base, ByteStr
   /** Returns the receipt of a write once its commit has ended. */
   static CompletionStage<WriteReceipt> of(
       StoreShare share, StoreShare.Write write, boolean isAwaited) {
-    int regions = isAwaited ? share.store().nodes() : 1;
+    // A region that is alone in its set still waits while it has a foreign peer.
+    int foreign = share.store().condition().withholdsQuorums() ? 1 : 0;
+    int regions = isAwaited ? share.store().nodes() + foreign : 1;
     WriteReceipt saved =
         regions == 1
             ? SAVED
