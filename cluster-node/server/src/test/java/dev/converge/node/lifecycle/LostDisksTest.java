@@ -1,6 +1,7 @@
 package dev.converge.node.lifecycle;
 
 import static dev.converge.node.lifecycle.ClockedCluster.Deployment.BUILT_IN;
+import static dev.converge.node.lifecycle.ClockedCluster.json;
 
 import dev.converge.node.config.DatabaseConfig;
 import java.io.IOException;
@@ -10,6 +11,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -82,5 +84,42 @@ class LostDisksTest {
 
     cluster.running().forEach(node -> operator.awaitCount(node, "c", 25));
     cluster.running().forEach(operator::awaitNoAlarm);
+  }
+
+  @ParameterizedTest(name = "disk lost: {0}")
+  @ValueSource(booleans = {true, false})
+  void aSessionNeverGoesBackBehindAWriteOfOneNode(boolean isLost) {
+    cluster.settings("converge.replicas.suspend-after = 10s");
+    cluster.start(BUILT_IN, 0, 1, 2);
+    increment(2, 1);
+    cluster.settle();
+    cluster.post(2, "/v1/faults/partition", json("{'from':['node-1','node-2']}"), "").expect(200);
+    increment(2, 1);
+    awaitSuspension();
+    cluster.stop(2);
+    if (isLost) {
+      cluster.wipe(2);
+    }
+    cluster.launch(2);
+
+    for (int node : cluster.running()) {
+      operator.awaitNoAlarm(node);
+      operator.awaitCount(node, "c", isLost ? 1 : 2);
+      operator.eventually(() -> cluster.read(node, "counter/c").expect(isLost ? 410 : 200));
+    }
+  }
+
+  @Test
+  void aSessionWithAWriteOfARetiredNodeIsGone() {
+    cluster.start(BUILT_IN, 0, 1, 2);
+    increment(2, 1);
+    cluster.settle();
+    cluster.post(2, "/v1/faults/partition", json("{'from':['node-1','node-2']}"), "").expect(200);
+    increment(2, 1);
+    cluster.stop(2);
+    cluster.post(0, "/v1/replicas/retire", json("{'replicas':['node-3']}"), "").expect(200);
+
+    cluster.read(0, "counter/c").expect(410);
+    cluster.list(0, "counter?read=session").expect(410);
   }
 }

@@ -30,7 +30,14 @@ public final class SessionWait {
       return CompletableFuture.failedFuture(new HistoryGivenUpException());
     }
     Duration timeout = limit == null ? runtime.settings().askTimeout() : limit;
-    return seen(runtime, seen, "the history that the session has seen", timeout, timeout);
+    return seen(runtime, seen, "the history that the session has seen", timeout, timeout)
+        .thenRun(
+            () -> {
+              // Only now, because the wait for a tail also ends when the tail is given up.
+              if (runtime.parts().replicas().isLost(seen)) {
+                throw new HistoryGivenUpException();
+              }
+            });
   }
 
   /**

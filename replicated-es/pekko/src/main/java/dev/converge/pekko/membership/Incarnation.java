@@ -60,6 +60,7 @@ final class Incarnation {
   private final Confirmations confirmations;
   private final DiskCheck disk;
   private final LostLogs losses;
+  private final LostTails lostTails;
   private final FormatVersionTracker formatVersion;
   private final SuspensionConsent consent;
   private final List<Runnable> frontierListeners = new CopyOnWriteArrayList<>();
@@ -97,6 +98,7 @@ final class Incarnation {
             () -> over(LostEventRecovery.AS_RETIRED));
     this.disk = new DiskCheck(context);
     this.losses = new LostLogs(context);
+    this.lostTails = new LostTails(context);
     this.formatVersion = new FormatVersionTracker(context);
     this.consent = new SuspensionConsent(context, formatVersion);
   }
@@ -128,6 +130,8 @@ final class Incarnation {
     formatVersion.load();
     consent.load();
     losses.load(formerLogs);
+    lostTails.load();
+    boolean isResuming = Handover.awaitsAdmission(log);
     DiskCheck.Finding found = disk.check(lost != null && stored.isPresent());
     Optional<HybridTimestamp> formerWatermark = Succession.formerWatermark(log);
     choice = Succession.Choice.in(log).orElse(null);
@@ -151,6 +155,9 @@ final class Incarnation {
           peers.start();
           if (lost != null) {
             losses.add(lost, true);
+          }
+          if (isResuming) {
+            lostTails.announce(formerLogs);
           }
           if (end.isPresent() || isDue) {
             comeBack();
@@ -181,6 +188,7 @@ final class Incarnation {
     }
     formatVersion.tick(members());
     losses.tick();
+    lostTails.tick();
     move.tick();
     if (context.random.nextInt(4) == 0) {
       peers.sendDescription(false);
@@ -248,6 +256,7 @@ final class Incarnation {
   }
 
   private void beginToJoin(Map<SetName, List<EpochChange>> former) {
+    lostTails.announce(formerLogs);
     Joining fresh =
         new Joining(
             context,
@@ -262,6 +271,7 @@ final class Incarnation {
                 joining = null;
                 summary = imported;
                 losses.imported();
+                lostTails.imported();
                 context.host.imported();
                 begin(durable, DiskCheck.Finding.SURE, record);
               }
@@ -294,6 +304,9 @@ final class Incarnation {
       return;
     }
     boolean isNew = record != null && context.log.promise().time().compareTo(record.time()) < 0;
+    if (isNew) {
+      lostTails.announce(formerLogs);
+    }
     begin(durable, found, isNew ? record : null);
   }
 
@@ -575,6 +588,11 @@ final class Incarnation {
   boolean isGivenUp(VersionVector rows) {
     Membership now = membership;
     return now != null && (now.isGivenUp(rows) || losses.isAnyLost(rows, now));
+  }
+
+  boolean isLost(VersionVector rows) {
+    Membership now = membership;
+    return now != null && !reachable(rows).covers(rows) && lostTails.includeAny(rows, now);
   }
 
   boolean isRolledBack() {

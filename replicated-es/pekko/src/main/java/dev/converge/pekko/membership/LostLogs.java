@@ -7,18 +7,13 @@ import dev.converge.engine.membership.Membership;
 import dev.converge.pekko.journal.ReplicaLog;
 import dev.converge.pekko.membership.codec.VersionedReader;
 import dev.converge.pekko.membership.codec.VersionedWriter;
-import dev.converge.pekko.wire.WireException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,23 +43,21 @@ final class LostLogs {
 
   private final MembershipContext context;
 
-  /** The peers that have the list, or are being sent it. */
-  private final Set<ReplicaId> informed = new HashSet<>();
+  private final SharedValue shared;
 
   /** Oldest first. */
   private volatile List<Loss> losses = List.of();
 
-  private boolean isStored = true;
-
   LostLogs(MembershipContext context) {
     this.context = context;
+    this.shared = new SharedValue(context, STATE, () -> encode(losses));
   }
 
   /** Reads the lists of this and former incarnations; blocks on the databases. */
   void load(List<ReplicaLog> formerLogs) {
     context.log.state(STATE).map(LostLogs::decode).ifPresent(stored -> losses = stored);
     formerLogs.forEach(log -> log.state(STATE).map(LostLogs::decode).ifPresent(this::merge));
-    context.link.onAsk(STATE, (from, body) -> received(body));
+    shared.receive(bytes -> merge(decode(bytes)));
   }
 
   /** Records a loss before whatever is submitted to the journal next. */
@@ -76,23 +69,13 @@ final class LostLogs {
     }
   }
 
-  private CompletionStage<byte[]> received(byte[] body) {
-    try {
-      merge(decode(body));
-    } catch (WireException e) {
-      return CompletableFuture.failedFuture(e);
-    }
-    return context.log.putState(STATE, encode(losses)).thenApply(stored -> new byte[0]);
-  }
-
   private boolean merge(List<Loss> more) {
     List<Loss> before = losses;
     losses = merged(before, more);
     if (losses.equals(before)) {
       return false;
     }
-    informed.clear();
-    isStored = false;
+    shared.changed();
     return true;
   }
 
@@ -108,38 +91,15 @@ final class LostLogs {
         .toList();
   }
 
-  /** Stores the list again, because an import has replaced all named values. */
+  /** See {@link SharedValue#imported}. */
   void imported() {
-    isStored = losses.isEmpty();
+    shared.imported();
   }
 
   /** Stores and sends what is new; call it periodically. */
   void tick() {
-    if (losses.isEmpty()) {
-      return;
-    }
-    if (!isStored) {
-      isStored = true;
-      context.then(
-          context.log.putState(STATE, encode(losses)), done -> {}, error -> isStored = false);
-    }
-    for (String peer : context.link.peers()) {
-      context
-          .link
-          .replicaOf(peer)
-          .filter(it -> context.link.isReachable(peer))
-          .ifPresent(this::inform);
-    }
-  }
-
-  private void inform(ReplicaId peer) {
-    if (informed.add(peer)) {
-      Duration limit = context.settings.patience();
-      // Release 3 does not know the topic, and is asked again in case it has been upgraded.
-      context.then(
-          context.link.ask(peer.name(), STATE, encode(losses), limit),
-          done -> {},
-          error -> context.later(limit, () -> informed.remove(peer)));
+    if (!losses.isEmpty()) {
+      shared.tick();
     }
   }
 

@@ -288,6 +288,11 @@ public final class Replicas implements ReplicaState {
   }
 
   @Override
+  public boolean isLost(VersionVector rows) {
+    return incarnation.isLost(rows);
+  }
+
+  @Override
   public CompletionStage<List<ReplicaId>> heldBackBy() {
     return status().thenApply(Replicas::awaited).exceptionally(ended -> List.of());
   }

@@ -115,6 +115,14 @@ public interface ReplicaState {
   }
 
   /**
+   * Returns whether some of these rows, {origin → LSN}, are writes of a retired replica that no
+   * member has or is recovering.
+   */
+  default boolean isLost(VersionVector rows) {
+    return false;
+  }
+
+  /**
    * Completes when so many replicas, this one included, have said that they hold all of {@code
    * rows}.
    *

@@ -11,6 +11,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
@@ -313,6 +315,15 @@ class SuspensionTest {
         .isEqualTo(handover);
     assertThat(SuspensionConsent.decode(HexFormat.of().parseHex("9f0101626e33ff")))
         .containsExactly("n3");
+    ReplicaId first = new ReplicaId("n3", 1);
+    SetName set = new SetName(new TreeSet<>(List.of(first)));
+    assertThat(PeerSets.decode(HexFormat.of().parseHex("9f0101626e3301626e3301ff")))
+        .isEqualTo(Map.of("n3", set));
+    assertThat(SetMove.decode(HexFormat.of().parseHex("9f0101626e3301ff"))).isEqualTo(set);
+    assertThat(UnconfirmedRows.decode(HexFormat.of().parseHex("9f01626e330107ff"), first))
+        .isEqualTo(7);
+    assertThat(LostTails.decode(HexFormat.of().parseHex("9f0101626e330201626e330107ff")))
+        .isEqualTo(Map.of(handover.successor(), VersionVector.empty().with(first, 7)));
     Change change = Change.suspend(List.of(new ReplicaId("n3", 2)));
     assertThat(Roster.decision(1, change, VersionVector.empty()).retired())
         .containsExactly(new ReplicaId("n3", 0x4000_0000_0000_0002L));

@@ -1,0 +1,84 @@
+package dev.converge.pekko.membership;
+
+import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.pekko.wire.WireException;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * A named value that only grows, and that each replica stores and sends to its peers on the topic
+ * of the same name. Runs on the loop.
+ */
+final class SharedValue {
+  private final MembershipContext context;
+  private final String name;
+  private final Supplier<byte[]> encoded;
+
+  /** The peers that have the value, or are being sent it. */
+  private final Set<ReplicaId> informed = new HashSet<>();
+
+  private boolean isStored = true;
+
+  SharedValue(MembershipContext context, String name, Supplier<byte[]> encoded) {
+    this.context = context;
+    this.name = name;
+    this.encoded = encoded;
+  }
+
+  /** Passes the values that peers send to {@code merge}, and stores the result. */
+  void receive(Consumer<byte[]> merge) {
+    context.link.onAsk(name, (from, body) -> received(merge, body));
+  }
+
+  private CompletionStage<byte[]> received(Consumer<byte[]> merge, byte[] body) {
+    try {
+      merge.accept(body);
+    } catch (WireException e) {
+      return CompletableFuture.failedFuture(e);
+    }
+    return context.log.putState(name, encoded.get()).thenApply(stored -> new byte[0]);
+  }
+
+  /** Records that the value has grown. */
+  void changed() {
+    informed.clear();
+    isStored = false;
+  }
+
+  /** Stores the value again, because an import has replaced all named values. */
+  void imported() {
+    isStored = false;
+  }
+
+  /** Stores and sends what is new; call it periodically unless the value is empty. */
+  void tick() {
+    if (!isStored) {
+      isStored = true;
+      context.then(
+          context.log.putState(name, encoded.get()), done -> {}, error -> isStored = false);
+    }
+    for (String peer : context.link.peers()) {
+      context
+          .link
+          .replicaOf(peer)
+          .filter(it -> context.link.isReachable(peer))
+          .ifPresent(this::inform);
+    }
+  }
+
+  private void inform(ReplicaId peer) {
+    if (informed.add(peer)) {
+      Duration limit = context.settings.patience();
+      // An older release does not know the topic, and is asked again in case it has been upgraded.
+      context.then(
+          context.link.ask(peer.name(), name, encoded.get(), limit),
+          done -> {},
+          error -> context.later(limit, () -> informed.remove(peer)));
+    }
+  }
+}
