@@ -2,7 +2,9 @@ package dev.converge.node.lifecycle;
 
 import static dev.converge.node.lifecycle.ClockedCluster.Deployment.BUILT_IN;
 import static dev.converge.node.lifecycle.ClockedCluster.json;
+import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.node.config.DatabaseConfig;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -41,6 +43,10 @@ class LostDisksTest {
       // Only a refusal is repeated, which has changed nothing.
       operator.eventually(() -> operator.increment(node, "c", "").expect(200));
     }
+  }
+
+  private JsonNode replicas(int node) {
+    return cluster.get(node, "/v1/replicas").expect(200).body();
   }
 
   private void awaitSuspension() {
@@ -121,5 +127,15 @@ class LostDisksTest {
 
     cluster.read(0, "counter/c").expect(410);
     cluster.list(0, "counter?read=session").expect(410);
+  }
+
+  @Test
+  void aNodeOutsideAnyReplicaSetCallsNothingFinal() {
+    cluster.launch(2);
+
+    operator.awaitCount(2, "c", 0);
+    assertThat(replicas(2).path("phase").asText()).isEqualTo("unformed");
+    JsonNode counter = cluster.get(2, "/v1/entities/counter/c").expect(200).body();
+    assertThat(counter.path("final").asBoolean(true)).isFalse();
   }
 }

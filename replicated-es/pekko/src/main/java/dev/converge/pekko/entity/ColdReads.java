@@ -193,7 +193,14 @@ final class ColdReads {
         return null;
       }
       LiveEntity<C, E, S> loaded =
-          new LiveEntity<>(kind, Keys.idOf(key), code, memory, runtime.clock(), runtime::level);
+          new LiveEntity<>(
+              kind,
+              Keys.idOf(key),
+              code,
+              memory,
+              runtime.clock(),
+              runtime::level,
+              runtime::isInSet);
       loaded.knows(frontier);
       memory.replica().fold().markFinal(frontier.finalTime());
       return loaded.hasConflicts() == runtime.isConflicted(key) ? loaded : null;

@@ -212,7 +212,7 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
     EntityMemory<S, E> memory = fold.finish();
     snapshots.loaded(fold, live != null);
     if (live == null) {
-      live = new LiveEntity<>(kind, id, entity, memory, host.clock(), host::level);
+      live = new LiveEntity<>(kind, id, entity, memory, host.clock(), host::level, host::isInSet);
     } else {
       live.replace(memory);
     }

@@ -41,6 +41,9 @@ interface EntityHost {
   /** See {@link dev.converge.pekko.replication.ReplicaState#level}. */
   int level();
 
+  /** Returns whether this node belongs to a replica set. */
+  boolean isInSet();
+
   /**
    * Returns the known progress of all replicas; all rows that it depends on have been dispatched.
    */

@@ -597,6 +597,11 @@ public final class EntityRuntime implements EntityHost {
   }
 
   @Override
+  public boolean isInSet() {
+    return parts.replicas().set() != null;
+  }
+
+  @Override
   public Frontier frontier() {
     return dispatchProgress.frontier();
   }

@@ -25,7 +25,7 @@ public final class EntityResponses {
     EntityMemory<S, ?> memory = live.memory();
     S state = live.state();
     boolean isFinal =
-        memory.parked().isEmpty() && !memory.hasDeferred() && live.isFinal(live.version());
+        memory.parked().isEmpty() && !memory.hasDeferred() && live.isFinalState(live.version());
     return response(live, state, live.version(), isFinal, List.of(), null);
   }
 
@@ -44,7 +44,7 @@ public final class EntityResponses {
   /** Returns the response to a command whose events are stored, so that they have positions. */
   public static <S> EntityAnswer<S> afterCommit(
       LiveEntity<?, ?, S> live, CommandResult<S> result, CommandRequest request) {
-    boolean isFinal = live.memory().parked().isEmpty() && live.isFinal(result.version());
+    boolean isFinal = live.memory().parked().isEmpty() && live.isFinalState(result.version());
     String lost = request.seen() == null ? null : lost(live, result.written());
     return response(live, result.state(), result.version(), isFinal, result.written(), lost);
   }

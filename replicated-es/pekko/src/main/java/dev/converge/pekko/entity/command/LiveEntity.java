@@ -32,6 +32,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -52,6 +53,7 @@ public final class LiveEntity<C, E, S> {
   private final String id;
   private final ReplicatedEntity<C, E, S> entity;
   private final HybridClock clock;
+  private final BooleanSupplier isInSet;
   private final CommandDecider<C, E, S> decider;
 
   /** The events that were ordered before final ones, found by folds that were replaced since. */
@@ -82,6 +84,19 @@ public final class LiveEntity<C, E, S> {
       EntityMemory<S, E> memory,
       HybridClock clock,
       IntSupplier formatVersion) {
+    this(kind, id, entity, memory, clock, formatVersion, () -> true);
+  }
+
+  /** Creates the entity of a node that may not belong to a replica set yet. */
+  public LiveEntity(
+      EntityKind<C, E, S> kind,
+      String id,
+      ReplicatedEntity<C, E, S> entity,
+      EntityMemory<S, E> memory,
+      HybridClock clock,
+      IntSupplier formatVersion,
+      BooleanSupplier isInSet) {
+    this.isInSet = isInSet;
     this.kind = kind;
     this.id = id;
     this.entity = entity;
@@ -233,6 +248,11 @@ public final class LiveEntity<C, E, S> {
   public boolean isFinal(VersionVector version) {
     HybridTimestamp time = memory.finalFrom(version);
     return time != null && isFinal(time);
+  }
+
+  /** Outside a replica set, not even the absence of events is final: the members may have some. */
+  boolean isFinalState(VersionVector version) {
+    return isInSet.getAsBoolean() && isFinal(version);
   }
 
   /** Returns whether all events up to a time are final. */
