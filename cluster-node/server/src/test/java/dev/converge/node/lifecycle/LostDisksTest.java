@@ -9,6 +9,8 @@ import dev.converge.node.config.DatabaseConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -137,5 +139,29 @@ class LostDisksTest {
     assertThat(replicas(2).path("phase").asText()).isEqualTo("unformed");
     JsonNode counter = cluster.get(2, "/v1/entities/counter/c").expect(200).body();
     assertThat(counter.path("final").asBoolean(true)).isFalse();
+  }
+
+  @Test
+  void afterARestartTheStatusNamesTheMissingNodesAndTheAgeOfTheOldestEvent() {
+    cluster.start(BUILT_IN, 0, 1, 2);
+    cluster.settle();
+    cluster.close();
+    clock.advance(Duration.ofDays(1));
+    cluster.launch(0);
+    increment(0, 1);
+    clock.advance(Duration.ofMinutes(1));
+
+    operator.eventually(
+        () -> assertThat(replicas(0).path("finalityLagMillis").asLong()).isPositive());
+    JsonNode replicas = replicas(0);
+    assertThat(replicas.path("finalityLagMillis").asLong()).isBetween(59_000L, 300_000L);
+    assertThat(replicas.path("heldBackBy").valueStream().map(JsonNode::asText))
+        .isEqualTo(List.of("node-2", "node-3"));
+    assertThat(cluster.get(0, "/v1/status").body().path("alarms")).isEmpty();
+
+    clock.advance(Duration.ofMinutes(30));
+    increment(0, 1);
+    assertThat(operator.awaitAlarm(0, "journal-growing"))
+        .containsPattern("for 3\\d minutes \\(waiting for node-2, node-3\\)");
   }
 }

@@ -331,6 +331,11 @@ final class Incarnation {
               }
 
               @Override
+              public HybridTimestamp finalTime() {
+                return frontier.finalTime();
+              }
+
+              @Override
               public void settle() {
                 publish();
                 confirmations.settle();

@@ -18,6 +18,7 @@ import dev.converge.pekko.journal.ReplicaLog;
 import dev.converge.pekko.membership.codec.NodeDescription;
 import dev.converge.pekko.membership.frontier.Frontiers;
 import dev.converge.pekko.membership.frontier.LogSummary;
+import dev.converge.pekko.membership.frontier.OpenEvents;
 import dev.converge.pekko.membership.frontier.PendingTails;
 import dev.converge.pekko.membership.frontier.RelayedWatermarks;
 import dev.converge.pekko.replication.ReplicaState.Frontier;
@@ -44,6 +45,9 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener, Resumpt
   interface Listener {
     /** Signals that the set, the frontier, or whether writes are accepted may have changed. */
     void changed();
+
+    /** Returns the final time that the entities know. */
+    HybridTimestamp finalTime();
 
     /** Rechecks the waits for held or safe positions. */
     void settle();
@@ -90,6 +94,7 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener, Resumpt
   private VersionVector applied;
 
   private HybridTimestamp latest = HybridTimestamp.ZERO;
+  private final OpenEvents openEvents = new OpenEvents();
   private Promise ownWatermark;
   private PendingTails tails;
   private boolean accepts;
@@ -539,11 +544,17 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener, Resumpt
     // Before these rows count: after a pause, what was stable until then is dated at once.
     ageIfDue();
     HybridTimestamp newest = HybridTimestamp.ZERO;
+    HybridTimestamp oldest = null;
     boolean marked = false;
     for (LogRow row : rows) {
       applied = applied.with(row.origin(), row.lsn());
       if (row.entry() instanceof LogEntry.Event event) {
-        newest = newest.max(MembershipRecords.timeOf(row, event));
+        HybridTimestamp time = MembershipRecords.timeOf(row, event);
+        newest = newest.max(time);
+        // A damaged row has no time.
+        if (time.millis() > 0 && (oldest == null || time.compareTo(oldest) < 0)) {
+          oldest = time;
+        }
         floors.stored(row.origin(), row.lsn());
       } else {
         marked = true;
@@ -552,6 +563,9 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener, Resumpt
     }
     frontiers.received(applied);
     relayed.stored(applied);
+    if (oldest != null) {
+      openEvents.stored(oldest, newest, listener.finalTime());
+    }
     if (newest.compareTo(latest) > 0) {
       latest = newest;
       context.clock.observe(newest);
@@ -734,9 +748,9 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener, Resumpt
     return floors.history();
   }
 
-  /** Returns the time of the latest event that was stored since the start. */
-  HybridTimestamp latest() {
-    return latest;
+  /** Returns the events that were stored since the start, and may not be final. */
+  OpenEvents openEvents() {
+    return openEvents;
   }
 
   Epochs epochs() {

@@ -56,6 +56,7 @@ final class OperatorView {
 
   ReplicasStatus status(
       @Nullable Member member,
+      HybridTimestamp finalTime,
       NodeDescription.State state,
       @Nullable String refusal,
       List<String> notes,
@@ -90,21 +91,34 @@ final class OperatorView {
                     name
                         + " continued as a new incarnation after a crash or a failover; its former log is closed"
                         + " when all members are reachable or retired"));
-    HybridTimestamp finalTime = member.frontier().finalTime();
-    boolean isFinal = member.latest().compareTo(finalTime) <= 0;
+    HybridTimestamp oldest = member.openEvents().oldest(finalTime);
+    List<ReplicasStatus.Member> members = members(member);
     return new ReplicasStatus(
         context.self(),
         member.set().epoch(),
         member.phase(),
         refusal,
-        members(member),
+        members,
         finalTime,
-        isFinal ? 0 : Math.max(0, context.clock.now().millis() - finalTime.millis()),
-        isFinal ? List.of() : member.frontiers().heldBackBy(),
+        oldest == null ? 0 : Math.max(0, context.clock.now().millis() - oldest.millis()),
+        oldest == null ? List.of() : awaited(member, members),
         List.copyOf(member.epochs().membership().fenced()),
         member.proposals().open(),
         all,
         forms);
+  }
+
+  private List<ReplicaId> awaited(Member member, List<ReplicasStatus.Member> members) {
+    if (peers.sets().isSplit()) {
+      return peers.sets().configuredForeign().keySet().stream().map(ReplicaId::of).toList();
+    }
+    // Without a majority the watermarks of healthy members do not count either.
+    List<ReplicaId> down =
+        members.stream()
+            .filter(it -> !it.reachable() && !it.suspended())
+            .map(ReplicasStatus.Member::replica)
+            .toList();
+    return down.isEmpty() ? member.frontiers().heldBackBy() : down;
   }
 
   private List<ReplicasStatus.Member> members(Member member) {
@@ -147,7 +161,9 @@ final class OperatorView {
               replica,
               isSelf || peers.isAlive(replica) || peers.isSeatTaken(replica, roster),
               lag,
-              promise == null ? -1 : Math.max(0, now - promise.time().millis()),
+              promise == null || promise.time().equals(HybridTimestamp.ZERO)
+                  ? -1
+                  : Math.max(0, now - promise.time().millis()),
               roster.suspended().contains(replica)));
     }
     return members;

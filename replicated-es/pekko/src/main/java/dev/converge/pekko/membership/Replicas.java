@@ -299,16 +299,7 @@ public final class Replicas implements ReplicaState {
 
   private static List<ReplicaId> awaited(ReplicasStatus now) {
     // Under load some member always holds back the last few milliseconds.
-    if (now.finalityLagMillis() < 1_000) {
-      return List.of();
-    }
-    // Without a majority this node's own watermark does not count, but the cause is elsewhere.
-    List<ReplicaId> down =
-        now.members().stream()
-            .filter(member -> !member.reachable() && !member.suspended())
-            .map(ReplicasStatus.Member::replica)
-            .toList();
-    return down.isEmpty() ? now.heldBackBy() : down;
+    return now.finalityLagMillis() < 1_000 ? List.of() : now.heldBackBy();
   }
 
   /** Returns whether the cluster began with a restore to an earlier moment than its backup's. */
@@ -591,6 +582,7 @@ public final class Replicas implements ReplicaState {
               new OperatorView(context, incarnation.peers(), incarnation.confirmations())
                   .status(
                       incarnation.member(),
+                      frontier().finalTime(),
                       incarnation.state(),
                       refusesWrites(),
                       incarnation.notes(),

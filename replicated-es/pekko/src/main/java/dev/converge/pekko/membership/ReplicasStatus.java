@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
  * @param refusesWrites why commands are refused; null if they are accepted
  * @param members the members, sorted by id; empty while no set is formed
  * @param finalTime events at or before it are final
- * @param finalityLagMillis an upper bound on the age of the oldest event that is not final; 0 if
- *     all stored events are final
- * @param heldBackBy the replicas whose watermark or log finality waits for
+ * @param finalityLagMillis an upper bound on the age of the oldest event that is not final, among
+ *     those stored since the start; 0 if there is none
+ * @param heldBackBy the replicas that finality waits for: the unreachable ones, if there are any
  * @param fenced the replicas whose logs are fenced because their retirement is proposed
  * @param open the requested changes that are not decided yet
  * @param notes messages for operators: what a bootstrap or a join waits for, a refusal, or a second
