@@ -89,6 +89,23 @@ class UnusualClassesTest {
     private final Set<String> ranking = new TreeSet<>(Comparator.comparing(scores::get));
   }
 
+  static final class Leader {
+    private final Map<String, Integer> points = new HashMap<>();
+    private final transient Comparator<String> order =
+        Comparator.comparingInt(it -> points.getOrDefault(it, 0));
+    public String name = "";
+  }
+
+  static final class Names {
+    private final Map<String, Integer> points = new HashMap<>();
+    private final transient Set<String> names = points.keySet();
+  }
+
+  static final class Lookup {
+    private final Map<String, Integer> points = new HashMap<>();
+    private final transient Function<String, Integer> find = points::get;
+  }
+
   static final class Statistics {
     private final LongSummaryStatistics all = new LongSummaryStatistics();
     private Tier tier = Tiers.GOLD;
@@ -253,6 +270,28 @@ class UnusualClassesTest {
             }));
   }
 
+  private void addTransientFields() {
+    state(
+        Leader::new,
+        modifying(
+            (it, i) -> {
+              it.points.merge(word(i), i, Integer::sum);
+              it.name = it.order.compare(word(i), it.name) > 0 ? word(i) : it.name;
+            }),
+        it -> it.name,
+        "snapshot");
+    state(
+        Names::new,
+        modifying((it, i) -> it.points.put("k" + i, i)),
+        it -> it.names.size(),
+        "no snapshot");
+    state(
+        Lookup::new,
+        modifying((it, i) -> it.points.put("last", i)),
+        it -> it.find.apply("last"),
+        "no snapshot");
+  }
+
   private void addOpaqueStates() {
     state(
         Joined::new,
@@ -385,6 +424,7 @@ class UnusualClassesTest {
     ActorSystem system = ActorSystem.create();
     try {
       addOpaqueStates();
+      addTransientFields();
       addCopiedStates();
       addStatesWithConstants();
       addEvents(system.deadLetters());

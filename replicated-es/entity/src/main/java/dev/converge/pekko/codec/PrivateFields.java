@@ -57,8 +57,9 @@ public final class PrivateFields extends NopAnnotationIntrospector {
     return new WireException(
         (what + " would lose information: " + difference + " is decoded as another value.")
             + " Declare its exact class or a sealed type instead of Object, an interface or a superclass, and check for a"
-            + " sorted collection with a comparator, an object that occurs twice, or a constructor"
-            + " that modifies its arguments. If the field is only a cache, mark it transient",
+            + " sorted collection with a comparator, an object that occurs twice, a view of another"
+            + " field, a class that Jackson cannot store, or a constructor that modifies its"
+            + " arguments. If the field is only a cache, mark it transient",
         null);
   }
 }

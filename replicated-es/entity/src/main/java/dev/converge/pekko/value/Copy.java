@@ -2,7 +2,6 @@ package dev.converge.pekko.value;
 
 import java.io.IOException;
 import java.lang.reflect.Field;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -116,18 +115,7 @@ final class Copy<T> {
 
   /** Compares this with an independent evaluation; returns whether the copy is now outdated. */
   boolean learnConstants(Object twin) {
-    Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
-    Immutability values = new Immutability(view -> !copies.containsKey(view));
-    ArrayDeque<Object> open = new ArrayDeque<>(List.of(twin));
-    while (!open.isEmpty()) {
-      Object next = open.remove();
-      boolean isNew = seen.add(next) && Constants.of(next) == null;
-      for (Object part : isNew ? Parts.visible(next) : new Object[0]) {
-        if (part != null && !values.holds(part, 1)) {
-          open.add(part);
-        }
-      }
-    }
+    Set<Object> seen = Parts.reachable(twin, null, view -> !copies.containsKey(view));
     seen.retainAll(copies.keySet());
     return Constants.learn(seen);
   }

@@ -70,24 +70,25 @@ final class DecodedCollections {
     return probe.keySet().iterator().next().equals(2);
   }
 
-  /** Returns a transient field that showed another's collection, and no longer does; else null. */
+  /** Returns a transient field that referred to another's object, and no longer does; else null. */
   static @Nullable Field detachedView(Object one, Object decoded) {
     List<Field> fields = Shape.of(one.getClass()).fields;
     for (Field view : one.getClass() == decoded.getClass() ? fields : List.<Field>of()) {
-      Object before = Modifier.isTransient(view.getModifiers()) ? content(view, one) : null;
-      Object after = before == null ? null : content(view, decoded);
-      if (after != null
-          && fields.stream()
-              .anyMatch(it -> content(it, one) == before && content(it, decoded) != after)) {
-        return view;
+      if (Modifier.isTransient(view.getModifiers()) && Shape.read(view, decoded) != null) {
+        Set<Object> before = Parts.reachable(Shape.read(view, one), one, it -> false);
+        Set<Object> after = Parts.reachable(Shape.read(view, decoded), decoded, it -> false);
+        if (before.stream().anyMatch(it -> SerialForm.backing(it) == null)
+            || fields.stream()
+                .anyMatch(
+                    it ->
+                        before.contains(Shape.read(it, one))
+                            && it != view
+                            && !after.contains(Shape.read(it, decoded)))) {
+          return view;
+        }
       }
     }
     return null;
-  }
-
-  private static @Nullable Object content(Field field, Object holder) {
-    Object value = Shape.read(field, holder);
-    return value != null && Shape.isContainer(value.getClass()) ? SerialForm.backing(value) : null;
   }
 
   private static boolean isSorted(Object it) {

@@ -3,6 +3,7 @@ package dev.converge.pekko.value;
 import java.lang.ref.WeakReference;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReferenceArray;
@@ -63,7 +64,9 @@ final class Immutability {
     int visitedBefore = visited;
     int viewsBefore = views;
     boolean holds = holdsForParts(value, shape, level + 1);
-    if (holds && visited - visitedBefore >= MIN_REMEMBERED_OBJECTS) {
+    boolean isCostly =
+        visited - visitedBefore >= MIN_REMEMBERED_OBJECTS || value instanceof Comparator;
+    if (holds && isCostly) {
       PROVED.set(slot + (views == viewsBefore ? 0 : 1), new WeakReference<>(value));
     }
     return holds;
@@ -76,7 +79,10 @@ final class Immutability {
 
   private boolean isFrozen(Object value, Shape shape) {
     views += shape.isView ? 1 : 0;
-    return !shape.isView || isFrozen == null || isFrozen.test(value);
+    // Beside mutable parts, even a comparator may refer to one.
+    return isFrozen == null
+        || ((!shape.isView || isFrozen.test(value))
+            && holds(DecodedCollections.comparator(value), 1));
   }
 
   private boolean holdsForParts(Object value, Shape shape, int level) {
@@ -101,6 +107,7 @@ final class Immutability {
     }
     Shape shape = Shape.of(part.getClass());
     if (admitted == Shape.Admits.CONTAINERS_OF_VALUES
+        && !(part instanceof Comparator)
         && (shape.isReadOnly || shape.kind == Shape.Kind.PERSISTENT)) {
       return isFrozen(part, shape);
     }

@@ -14,6 +14,7 @@ import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -28,6 +29,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -68,13 +70,27 @@ final class Parts {
     return parts.toArray();
   }
 
-  /** Works like {@link #of}, but finds nothing in an object that cannot be taken apart. */
-  static Object[] visible(Object value) {
-    try {
-      return of(value, Shape.of(value.getClass()));
-    } catch (RuntimeException opaque) {
-      return new Object[0];
+  /** Returns the mutable objects under a root, without entering known constants or {@code end}. */
+  static Set<Object> reachable(
+      @Nullable Object root, @Nullable Object end, Predicate<Object> isFrozen) {
+    Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
+    Immutability immutability = new Immutability(isFrozen);
+    List<@Nullable Object> open = new ArrayList<>(Collections.singleton(root));
+    while (!open.isEmpty()) {
+      Object next = open.remove(open.size() - 1);
+      if (next != null
+          && next != end
+          && !immutability.holds(next, 1)
+          && seen.add(next)
+          && Constants.of(next) == null) {
+        try {
+          Collections.addAll(open, of(next, Shape.of(next.getClass())));
+        } catch (RuntimeException opaque) {
+          // What it holds is out of reach.
+        }
+      }
     }
+    return seen;
   }
 
   private static boolean isOriginal(Object part) {

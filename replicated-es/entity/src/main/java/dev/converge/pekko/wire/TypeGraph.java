@@ -39,7 +39,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The classes that a user's command, event or state is made of. Teaches Jackson those that it
@@ -316,6 +318,12 @@ public final class TypeGraph {
       return;
     }
     AnnotatedMember value = writing.findJsonValueAccessor();
+    Class<?> builder = bean.findPOJOBuilder();
+    if (value == null && (builder != null || !hasOwnForm(bean.getClassInfo()))) {
+      bean.findProperties().stream()
+          .filter(it -> !it.couldDeserialize() && !it.hasField() && !accepts(builder, it))
+          .forEach(it -> addComputed(bean, it));
+    }
     Stream<AnnotatedMember> members =
         value != null
             ? Stream.of(value)
@@ -327,12 +335,28 @@ public final class TypeGraph {
             member -> {
               TypeGraph part = new TypeGraph(base, member.getType(), Use.DATA, built);
               needsModules |= part.needsModules;
+              computed.putAll(part.computed);
               if (use != Use.RENDERING) {
                 plainSealed.addAll(part.plainSealed);
                 subtypes.addAll(part.subtypes);
                 constructors.addAll(part.constructors);
               }
             });
+  }
+
+  private static boolean accepts(@Nullable Class<?> builder, BeanPropertyDefinition property) {
+    String name = "(?i)\\w*" + Pattern.quote(property.getInternalName());
+    return builder != null
+        && (builder.isAnnotationPresent(JsonIgnoreProperties.class)
+            || Stream.concat(
+                    Stream.of(builder.getMethods()), Stream.of(builder.getDeclaredMethods()))
+                .anyMatch(it -> it.getParameterCount() == 1 && it.getName().matches(name)));
+  }
+
+  private void addComputed(BeanDescription bean, BeanPropertyDefinition getter) {
+    if (!bean.getClassInfo().hasAnnotation(JsonIgnoreProperties.class)) {
+      computed.computeIfAbsent(bean.getBeanClass(), it -> new ArrayList<>()).add(getter);
+    }
   }
 
   private void visitKey(JavaType key) {
@@ -451,8 +475,8 @@ public final class TypeGraph {
         if (!hasOwnForm(member) && !member.hasAnnotation(JsonTypeInfo.class)) {
           visit(property.getPrimaryType());
         }
-      } else if (member != null && !bean.getClassInfo().hasAnnotation(JsonIgnoreProperties.class)) {
-        computed.computeIfAbsent(bean.getBeanClass(), it -> new ArrayList<>()).add(property);
+      } else if (member != null) {
+        addComputed(bean, property);
       }
     }
     shape.add(components.toString());

@@ -271,6 +271,32 @@ class PlainRecordsTest {
     assertThat(states.decode(states.encode(List.of(counted))).get(0).getCount()).isEqualTo(3);
   }
 
+  @JsonDeserialize(builder = Tray.Builder.class)
+  record Tray(int items) {
+    public boolean isEmpty() {
+      return items == 0;
+    }
+
+    static final class Builder {
+      private int items;
+
+      Builder withItems(int count) {
+        items = count;
+        return this;
+      }
+
+      Tray build() {
+        return new Tray(items);
+      }
+    }
+  }
+
+  @Test
+  void aGetterThatABuilderDoesNotAcceptIsNotStored() {
+    var states = EntityType.of("x", () -> new Idle<Cash, Cash, Tray>() {}).withStates().states();
+    assertThat(states.decode(states.encode(List.of(new Tray(3))))).containsExactly(new Tray(3));
+  }
+
   @Test
   void aGetterWithoutAFieldIsNotStored() {
     var states = EntityType.of("x", () -> new Idle<Cash, Cash, Basket>() {}).withStates().states();

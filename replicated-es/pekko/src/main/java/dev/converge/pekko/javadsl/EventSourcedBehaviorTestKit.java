@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import org.apache.pekko.actor.PoisonPill;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -84,6 +85,9 @@ public final class EventSourcedBehaviorTestKit<C, E, S> {
     try {
       return result.copy().orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS).join();
     } catch (CompletionException e) {
+      if (!(e.getCause() instanceof TimeoutException)) {
+        throw new AssertionError(failure + ": " + e.getCause(), e.getCause());
+      }
       throw new AssertionError(failure + " within " + timeout.toMillis() + " ms", e.getCause());
     }
   }

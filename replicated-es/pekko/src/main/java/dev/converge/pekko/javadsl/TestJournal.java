@@ -71,7 +71,12 @@ final class TestJournal implements ActorLink {
       return null;
     }
     TestJournal journal = new TestJournal((EntityType<?, Object, Object>) type, id, actor);
-    journal.append(starter.events());
+    try {
+      journal.append(starter.events());
+    } catch (RuntimeException | AssertionError e) {
+      starter.opened().completeExceptionally(e);
+      throw new IllegalStateException(e); // an error would end the actor system
+    }
     starter.opened().complete(journal);
     return journal;
   }

@@ -23,6 +23,7 @@ import dev.converge.pekko.javadsl.crdt.ORSet;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.util.Optional;
+import java.util.StringJoiner;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -205,6 +206,41 @@ class BehaviorTestKitTest {
     assertThat(TYPE.keepsHistory()).isTrue();
     assertThatThrownBy(() -> ORSet.<Object>empty(new ReplicaId("a")).add(EMMA))
         .hasMessageContaining("not equal to itself");
+  }
+
+  record Log(StringJoiner text) {}
+
+  private static final class Logging extends ReplicatedEventSourcedBehavior<Built, Built, Log> {
+    Logging(ReplicationContext replication) {
+      super(replication);
+    }
+
+    @Override
+    public Log emptyState() {
+      return new Log(new StringJoiner(","));
+    }
+
+    @Override
+    protected CommandHandler<Built, Built, Log> commandHandler() {
+      return (state, built) -> Effect().persist(built);
+    }
+
+    @Override
+    protected EventHandler<Log, Built> eventHandler() {
+      return (state, built, context) -> new Log(state.text().add(built.room()));
+    }
+  }
+
+  @Test
+  void the_kit_names_a_field_that_cannot_be_copied() {
+    EntityType<Built, Built, Log> type =
+        ReplicatedEventSourcing.actorType(
+            "log", (context, timers, replication) -> new Logging(replication));
+    assertThatThrownBy(
+            () ->
+                EventSourcedBehaviorTestKit.create(
+                    ACTORS.system(), ReplicatedEventSourcing.behavior(type, "a")))
+        .hasMessageContainingAll("Log.text", "cannot be copied");
   }
 
   private static final class PlaceIsRoom extends JacksonMigration {
