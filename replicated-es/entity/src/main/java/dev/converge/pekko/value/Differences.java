@@ -314,8 +314,7 @@ public final class Differences {
     DataFields data = DataFields.of(one.getClass());
     boolean wasHolderWritten = wasWritten;
     boolean mayHolderChange = mayChange;
-    // The handler of a bean adds to its collections, whereas one that builds a new state sorts
-    // anew.
+    // A bean's handler adds to its collections, whereas one that builds a new state sorts anew.
     boolean mayFieldsChange = isModified || (mode == Mode.STATE && Shape.of(one.getClass()).isBean);
     for (Field each : data.all()) {
       if (wasHolderWritten && data.formatted().contains(each)) {
@@ -334,6 +333,7 @@ public final class Differences {
         return false;
       }
     }
+    lost = null;
     field = mode == Mode.REPEATED ? null : DecodedCollections.detachedView(one, other);
     return field == null;
   }
