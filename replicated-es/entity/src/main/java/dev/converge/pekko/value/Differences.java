@@ -314,7 +314,7 @@ public final class Differences {
     DataFields data = DataFields.of(one.getClass());
     boolean wasHolderWritten = wasWritten;
     boolean mayHolderChange = mayChange;
-    // A bean's handler adds to its collections, whereas one that builds a new state sorts anew.
+    // A bean's handler adds to its collections, whereas one that builds a new state sorts again.
     boolean mayFieldsChange = isModified || (mode == Mode.STATE && Shape.of(one.getClass()).isBean);
     for (Field each : data.all()) {
       if (wasHolderWritten && data.formatted().contains(each)) {

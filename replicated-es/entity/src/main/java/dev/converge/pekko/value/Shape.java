@@ -3,7 +3,6 @@ package dev.converge.pekko.value;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.util.ClassUtil;
 import dev.converge.crdt.platform.BeyondApi26;
-import dev.converge.pekko.ReplicatedEntity;
 import java.io.Serializable;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
@@ -65,6 +64,9 @@ final class Shape {
   private static final Pattern SERVICES =
       Pattern.compile(
           ".*[.$](Logger|Log|LoggingAdapter)|java\\.util\\.concurrent\\.locks\\.\\w*Lock");
+
+  private static final Pattern ENTITY =
+      Pattern.compile("dev\\.converge\\.pekko\\.ReplicatedEntity");
 
   private static final Pattern LIBRARIES =
       Pattern.compile(
@@ -201,7 +203,7 @@ final class Shape {
         || (isForeign && inherits(VALUES, type))) {
       return Kind.VALUE;
     } else if (type == Object.class
-        || ReplicatedEntity.class.isAssignableFrom(type)
+        || extendsAny(ENTITY, type)
         || (isForeign && inherits(SERVICES, type))) {
       return Kind.SERVICE;
     } else if (isAny(type, AutoCloseable.class, Executor.class)) {
