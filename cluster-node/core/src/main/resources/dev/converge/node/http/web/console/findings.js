@@ -18,7 +18,10 @@ const ALARMS = {
   parked: ['has events with a newer schema version', 'changing-types.html#events'],
   'journal-growing': ['The journal is growing', 'troubleshooting.html#the-journal-keeps-growing'],
   'lost-commits': ['Acknowledged writes may be missing', 'postgresql-recovery.html#the-alarm-for-lost-commits'],
-  'foreign-peer': ['A peer belongs to another replica set', 'troubleshooting.html#a-peer-belongs-to-another-replica-set'],
+  'foreign-peer': [
+    'A peer belongs to another replica set',
+    'troubleshooting.html#a-peer-belongs-to-another-replica-set',
+  ],
   unrecovered: ['Some writes cannot be recovered', 'node-down.html#what-happens-to-a-tail'],
   hook: ['A final-event hook is failing', 'troubleshooting.html#a-hook-fails'],
   timer: ['has a stuck timer', 'troubleshooting.html#a-timer-is-stuck'],
