@@ -1,5 +1,6 @@
 package dev.converge.multinode.release;
 
+import com.typesafe.config.ConfigFactory;
 import dev.converge.engine.fold.EventContext;
 import dev.converge.node.ConvergeNode;
 import dev.converge.node.config.NodeConfig;
@@ -145,6 +146,8 @@ public final class OrdinaryStates {
                 .http(new NodeConfig.Endpoint("127.0.0.1", port))
                 .remote(new NodeConfig.Endpoint("127.0.0.1", port + 1))
                 .build());
+    // The class path of these tests has a test kit of another version of Pekko.
+    builder.settings(ConfigFactory.parseString("pekko.fail-mixed-versions = off"));
     PROGRAMS.forEach(it -> builder.host(it.type));
     try (ConvergeNode node = builder.start()) {
       return PROGRAMS.stream().map(it -> it.run(node, items)).toList().toString();
