@@ -15,8 +15,10 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.LocalDate;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -25,6 +27,7 @@ import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.TreeMap;
@@ -158,6 +161,10 @@ class UnusualClassesTest {
     private Pattern rule;
     public int matches;
   }
+
+  record Stacked(Queue<String> words) {}
+
+  record Distinct(Collection<String> words) {}
 
   record Ladder(Map<Integer, String> rungs) {}
 
@@ -330,6 +337,16 @@ class UnusualClassesTest {
   }
 
   private void addCopiedStates() {
+    state(
+        () -> new Stacked(Collections.asLifoQueue(new ArrayDeque<>())),
+        modifying((it, i) -> it.words().add(word(i))),
+        Stacked::words,
+        "no snapshot");
+    state(
+        () -> new Distinct(Collections.synchronizedCollection(new LinkedHashSet<>())),
+        modifying((it, i) -> it.words().add(word(i))),
+        Distinct::words,
+        "no snapshot");
     state(
         () -> new Lines(HashTreePMap.singleton("tea", new Line())),
         modifying((it, i) -> it.lines().get("tea").count++),

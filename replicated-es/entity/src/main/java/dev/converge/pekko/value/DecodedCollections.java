@@ -43,8 +43,20 @@ final class DecodedCollections {
                 == null)
         && (!mayChange
             || Shape.of(container.getClass()).isReadOnly
-            || !isSorted(one)
-            || isSorted(decoded));
+            || addAlike(container, one, decoded));
+  }
+
+  private static boolean addAlike(Object container, Object backing, Object decoded) {
+    // A view may be a plain collection over a set, or add at the other end.
+    boolean isPlain =
+        !Shape.of(container.getClass()).isView
+            || container
+                .getClass()
+                .getName()
+                .matches(".*\\$(Synchronized\\w+|Checked\\w+|ArrayList|SetFromMap|KeySetView)");
+    return isPlain
+        && (!(backing instanceof Set) || decoded instanceof Set)
+        && (!isSorted(backing) || isSorted(decoded));
   }
 
   static @Nullable Comparator<?> comparator(Object it) {
