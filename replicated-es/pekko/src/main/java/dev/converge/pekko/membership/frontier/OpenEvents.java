@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The times of the stored events that are not final, as a bounded number of ranges. The final time
- * alone does not give their age: it stands still in an idle cluster, and is zero after a restart.
- * Single-threaded.
+ * alone does not give their age: it does not advance in an idle cluster, and is zero after a
+ * restart. Single-threaded.
  */
 public final class OpenEvents {
   private static final int MAX_RANGES = 64;
