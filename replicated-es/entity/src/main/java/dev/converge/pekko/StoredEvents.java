@@ -19,8 +19,7 @@ public final class StoredEvents {
   public static <E> E verified(
       EntityType<?, E, ?> type, E event, E decoded, Consumer<String> warnings) {
     try {
-      return Cbor.verified(
-          type.events() instanceof MigratingCodec<E> it ? it.plain : type.events(), event, decoded);
+      return exact(type, event, decoded);
     } catch (WireException loss) {
       if (!Revision.of(type.factory()).behavior().acceptsLoss()) {
         throw new WireException(
@@ -30,6 +29,12 @@ public final class StoredEvents {
       warnings.accept(loss.getMessage() + ". It is stored because of warnOnLossyEvents()");
       return decoded;
     }
+  }
+
+  /** Works like {@link #verified}, but accepts no loss, because a handler has seen the original. */
+  public static <E> E exact(EntityType<?, E, ?> type, E event, E decoded) {
+    return Cbor.verified(
+        type.events() instanceof MigratingCodec<E> it ? it.plain : type.events(), event, decoded);
   }
 
   /** Returns an event as handlers get it from the journal, unless a node would refuse it. */

@@ -8,7 +8,7 @@ import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.engine.conflict.Decision;
 import dev.converge.engine.event.ReplicatedEvent;
 import dev.converge.engine.fold.Folded;
-import dev.converge.pekko.codec.Cbor;
+import dev.converge.pekko.StoredEvents;
 import dev.converge.pekko.entity.memory.EntityKind;
 import dev.converge.pekko.entity.memory.Schema;
 import java.util.ArrayList;
@@ -64,8 +64,8 @@ final class OutcomeCodec {
       Schema<E> schema = kind.schema();
       byte[] payload = schema.encode(replace.event());
       // Unlike a command's events, a replacement has never passed through the codec.
-      Cbor.verified(
-          kind.type().events(), replace.event(), schema.decode(payload, schema.schemaVersion()));
+      StoredEvents.exact(
+          kind.type(), replace.event(), schema.decode(payload, schema.schemaVersion()));
       out.writeByte(REPLACE).writeBytes(payload).writeString(replace.reason());
     } else {
       String reason = ((Decision.Apply<E>) decision).reason();
