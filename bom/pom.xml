@@ -115,6 +115,11 @@
         <artifactId>converge-spring-boot-starter</artifactId>
         <version>${project.version}</version>
       </dependency>
+      <dependency>
+        <groupId>dev.converge</groupId>
+        <artifactId>converge-multinode-tests</artifactId>
+        <version>${project.version}</version>
+      </dependency>
     </dependencies>
   </dependencyManagement>
   <build>

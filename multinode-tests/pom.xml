@@ -9,7 +9,7 @@
   </parent>
   <artifactId>converge-multinode-tests</artifactId>
   <name>Converge: multinode-tests</name>
-  <description>Multi-JVM convergence tests with fault injection, using Pekko's Multi-Node TestKit from JUnit 5.</description>
+  <description>An adapter that runs Pekko's Multi-Node TestKit from JUnit 5, for multi-JVM tests with fault injection.</description>
   <dependencies>
     <!-- The harness; it knows nothing of Converge. -->
     <dependency>

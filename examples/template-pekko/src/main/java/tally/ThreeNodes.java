@@ -2,77 +2,51 @@ package tally;
 
 import dev.converge.crdt.CausalGCounter;
 import dev.converge.node.ConvergeNode;
-import dev.converge.node.config.NodeConfig;
-import dev.converge.node.config.NodeConfig.Endpoint;
-import dev.converge.node.config.NodeConfig.Peer;
 import dev.converge.node.store.Consistency;
 import dev.converge.node.store.Key;
 import dev.converge.node.store.StoreType;
+import dev.converge.node.testkit.ClusterTestKit;
 import dev.converge.pekko.javadsl.ReplicatedEntityRef;
-import java.nio.file.Files;
 import java.time.Duration;
-import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
 /** Runs three nodes in one JVM, and writes on both sides of a network partition. */
 public final class ThreeNodes {
-  private static final List<Peer> PEERS = List.of(peer(1), peer(2), peer(3));
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final Key<CausalGCounter> VISITS = Key.of("visits", StoreType.GCOUNTER);
 
-  public static void main(String[] args) throws Exception {
-    try (ConvergeNode first = start(peer(1));
-        ConvergeNode second = start(peer(2));
-        ConvergeNode third = start(peer(3))) {
-      while (!first.isReady() || !second.isReady() || !third.isReady()) {
-        Thread.sleep(50);
-      }
-      third.faults().cut(Set.of("node-1", "node-2"));
+  public static void main(String[] args) {
+    try (var cluster = ClusterTestKit.start(3, Tally.TYPE)) {
+      cluster.partition(3);
 
       // Each node has an actor for the same entity.
-      Long added = join(tally(first).askWithStatus(replyTo -> new Tally.Add(5, replyTo), TIMEOUT));
-      System.out.println("node-1 adds: " + added);
-      Long reset = join(tally(third).ask(replyTo -> new Tally.ResetTo(100, replyTo), TIMEOUT));
-      System.out.println("node-3, isolated, resets: " + reset);
+      System.out.println("node-1 adds: " + add(cluster.node(1), 5));
+      System.out.println("node-3, isolated, resets: " + reset(cluster.node(3), 100));
 
       // A CRDT in the store merges without a conflict rule.
-      for (ConvergeNode node : List.of(first, third)) {
-        visit(node);
-      }
+      visit(cluster.node(1));
+      visit(cluster.node(3));
 
-      third.faults().heal();
-      while (value(first) != value(third) || value(second) != value(third) || visits(second) < 2) {
-        Thread.sleep(50);
-      }
-      System.out.println("all three, healed: " + value(second));
-      System.out.println("visits in the store: " + visits(second));
+      cluster.heal();
+      cluster.awaitConverged();
+      System.out.println("all three, healed: " + value(cluster.node(2)));
+      System.out.println("visits in the store: " + visits(cluster.node(2)));
     }
-  }
-
-  private static Peer peer(int n) {
-    Endpoint remote = new Endpoint("127.0.0.1", 25570 + n);
-    Endpoint http = new Endpoint("127.0.0.1", 8570 + n);
-    return new Peer("node-" + n, remote, http);
-  }
-
-  private static ConvergeNode start(Peer self) throws Exception {
-    NodeConfig config =
-        NodeConfig.builder(self.name())
-            .dataDir(Files.createTempDirectory("tally"))
-            .http(self.http())
-            .remote(self.remote())
-            .peers(PEERS)
-            .faultsEnabled(true) // fault injection; never enable in production
-            .build();
-    return ConvergeNode.builder(config).serve(Tally.TYPE).start();
   }
 
   private static ReplicatedEntityRef<Tally.Command> tally(ConvergeNode node) {
     return node.entityRefFor(Tally.TYPE, "visitors");
   }
 
-  private static long value(ConvergeNode node) {
+  static long add(ConvergeNode node, long amount) {
+    return join(tally(node).<Long>askWithStatus(to -> new Tally.Add(amount, to), TIMEOUT));
+  }
+
+  static long reset(ConvergeNode node, long value) {
+    return join(tally(node).<Long>ask(to -> new Tally.ResetTo(value, to), TIMEOUT));
+  }
+
+  static long value(ConvergeNode node) {
     return join(tally(node).ask(Tally.GetValue::new, TIMEOUT));
   }
 

@@ -3,13 +3,11 @@ package dev.converge.examples;
 import dev.converge.client.ConvergeClient;
 import dev.converge.node.ConvergeNode;
 import dev.converge.node.NodeBuilder;
-import dev.converge.node.cli.local.FreePorts;
 import dev.converge.node.config.EntitiesConfig;
 import dev.converge.node.config.NodeConfig;
-import dev.converge.node.config.NodeConfig.Endpoint;
-import dev.converge.node.config.NodeConfig.Peer;
 import dev.converge.node.config.NodeConfigBuilder;
 import dev.converge.node.lifecycle.StartupException;
+import dev.converge.node.testkit.NodeGroup;
 import dev.converge.pekko.EntityType;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -17,12 +15,9 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
 
 /**
  * A cluster of nodes in this JVM, named {@code node-1}, {@code node-2} and so on. Each node stores
@@ -99,28 +94,14 @@ public final class NodesInJvm implements AutoCloseable {
 
   private static List<NodeConfig> configs(
       Path data, int count, UnaryOperator<NodeConfigBuilder> settings) {
-    int port = FreePorts.row(2 * count, new Random());
-    List<Peer> peers = new ArrayList<>();
+    NodeGroup group = new NodeGroup(count);
+    List<NodeConfig> configs = new ArrayList<>();
     for (int i = 0; i < count; i++) {
-      peers.add(
-          new Peer(
-              "node-" + (i + 1),
-              new Endpoint("127.0.0.1", port + i),
-              new Endpoint("127.0.0.1", port + count + i)));
+      String name = group.peers().get(i).name();
+      NodeConfigBuilder own = settings.apply(NodeConfig.builder(name)).dataDir(data.resolve(name));
+      configs.add(group.place(i, own).build());
     }
-
-    return peers.stream()
-        .map(
-            self ->
-                settings
-                    .apply(NodeConfig.builder(self.name()))
-                    .dataDir(data.resolve(self.name()))
-                    .http(self.http())
-                    .remote(self.remote())
-                    .peers(peers)
-                    .faultsEnabled(true)
-                    .build())
-        .toList();
+    return configs;
   }
 
   /** Returns the nodes, in order. */
@@ -176,10 +157,6 @@ public final class NodesInJvm implements AutoCloseable {
 
   /** Deletes a directory recursively. */
   public static void delete(Path folder) throws IOException {
-    try (Stream<Path> files = Files.walk(folder)) {
-      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-        Files.deleteIfExists(file);
-      }
-    }
+    NodeGroup.delete(folder);
   }
 }

@@ -36,7 +36,14 @@ final class Child {
 
   /** Small and quick to start: several share a machine with the test. */
   private static final List<String> FLAGS =
-      List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:MetaspaceSize=256m");
+      List.of(
+          "-Xmx256m",
+          "-XX:+UseSerialGC",
+          "-XX:TieredStopAtLevel=1",
+          "-XX:MetaspaceSize=256m",
+          // The TestKit is older than the other modules, which every actor system of the JVM
+          // notices.
+          "-Dpekko.fail-mixed-versions=off");
 
   /** Passed on from the test's JVM, which has it only where the kernel supports it. */
   private static final String HUGE_PAGES = "-XX:+UseTransparentHugePages";

@@ -80,7 +80,11 @@ final class ActorSettings {
     }
     Config kept = application;
     if (isGuest) {
-      kept = application.withoutPath("pekko");
+      // Both systems check the same class path, on which a test kit may be older.
+      kept =
+          application
+              .withoutPath("pekko")
+              .withFallback(application.withOnlyPath("pekko.fail-mixed-versions"));
       for (String path : STORED_DATA) {
         kept = kept.withFallback(application.withOnlyPath(path));
       }

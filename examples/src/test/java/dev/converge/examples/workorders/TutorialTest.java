@@ -31,6 +31,7 @@ class TutorialTest {
         "react",
         "schemas",
         "store",
+        "testing",
         "timers",
         "vector-clocks"
       })

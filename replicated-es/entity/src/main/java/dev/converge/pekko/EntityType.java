@@ -4,6 +4,8 @@ import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.crdt.platform.Backports;
+import dev.converge.engine.fold.EntityModel;
+import dev.converge.engine.fold.ModelSource;
 import dev.converge.engine.replica.TimerItem;
 import dev.converge.pekko.TypeCodecs.CborEventCodec;
 import dev.converge.pekko.TypeCodecs.CborStateCodec;
@@ -53,7 +55,8 @@ public record EntityType<C, E, S>(
     SortedMap<Integer, Upcaster> upcasters,
     @Nullable FinalHook<E> finalHook,
     boolean escalates,
-    Function<String, ReplicatedEntity<C, E, S>> factory) {
+    Function<String, ReplicatedEntity<C, E, S>> factory)
+    implements ModelSource<S, E> {
   /**
    * Validates the name and copies the upcasters.
    *
@@ -390,6 +393,11 @@ public record EntityType<C, E, S>(
 
   private EntityType<C, E, S> with(Revision<C, E, S> revision) {
     return new EntityType<>(name, events, states, upcasters, finalHook, escalates, revision);
+  }
+
+  @Override
+  public EntityModel<S, E> model() {
+    return factory.apply("example").model();
   }
 
   /** Returns the persistence id of the entity {@code id}, which is also its key in the index. */

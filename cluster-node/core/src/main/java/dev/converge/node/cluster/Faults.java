@@ -5,6 +5,7 @@ import dev.converge.pekko.region.Region;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -21,6 +22,8 @@ public final class Faults {
   private final Supplier<Set<String>> peers;
   private volatile Set<String> published = Set.of();
 
+  private volatile Predicate<String> blocked = name -> false;
+
   /** Makes a new set of names take effect. Guarded by this. */
   private Consumer<Set<String>> publisher = names -> published = Set.copyOf(names);
 
@@ -36,6 +39,16 @@ public final class Faults {
     shared.start();
     publisher = shared::change;
     return shared;
+  }
+
+  /**
+   * Also drops the traffic of the peers that a test harness currently blocks. {@link #heal} does
+   * not affect them.
+   *
+   * <p>For Converge's own modules; not part of the API.
+   */
+  public void follow(Predicate<String> isBlocked) {
+    blocked = isBlocked;
   }
 
   /**
@@ -96,7 +109,7 @@ public final class Faults {
    * @return whether this node blocks traffic to and from the peer
    */
   public boolean isCut(String name) {
-    return published.contains(name);
+    return published.contains(name) || blocked.test(name);
   }
 
   /**

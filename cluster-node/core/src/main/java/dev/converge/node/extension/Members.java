@@ -9,9 +9,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.apache.pekko.actor.AbstractActorWithTimers;
 import org.apache.pekko.actor.Address;
+import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Props;
 import org.apache.pekko.cluster.Cluster;
 import org.apache.pekko.cluster.ClusterEvent;
@@ -31,6 +34,12 @@ final class Members extends AbstractActorWithTimers {
   private final boolean hasData;
   private final Consumer<Collection<Member>> start;
   private final Map<String, Member> known = new TreeMap<>();
+
+  /** The members' addresses by the names of their nodes. The node's threads read it too. */
+  private final Map<String, Address> addresses = new ConcurrentHashMap<>();
+
+  private final Predicate<String> isBlackholed =
+      Blackholes.of((ExtendedActorSystem) getContext().getSystem(), addresses);
 
   /** Members that have not said where their nodes are. */
   private final Set<Address> silent = new HashSet<>();
@@ -104,6 +113,7 @@ final class Members extends AbstractActorWithTimers {
 
   private void hear(String text) {
     Member member = Member.parse(text);
+    addresses.put(member.name(), getSender().path().address());
     boolean isNew = !member.equals(known.put(member.name(), member));
     if (silent.remove(getSender().path().address()) || isNew) {
       getSender().tell(self.text(), getSelf());
@@ -119,6 +129,7 @@ final class Members extends AbstractActorWithTimers {
    */
   private void runs(ConvergeNode running) {
     node = running;
+    running.faults().follow(isBlackholed);
     known.values().forEach(member -> running.introduce(member.name(), member.remote()));
   }
 }

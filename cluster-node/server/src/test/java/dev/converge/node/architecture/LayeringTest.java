@@ -139,7 +139,7 @@ class LayeringTest {
         + "|projection.JdbcProjections"
         + "|sharding.(Directory|Exchange|PartitionActor|ReleaseThreeReports"
         + "|RolloutAllocation|WorkerSystem))",
-    "org.apache.pekko.remote.., node.security.RemotingTls"
+    "org.apache.pekko.remote.., node.(security.RemotingTls|extension.Blackholes)"
   })
   void an_optional_library_is_used_only_by_the_classes_of_its_feature(
       String library, String users) {
@@ -201,6 +201,7 @@ class LayeringTest {
     String pausing =
         String.join(
             "|",
+            "ClusterTestKit",
             "CommitPace",
             "Connections",
             "DrainCommand",

@@ -16,12 +16,10 @@ import dev.converge.node.ConvergeNode;
 import dev.converge.node.ListPages;
 import dev.converge.node.NodeBuilder;
 import dev.converge.node.backup.BackupContents;
-import dev.converge.node.cli.local.FreePorts;
 import dev.converge.node.config.AccessConfig;
 import dev.converge.node.config.DatabaseConfig;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.DocumentTypeConfig;
-import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.config.NodeConfig.OnCreateCreate;
 import dev.converge.node.config.NodeConfig.OnDeleteUpdate;
 import dev.converge.node.config.NodeConfig.Peer;
@@ -31,6 +29,7 @@ import dev.converge.node.config.RegionSettings;
 import dev.converge.node.json.Json;
 import dev.converge.node.storage.OfflineRestore;
 import dev.converge.node.testing.Requests.Response;
+import dev.converge.node.testkit.NodeGroup;
 import dev.converge.pekko.SessionToken;
 import java.net.URI;
 import java.net.URLEncoder;
@@ -49,7 +48,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -70,9 +68,9 @@ public final class ClockedCluster implements AutoCloseable {
   private final TestClock clock;
   private final Supplier<DatabaseConfig> databases;
   private final Optional<Accounts> accounts;
-  private final List<Peer> peers = new ArrayList<>();
+  private final NodeGroup group;
+  private final List<Peer> peers;
   private final Map<Integer, Storage> storage = new ConcurrentSkipListMap<>();
-  private final Map<Integer, ConvergeNode> running = new ConcurrentSkipListMap<>();
   private final AtomicInteger names = new AtomicInteger();
   private Optional<SecondWorkers> regions = Optional.empty();
   private SessionToken acknowledged = SessionToken.EMPTY;
@@ -104,14 +102,8 @@ public final class ClockedCluster implements AutoCloseable {
     this.folder = folder;
     this.clock = clock;
     this.databases = databases;
-    int port = FreePorts.row(2 * size, new Random());
-    for (int i = 0; i < size; i++) {
-      peers.add(
-          new Peer(
-              "node-" + (i + 1),
-              new Endpoint("127.0.0.1", port + 2 * i),
-              new Endpoint("127.0.0.1", port + 2 * i + 1)));
-    }
+    this.group = new NodeGroup(size);
+    this.peers = group.peers();
   }
 
   /** Makes each node a region; call it before the first start. */
@@ -171,14 +163,11 @@ public final class ClockedCluster implements AutoCloseable {
                       new DocumentTypeConfig(
                           Resolver.FIELD_MERGE, OnDeleteUpdate.DELETE_WINS, creation)));
     }
-    Peer self = peers.get(node);
-    return NodeConfig.builder(self.name())
+    return group
+        .config(node)
         .dataDir(own.folder())
         .database(own.database())
-        .http(self.http())
-        .remote(self.remote())
         .peers(withoutPeers.contains(node) ? List.of() : peers)
-        .faultsEnabled(true)
         .documents(documents)
         .access(accounts.map(Accounts::config).orElse(AccessConfig.DEFAULT))
         .build();
@@ -225,7 +214,7 @@ public final class ClockedCluster implements AutoCloseable {
     try {
       if (regions.isEmpty()) {
         ConvergeNode started = builder.apply(config).settings(settings).start();
-        running.put(node, started);
+        group.add(node, started);
         if (restartsNodes) {
           started
               .over()
@@ -234,13 +223,13 @@ public final class ClockedCluster implements AutoCloseable {
                       inThread(
                           () -> {
                             started.stop();
-                            if (running.get(node) == started) {
+                            if (group.find(node).orElse(null) == started) {
                               launch(node, config, deployment);
                             }
                           }));
         }
       } else {
-        running.put(node, builder.apply(config).settings(regions.get().settings(config)).start());
+        group.add(node, builder.apply(config).settings(regions.get().settings(config)).start());
         regions.get().start(node, config, builder);
       }
     } catch (StartupException e) {
@@ -254,7 +243,7 @@ public final class ClockedCluster implements AutoCloseable {
 
   public void stop(int node) {
     regions.ifPresent(workers -> workers.stop(node));
-    Objects.requireNonNull(running.remove(node)).stop();
+    group.stop(node);
   }
 
   /** Loses a stopped node's disk. */
@@ -303,11 +292,11 @@ public final class ClockedCluster implements AutoCloseable {
   }
 
   public List<Integer> running() {
-    return List.copyOf(running.keySet());
+    return group.running();
   }
 
   public ConvergeNode node(int node) {
-    return Objects.requireNonNull(running.get(node));
+    return group.node(node);
   }
 
   public String name(int node) {
@@ -521,7 +510,7 @@ public final class ClockedCluster implements AutoCloseable {
     String path = "counter/unrelated";
     write(running().get(0), path, json("{'command':'increment'}")).expect(200);
     replicate();
-    for (int node : running.size() == peers.size() ? running() : List.<Integer>of()) {
+    for (int node : running().size() == peers.size() ? running() : List.<Integer>of()) {
       await("finality at " + name(node))
           .untilAsserted(
               () -> assertThat(read(node, path).body().path("final").asBoolean()).isTrue());
@@ -584,9 +573,6 @@ public final class ClockedCluster implements AutoCloseable {
 
   @Override
   public void close() {
-    running().stream()
-        .map(node -> inThread(() -> stop(node)))
-        .toList()
-        .forEach(CompletableFuture::join);
+    NodeGroup.inParallel(running(), this::stop);
   }
 }

@@ -2,7 +2,6 @@ package dev.converge.node.testing;
 
 import static dev.converge.node.testing.Requests.send;
 import static dev.converge.node.testing.Waits.await;
-import static java.util.Objects.requireNonNull;
 
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
@@ -12,11 +11,12 @@ import com.typesafe.config.ConfigUtil;
 import dev.converge.node.ConvergeNode;
 import dev.converge.node.ListPages;
 import dev.converge.node.NodeBuilder;
-import dev.converge.node.cli.local.FreePorts;
 import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.config.LoadedConfig;
+import dev.converge.node.config.NodeConfig.Peer;
 import dev.converge.node.json.Json;
 import dev.converge.node.testing.Requests.Response;
+import dev.converge.node.testkit.NodeGroup;
 import java.net.URI;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
@@ -24,7 +24,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Queue;
-import java.util.Random;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.extension.AfterAllCallback;
@@ -34,12 +33,14 @@ import org.slf4j.LoggerFactory;
 /**
  * A real node for a test class, with free ports and the timeout of {@link Waits}. Put it into a
  * static field with {@code @RegisterExtension}, and call {@link #start}; it stops after the last
- * test. For several nodes, use {@code ClockedCluster}.
+ * test. For several nodes, use {@code ClusterTestKit}, or {@code ClockedCluster} for HTTP and a
+ * simulated clock.
  */
 public final class NodeFixture implements AfterAllCallback {
   private static final Logger ROOT = (Logger) LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME);
 
-  private final int port = FreePorts.row(2, new Random());
+  private final NodeGroup group = new NodeGroup(1);
+  private final Peer self = group.peers().get(0);
   private final Queue<String> log = new ConcurrentLinkedQueue<>();
   private final AppenderBase<ILoggingEvent> appender =
       new AppenderBase<>() {
@@ -51,7 +52,6 @@ public final class NodeFixture implements AfterAllCallback {
   private String settings = "";
   private String token = "";
   private UnaryOperator<NodeBuilder> building = UnaryOperator.identity();
-  private ConvergeNode running;
 
   /** Adds settings in HOCON, for later starts. */
   public NodeFixture settings(String hocon) {
@@ -82,7 +82,8 @@ public final class NodeFixture implements AfterAllCallback {
           entities.ask-timeout = 60s
         }
         """
-            .formatted(ConfigUtil.quoteString(data.toString()), port, port + 1);
+            .formatted(
+                ConfigUtil.quoteString(data.toString()), self.http().port(), self.remote().port());
     return ConfigLoader.load(Files.writeString(Path.of(data + ".conf"), own + settings));
   }
 
@@ -92,24 +93,20 @@ public final class NodeFixture implements AfterAllCallback {
     log.clear();
     appender.start();
     ROOT.addAppender(appender);
-    running = building.apply(ConvergeNode.builder(config(data))).start();
+    group.add(0, building.apply(ConvergeNode.builder(config(data))).start());
     await("the node is ready").untilAsserted(() -> get("/health/ready").expect(200));
   }
 
   public void stop() {
-    ConvergeNode stopping = running;
-    running = null;
-    if (stopping != null) {
-      stopping.stop();
-    }
+    group.stop(0);
   }
 
   public ConvergeNode node() {
-    return requireNonNull(running, "the node is not running");
+    return group.node(0);
   }
 
   public String url() {
-    return "http://127.0.0.1:" + port;
+    return "http://" + self.http();
   }
 
   public HttpRequest.Builder request(String path) {

@@ -9,6 +9,7 @@ import dev.converge.engine.fold.FoldException;
 import dev.converge.engine.fold.FoldOptions;
 import dev.converge.engine.fold.Folded;
 import dev.converge.engine.fold.IndexedFold;
+import dev.converge.engine.fold.ModelSource;
 import dev.converge.engine.fold.NaiveFold;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * random histories of your events:
  *
  * <pre>{@code
- * EntityLaws.of(new Cart().model())
+ * EntityLaws.of(Cart.TYPE)
  *     .events(random -> new Added("item-" + random.nextInt(3), 1 + random.nextInt(2)))
  *     .check();
  * }</pre>
@@ -86,6 +87,11 @@ public final class EntityLaws<S, E> {
   /** Creates a test for a model. */
   public static <S, E> EntityLaws<S, E> of(EntityModel<S, E> model) {
     return new EntityLaws<>(model);
+  }
+
+  /** Creates a test for an entity type, with or without actors. */
+  public static <S, E> EntityLaws<S, E> of(ModelSource<S, E> type) {
+    return of(type.model());
   }
 
   /** Sets a generator of events that do not depend on the state. */
