@@ -231,6 +231,13 @@ groups:
         annotations:
           summary: "{{ $value }} entities on {{ $labels.instance }} are damaged and return 503"
           runbook: docs/troubleshooting.md#an-entity-is-damaged
+      - alert: ConvergeEventsSetAside
+        expr: converge_events_set_aside > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $value }} acknowledged events on {{ $labels.instance }} did not fit their entities and await a decision"
+          runbook: docs/entity-types.md#events-that-do-not-fit
       - alert: ConvergeEntitiesIncompatible
         expr: converge_entities_incompatible > 0
         labels: { severity: critical }

@@ -232,6 +232,14 @@ tests:
         exp_samples: [ { labels: '{instance="bad"}', value: 1 } ]
   - interval: 1m
     input_series:
+      - { series: 'converge_events_set_aside{instance="bad"}', values: '1x30' }
+      - { series: 'converge_events_set_aside{instance="good"}', values: '0x30' }
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="ConvergeEventsSetAside",alertstate="firing"})
+        eval_time: 28m
+        exp_samples: [ { labels: '{instance="bad"}', value: 1 } ]
+  - interval: 1m
+    input_series:
       - { series: 'converge_entities_incompatible{instance="bad"}', values: '1x30' }
       - { series: 'converge_entities_incompatible{instance="good"}', values: '0x30' }
     promql_expr_test:

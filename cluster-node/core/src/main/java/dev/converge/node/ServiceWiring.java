@@ -53,6 +53,7 @@ record ServiceWiring(
     CompletableFuture<NodeStates> states = new CompletableFuture<>();
     NodeMetrics metrics = new NodeMetrics(() -> states.join().collect());
     metrics.addProjections(replication.entities().feed(), setup.wallMillis());
+    metrics.addSetAside(replication.entities()::setAside);
     metrics.addPools(storage.shared().journals());
     if (partitions instanceof WorkerPartitions hosted) {
       metrics.addLeases(hosted.leases());

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -40,6 +41,19 @@ class TutorialTest {
     List<MatchResult> excerpts = EXCERPT.matcher(page).results().toList();
 
     assertThat(excerpts).isNotEmpty().hasSameSizeAs(BLOCK.matcher(page).results().toList());
+    assertExcerpts(excerpts);
+  }
+
+  @Test
+  void theSeatsOfThePageOnEntityTypesAreExcerpts() throws IOException {
+    String page = Files.readString(DOCS.resolve("entity-types.md"));
+    List<MatchResult> excerpts = EXCERPT.matcher(page).results().toList();
+
+    assertThat(excerpts).hasSizeGreaterThanOrEqualTo(3);
+    assertExcerpts(excerpts);
+  }
+
+  private static void assertExcerpts(List<MatchResult> excerpts) throws IOException {
     for (MatchResult excerpt : excerpts) {
       assertThat(Files.readString(DOCS.resolve(excerpt.group(1))))
           .as("%s", excerpt.group(1))

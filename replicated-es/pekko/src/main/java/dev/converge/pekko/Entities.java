@@ -589,6 +589,18 @@ public final class Entities {
   }
 
   /**
+   * Returns the number of undecided events that are set aside, for the entities of the open
+   * partitions that have any. Does not access the database.
+   *
+   * <p>For Converge's own modules; not part of the API.
+   */
+  public Map<String, Integer> setAside() {
+    Map<String, Integer> all = new TreeMap<>();
+    placement.open().forEach(partition -> all.putAll(partition.hosting().setAside()));
+    return all;
+  }
+
+  /**
    * Checks all journal rows of an entity and replaces damaged ones with copies from peers. If no
    * reachable peer has one of the rows, nothing is changed, and the report lists what would be
    * lost. After a successful repair, the entity is available again. It is rebuilt from its first

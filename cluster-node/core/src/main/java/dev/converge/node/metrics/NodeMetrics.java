@@ -20,6 +20,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -83,6 +84,11 @@ public final class NodeMetrics {
                 .max()
                 .orElse(0);
     stuck.add(new LossMetrics(registry, latest, wallMillis)::alarms);
+  }
+
+  /** Adds the metric and the alarms of events that are set aside. Call it at most once. */
+  public void addSetAside(Supplier<Map<String, Integer>> byEntity) {
+    stuck.add(new SetAsideMetrics(registry, byEntity)::alarms);
   }
 
   /** Adds the metrics of a worker's region. Call it at most once. */

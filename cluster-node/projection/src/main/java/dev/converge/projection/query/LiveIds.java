@@ -74,13 +74,16 @@ final class LiveIds implements Pager<String> {
   }
 
   private CompletionStage<List<String>> created(Result read) {
-    if (!read.unreadable().isEmpty()) {
-      FinalFeed.Unreadable first = read.unreadable().get(0);
-      throw new IllegalStateException(
-          "the query of persistence ids cannot read %s: %s"
-              .formatted(first.entity(), first.reason()));
-    }
     List<CompletableFuture<Optional<String>>> ids = new ArrayList<>();
+    for (FinalFeed.Unreadable one : read.unreadable()) {
+      if (FinalFeed.Control.isCompacted(one)) {
+        throw new IllegalStateException(
+            "the query of persistence ids cannot read %s: %s"
+                .formatted(one.entity(), one.reason()));
+      } else if (one.dot().sequence() == 1) {
+        ids.add(Histories.unlessErased(ifFirst(one), Optional.empty()).toCompletableFuture());
+      }
+    }
     for (FeedEvent one : read.page().events()) {
       // Several events can be written without having seen another; only one of them is the first.
       if (one.event().outcome().event().context().isEmpty()) {
@@ -90,6 +93,21 @@ final class LiveIds implements Pager<String> {
     }
     return CompletableFuture.allOf(ids.toArray(CompletableFuture<?>[]::new))
         .thenApply(done -> ids.stream().flatMap(id -> id.join().stream()).toList());
+  }
+
+  /** A history lists its events even if they cannot be folded. */
+  private CompletionStage<Optional<String>> ifFirst(FinalFeed.Unreadable event) {
+    EntityKey key = event.entity();
+    EntityType<?, ?, ?> type = Objects.requireNonNull(entities.hostedTypes().get(key.type()));
+    return entities
+        .get(type, key.id())
+        .history(0, 1)
+        .thenApply(
+            page ->
+                page.events().stream()
+                    .filter(first -> page.from() == 0 && first.dot().equals(event.dot()))
+                    .map(first -> type.key(key.id()))
+                    .findFirst());
   }
 
   private CompletionStage<Optional<String>> ifFirst(FinalEvent<?> event) {

@@ -44,14 +44,17 @@ final class Queries {
   private final Map<EntitiesBinding.Node, SharedKillSwitch> switches = new WeakHashMap<>();
 
   /** The plugin's settings; see {@code reference.conf}. */
-  record Settings(boolean skipsCompacted, boolean deliversErasures) {}
+  record Settings(boolean skipsCompacted, boolean skipsUnreadable, boolean deliversErasures) {}
 
   Queries(ExtendedActorSystem system, Config config) {
     this.binding = EntitiesBinding.of(system);
     this.persistence = Persistence.get(system);
     this.blocking = system.dispatchers().lookup("pekko.actor.default-blocking-io-dispatcher");
     this.settings =
-        new Settings(config.getBoolean("skip-compacted"), config.getBoolean("deliver-erasures"));
+        new Settings(
+            config.getBoolean("skip-compacted"),
+            config.getBoolean("skip-unreadable"),
+            config.getBoolean("deliver-erasures"));
   }
 
   /** Returns the extension that defines the slices. */

@@ -1,13 +1,17 @@
 package dev.converge.projection.query;
 
 import dev.converge.crdt.clock.HybridTimestamp;
+import dev.converge.pekko.EntityKey;
 import dev.converge.pekko.FinalFeed;
 import dev.converge.pekko.FinalFeed.Result;
+import dev.converge.pekko.FinalFeed.Unreadable;
 import dev.converge.pekko.feed.FeedCursor;
 import dev.converge.pekko.feed.FeedGoneException;
 import dev.converge.pekko.feed.MergedRows;
 import dev.converge.pekko.threads.Failures;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -27,6 +31,7 @@ import org.slf4j.LoggerFactory;
 final class SliceEvents<E> implements Pager<EventEnvelope<E>> {
   private static final Logger LOG = LoggerFactory.getLogger(ConvergeReadJournal.class);
   private static final int PAGE = 500;
+  private static final int MOST_LOGGED = 1_000;
 
   /** The time after which a request for finality is repeated. */
   private static final long RETRY_MILLIS = 1_000;
@@ -50,6 +55,11 @@ final class SliceEvents<E> implements Pager<EventEnvelope<E>> {
   private CompletionStage<?> more = CompletableFuture.allOf();
   private @Nullable String blocked;
   private boolean isDone;
+
+  /** The first event that was omitted, because its entity's code fails. */
+  private @Nullable Unreadable firstOmitted;
+
+  private final Set<EntityKey> omitted = new HashSet<>();
 
   /** Prepares a query that begins after {@code from}, or at the start if that is null. */
   SliceEvents(
@@ -158,16 +168,31 @@ final class SliceEvents<E> implements Pager<EventEnvelope<E>> {
     isDone = (isLast && isAll) || (end != null && reached.compareTo(end) > 0);
     more = !page.atEnd() ? CompletableFuture.allOf() : end == null ? moved : orRetry(moved);
     return pages
-        .convert(read, end, this::offsetAt)
+        .convert(read, end, this::omit, this::offsetAt)
         .thenApply(
             converted -> {
-              if (converted.failure() != null) {
+              RuntimeException failure = converted.failure();
+              if (failure == null
+                  && isDone
+                  && firstOmitted != null
+                  && !pages.settings().skipsUnreadable()) {
+                failure = pages.unreadable(firstOmitted);
+              }
+              if (failure != null) {
                 // The events before the failure are emitted first.
                 isDone = false;
-                more = CompletableFuture.failedFuture(converted.failure());
+                more = CompletableFuture.failedFuture(failure);
               }
               return converted.envelopes();
             });
+  }
+
+  private void omit(Unreadable event) {
+    firstOmitted = firstOmitted == null ? event : firstOmitted;
+    if (omitted.size() < MOST_LOGGED && omitted.add(event.entity())) {
+      LOG.error(
+          "the query of {} omits the events of {}: {}", pages, event.entity(), event.reason());
+    }
   }
 
   private FeedOffset offsetAt(FeedCursor cursor, boolean endsTime) {

@@ -25,6 +25,7 @@ import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.ToIntFunction;
 import org.apache.pekko.persistence.query.typed.EventEnvelope;
 import org.jspecify.annotations.Nullable;
@@ -73,11 +74,13 @@ record SlicePages<E>(
    * Converts a page.
    *
    * @param end the time after which entries are dropped, or null
+   * @param omitted gets the entries that the query passes, because their entity's code fails
    * @param offsets returns the offset of a cursor, given whether it is the last of its time
    */
   CompletionStage<Converted<E>> convert(
       Result read,
       @Nullable HybridTimestamp end,
+      Consumer<Unreadable> omitted,
       BiFunction<FeedCursor, Boolean, FeedOffset> offsets) {
     // An entity's events follow each other without gaps, so only its first needs a search.
     Map<String, CompletableFuture<OptionalInt>> firsts = new HashMap<>();
@@ -97,7 +100,7 @@ record SlicePages<E>(
             done -> {
               Map<String, OptionalInt> positions = new HashMap<>();
               firsts.forEach((key, first) -> positions.put(key, first.join()));
-              return envelopes(read, positions, end, offsets);
+              return envelopes(read, positions, end, omitted, offsets);
             });
   }
 
@@ -105,6 +108,7 @@ record SlicePages<E>(
       Result read,
       Map<String, OptionalInt> positions,
       @Nullable HybridTimestamp end,
+      Consumer<Unreadable> omitted,
       BiFunction<FeedCursor, Boolean, FeedOffset> offsets) {
     List<Entry> entries = entries(read);
     boolean isAll = read.page().atEnd() && read.blocked() == null;
@@ -143,9 +147,14 @@ record SlicePages<E>(
                 Keys.key(one.entity().type(), one.entity().id()),
                 Long.MAX_VALUE,
                 one.erasure()));
-      } else if (entry.content() instanceof Unreadable one
-          && !(settings.skipsCompacted() && FinalFeed.Control.isCompacted(one))) {
-        return new Converted<>(envelopes, unreadable(one));
+      } else if (entry.content() instanceof Unreadable one) {
+        boolean isCompacted = FinalFeed.Control.isCompacted(one);
+        // A live query has no end at which it could report what it has passed.
+        if (isCompacted ? !settings.skipsCompacted() : end == null && !settings.skipsUnreadable()) {
+          return new Converted<>(envelopes, unreadable(one));
+        } else if (!isCompacted) {
+          omitted.accept(one);
+        }
       }
     }
     return new Converted<>(envelopes, null);
@@ -171,11 +180,11 @@ record SlicePages<E>(
         offset, key, sequence, (E) event, millis, Keys.typeOf(key), slices.applyAsInt(key));
   }
 
-  private RuntimeException unreadable(Unreadable one) {
+  RuntimeException unreadable(Unreadable one) {
     return FinalFeed.Control.isCompacted(one)
         ? compacted(new FeedGoneException(one.reason()))
         : new IllegalStateException(
-            "the query of %s cannot read event %s of %s: %s; deploy corrected code, or erase the entity"
+            "the query of %s cannot read event %s of %s: %s; deploy corrected code, erase the entity, or set skip-unreadable = on"
                 .formatted(this, one.dot(), one.entity(), one.reason()));
   }
 

@@ -95,6 +95,19 @@ class ReadJournalTest {
     }
   }
 
+  /** Stands for a deployment whose handler no longer accepts a stored event. */
+  private static final class Brittle extends Sum {
+    static volatile boolean isBroken;
+
+    @Override
+    public Total onEvent(Total total, Add add, EventContext context) {
+      if (isBroken && add.by() == 13) {
+        throw new IllegalStateException("broken code");
+      }
+      return super.onEvent(total, add, context);
+    }
+  }
+
   private static final class Tagged extends ReplicatedEventSourcedBehavior<Add, Add, Total> {
     Tagged(ReplicationContext replication) {
       super(replication);
@@ -147,6 +160,8 @@ class ReadJournalTest {
   private static final EntityType<Add, Add, Total> RIGHT =
       ReplicatedEventSourcing.actorType("right", Tagged::new);
 
+  private static final EntityType<Add, Add, Total> BRITTLE = EntityType.of("brittle", Brittle::new);
+
   private static final Offset START = Offset.noOffset();
   private static final AtomicLong CLOCK_AHEAD = new AtomicLong();
 
@@ -162,14 +177,16 @@ class ReadJournalTest {
     var builder =
         ConvergeNode.builder(NodeConfig.builder("node-1").dataDir(directory).build())
             .settings(
-                ConfigFactory.parseString("lenient { skip-compacted = on, deliver-erasures = on }")
+                ConfigFactory.parseString(
+                        "lenient { skip-compacted = on, skip-unreadable = on, deliver-erasures = on }")
                     .withFallback(
                         ConfigFactory.load()
                             .getConfig(ConvergeReadJournal.IDENTIFIER)
                             .atKey("lenient")))
             .clock(() -> System.currentTimeMillis() + CLOCK_AHEAD.get())
             .withoutHttp();
-    List.of(SLICED, STALE, SINGLE, NAMED, ERASED, QUIET, HOT, LEFT, RIGHT).forEach(builder::host);
+    List.of(SLICED, STALE, SINGLE, NAMED, ERASED, QUIET, HOT, LEFT, RIGHT, BRITTLE)
+        .forEach(builder::host);
     node = builder.start();
     eventually(() -> assertThat(node.isReady() && node.unavailablePartitions().isEmpty()).isTrue());
     PersistenceQuery queries = PersistenceQuery.get(node.system());
@@ -252,6 +269,37 @@ class ReadJournalTest {
         .filter(id -> journal.sliceForPersistenceId(SLICED.key(id)) == slice)
         .findFirst()
         .orElseThrow();
+  }
+
+  @Test
+  void aDamagedEntityDoesNotHideTheEventsAndIdsOfLaterOnes() {
+    add(BRITTLE, "before", 1);
+    add(BRITTLE, "damaged", 13);
+    add(BRITTLE, "later", 2);
+    List<String> healthy = List.of("brittle|before #1 +1", "brittle|later #1 +2");
+    Brittle.isBroken = true;
+    try {
+      node.entities().reload();
+      eventually(
+          () ->
+              assertThatThrownBy(() -> join(node.entities().get(BRITTLE, "damaged").get()))
+                  .hasMessageContaining("broken code"));
+
+      List<EventEnvelope<Add>> seen = new CopyOnWriteArrayList<>();
+      var current = journal.<Add>currentEventsBySlices("brittle", 0, 1023, START);
+      assertThatThrownBy(() -> join(current.runForeach(seen::add, node.system())))
+          .hasMessageContainingAll("brittle/damaged", "skip-unreadable");
+      assertThat(lines(seen)).isEqualTo(healthy);
+      assertThat(lines(all(lenient.<Add>eventsBySlices("brittle", 0, 1023, START).take(2))))
+          .isEqualTo(healthy);
+      assertThatThrownBy(() -> all(journal.eventsBySlices("brittle", 0, 1023, START).take(2)))
+          .hasMessageContaining("brittle/damaged");
+      assertThat(all(journal.persistenceIds().filter(id -> id.startsWith("brittle")).take(3)))
+          .containsExactlyInAnyOrder("brittle|before", "brittle|damaged", "brittle|later");
+    } finally {
+      Brittle.isBroken = false;
+      join(node.entities().erase(BRITTLE, "damaged", "test", RunOptions.DEFAULT));
+    }
   }
 
   @Test

@@ -1,6 +1,8 @@
 package dev.converge.engine.event;
 
+import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
+import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.platform.Sha256;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -28,6 +30,9 @@ import org.jspecify.annotations.Nullable;
  *   <tr><td>6</td><td>the event's place in a batch, 6 bytes</td></tr>
  *   <tr><td>7</td><td>the {@linkplain #originalTime original time} of a recovered event, 8
  *       bytes</td></tr>
+ *   <tr><td>9</td><td>the {@linkplain #ruling ruling} on an event that was set aside: 1 byte that
+ *       is 1 to apply it and 0 to dismiss it, its sequence number and its replica's incarnation in 8
+ *       bytes each, and the replica's name in UTF-8</td></tr>
  * </table>
  *
  * <p>Immutable and thread-safe.
@@ -45,6 +50,8 @@ public final class EventFields {
   private static final int REVISION = 4;
   private static final int SETTINGS = 5;
   private static final int ORIGINAL_TIME = 7;
+  private static final int RULING = 9;
+  private static final int RULING_HEADER = 1 + 2 * Long.BYTES;
 
   private static final int CODES = 256;
 
@@ -64,6 +71,14 @@ public final class EventFields {
   }
 
   private final SortedMap<Integer, byte[]> values;
+
+  /**
+   * A manual decision on an event that was set aside. For Converge's own modules; not part of the
+   * API.
+   *
+   * @param applies false if the event is dismissed
+   */
+  public record Ruling(Dot event, boolean applies) {}
 
   private EventFields(SortedMap<Integer, byte[]> values) {
     this.values = values;
@@ -115,7 +130,9 @@ public final class EventFields {
         || !hasLength(sorted.get(SETTINGS), 1)) {
       throw new IllegalArgumentException("invalid event fields: " + sorted.keySet());
     }
-    return shared(sorted);
+    EventFields fields = shared(sorted);
+    var unused = fields.ruling(); // rejects a malformed one
+    return fields;
   }
 
   private static EventFields shared(SortedMap<Integer, byte[]> values) {
@@ -191,6 +208,38 @@ public final class EventFields {
   /** Returns a copy that marks an event as recovered, with the time when it was first written. */
   public EventFields withOriginalTime(HybridTimestamp time) {
     return with(ORIGINAL_TIME, ByteBuffer.allocate(Long.BYTES).putLong(time.packed()).array());
+  }
+
+  /**
+   * Returns a copy that marks its event as the manual decision on one that was set aside.
+   *
+   * <p>For Converge's own modules; not part of the API.
+   */
+  public EventFields withRuling(Ruling ruling) {
+    ReplicaId replica = ruling.event().replica();
+    byte[] name = replica.name().getBytes(StandardCharsets.UTF_8);
+    ByteBuffer value = ByteBuffer.allocate(RULING_HEADER + name.length);
+    value.put((byte) (ruling.applies() ? 1 : 0)).putLong(ruling.event().sequence());
+    return with(RULING, value.putLong(replica.incarnation()).put(name).array());
+  }
+
+  /**
+   * Returns the manual decision that the event stands for; null for other events.
+   *
+   * <p>For Converge's own modules; not part of the API.
+   */
+  public @Nullable Ruling ruling() {
+    byte[] value = values.get(RULING);
+    if (value == null) {
+      return null;
+    } else if (value.length <= RULING_HEADER || (value[0] != 0 && value[0] != 1)) {
+      throw new IllegalArgumentException("invalid event field " + RULING);
+    }
+    ByteBuffer numbers = ByteBuffer.wrap(value);
+    String name =
+        new String(value, RULING_HEADER, value.length - RULING_HEADER, StandardCharsets.UTF_8);
+    ReplicaId replica = new ReplicaId(name, numbers.getLong(1 + Long.BYTES));
+    return new Ruling(new Dot(replica, numbers.getLong(1)), value[0] == 1);
   }
 
   /** Validates and returns an author name; throws like {@link #by}. */

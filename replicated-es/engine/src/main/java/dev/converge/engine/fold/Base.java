@@ -1,7 +1,11 @@
 package dev.converge.engine.fold;
 
 import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -47,7 +51,39 @@ record Base<S, E>(
   /** Returns a state from which any number of folds can start. */
   S stateFor(EntityModel<S, E> model) {
     return state == null && model instanceof CopyingModel<S, E> copying
-        ? copying.reproducible(() -> start().finish())
+        ? copying.reproducible(this::rebuild)
         : Objects.requireNonNull(state);
+  }
+
+  /** May run within a call of the handler or the resolver, whose failure this must not become. */
+  private S rebuild() {
+    try {
+      return start().finish();
+    } catch (RuntimeException e) {
+      if (!hasFailedIn(e)) {
+        e.addSuppressed(new RebuildMark());
+      }
+      throw e;
+    }
+  }
+
+  /** Returns whether an exception or one of its causes comes from rebuilding a state. */
+  static boolean hasFailedIn(Throwable thrown) {
+    Set<Throwable> seen = Collections.newSetFromMap(new IdentityHashMap<>());
+    for (Throwable one = thrown; one != null && seen.add(one); one = one.getCause()) {
+      if (Arrays.stream(one.getSuppressed()).anyMatch(RebuildMark.class::isInstance)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** A mark rather than a wrapper, because callers tell failures apart by their classes. */
+  private static final class RebuildMark extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    RebuildMark() {
+      super("while a state that cannot be copied was rebuilt", null, false, false);
+    }
   }
 }

@@ -30,6 +30,10 @@ final class Caller<S, E> {
     this.options = options;
   }
 
+  EntityModel<S, E> model() {
+    return model;
+  }
+
   ConflictResolver<S, E> resolver() {
     return resolver;
   }
@@ -49,7 +53,10 @@ final class Caller<S, E> {
   }
 
   @Nullable Resolution resolution(ReplicatedEvent<E> event) {
-    return ask(event.dot(), "resolution", () -> resolver.resolution(event.payload())).orElse(null);
+    Resolution ruled = SetAside.resolution(event);
+    return ruled != null
+        ? ruled
+        : ask(event.dot(), "resolution", () -> resolver.resolution(event.payload())).orElse(null);
   }
 
   /**
@@ -58,7 +65,11 @@ final class Caller<S, E> {
    * @param conflict made anew for each call
    */
   Decision<E> decide(ReplicatedEvent<E> event, Supplier<? extends Conflict<S, E>> conflict) {
-    return ask(event.dot(), "decide", () -> resolver.decide(conflict.get()));
+    try {
+      return ask(event.dot(), "decide", () -> resolver.decide(conflict.get()));
+    } catch (FoldException e) {
+      throw e.inState();
+    }
   }
 
   /**
@@ -121,7 +132,7 @@ final class Caller<S, E> {
       return lineage;
     } catch (Throwable e) {
       UserCode.rethrowIfFatal(e);
-      throw FoldException.threw(options, context.dot(), handlerName(), e);
+      throw FoldException.threw(options, context.dot(), handlerName(), e).inState();
     } finally {
       context.close();
     }

@@ -7,8 +7,9 @@ import dev.converge.engine.conflict.ConflictResolver;
  * randomness or I/O, or modify their arguments.
  *
  * <p>{@link #apply} need not be commutative, because every replica folds events in the same total
- * order. However, it must accept every event in every state: a precondition that the command
- * handler checked may no longer hold once concurrent events are ordered before the event.
+ * order. However, it should accept every event in every state: a precondition that the command
+ * handler checked may no longer hold once concurrent events are ordered before the event. If it
+ * throws an exception then, the event is set aside as a conflict.
  *
  * @param <S> the state type, which must be immutable and implement {@code equals} by value
  * @param <E> the event type, which must be immutable and implement {@code equals} by value

@@ -61,6 +61,9 @@ final class Entry<S, E> implements Comparable<Entry<S, E>> {
   /** The resolver's look-ups for its decision, if it read nothing else. */
   @Nullable Lookup<S, E> lookups;
 
+  /** Why the entry is set aside, while it is in memory; null if it is not. */
+  @Nullable FoldException misfit;
+
   /** Null until judged for the first time. */
   private @Nullable Decision<E> decision;
 
@@ -140,7 +143,10 @@ final class Entry<S, E> implements Comparable<Entry<S, E>> {
 
   /** Returns whether this is a human decision that stands. */
   boolean stands() {
-    return resolution != null && duplicateOf == null && decision instanceof Decision.Apply;
+    return resolution != null
+        && duplicateOf == null
+        && decision != null
+        && SetAside.settles(decision);
   }
 
   /** Returns the last dot of a replica that the context's vector covers. */

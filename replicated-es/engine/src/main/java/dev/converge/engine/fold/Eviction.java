@@ -6,7 +6,7 @@ import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.event.ReplicatedEvent;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Function;
+import java.util.function.Consumer;
 
 /**
  * Bounds the memory of an {@link IndexedFold} while its events cannot become final, as during an
@@ -28,6 +28,16 @@ public final class Eviction<S, E> {
   private final Tail<S, E> tail;
   private final Released<S, E> released;
   private final ConflictIndex<S, E> conflicts;
+
+  /** The source of released events. */
+  public interface Journal<S, E> {
+    /**
+     * Returns a new fold of exactly the given events.
+     *
+     * @param prepare must be called with that fold before it gets an event
+     */
+    IndexedFold<S, E> fold(VersionVector dots, Consumer<IndexedFold<S, E>> prepare);
+  }
 
   Eviction(
       IndexedFold<S, E> fold,
@@ -56,10 +66,8 @@ public final class Eviction<S, E> {
   /**
    * Names the source of released events. Without one, a fold whose state is {@linkplain
    * Lineage#isOpaque opaque} retains them, because it needs them for each earlier state.
-   *
-   * @param journal returns a new fold of exactly the given events
    */
-  public void rebuildWith(Function<VersionVector, IndexedFold<S, E>> journal) {
+  public void rebuildWith(Journal<S, E> journal) {
     fold.journal = journal;
   }
 

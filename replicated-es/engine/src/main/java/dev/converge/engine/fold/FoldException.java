@@ -6,12 +6,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * Thrown when an entity's event handler or resolver fails or, in a checked fold, is not
  * deterministic. No events are lost, but the state cannot be read until corrected code has folded
- * them.
+ * them. An exception for an event whose author had missed an earlier one does not cause this: that
+ * event is set aside as a conflict, with the reason {@code not-applicable}.
  */
 public final class FoldException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
   private final transient Dot dot;
+  private boolean dependsOnState;
 
   private FoldException(
       FoldOptions options, Dot dot, String what, String detail, @Nullable Throwable cause) {
@@ -65,6 +67,23 @@ public final class FoldException extends RuntimeException {
             + ". Handlers and resolvers must be deterministic: they must not use clocks,"
             + " randomness or external state",
         null);
+  }
+
+  /**
+   * Records that the failed code had read the state or conflicting events. That explains neither an
+   * error, nor a failure to provide the state, nor a forbidden read of it.
+   */
+  FoldException inState() {
+    dependsOnState =
+        getCause() instanceof Exception thrown
+            && !Base.hasFailedIn(thrown)
+            && !IndexedConflict.STATE_NOT_READ.equals(thrown.getMessage());
+    return this;
+  }
+
+  /** Returns whether the event might have been folded after other events. */
+  boolean dependsOnState() {
+    return dependsOnState;
   }
 
   /** Returns the event that could not be folded. */

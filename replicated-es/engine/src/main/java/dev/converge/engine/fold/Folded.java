@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param decision the decision on the event
  * @param concurrentWith the earlier, concurrent events that share a conflict key, in dot order. A
  *     node may abbreviate the list if the event is concurrent with more than 1,000 events of one
- *     replica
+ *     replica. It is empty for an event that is set aside
  * @param duplicateOf the event that took effect instead, if this one duplicates an earlier request;
  *     otherwise null
  * @param isFinal whether no future event can be ordered before this one

@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -60,7 +59,7 @@ public final class IndexedFold<S, E> {
   private final List<Dot> tooLate = new ArrayList<>();
 
   /** See {@link Eviction#rebuildWith}. */
-  @Nullable Function<VersionVector, IndexedFold<S, E>> journal;
+  Eviction.@Nullable Journal<S, E> journal;
 
   /** Creates an empty fold. */
   public IndexedFold(EntityModel<S, E> model) {
@@ -98,8 +97,9 @@ public final class IndexedFold<S, E> {
 
   /**
    * Inserts a batch and then folds once. Events that are already present or released are ignored.
-   * If the event handler or the resolver throws, the events are still inserted, and {@link #state}
-   * reports the failure.
+   * If the event handler or the resolver throws, the events are still inserted. The event is set
+   * aside if it follows one that its author had not seen; otherwise {@link #state} reports the
+   * failure.
    *
    * @param batch events in any order. Their dependencies must be in the batch or in the fold, and
    *     each replica's events must have increasing times. No event may {@linkplain #needsTail need}
@@ -242,7 +242,12 @@ public final class IndexedFold<S, E> {
 
   void releaseFirst(int count) {
     finals = Math.max(0, finals - count);
-    for (Entry<S, E> entry : tail.removeFirst(count, baseAfter(count))) {
+    Base<S, E> after = baseAfter(count);
+    for (Entry<S, E> entry : tail.removeFirst(count, after)) {
+      if (entry.misfit != null && after.state() == null) {
+        judge.knownMisfits.put(entry.event.dot(), entry.misfit);
+      }
+      entry.misfit = null;
       resolutions.release(entry);
       origins.release(entry);
       byDot.remove(entry.event.dot());
@@ -256,7 +261,7 @@ public final class IndexedFold<S, E> {
     if (state != null) {
       return Base.of(model, state);
     }
-    Function<VersionVector, IndexedFold<S, E>> refold = journal;
+    Eviction.Journal<S, E> refold = journal;
     if (refold != null) {
       VersionVector dots = released.vector();
       for (int i = 0; i < count; i++) {
@@ -264,7 +269,10 @@ public final class IndexedFold<S, E> {
         dots = dots.with(dot.replica(), dot.sequence());
       }
       VersionVector upTo = dots;
-      return Base.rebuiltBy(() -> refold.apply(upTo).tail.finish());
+      // Otherwise each event that the new fold sets aside would start a further one.
+      Map<Dot, FoldException> misfits = judge.knownMisfits;
+      return Base.rebuiltBy(
+          () -> refold.fold(upTo, fresh -> fresh.judge.knownMisfits.putAll(misfits)).tail.finish());
     }
     List<Folded<E>> events = history(0, count).events();
     return tail.base()
@@ -555,6 +563,14 @@ public final class IndexedFold<S, E> {
   public Optional<Folded<E>> find(Dot dot) {
     tail.requireFolded();
     return Optional.ofNullable(byDot.get(dot)).map(this::folded);
+  }
+
+  /**
+   * Returns why an event in memory is set aside; empty if it is not. Internal to a node and the
+   * test kits.
+   */
+  public Optional<FoldException> misfit(Dot dot) {
+    return Optional.ofNullable(byDot.get(dot)).map(entry -> entry.misfit);
   }
 
   /**

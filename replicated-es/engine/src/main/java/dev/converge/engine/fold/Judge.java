@@ -3,10 +3,14 @@ package dev.converge.engine.fold;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.engine.conflict.Decision;
 import dev.converge.engine.event.ReplicatedEvent;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** Decides the outcome of one entry and applies it: the step that a fold repeats. */
 final class Judge<S, E> {
@@ -16,6 +20,10 @@ final class Judge<S, E> {
   private final DuplicateEvents repeated;
   private final boolean readsState;
   private final Predicate<Entry<S, E>> isConcurrent;
+
+  /** The events that an earlier fold of the same events has set aside. */
+  final Map<Dot, FoldException> knownMisfits = new HashMap<>();
+
   private boolean readsConcurrency;
   private long applied;
   private long judged;
@@ -66,11 +74,44 @@ final class Judge<S, E> {
   }
 
   /** Returns whether an entry may be judged otherwise than before. */
-  boolean mayDiffer(Entry<S, E> entry) {
+  private boolean mayDiffer(Entry<S, E> entry) {
     return entry.toJudge
+        || entry.misfit != null
         || (entry.asked && readsState)
         || entry.resolution != null
         || conflicts.mayHaveChanged(entry);
+  }
+
+  /**
+   * Decides about an entry if that may be necessary, and applies it or sets it aside.
+   *
+   * @return false if the lineage must not be used again, because user code threw
+   * @throws FoldException if user code failed, and the entry cannot be set aside
+   */
+  boolean step(Entry<S, E> entry, Lineage<S, E> lineage) {
+    FoldException known = knownMisfits.isEmpty() ? null : knownMisfits.get(entry.event.dot());
+    if (known != null) {
+      setAside(entry, known);
+      return true;
+    }
+    try {
+      if (entry.isFresh() || mayDiffer(entry)) {
+        judge(entry, lineage);
+      }
+      apply(entry, lineage);
+      return true;
+    } catch (FoldException e) {
+      setAside(entry, e);
+      return false;
+    }
+  }
+
+  private void setAside(Entry<S, E> entry, FoldException failure) {
+    BooleanSupplier hasMissed =
+        () -> isConcurrent.test(entry) || conflicts.hasRival(entry.touched, null, entry);
+    decide(entry, SetAside.after(failure, user.model(), hasMissed), null);
+    entry.misfit = failure;
+    entry.lookups = null;
   }
 
   /** Decides about an entry, all before it being decided. */
@@ -87,13 +128,16 @@ final class Judge<S, E> {
     Decision<E> decision;
     entry.asked = false;
     entry.lookups = null;
+    entry.misfit = null;
     if (duplicateOf != null) {
       decision = NaiveFold.duplicate(entry.event, duplicateOf);
     } else if (entry.said != null) {
       decision =
-          NaiveFold.unlessSuperseded(
-              resolutions.judge(entry, repeated.said(entry.said, entry.event)),
-              new IndexedConflict<>(before.keep(), entry, conflicts, new Lookup.Notes<>()));
+          SetAside.unlessDismissal(
+              NaiveFold.unlessSuperseded(
+                  resolutions.judge(entry, repeated.said(entry.said, entry.event)),
+                  new IndexedConflict<>(before.keep(), entry, conflicts, new Lookup.Notes<>())),
+              entry.event);
     } else if (hasRival || conflicts.hasRival(entry.touched, null, entry)) {
       judged++;
       entry.asked = true;
@@ -103,11 +147,15 @@ final class Judge<S, E> {
           user.decide(entry.event, () -> new IndexedConflict<>(state, entry, conflicts, notes));
       entry.lookups = readsState ? null : notes.taken();
     } else {
-      decision = Decision.apply();
+      decision = SetAside.withoutConflict(entry.event);
     }
     if (decision instanceof Decision.Escalate<E>) {
       conflicts.requireAll(entry.touched, null, entry); // they are the sides of the conflict
     }
+    decide(entry, decision, duplicateOf);
+  }
+
+  private void decide(Entry<S, E> entry, Decision<E> decision, @Nullable Dot duplicateOf) {
     if (entry.decide(decision, duplicateOf)) {
       conflicts.decided(entry);
       resolutions.judged(entry);
@@ -143,7 +191,9 @@ final class Judge<S, E> {
 
   /** Returns the dots of an entry's rivals, except for {@linkplain Eviction omitted} ones. */
   List<Dot> concurrentWith(Entry<S, E> entry) {
-    return entry.duplicateOf() != null ? List.of() : conflicts.dots(entry);
+    return entry.duplicateOf() != null || SetAside.is(entry.decision())
+        ? List.of()
+        : conflicts.dots(entry);
   }
 
   /** Calls of the handler so far. */

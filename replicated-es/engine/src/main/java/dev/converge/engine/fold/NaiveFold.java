@@ -22,6 +22,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -39,7 +41,10 @@ public final class NaiveFold<S, E> {
   /** The event that each duplicate stands for. */
   private final Map<Dot, Dot> repeated = new HashMap<>();
 
-  private final Lineage<S, E> state;
+  /** The calls of the handler that have led to the state. */
+  private final List<Consumer<Lineage<S, E>>> effects = new ArrayList<>();
+
+  private Lineage<S, E> state;
 
   private NaiveFold(EntityModel<S, E> model, FoldOptions options) {
     this.model = model;
@@ -61,7 +66,8 @@ public final class NaiveFold<S, E> {
    * Folds a set of events.
    *
    * @param events in any order, each dot once, with everything that they depend on
-   * @throws FoldException if the handler or the resolver throws
+   * @throws FoldException if the handler or the resolver throws for an event that cannot be set
+   *     aside
    */
   public static <S, E> Result<S, E> fold(
       EntityModel<S, E> model, Collection<ReplicatedEvent<E>> events) {
@@ -80,26 +86,51 @@ public final class NaiveFold<S, E> {
     Dot first = counted(written);
     ReplicatedEvent<E> event = seeing(written);
     List<Rival<E>> rivals = first == null ? rivals(event) : List.of();
-    Decision<E> decision = first == null ? decide(written, event, rivals) : duplicate(event, first);
     List<Dot> concurrentWith = listOf(rivals.stream().map(Rival::dot));
-    Optional<E> effect = decision.effectOf(event.payload());
-    if (effect.isPresent()) {
-      UnaryOperator<Dot> counted =
-          !model.commutes() && FoldRules.tellsCounted(event)
-              ? named -> DuplicateEvents.counted(named, written.context(), repeated::get)
-              : UnaryOperator.identity();
-      user.apply(
-          state,
-          effect.get(),
-          () ->
-              new EventContext(
-                  event,
-                  decision,
-                  counted,
-                  () -> concurrentWith,
-                  () -> EventContext.isConcurrent(model, written, history.size())));
+    Decision<E> decision;
+    try {
+      decision = first == null ? decide(written, event, rivals) : duplicate(event, first);
+      apply(written, event, decision, concurrentWith);
+    } catch (FoldException e) {
+      decision =
+          SetAside.after(
+              e,
+              model,
+              () -> !rivals.isEmpty() || EventContext.isConcurrent(model, written, history.size()));
+      // The handler may have modified the state before it threw.
+      state = user.startAt(model.emptyState());
+      effects.forEach(effect -> effect.accept(state));
     }
-    history.add(new Folded<>(written, decision, concurrentWith, first, false));
+    history.add(
+        new Folded<>(
+            written, decision, SetAside.is(decision) ? List.of() : concurrentWith, first, false));
+  }
+
+  private void apply(
+      ReplicatedEvent<E> written,
+      ReplicatedEvent<E> event,
+      Decision<E> decision,
+      List<Dot> rivals) {
+    Optional<E> effect = decision.effectOf(event.payload());
+    if (!effect.isPresent()) {
+      return;
+    }
+    int position = history.size();
+    UnaryOperator<Dot> counted =
+        !model.commutes() && FoldRules.tellsCounted(event)
+            ? named -> DuplicateEvents.counted(named, written.context(), repeated::get)
+            : UnaryOperator.identity();
+    Supplier<EventContext> context =
+        () ->
+            new EventContext(
+                event,
+                decision,
+                counted,
+                () -> rivals,
+                () -> EventContext.isConcurrent(model, written, position));
+    Consumer<Lineage<S, E>> call = lineage -> user.apply(lineage, effect.get(), context);
+    call.accept(state);
+    effects.add(call);
   }
 
   /**
@@ -153,12 +184,14 @@ public final class NaiveFold<S, E> {
     Resolution resolution = resolution(written);
     if (resolution != null) {
       Resolution about = DuplicateEvents.about(resolution, written, event, this::isOpen);
-      return unlessSuperseded(
-          Escalation.judge(event, about, escalation(about.conflict())),
-          new PlainConflict<>(resolver, state.keep(), event, rivals));
+      return SetAside.unlessDismissal(
+          unlessSuperseded(
+              Escalation.judge(event, about, escalation(about.conflict())),
+              new PlainConflict<>(resolver, state.keep(), event, rivals)),
+          event);
     }
     return rivals.isEmpty()
-        ? Decision.apply()
+        ? SetAside.withoutConflict(event)
         : user.decide(event, () -> new PlainConflict<>(resolver, state.keep(), event, rivals));
   }
 
@@ -227,7 +260,7 @@ public final class NaiveFold<S, E> {
       if (resolution != null
           && resolution.sides().contains(conflict)
           && seeing(other.event()).context().contains(conflict)
-          && other.decision() instanceof Decision.Apply) {
+          && SetAside.settles(other.decision())) {
         standing.add(new Escalation.Standing(seeing(other.event()), resolution));
       }
     }

@@ -170,9 +170,16 @@ final class Resolutions<S, E> {
   }
 
   private List<Judged<E>> sides(Entry<S, E> conflict) {
-    List<Entry<S, E>> sides = new ArrayList<>(conflicts.rivals(conflict.touched, null, conflict));
+    List<Entry<S, E>> sides = new ArrayList<>();
+    if (!SetAside.is(conflict.decision())) {
+      sides.addAll(conflicts.rivals(conflict.touched, null, conflict));
+    }
     sides.add(conflict);
     return listOf(sides.stream().map(Entry::judged).sorted((a, b) -> a.dot().compareTo(b.dot())));
+  }
+
+  private List<Dot> otherSides(Entry<S, E> conflict) {
+    return SetAside.is(conflict.decision()) ? List.of() : conflicts.dots(conflict);
   }
 
   private @Nullable Escalation escalation(Dot id, @Nullable Entry<S, E> before) {
@@ -183,10 +190,7 @@ final class Resolutions<S, E> {
     Entry<S, E> entry = byDot.apply(id);
     return entry != null && escalated.contains(entry)
         ? Escalation.of(
-            id,
-            (Decision.Escalate<E>) entry.decision(),
-            conflicts.dots(entry),
-            standing(id, before))
+            id, (Decision.Escalate<E>) entry.decision(), otherSides(entry), standing(id, before))
         : null;
   }
 
@@ -207,8 +211,7 @@ final class Resolutions<S, E> {
     Dot dot = entry.event.dot();
     if (escalated.remove(entry)) {
       Escalation escalation =
-          Escalation.of(
-              dot, (Decision.Escalate<E>) entry.decision(), conflicts.dots(entry), List.of());
+          Escalation.of(dot, (Decision.Escalate<E>) entry.decision(), otherSides(entry), List.of());
       held.put(dot, new HeldConflict<>(escalation, sides(entry)));
     }
     Resolution resolution = entry.resolution;

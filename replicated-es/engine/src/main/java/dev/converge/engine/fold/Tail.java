@@ -78,8 +78,9 @@ final class Tail<S, E> {
         judge.index(entry);
         isIndexed = true;
       }
-      judge.judge(entry, state);
-      judge.apply(entry, state);
+      if (!judge.step(entry, state)) {
+        state = before(entry);
+      }
     } catch (FoldException e) {
       if (!isIndexed) {
         unindexed.add(entry);
@@ -192,26 +193,29 @@ final class Tail<S, E> {
   private void refold(Entry<S, E> first) {
     int start = timeline.position(first);
     Lineage<S, E> now;
-    int last;
     Entry<S, E> checkpoint = checkpoints.before(first);
-    last = checkpoint == null ? -1 : timeline.position(checkpoint);
+    int last = checkpoint == null ? -1 : timeline.position(checkpoint);
     if (start == settled) {
       now = state;
     } else {
       refolds++;
-      now = from(checkpoint);
-      for (int i = last + 1; i < start; i++) {
-        judge.apply(timeline.get(i), now);
-      }
+      now = before(first);
     }
     settled = -1;
+    // The state at the last entry that was set aside. Far from the end, checkpoints are too sparse.
+    S resumed = null;
+    int resumedAt = -1;
     for (int i = start; i < timeline.size(); i++) {
       Entry<S, E> entry = timeline.get(i);
       try {
-        if (judge.mayDiffer(entry)) {
-          judge.judge(entry, now);
+        if (!judge.step(entry, now)) {
+          now =
+              resumed == null || resumedAt <= last
+                  ? before(entry)
+                  : applied(judge.user().startAt(resumed), resumedAt + 1, i);
+          resumed = now.isOpaque() ? null : now.keep();
+          resumedAt = i;
         }
-        judge.apply(entry, now);
       } catch (FoldException e) {
         // The next attempt starts here. What is folded before this place stays.
         judgeLater(entry);
@@ -309,17 +313,28 @@ final class Tail<S, E> {
       Entry<S, E> last = timeline.get(count - 1);
       checkpoint = last.checkpoint == null ? checkpoints.before(last) : last;
     }
-    Lineage<S, E> now = from(checkpoint);
-    for (int i = checkpoint == null ? 0 : timeline.position(checkpoint) + 1; i < count; i++) {
-      judge.apply(timeline.get(i), now);
-    }
-    return now;
+    return from(checkpoint, count);
   }
 
-  private Lineage<S, E> from(@Nullable Entry<S, E> checkpoint) {
+  /** Returns a new lineage before an entry, all before it being folded. */
+  private Lineage<S, E> before(Entry<S, E> entry) {
+    return from(checkpoints.before(entry), timeline.position(entry));
+  }
+
+  private Lineage<S, E> from(@Nullable Entry<S, E> checkpoint, int end) {
     return checkpoint == null
-        ? base.start()
-        : judge.user().startAt(Objects.requireNonNull(checkpoint.checkpoint));
+        ? applied(base.start(), 0, end)
+        : applied(
+            judge.user().startAt(Objects.requireNonNull(checkpoint.checkpoint)),
+            timeline.position(checkpoint) + 1,
+            end);
+  }
+
+  private Lineage<S, E> applied(Lineage<S, E> lineage, int start, int end) {
+    for (int i = start; i < end; i++) {
+      judge.apply(timeline.get(i), lineage);
+    }
+    return lineage;
   }
 
   /** Returns whether the state after all entries is known and opaque. */

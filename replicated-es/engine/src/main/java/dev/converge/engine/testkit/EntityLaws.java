@@ -11,6 +11,7 @@ import dev.converge.engine.fold.Folded;
 import dev.converge.engine.fold.IndexedFold;
 import dev.converge.engine.fold.ModelSource;
 import dev.converge.engine.fold.NaiveFold;
+import dev.converge.engine.fold.SetAside;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -79,6 +80,7 @@ public final class EntityLaws<S, E> {
   private int histories = HISTORIES;
   private int longest = LONGEST;
   private @Nullable Long only;
+  private boolean expectsSetAside;
 
   private EntityLaws(EntityModel<S, E> model) {
     this.model = model;
@@ -120,6 +122,16 @@ public final class EntityLaws<S, E> {
   /** Restricts the test to the history generated from this seed. */
   public EntityLaws<S, E> seed(long seed) {
     this.only = seed;
+    return this;
+  }
+
+  /**
+   * Accepts that an event is set aside, as a node does if the event handler or the resolver throws
+   * for an event whose author had missed an earlier one. By default, that violates {@link
+   * Law#TOTAL}. Each generated event must still fit its {@linkplain Author#state author's state}.
+   */
+  public EntityLaws<S, E> expectSetAside() {
+    this.expectsSetAside = true;
     return this;
   }
 
@@ -215,12 +227,27 @@ public final class EntityLaws<S, E> {
 
   private Optional<Breach<E>> impure(List<ReplicatedEvent<E>> events) {
     try {
-      CopyingModel.requireCopyable(
-          model, NaiveFold.fold(model, events, FoldOptions.DEFAULT.withChecks()).state());
-      return Optional.empty();
+      NaiveFold.Result<S, E> result =
+          NaiveFold.fold(model, events, FoldOptions.DEFAULT.withChecks());
+      CopyingModel.requireCopyable(model, result.state());
+      return expectsSetAside ? Optional.empty() : misfit(events, result).map(this::breach);
     } catch (FoldException e) {
       return Optional.of(breach(e));
     }
+  }
+
+  /** Returns why the first event that is set aside does not fit. */
+  private Optional<FoldException> misfit(
+      List<ReplicatedEvent<E>> events, NaiveFold.Result<S, E> result) {
+    return result.history().stream()
+        .filter(one -> SetAside.is(one.decision()))
+        .findFirst()
+        .flatMap(
+            first -> {
+              IndexedFold<S, E> fold = new IndexedFold<>(model);
+              fold.insert(events);
+              return fold.misfit(first.dot());
+            });
   }
 
   private Breach<E> breach(FoldException e) {

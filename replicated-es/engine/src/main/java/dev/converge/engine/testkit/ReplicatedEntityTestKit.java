@@ -161,6 +161,17 @@ public final class ReplicatedEntityTestKit<S, E, C> {
   }
 
   /**
+   * Accepts that an event is set aside, as a node does if the event handler or the resolver throws
+   * for an event whose author had missed an earlier one. By default, the replica's reads then throw
+   * a {@link dev.converge.engine.fold.FoldException}. {@link TestReplica#conflicts} lists such
+   * events.
+   */
+  public ReplicatedEntityTestKit<S, E, C> expectSetAside() {
+    replicas.values().forEach(TestReplica::expectSetAside);
+    return this;
+  }
+
+  /**
    * Advances time on all replicas, and fires the timers that are due by then, in order and each at
    * its time. Every replica fires by its own state and {@linkplain TestReplica#clockAhead clock},
    * as in a network partition, and the firings are deduplicated when they are delivered. A command

@@ -14,6 +14,7 @@ import dev.converge.engine.event.OriginId;
 import dev.converge.engine.event.ReplicatedEvent;
 import dev.converge.engine.fold.CopyingModel;
 import dev.converge.engine.fold.EntityModel;
+import dev.converge.engine.fold.FoldException;
 import dev.converge.engine.fold.FoldOptions;
 import dev.converge.engine.fold.FoldRules;
 import dev.converge.engine.fold.Folded;
@@ -26,9 +27,11 @@ import dev.converge.engine.sync.SyncLimits;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,6 +56,11 @@ public final class TestReplica<S, E, C> {
   private EntityReplica<S, E> replica;
   private HybridLogicalClock clock = HybridLogicalClock.START;
   private long ahead;
+  private boolean expectsSetAside;
+
+  /** Why an event is set aside although the test does not expect it; reads then fail. */
+  private @Nullable FoldException misfit;
+
   private EventFields fields = EventFields.of(FoldRules.NEWEST, null);
 
   TestReplica(
@@ -163,7 +171,7 @@ public final class TestReplica<S, E, C> {
       context = context.with(event.dot());
       events.add(event);
     }
-    store(events);
+    store(events, event -> !expectsSetAside || events.contains(event));
     return events;
   }
 
@@ -178,9 +186,17 @@ public final class TestReplica<S, E, C> {
         Optional.ofNullable(outcome.refusal()));
   }
 
-  private void store(List<ReplicatedEvent<E>> events) {
+  /** Stores events, and fails if one of those that must fit is set aside. */
+  private void store(List<ReplicatedEvent<E>> events, Predicate<ReplicatedEvent<E>> mustFit) {
     journal.addAll(events);
     replica.applied(events);
+    misfit =
+        journal.stream()
+            .filter(mustFit)
+            .map(event -> replica.fold().misfit(event.dot()).orElse(null))
+            .filter(Objects::nonNull)
+            .findFirst()
+            .orElse(null);
     if (replica.fold().isOpaque()) {
       CopyingModel.requireCopyable(model, replica.state());
     }
@@ -188,6 +204,19 @@ public final class TestReplica<S, E, C> {
       events.forEach(event -> check.accept(CopyingModel.copy(model, stateAfter(event.dot()))));
       check.accept(state());
     }
+  }
+
+  void expectSetAside() {
+    expectsSetAside = true;
+    misfit = null;
+  }
+
+  /** Returns the replica for a read of its results. */
+  private EntityReplica<S, E> folded() {
+    if (misfit != null) {
+      throw misfit;
+    }
+    return replica;
   }
 
   void checkStates(Consumer<S> check) {
@@ -204,7 +233,7 @@ public final class TestReplica<S, E, C> {
     if (!result.refused().isEmpty()) {
       throw new AssertionError(name + " rejected " + result.refused());
     }
-    store(result.toPersist());
+    store(result.toPersist(), event -> !expectsSetAside);
   }
 
   @Nullable ReplicatedEvent<E> stored(Dot dot) {
@@ -231,7 +260,7 @@ public final class TestReplica<S, E, C> {
 
   /** Returns the state after all of this replica's events. */
   public S state() {
-    return CopyingModel.copy(model, replica.state());
+    return CopyingModel.copy(model, folded().state());
   }
 
   /**
@@ -240,7 +269,7 @@ public final class TestReplica<S, E, C> {
    * @throws AssertionError if this replica does not have the event
    */
   public S stateAfter(Dot event) {
-    return replica
+    return folded()
         .fold()
         .stateAfter(event)
         .orElseThrow(() -> new AssertionError("event " + event + " not found on " + this));
@@ -248,7 +277,7 @@ public final class TestReplica<S, E, C> {
 
   /** Returns this replica's events with their outcomes, in the total order. */
   public List<Folded<E>> history() {
-    return replica.history(0, ALL).events();
+    return folded().history(0, ALL).events();
   }
 
   /**
@@ -257,14 +286,14 @@ public final class TestReplica<S, E, C> {
    * @throws AssertionError if this replica does not have the event
    */
   public Folded<E> became(Dot event) {
-    return replica
+    return folded()
         .eventByDot(event)
         .orElseThrow(() -> new AssertionError("event " + event + " not found on " + this));
   }
 
   /** Returns the conflicts that await manual resolution on this replica, in the total order. */
   public List<Escalation> conflicts() {
-    return replica.openConflicts();
+    return folded().openConflicts();
   }
 
   /**
@@ -273,7 +302,7 @@ public final class TestReplica<S, E, C> {
    * @param conflict the dot of the escalated event
    */
   public List<Judged<E>> sides(Dot conflict) {
-    return replica.sides(conflict);
+    return folded().sides(conflict);
   }
 
   /** Returns the events that have become final since this replica started, in the total order. */
@@ -306,7 +335,7 @@ public final class TestReplica<S, E, C> {
 
   void makeFinal(HybridTimestamp upTo) {
     clock = clock.observe(upTo);
-    finals.addAll(replica.advance(new EntityFrontier(upTo, VersionVector.empty())));
+    finals.addAll(folded().advance(new EntityFrontier(upTo, VersionVector.empty())));
   }
 
   /** Formats as {@code a {a=2, b=1}}, with the number of waiting events if there are any. */

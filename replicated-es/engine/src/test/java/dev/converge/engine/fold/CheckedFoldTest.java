@@ -64,7 +64,7 @@ class CheckedFoldTest {
             });
     IndexedFold<List<String>, Note> fold =
         conflict(Models.append(throwing), new FoldOptions("note/n-17", false));
-    assertThatThrownBy(fold::state)
+    assertThat(fold.misfit(fold.openConflicts().get(0).id()).orElseThrow())
         .hasMessageContaining("(decide of custom) threw at event node-2:1 of note/n-17")
         .hasMessageContaining("no idea");
   }

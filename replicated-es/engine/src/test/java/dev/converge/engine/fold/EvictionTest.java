@@ -86,6 +86,7 @@ class EvictionTest {
   void aResolverAndAHandlerThatListAllRivals() {
     check(Models.appendAll(Models.capricious(false)), 2, 30);
     check(Models.append(Models.capricious(true)), 2, 30);
+    check(Models.touchy(Models.append(Models.glancing()), false), 2, 30);
     assertThat(inexact).isPositive();
     assertThat(exactWithOmissions).isPositive();
   }

@@ -68,6 +68,14 @@ class FoldEquivalenceTest {
   }
 
   @Test
+  void aHandlerAndAResolverThatThrowSoThatEventsAreSetAside() {
+    check(Models.touchy(Models.appendAll(Models.capricious(false)), false), 2, 40);
+    check(Models.touchy(Models.append(Models.glancing()), true), 2, 60);
+    check(Models.touchy(Models.assign(Models.capricious(true, false)), true), 2, 55);
+    check(Models.touchy(Models.assign(Models.capricious(false, false)), true), 60, 300);
+  }
+
+  @Test
   void aHandlerThatCommutes() {
     check(Models.sum(), 1, 60);
   }

@@ -198,8 +198,8 @@ class IndexedFoldTest {
             touchy,
             List.of(
                 event("node-1:1", 4, Note.on("a", "before")),
-                event("node-1:2", 5, Note.on("a", "needs opening")),
-                event("node-1:3", 6, Note.on("a", "after"))));
+                event("node-1:2", 5, Note.on("a", "needs opening"), "node-1:1"),
+                event("node-1:3", 6, Note.on("a", "after"), "node-1:1", "node-1:2")));
     assertThatThrownBy(fold::state)
         .isInstanceOf(FoldException.class)
         .hasMessageContaining("threw at event node-1:2")

@@ -70,6 +70,12 @@ class ReleaseTest {
   }
 
   @Test
+  void eventsThatAreSetAside() {
+    check(Models.touchy(Models.appendAll(Models.capricious(false)), false), 2, 40);
+    check(Models.touchy(Models.assign(Resolvers.none()), false), 2, 60);
+  }
+
+  @Test
   void aHandlerThatCommutes() {
     check(remembering(Models.sum(), 5), 1, 60);
   }

@@ -45,7 +45,13 @@ record Settings(
         random.nextInt(12),
         2 + random.nextInt(8),
         random.nextInt(4) == 0 && seed < SUSPENDING,
-        Models.append(Models.capricious(random.nextBoolean(), random.nextBoolean())),
+        model(random),
         seed >= SUSPENDING);
+  }
+
+  private static Model<List<String>> model(SplittableRandom random) {
+    Model<List<String>> model =
+        Models.append(Models.capricious(random.nextBoolean(), random.nextBoolean()));
+    return random.nextInt(3) == 0 ? Models.touchy(model, true) : model;
   }
 }

@@ -79,6 +79,68 @@ public final class Models {
         0L, (sum, note, context) -> sum + note.text().length(), Resolvers.none(), true);
   }
 
+  /**
+   * Throws in some states, from the handler and from the resolver, but only for events that may be
+   * set aside.
+   *
+   * @param needsRival whether the handler throws only for events with a rival. It then does not
+   *     call {@link EventContext#concurrent}, which would keep the fold from stopping early
+   */
+  public static <S> Model<S> touchy(Model<S> model, boolean needsRival) {
+    return new Model<>(
+        model.emptyState(),
+        (state, note, context) -> {
+          if (isUnfit(state, note, 4)
+              && (needsRival ? !context.concurrentWith().isEmpty() : context.concurrent())) {
+            throw new IllegalStateException("the event does not fit");
+          }
+          return model.apply(state, note, context);
+        },
+        new Touchy<>(model.conflicts()),
+        false);
+  }
+
+  private static boolean isUnfit(Object state, Note note, int oneIn) {
+    int hash = state.hashCode() * 31 + note.text().hashCode();
+    return Math.floorMod(hash ^ (hash >>> 15), oneIn) == 0;
+  }
+
+  private record Touchy<S>(ConflictResolver<S, Note> plain) implements ConflictResolver<S, Note> {
+    @Override
+    public Set<String> conflictKeys(Note event) {
+      return plain.conflictKeys(event);
+    }
+
+    @Override
+    public Set<String> kinds(Note event) {
+      return plain.kinds(event);
+    }
+
+    @Override
+    public Optional<Resolution> resolution(Note event) {
+      return plain.resolution(event);
+    }
+
+    @Override
+    public boolean seesDiscarded() {
+      return plain.seesDiscarded();
+    }
+
+    @Override
+    public boolean readsState() {
+      return plain.readsState();
+    }
+
+    @Override
+    public Decision<Note> decide(Conflict<S, Note> conflict) {
+      Object seen = readsState() ? conflict.state() : conflict.latestRival().dot().toString();
+      if (isUnfit(seen, conflict.event().payload(), 7)) {
+        throw new UnsupportedOperationException("no rule for this conflict");
+      }
+      return plain.decide(conflict);
+    }
+  }
+
   /** Says that it commutes, whether or not it does. */
   public static <S> Model<S> pretendingToCommute(Model<S> model) {
     return new Model<>(model.emptyState(), model.handler(), Resolvers.none(), true);

@@ -203,7 +203,10 @@ final class ColdReads {
               runtime::isInSet);
       loaded.knows(frontier);
       memory.replica().fold().markFinal(frontier.finalTime());
-      return loaded.hasConflicts() == runtime.isConflicted(key) ? loaded : null;
+      return loaded.hasConflicts() == runtime.isConflicted(key)
+              && loaded.setAside().size() == runtime.setAsideOf(key)
+          ? loaded
+          : null;
     }
   }
 }

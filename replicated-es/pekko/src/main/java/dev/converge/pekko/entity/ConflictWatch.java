@@ -2,9 +2,12 @@ package dev.converge.pekko.entity;
 
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.engine.fold.UserCode;
 import dev.converge.pekko.EntityType;
+import dev.converge.pekko.ReplicatedEntity;
 import dev.converge.pekko.entity.command.LiveEntity;
 import dev.converge.pekko.journal.JournalException;
+import dev.converge.pekko.value.GuardedModel;
 import dev.converge.pekko.wire.CborRecords;
 import dev.converge.pekko.wire.Keys;
 import dev.converge.pekko.wire.LogEntry;
@@ -14,7 +17,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,7 +28,9 @@ import org.slf4j.LoggerFactory;
  * Tracks the entities whose conflicts await a human decision. Live entities report this themselves.
  * For types that escalate conflicts, entities outside memory are loaded, a few at a time, when new
  * rows arrive. The scan position is stored with the keys, including those that could not be loaded
- * yet, so a crash loses nothing. Thread-safe.
+ * yet, so a crash loses nothing. Other custom types have conflicts only if an event is set aside,
+ * so their entities are loaded only after {@link ConcurrentWrites}, and not again after a crash.
+ * Thread-safe.
  */
 final class ConflictWatch {
   private static final Logger LOG = LoggerFactory.getLogger(ConflictWatch.class);
@@ -32,11 +39,23 @@ final class ConflictWatch {
   /** The number of ticks after which the scan position is saved even if nothing was found. */
   private static final int SAVE_EACH = 60;
 
+  private static final int RECENT_ENTITIES = 5_000;
   private static final int PAGE = 500;
   private static final long PAGE_BYTES = 1L << 20;
 
   private final EntityRuntime runtime;
   private final Set<String> conflicted = new ConcurrentSkipListSet<>();
+
+  /** The number of undecided events that are set aside, for those of the entities that have any. */
+  private final Map<String, Integer> setAside = new ConcurrentHashMap<>();
+
+  private final Set<String> loggedTypes = ConcurrentHashMap.newKeySet();
+
+  /** The names of the types whose concurrent writes are checked. */
+  private final Set<String> watched;
+
+  /** Guarded by this. */
+  private final ConcurrentWrites writes;
 
   /** Guarded by this. Entities that do not fit are found by a later scan of the logs. */
   private final ConflictCheckQueue toCheck = new ConflictCheckQueue();
@@ -54,6 +73,12 @@ final class ConflictWatch {
 
   ConflictWatch(EntityRuntime runtime) {
     this.runtime = runtime;
+    this.writes = new ConcurrentWrites(runtime.log().held(), RECENT_ENTITIES);
+    this.watched =
+        runtime.types().values().stream()
+            .filter(ConflictWatch::setsAside)
+            .map(EntityType::name)
+            .collect(Collectors.toUnmodifiableSet());
     this.watches = runtime.types().values().stream().anyMatch(EntityType::escalates);
     runtime
         .log()
@@ -66,6 +91,8 @@ final class ConflictWatch {
                 stored.keys().stream()
                     .filter(key -> !runtime.isErased(key))
                     .forEach(key -> conflicted.add(key));
+                setAside.putAll(stored.setAside());
+                setAside.keySet().retainAll(conflicted);
                 stored.notLoaded().stream().filter(this::escalates).forEach(toCheck::add);
               } catch (WireException e) {
                 LOG.warn(
@@ -85,6 +112,9 @@ final class ConflictWatch {
 
   /** Records whether a live entity has open conflicts. */
   void conflicts(String key, boolean open) {
+    if (!open) {
+      setAside.remove(key);
+    }
     if (open ? conflicted.add(key) : conflicted.remove(key)) {
       synchronized (this) {
         changed = true;
@@ -92,9 +122,57 @@ final class ConflictWatch {
     }
   }
 
+  /** See {@link EntityHost#setAside}. */
+  boolean setAside(String key, int events) {
+    Integer before = events == 0 ? setAside.remove(key) : setAside.put(key, events);
+    if (events != (before == null ? 0 : before)) {
+      synchronized (this) {
+        changed = true;
+      }
+    }
+    return events > 0 && loggedTypes.add(Keys.typeOf(key));
+  }
+
+  int setAsideOf(String key) {
+    return setAside.getOrDefault(key, 0);
+  }
+
+  Map<String, Integer> setAside() {
+    return Map.copyOf(setAside);
+  }
+
   synchronized void committed(List<LogRow> rows) {
     if (watches) {
       rows.forEach(this::scan);
+    }
+    for (LogRow row : rows) {
+      if (row.entry() instanceof LogEntry.Event event
+          && !watched.isEmpty()
+          && watched.contains(Keys.typeOf(event.key()))
+          && mayChangeConflicts(row, event)
+          && toCheck.hasRoom()) {
+        toCheck.add(event.key());
+      }
+    }
+  }
+
+  private boolean mayChangeConflicts(LogRow row, LogEntry.Event event) {
+    try {
+      long seen = event.record().context().size();
+      return writes.add(event.key(), row, seen) || conflicted.contains(event.key());
+    } catch (WireException e) {
+      return false; // the entity reports the damage when it is loaded
+    }
+  }
+
+  /** Returns whether a type may set events aside, and its rows are not scanned anyway. */
+  private static boolean setsAside(EntityType<?, ?, ?> type) {
+    try {
+      ReplicatedEntity<?, ?, ?> entity = type.factory().apply("example");
+      return !type.escalates() && !entity.commutes() && !GuardedModel.isBuiltIn(entity.getClass());
+    } catch (Throwable e) {
+      UserCode.rethrowIfFatal(e);
+      return !type.escalates(); // the factory may accept other ids
     }
   }
 
@@ -178,7 +256,9 @@ final class ConflictWatch {
     runtime
         .log()
         .putState(
-            STATE, CborRecords.write(new Conflicts(CborRecords.vector(upTo), names, notLoaded)))
+            STATE,
+            CborRecords.write(
+                new Conflicts(CborRecords.vector(upTo), names, notLoaded, setAside())))
         .whenComplete(
             (done, error) -> {
               synchronized (this) {
@@ -236,9 +316,16 @@ final class ConflictWatch {
    * @param scanned the positions up to which the logs were scanned
    * @param keys the entities with conflicts
    * @param notLoaded the entities that could not be checked yet; release 1 omits them
+   * @param setAside the numbers of events that are set aside; releases before 0.6.0 omit them
    */
-  record Conflicts(String scanned, List<String> keys, List<String> notLoaded) {
-    Conflicts(String scanned, List<String> keys, @Nullable List<String> notLoaded) {
+  record Conflicts(
+      String scanned, List<String> keys, List<String> notLoaded, Map<String, Integer> setAside) {
+    Conflicts(
+        String scanned,
+        List<String> keys,
+        @Nullable List<String> notLoaded,
+        @Nullable Map<String, Integer> setAside) {
+      this.setAside = setAside == null ? Map.of() : setAside;
       this.scanned = scanned;
       this.keys = keys;
       this.notLoaded = notLoaded == null ? List.of() : notLoaded;

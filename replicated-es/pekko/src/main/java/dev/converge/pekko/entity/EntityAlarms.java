@@ -1,11 +1,14 @@
 package dev.converge.pekko.entity;
 
+import dev.converge.crdt.clock.Dot;
 import dev.converge.engine.fold.FoldException;
 import dev.converge.engine.fold.UserCode;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.entity.command.LiveEntity;
 import dev.converge.pekko.entity.memory.EntityMemory;
 import dev.converge.pekko.wire.Keys;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -23,6 +26,9 @@ final class EntityAlarms {
 
   /** Whether the entity had conflicts at the last report; null before the first report. */
   private @Nullable Boolean conflicts;
+
+  /** The number of events that were set aside at the last report; -1 before the first. */
+  private int setAside = -1;
 
   EntityAlarms(String key, EntityHost host) {
     this.key = key;
@@ -68,10 +74,37 @@ final class EntityAlarms {
         conflicts = open;
         host.conflicts(key, open);
       }
+      reportSetAside(live, open ? live.setAside() : List.of());
       folded(null);
     } catch (FoldException e) {
       folded(e);
     }
+  }
+
+  private void reportSetAside(LiveEntity<?, ?, ?> live, List<Dot> events) {
+    if (events.size() != setAside) {
+      setAside = events.size();
+      if (host.setAside(key, setAside)) {
+        // Without the exception's message, which may hold data that an erasure cannot reach here.
+        Throwable thrown =
+            live.memory()
+                .replica()
+                .fold()
+                .misfit(events.get(0))
+                .map(Throwable::getCause)
+                .orElse(null);
+        LOG.warn(
+            "{} has {}{}",
+            Keys.shown(key),
+            SetAsideAlarm.describe(setAside),
+            thrown == null ? "" : ". The first threw " + origin(thrown));
+      }
+    }
+  }
+
+  private static String origin(Throwable thrown) {
+    return thrown.getClass().getName()
+        + Arrays.stream(thrown.getStackTrace()).findFirst().map(at -> " at " + at).orElse("");
   }
 
   /** Reports the result of a load, which replaces any alarm from an earlier one. */

@@ -59,6 +59,13 @@ interface EntityHost {
   void conflicts(String key, boolean open);
 
   /**
+   * Reports how many of an entity's conflicts are about events that were set aside.
+   *
+   * @return true for the first such entity of its type since the start
+   */
+  boolean setAside(String key, int events);
+
+  /**
    * Raises or clears the alarm for an entity on which its type's code fails.
    *
    * @param why null if the code no longer fails

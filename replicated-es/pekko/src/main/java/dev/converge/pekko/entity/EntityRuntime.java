@@ -513,6 +513,10 @@ public final class EntityRuntime implements EntityHost {
     return coldReads;
   }
 
+  int setAsideOf(String key) {
+    return conflicts.setAsideOf(key);
+  }
+
   boolean isConflicted(String key) {
     return conflicts.isConflicted(key);
   }
@@ -615,6 +619,16 @@ public final class EntityRuntime implements EntityHost {
   @Override
   public void conflicts(String key, boolean open) {
     conflicts.conflicts(key, open);
+  }
+
+  @Override
+  public boolean setAside(String key, int events) {
+    return conflicts.setAside(key, isErased(key) ? 0 : events);
+  }
+
+  /** Returns the number of undecided events that are set aside, by the key of their entity. */
+  public Map<String, Integer> setAside() {
+    return conflicts.setAside();
   }
 
   @Override

@@ -23,6 +23,7 @@ import dev.converge.pekko.WriteLevelNotReachedException;
 import dev.converge.pekko.entity.command.BulkRef;
 import dev.converge.pekko.entity.command.CommandGuard;
 import dev.converge.pekko.entity.command.CommandRequest;
+import dev.converge.pekko.entity.command.FormatNeededException;
 import dev.converge.pekko.entity.command.Guardable;
 import dev.converge.pekko.entity.command.LiveEntity;
 import dev.converge.pekko.entity.command.OrderedRef;
@@ -170,11 +171,32 @@ public final class LocalRef<C, E, S>
   @SuppressWarnings("unchecked") // the actor of this type casts it back
   public CompletionStage<EntityAnswer<S>> decide(
       Dot conflict, Choice<C> choice, RunOptions options) {
-    return write(
-        options,
-        (request, response) ->
-            new EntityMsg.Decide(
-                conflict, (Choice<Object>) choice, request, response, new AtomicBoolean()));
+    Supplier<CompletionStage<EntityAnswer<S>>> attempt =
+        () ->
+            write(
+                options,
+                (request, response) ->
+                    new EntityMsg.Decide(
+                        conflict, (Choice<Object>) choice, request, response, new AtomicBoolean()));
+    return attempt
+        .get()
+        .exceptionallyCompose(
+            error ->
+                Failures.cause(error) instanceof FormatNeededException needed
+                    ? reachFormat(needed.version()).thenCompose(reached -> attempt.get())
+                    : CompletableFuture.failedFuture(error));
+  }
+
+  private CompletionStage<Void> reachFormat(int version) {
+    return runtime
+        .parts()
+        .replicas()
+        .reachLevel(version)
+        .exceptionally(
+            error -> {
+              throw new EntityUnavailableException(
+                  "the decision was not stored: " + Failures.cause(error).getMessage(), null);
+            });
   }
 
   private CompletionStage<EntityAnswer<S>> write(

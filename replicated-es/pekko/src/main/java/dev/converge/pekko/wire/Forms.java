@@ -10,12 +10,15 @@ package dev.converge.pekko.wire;
  */
 public record Forms(int written, int read) {
   /** The highest form that this version reads. */
-  public static final int NEWEST = 4;
+  public static final int NEWEST = 5;
 
   /**
    * The version with suspended members, and with recovered events that keep their original time.
    */
   public static final int RETURNS = 4;
+
+  /** The version with manual decisions on events that were set aside. */
+  public static final int RULINGS = 5;
 
   /**
    * The highest version to which a cluster switches by itself. It switches to a later one when a

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.crdt.clock.Dot;
+import dev.converge.engine.fold.FoldException;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.http.Access;
 import dev.converge.node.http.Call;
@@ -28,6 +29,7 @@ import dev.converge.pekko.EntityRef;
 import dev.converge.pekko.OpenConflict;
 import dev.converge.pekko.RunOptions;
 import dev.converge.pekko.partition.PartitionLayout;
+import dev.converge.pekko.threads.Failures;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -152,7 +154,14 @@ public final class ConflictRoutes {
   /** Returns no conflicts if the caller has lost access since the page was selected. */
   private CompletionStage<ArrayNode> listed(Call call, EntityKey key) {
     HostedType<?, ?, ?> type = types.named(key.type());
-    CompletionStage<ArrayNode> conflicts = of(type, key.id());
+    // A damaged entity has an alarm of its own, and must not hide the conflicts of the others.
+    CompletionStage<ArrayNode> conflicts =
+        of(type, key.id())
+            .exceptionallyCompose(
+                error ->
+                    Failures.cause(error) instanceof FoldException
+                        ? CompletableFuture.completedFuture(Json.array())
+                        : CompletableFuture.failedFuture(error));
     if (!RuleCheck.applies(call)) {
       return conflicts;
     }

@@ -3,8 +3,11 @@ package dev.converge.pekko.entity.command;
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.engine.event.EventFields;
+import dev.converge.engine.event.EventFields.Ruling;
 import dev.converge.engine.event.OriginId;
+import dev.converge.engine.event.ReplicatedEvent;
 import dev.converge.engine.fold.FoldRules;
+import dev.converge.engine.fold.SetAside;
 import dev.converge.engine.fold.UserCodeException;
 import dev.converge.pekko.Choice;
 import dev.converge.pekko.CommandRefusedException;
@@ -16,10 +19,11 @@ import dev.converge.pekko.entity.memory.RefoldNeededException;
 import dev.converge.pekko.replication.ReplicaState;
 import dev.converge.pekko.wire.ConfiguredEntity;
 import dev.converge.pekko.wire.DeltaEntity;
+import dev.converge.pekko.wire.Forms;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.IntSupplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +37,9 @@ public final class CommandDecider<C, E, S> {
   private final LiveEntity<C, E, S> live;
   private final IntSupplier formatVersion;
   private final StaleContexts<C, E, S> staleContexts;
+
+  /** A person's decision on a conflict. */
+  private record Manual<C>(Dot conflict, Choice<C> choice) {}
 
   CommandDecider(LiveEntity<C, E, S> live, IntSupplier formatVersion) {
     this.live = live;
@@ -54,7 +61,7 @@ public final class CommandDecider<C, E, S> {
 
   /** Works like {@link #decide}, for a person's decision on a conflict. */
   PreparedCommand<S, E> decideConflict(Dot conflict, Choice<C> choice, CommandRequest request) {
-    return decideExactly(null, state -> onDecision(state, conflict, choice), request);
+    return decideExactly(null, new Manual<>(conflict, choice), request);
   }
 
   /** See {@link StaleContexts#markStale}. */
@@ -67,7 +74,7 @@ public final class CommandDecider<C, E, S> {
    * too.
    */
   private PreparedCommand<S, E> decideExactly(
-      @Nullable C command, @Nullable Function<S, Effect<E>> onConflict, CommandRequest request) {
+      @Nullable C command, @Nullable Manual<C> onConflict, CommandRequest request) {
     try {
       requireWritable();
       OriginId name = RequestChecks.storedName(live, request);
@@ -94,7 +101,7 @@ public final class CommandDecider<C, E, S> {
   @SuppressWarnings("NullAway") // a caller's null command is for the entity to judge
   private PreparedCommand<S, E> decideNew(
       @Nullable C command,
-      @Nullable Function<S, Effect<E>> onConflict,
+      @Nullable Manual<C> onConflict,
       @Nullable OriginId name,
       CommandRequest request) {
     CommandGuard.Check<S> check = AccessChecks.admit(live, request);
@@ -111,6 +118,7 @@ public final class CommandDecider<C, E, S> {
     RequestAuthor<S> by = null;
     Restoration<S> restoration = Restoration.in(command);
     Effect<E> effect;
+    UnaryOperator<EventFields> marks = UnaryOperator.identity();
     try {
       if (restoration != null) {
         effect = restoration.decide(live.entity(), live.kind().copy(live.state()));
@@ -118,7 +126,16 @@ public final class CommandDecider<C, E, S> {
         by = staleContexts.authorOf(request);
         effect = staleContexts.decide(command, author, by);
       } else if (onConflict != null) {
-        effect = onConflict.apply(live.kind().copy(live.state()));
+        OpenConflict<E> open = open(onConflict);
+        if (SetAside.is(open.escalation())) {
+          ReplicatedEvent<E> event = open.sides().get(0).event();
+          Ruling ruling = ruling(onConflict);
+          marks = it -> it.withRevision(event.fields().revision()).withRuling(ruling);
+          effect = Effect.persist(event.payload());
+        } else {
+          effect =
+              live.entity().onDecision(live.kind().copy(live.state()), open, onConflict.choice());
+        }
       } else {
         by = authorOf(request, author, context.seen(), check);
         effect = live.onCommand(command, by);
@@ -135,7 +152,12 @@ public final class CommandDecider<C, E, S> {
     PreparedEvents<E> events =
         effect instanceof Effect.Persist<E> persist
             ? PreparedEvents.of(
-                live, persist.events(), name, fields(command, request), stored, request.notAfter())
+                live,
+                persist.events(),
+                name,
+                marks.apply(fields(command, request)),
+                stored,
+                request.notAfter())
             : null;
     if (restoration != null) {
       restoration.requireReached(
@@ -175,20 +197,36 @@ public final class CommandDecider<C, E, S> {
     return seen.isEmpty() ? live.kind().model().emptyState() : author.state(seen);
   }
 
-  private Effect<E> onDecision(S state, Dot conflict, Choice<C> choice) {
+  private OpenConflict<E> open(Manual<C> manual) {
+    Dot conflict = manual.conflict();
     OpenConflict<E> open =
         live.conflicts().stream()
             .filter(one -> one.escalation().id().equals(conflict))
             .findFirst()
             .orElseThrow(
                 () -> new CommandRefusedException("open conflict " + conflict + " not found"));
-    if (choice instanceof Choice.Side<C> side && !open.escalation().sides().contains(side.side())) {
+    if (manual.choice() instanceof Choice.Side<C> side
+        && !open.escalation().sides().contains(side.side())) {
       throw new CommandRefusedException(
           side.side()
               + " is not a side of the conflict; the sides are "
               + open.escalation().sides());
     }
-    return live.entity().onDecision(state, open, choice);
+    return open;
+  }
+
+  /** Turns a decision on an event that was set aside into the mark for the copy of that event. */
+  private Ruling ruling(Manual<C> manual) {
+    if (manual.choice() instanceof Choice.Instead) {
+      throw new CommandRefusedException(
+          "event %s was set aside, so it can only be applied or dismissed; keep the state as it is, and then send the command"
+              .formatted(manual.conflict()));
+    }
+    // An older node would take the copy for an ordinary event, and apply it.
+    if (formatVersion.getAsInt() < Forms.RULINGS) {
+      throw new FormatNeededException(Forms.RULINGS);
+    }
+    return new Ruling(manual.conflict(), manual.choice() instanceof Choice.Side);
   }
 
   /**

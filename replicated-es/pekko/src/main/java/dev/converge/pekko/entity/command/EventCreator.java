@@ -20,6 +20,7 @@ import dev.converge.pekko.wire.EventRecord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,9 +60,16 @@ public final class EventCreator {
     S state;
     try {
       state = live.state();
+      for (Dot dot : written) {
+        // Only an event that was acknowledged is set aside; this one can still be refused.
+        Optional<FoldException> misfit = live.replica().fold().misfit(dot);
+        if (misfit.isPresent()) {
+          throw misfit.get();
+        }
+      }
     } catch (FoldException e) {
       live.setSpoiled(true);
-      throw live.notStored("folding", Objects.requireNonNullElse(e.getCause(), e));
+      throw command.events().unfolded(live, Objects.requireNonNullElse(e.getCause(), e));
     }
     CausalContext seen = command.seen();
     if (seen != null && (seen.isEmpty() || !command.request().hasLoaded())) {

@@ -4,8 +4,10 @@ import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.engine.conflict.Escalation;
 import dev.converge.engine.fold.Folded;
 import dev.converge.engine.fold.HistoryPage;
+import dev.converge.engine.fold.SetAside;
 import dev.converge.engine.fold.UserCode;
 import dev.converge.engine.fold.UserCodeException;
 import dev.converge.engine.replica.EntityReplica;
@@ -276,6 +278,14 @@ public final class LiveEntity<C, E, S> {
   /** Returns whether a conflict waits for a person. */
   public boolean hasConflicts() {
     return !replica().openConflicts().isEmpty();
+  }
+
+  /** Returns the events that are set aside and wait for a person. */
+  public List<Dot> setAside() {
+    List<Escalation> open = replica().openConflicts();
+    return open.isEmpty()
+        ? List.of()
+        : open.stream().filter(SetAside::is).map(Escalation::id).toList();
   }
 
   /** Returns the entity's current state as a response. */

@@ -6,11 +6,13 @@ import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.conflict.Decision;
 import dev.converge.engine.event.EventFields;
+import dev.converge.engine.event.EventFields.Ruling;
 import dev.converge.engine.event.OriginId;
 import dev.converge.engine.event.ReplicatedEvent;
 import dev.converge.engine.fold.EventContext;
 import dev.converge.engine.fold.Lineage;
 import dev.converge.engine.fold.TailNeeded;
+import dev.converge.pekko.CommandRefusedException;
 import dev.converge.pekko.CommandTooLateException;
 import dev.converge.pekko.StoredEvents;
 import dev.converge.pekko.entity.memory.FoldLimits;
@@ -137,9 +139,25 @@ record PreparedEvents<E>(
                 : fields.withOriginalTime(HybridTimestamp.ofPacked(original.packed() + index)));
   }
 
+  /**
+   * Returns the caller's exception if the event handler or the resolver throws for these events.
+   */
+  RuntimeException unfolded(LiveEntity<?, E, ?> live, Throwable thrown) {
+    Ruling ruling = fields.ruling();
+    return ruling == null || !(thrown instanceof Exception)
+        ? live.notStored("folding", thrown)
+        : new CommandRefusedException(
+            "event %s still does not fit the state (%s); change the entity first, or keep its state as it is"
+                .formatted(ruling.event(), thrown.getClass().getName()));
+  }
+
   /** Returns the entity's state with these events on top, before conflicts are resolved. */
   <S> S preview(LiveEntity<?, E, S> live) {
     Lineage<S, E> trial = live.replica().fold().trial();
+    Ruling ruling = fields.ruling();
+    if (ruling != null && !ruling.applies()) {
+      return trial.finish();
+    }
     Dot dot = live.version().next(live.self());
     HybridTimestamp at = time;
     CausalContext after = context;
@@ -154,7 +172,7 @@ record PreparedEvents<E>(
                 event, Decision.apply(), List.of(), !context.vector().covers(live.version()));
         trial.apply(event.payload(), applied);
       } catch (Throwable e) {
-        throw live.notStored("folding", e);
+        throw unfolded(live, e);
       }
       after = after.with(dot);
       dot = new Dot(dot.replica(), dot.sequence() + 1);

@@ -11,6 +11,7 @@ import dev.converge.engine.fold.FoldException;
 import dev.converge.engine.fold.FoldOptions;
 import dev.converge.engine.fold.IndexedFold;
 import dev.converge.pekko.snapshot.EntitySnapshot;
+import dev.converge.pekko.wire.Keys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -53,8 +54,13 @@ public final class AuthorPast<S, E> {
     fromStart
         .eviction()
         .rebuildWith(
-            dots -> {
-              throw new IllegalStateException("an author's past of " + key + " has a late event");
+            (dots, prepare) -> {
+              // Only an event that is set aside needs an earlier state.
+              throw FoldException.relayed(
+                  Keys.shown(key)
+                      + " has an event that is set aside, and a state that cannot be copied, so the state that an earlier reader saw is unavailable; make the state copyable",
+                  dots.next(dots.entries().keySet().iterator().next()),
+                  null);
             });
     this.author = author;
     this.fold = fromStart;

@@ -25,6 +25,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -201,18 +202,24 @@ public final class EntityStorage<S, E> {
    * @param all the entity's snapshots, newest first
    */
   public EntityMemory<S, E> loadUpTo(VersionVector upTo, List<StoredSnapshot> all) {
+    return loadUpTo(upTo, all, fold -> {});
+  }
+
+  private EntityMemory<S, E> loadUpTo(
+      VersionVector upTo, List<StoredSnapshot> all, Consumer<IndexedFold<S, E>> prepare) {
     return new FoldSearch<>(this, all, List.of(), List.of())
         .find(
             position -> upTo.covers(position.dots()),
-            attempt(Load.complete(List.of(), FoldLimits.DEFAULT), upTo))
+            attempt(Load.complete(List.of(), FoldLimits.DEFAULT), upTo, Long.MAX_VALUE, prepare))
         .finish();
   }
 
   /** Folds exactly these events again, for an entity whose state cannot be copied. */
-  IndexedFold<S, E> foldOf(VersionVector dots) {
+  IndexedFold<S, E> foldOf(VersionVector dots, Consumer<IndexedFold<S, E>> prepare) {
     // An entity's actor waits for this, so its dispatcher may start another thread meanwhile.
     EntityMemory<S, E> memory =
-        BlockContext.current().blockOn(() -> loadUpTo(dots, snapshotStore.checkpoints(key)), null);
+        BlockContext.current()
+            .blockOn(() -> loadUpTo(dots, snapshotStore.checkpoints(key), prepare), null);
     if (!memory.replica().vector().equals(dots)) {
       throw new EntityUnavailableException(
           Keys.shown(key) + " cannot be rebuilt, because its journal has changed; try again", null);
@@ -226,12 +233,21 @@ public final class EntityStorage<S, E> {
 
   /** Returns a fold of the rows up to a journal position. */
   FoldSearch.Attempt<S, E> attempt(Load load, @Nullable VersionVector upTo, long lastPosition) {
+    return attempt(load, upTo, lastPosition, fold -> {});
+  }
+
+  private FoldSearch.Attempt<S, E> attempt(
+      Load load,
+      @Nullable VersionVector upTo,
+      long lastPosition,
+      Consumer<IndexedFold<S, E>> prepare) {
     return new FoldSearch.Attempt<>() {
       @Override
       public JournalFold<S, E> create(EntitySnapshot<S, E> start, Collection<RefoldNeed> needs) {
         JournalFold<S, E> fold =
             new JournalFold<>(EntityStorage.this, start, upTo, needs, load.limits());
         fold.ignoreAfter(lastPosition);
+        prepare.accept(fold.memory().replica().fold());
         return fold;
       }
 

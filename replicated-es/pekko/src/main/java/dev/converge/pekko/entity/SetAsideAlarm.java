@@ -1,0 +1,14 @@
+package dev.converge.pekko.entity;
+
+/** The text of the log and of the alarm for an entity with events that are set aside. */
+public final class SetAsideAlarm {
+  private SetAsideAlarm() {}
+
+  /** Describes the events of one entity, with the remedy. */
+  public static String describe(int events) {
+    return (events == 1 ? "1 event" : events + " events")
+        + " set aside: after a concurrent write, the event handler or the resolver threw an"
+        + " exception. Apply or dismiss such an event in the list of conflicts. To prevent this,"
+        + " let the handler accept every event in every state, or declare the type linearizable()";
+  }
+}
