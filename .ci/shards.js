@@ -56,6 +56,7 @@ export const SOAKS = {
   'outages-three': outages('-Dconverge.nodes=3'),
   'outages-partitions': outages('-Dconverge.partitions.count=4'),
   'outages-five': outages('-Dconverge.nodes=5'),
+  mistakes: { tests: 'OperatorNemesisTest', options: RANDOM },
   'region-nemesis': { tests: 'RegionNemesisTest', options: RANDOM },
   'failover-one-region': { ...FAILOVERS, method: 'oneRegion*' },
   'failover-two-regions': { ...FAILOVERS, method: 'twoRegions*' },

@@ -57,7 +57,7 @@ groups:
           summary: "The disk of {{ $labels.instance }} is almost full or will be full within four hours"
           runbook: docs/troubleshooting.md#the-disk-is-full
       - alert: ConvergeCannotCommit
-        expr: converge_node_not_ready{cause=~"disk-full|database-unavailable|memory-exhausted"} == 1
+        expr: converge_node_not_ready{cause=~"disk-full|database-unavailable|clock-ahead|memory-exhausted"} == 1
         for: 15s
         labels: { severity: critical }
         annotations:

@@ -25,6 +25,7 @@ import dev.converge.pekko.javadsl.ReplicatedEntityRef;
 import dev.converge.pekko.javadsl.ReplicatedEventSourcing;
 import dev.converge.pekko.journal.JournalException;
 import dev.converge.pekko.membership.Replicas;
+import dev.converge.pekko.replication.MachineClock;
 import dev.converge.pekko.requests.NodeRequests;
 import dev.converge.pekko.threads.Daemon;
 import dev.converge.pekko.threads.Scheduler;
@@ -114,7 +115,7 @@ public final class ConvergeNode implements RunningNode, AutoCloseable {
   public static ConvergeNode start(
       NodeConfig config, Config raw, List<? extends EntityType<?, ?, ?>> ownTypes)
       throws StartupException {
-    return start(config, raw, ownTypes, System::currentTimeMillis);
+    return start(config, raw, ownTypes, MachineClock.SYSTEM);
   }
 
   /**

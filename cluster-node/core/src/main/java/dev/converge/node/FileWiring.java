@@ -9,6 +9,7 @@ import dev.converge.node.lifecycle.StartupException;
 import dev.converge.node.storage.NodeStorage;
 import dev.converge.node.telemetry.ColdLocations;
 import dev.converge.node.telemetry.TelemetryService;
+import dev.converge.pekko.NodeClock;
 import dev.converge.pekko.Partitions;
 import dev.converge.pekko.partition.PartitionId;
 import dev.converge.pekko.region.Region;
@@ -27,7 +28,11 @@ final class FileWiring {
 
   /** Starts the telemetry service, before the first partition opens. */
   static Optional<TelemetryService> startReadings(
-      NodeSetup setup, Partitions partitions, List<HostedType<?, ?, ?>> hosted, Lifetime lifetime)
+      NodeSetup setup,
+      Partitions partitions,
+      List<HostedType<?, ?, ?>> hosted,
+      NodeClock clock,
+      Lifetime lifetime)
       throws StartupException {
     ColdLocations cold =
         partitions
@@ -36,7 +41,7 @@ final class FileWiring {
             .orElseGet(() -> ColdLocations.local(setup.config()));
     Optional<TelemetryService> readings =
         TelemetryService.start(
-            setup.config(), hosted, partitions, cold, setup.wallMillis(), lifetime.ended());
+            setup.config(), hosted, partitions, cold, clock::trustedMillis, lifetime.ended());
     readings.ifPresent(service -> lifetime.add("telemetry", service::close));
     return readings;
   }

@@ -7,6 +7,7 @@ import dev.converge.node.config.RegionSettings;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.lifecycle.StartupException;
 import dev.converge.pekko.EntityType;
+import dev.converge.pekko.replication.MachineClock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -26,7 +27,7 @@ public final class NodeBuilder {
   private final List<EntityType<?, ?, ?>> hosted = new ArrayList<>();
   private final List<HostedType<?, ?, ?>> served = new ArrayList<>();
   private Config settings = ConfigFactory.empty();
-  private LongSupplier wallMillis = System::currentTimeMillis;
+  private LongSupplier wallMillis = MachineClock.SYSTEM;
   private boolean hasHttp = true;
   private boolean runsActorPlugins;
 

@@ -46,8 +46,7 @@ record NodeWiring(
       throw new StartupException(
           config.name() + " cannot start: converge.edge.mqtt needs the HTTP API, which is omitted");
     }
-    RetirementSettings.retireAfter(raw); // an invalid value must stop the node, not one partition
-    RetirementSettings.suspendAfter(raw);
+    RetirementSettings.check(raw); // an invalid value must stop the node, not one partition
     DataFolderLock lock = DataFolderLock.acquire(config.dataDir());
     lifetime.add("data directory lock", lock::close);
     config.tls().ifPresent(tls -> NodeTls.of(tls).configure(!config.peers().isEmpty(), raw));

@@ -78,6 +78,10 @@ final class PartitionHost implements Partition {
             NodeStorage.settings(config, node.setup().raw()),
             node.shared());
     parts.add("replication", replication::close);
+    if (node.setup().region().isEmpty()) {
+      // A worker's partitions come and go, and each judges the clock only for itself.
+      node.clock().shareLimitOf(clock);
+    }
     WriteTraces traces = replication.link().traces();
     LinkRequests requests = new LinkRequests(replication.link());
     entities =

@@ -56,7 +56,7 @@ record ReplicationWiring(
       lifetime.add("entity routing", () -> StartedParts.await(all.stop()));
     }
     Optional<TelemetryService> readings =
-        FileWiring.startReadings(setup, partitions, types.hosted(), lifetime);
+        FileWiring.startReadings(setup, partitions, types.hosted(), clock, lifetime);
     // The wall clock may have been set back since the last run.
     partitions.onOpen(partition -> clock.observe(partition.database().promise().time()));
     partitions.onOpen(ReleaseWatch::start);

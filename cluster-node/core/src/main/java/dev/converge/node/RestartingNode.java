@@ -5,6 +5,7 @@ import dev.converge.node.actors.EntitiesBinding;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.lifecycle.RunningNode;
 import dev.converge.node.lifecycle.StartupException;
+import dev.converge.pekko.replication.MachineClock;
 import dev.converge.pekko.threads.Daemon;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,7 +45,7 @@ public final class RestartingNode implements RunningNode, AutoCloseable {
    * @throws StartupException if the node cannot start; anything already started is stopped
    */
   public static RestartingNode start(NodeConfig config, Config raw) throws StartupException {
-    return start(config, raw, System::currentTimeMillis);
+    return start(config, raw, MachineClock.SYSTEM);
   }
 
   /**

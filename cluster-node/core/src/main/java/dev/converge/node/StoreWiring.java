@@ -81,6 +81,7 @@ final class StoreWiring {
         .condition()
         .withholdQuorumsWhile(
             () -> partitions.open().stream().anyMatch(it -> it.replicas().isSplit()));
+    store.condition().refuseWritesFor(() -> replication.clock().limit().refusal());
     SameSetTransport transport =
         new SameSetTransport(
             replication.connections().channel(Channels.STORE), PartitionId::replicaName);

@@ -73,7 +73,7 @@ class OutageNemesisTest {
     }
   }
 
-  private static Config settings() {
+  static Config settings() {
     Config template =
         ConfigFactory.parseFile(new File("../config/production/node.conf"))
             .resolve()

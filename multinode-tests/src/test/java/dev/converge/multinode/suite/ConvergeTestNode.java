@@ -9,19 +9,22 @@ import dev.converge.node.ConvergeNode;
 import dev.converge.node.RestartingNode;
 import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.config.LoadedConfig;
+import dev.converge.pekko.replication.MachineClock;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.LongSupplier;
 import org.apache.pekko.actor.ActorSystem;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Converge's own node, as {@code ./converge node} runs it, on the clock that the test sets. What
- * the test says of its settings stands in the node's configuration file, but for two keys: {@code
- * test.joiners}, nodes that know the others and are not known to them, and {@code test.only}, whose
- * settings for a node of some name are that node's alone.
+ * the test says of its settings stands in the node's configuration file, but for three keys: {@code
+ * test.machine-clock}, which has peers confirm its jumps, {@code test.joiners}, nodes that know the
+ * others and are not known to them, and {@code test.only}, whose settings for a node of some name
+ * are that node's alone.
  */
 public final class ConvergeTestNode implements TestNode {
   private @Nullable RestartingNode node;
@@ -35,9 +38,10 @@ public final class ConvergeTestNode implements TestNode {
     Path file = context.dataFolder().resolveSibling(context.name() + ".conf");
     Files.writeString(file, hocon(context, said));
     LoadedConfig loaded = ConfigLoader.load(file);
+    LongSupplier clock = context.clock();
     RestartingNode started =
         ConvergeNode.builder(loaded)
-            .clock(context.clock())
+            .clock(said.hasPath("test.machine-clock") ? (MachineClock) clock::getAsLong : clock)
             .host(ActorLoad.NOTES)
             .host(ActorLoad.ACTOR_NOTES)
             .startRestarting();
@@ -71,7 +75,8 @@ public final class ConvergeTestNode implements TestNode {
     text.append("  link { port = ").append(context.linkPort());
     text.append(", bind-port = ").append(context.linkBindPort()).append(" }\n");
     text.append("  faults.enabled = on\n  peers = [\n");
-    for (String peer : context.names()) {
+    boolean isAlone = Files.exists(withoutPeers(context.dataFolder()));
+    for (String peer : isAlone ? List.<String>of() : context.names()) {
       if (!peer.equals(name) && !joiners.contains(peer)) {
         text.append("    { name = ").append(peer);
         text.append(", remote ").append(endpoint(context.remotePort(peer)));
@@ -96,6 +101,11 @@ public final class ConvergeTestNode implements TestNode {
       text.append(lines(said.getConfig("test.only." + name))).append('\n');
     }
     return text.toString();
+  }
+
+  /** Returns the file whose presence makes a node start without peers. */
+  public static Path withoutPeers(Path dataFolder) {
+    return dataFolder.resolveSibling(dataFolder.getFileName() + ".alone");
   }
 
   /** Renders a configuration without the outer braces. */

@@ -212,7 +212,7 @@ public final class Housekeeping implements AutoCloseable {
   /** Returns whether rows were removed. */
   private boolean compact() {
     Frontier frontier = replication.replicas().frontier();
-    long keep = Math.max(0, wallMillis.getAsLong() - retention.toMillis());
+    long keep = Math.max(0, entities.clock().trustedMillis() - retention.toMillis());
     Retention lets =
         new Retention(
             frontier.finalTime(),

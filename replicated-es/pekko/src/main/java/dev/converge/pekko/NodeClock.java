@@ -2,6 +2,7 @@ package dev.converge.pekko;
 
 import dev.converge.crdt.clock.HybridLogicalClock;
 import dev.converge.crdt.clock.HybridTimestamp;
+import dev.converge.pekko.replication.ClockLimit;
 import dev.converge.pekko.replication.HybridClock;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -24,6 +25,11 @@ public final class NodeClock implements HybridClock {
   private final LongSupplier nanos;
   private final AtomicReference<HybridLogicalClock> clock =
       new AtomicReference<>(HybridLogicalClock.START);
+
+  private volatile ClockLimit limit = ClockLimit.NONE;
+
+  /** The clock whose limit applies. */
+  private volatile NodeClock limited = this;
 
   /** The pending writes in start order, which is also timestamp order. Guarded by itself. */
   private final ArrayDeque<Minting> underWay = new ArrayDeque<>();
@@ -72,8 +78,31 @@ public final class NodeClock implements HybridClock {
   }
 
   @Override
+  public ClockLimit limit() {
+    return limited.limit;
+  }
+
+  @Override
+  public void limit(ClockLimit next) {
+    limit = next;
+  }
+
+  /** Trusts the wall clock as far as another clock of this node does. */
+  public void shareLimitOf(NodeClock other) {
+    limited = other;
+  }
+
+  @Override
   public HybridTimestamp now() {
-    long wall = wallMillis.getAsLong();
+    return tick(trustedMillis());
+  }
+
+  /** Works like {@link #now()} for a write, which also gets a time that no peer has confirmed. */
+  public HybridTimestamp nowForWrite() {
+    return tick(limit().forWrite(wallMillis.getAsLong()));
+  }
+
+  private HybridTimestamp tick(long wall) {
     return clock.updateAndGet(c -> c.tick(wall)).last();
   }
 
@@ -86,7 +115,7 @@ public final class NodeClock implements HybridClock {
    */
   @Override
   public HybridTimestamp now(int count) {
-    long wall = wallMillis.getAsLong();
+    long wall = trustedMillis();
     long more = count - 1L;
     HybridLogicalClock after =
         clock.updateAndGet(
@@ -118,7 +147,7 @@ public final class NodeClock implements HybridClock {
       while (!underWay.isEmpty() && underWay.peekFirst().ended) {
         underWay.removeFirst();
       }
-      Minting minting = new Minting(now(), nanos.getAsLong());
+      Minting minting = new Minting(nowForWrite(), nanos.getAsLong());
       underWay.addLast(minting);
       return minting;
     }

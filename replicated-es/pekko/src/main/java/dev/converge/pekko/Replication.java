@@ -338,6 +338,11 @@ public final class Replication implements AutoCloseable {
     }
 
     @Override
+    public void continues(String peer, ReplicaId origin, long lsn) {
+      late.membership().continues(peer, origin, lsn);
+    }
+
+    @Override
     public boolean tells(ReplicaId peer) {
       return late.membership().tells(peer);
     }

@@ -10,6 +10,7 @@ import dev.converge.pekko.wire.BatchMark;
 import dev.converge.pekko.wire.EventRecordCodec;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -29,6 +30,9 @@ import java.util.Map;
  */
 record RestoreCutoff(HybridTimestamp last, VersionVector held) {
 
+  /** The skew that synchronized clocks stay within. */
+  private static final Duration MAX_SKEW = Duration.ofSeconds(5);
+
   /** Returns a cut-off that keeps the whole backup. */
   static RestoreCutoff none(BackupEnd end) {
     return new RestoreCutoff(
@@ -39,19 +43,27 @@ record RestoreCutoff(HybridTimestamp last, VersionVector held) {
    * Reads the backup at least three times: for the timestamps, for the dependencies, and once more
    * after each pass that omits a row.
    *
-   * @throws BackupException if an entity's history up to that moment is not in the backup any more
+   * @throws BackupException if an entity's history up to that moment is not in the backup any more,
+   *     or if timestamps do not show which events precede it
    */
   static RestoreCutoff at(Path file, BackupEnd end, Instant until) throws IOException {
     HybridTimestamp last = new HybridTimestamp(until.toEpochMilli(), HybridTimestamp.MAX_COUNTER);
     Map<ReplicaId, Long> kept = new HashMap<>(end.held().entries());
+    long[] latestKept = {0};
+    long[] firstOmitted = {Long.MAX_VALUE};
     BackupContents.visit(
         file,
         new Rows(
             row -> {
+              long millis = row.time().millis();
               if (row.isEvent() && endsAfter(row, last)) {
                 kept.merge(row.origin(), row.lsn() - 1, Math::min);
+                firstOmitted[0] = Math.min(firstOmitted[0], millis);
+              } else if (row.isEvent()) {
+                latestKept[0] = Math.max(latestKept[0], millis);
               }
             }));
+    requireKnownTimes(end.at(), until, latestKept[0], firstOmitted[0]);
     Histories histories;
     boolean[] changed = {false};
     do {
@@ -78,6 +90,24 @@ record RestoreCutoff(HybridTimestamp last, VersionVector held) {
     histories.end();
     kept.values().removeIf(lsn -> lsn < 1);
     return new RestoreCutoff(last, VersionVector.of(kept));
+  }
+
+  /** Events that are dated after the backup itself were written at unknown times. */
+  private static void requireKnownTimes(Instant taken, Instant until, long kept, long omitted)
+      throws BackupException {
+    if (omitted != Long.MAX_VALUE
+        && omitted > taken.plus(MAX_SKEW).toEpochMilli()
+        && until.toEpochMilli() > kept) {
+      throw new BackupException(
+          "the backup was taken at %s, but its later events are dated from %s on, because a node's clock was ahead. It is unknown which of them precede %s. Omit --until to restore all of them%s"
+              .formatted(
+                  taken,
+                  Instant.ofEpochMilli(omitted),
+                  until,
+                  kept == 0
+                      ? ""
+                      : ", or use --until " + Instant.ofEpochMilli(kept) + " to omit all"));
+    }
   }
 
   /** Returns whether an event is later than a time, or is in a batch that has such an event. */

@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 
 /**
  * Reads {@code converge.replicas}.
@@ -14,6 +15,9 @@ public final class RetirementSettings {
   private static final String SECTION = "converge.replicas";
   private static final String RETIRE = "retire-after";
   private static final String SUSPEND = "suspend-after";
+  private static final String LEAD = "max-clock-lead";
+  private static final String MEMBERSHIP = "require-membership";
+  private static final Duration DEFAULT_LEAD = Duration.ofMinutes(30);
   private static final String OFF = "off";
 
   /** Below this, a reconnection or a long garbage collection would retire a healthy node. */
@@ -36,23 +40,50 @@ public final class RetirementSettings {
     return silence(raw, SUSPEND);
   }
 
+  /** Works like {@link #retireAfter} for how far the clock may be ahead; zero for no limit. */
+  public static Duration maxClockLead(Config raw) {
+    return value(raw, LEAD, DEFAULT_LEAD, section -> read(section, LEAD));
+  }
+
+  /** Works like {@link #retireAfter} for whether a node outside a replica set refuses writes. */
+  public static boolean requiresMembership(Config raw) {
+    return value(raw, MEMBERSHIP, false, section -> section.flag(MEMBERSHIP));
+  }
+
+  /**
+   * Reads all values.
+   *
+   * @throws IllegalArgumentException if one is invalid
+   */
+  public static void check(Config raw) {
+    retireAfter(raw);
+    suspendAfter(raw);
+    maxClockLead(raw);
+    requiresMembership(raw);
+  }
+
   private static Duration silence(Config raw, String key) {
+    return value(raw, key, Duration.ZERO, section -> read(section, key));
+  }
+
+  private static <T> T value(Config raw, String key, T absent, Function<Section, T> read) {
     Config source = raw.hasPath(SECTION + "." + key) ? raw : PekkoManifests.loadConfig();
     if (!source.hasPath(SECTION + "." + key)) {
-      return Duration.ZERO;
+      return absent;
     }
     List<Problem> problems = new ArrayList<>();
-    Duration silence =
-        read(new Section(source.getObject(SECTION), SECTION, problems, warning -> {}), key);
+    T value = read.apply(new Section(source.getObject(SECTION), SECTION, problems, warning -> {}));
     if (!problems.isEmpty()) {
       throw new IllegalArgumentException(problems.get(0).toString());
     }
-    return silence;
+    return value;
   }
 
   /** Checks the section, and returns whether finality resumes without an operator. */
   static boolean read(Section section) {
     Duration sum = read(section, RETIRE).plus(read(section, SUSPEND));
+    read(section, LEAD);
+    section.flag(MEMBERSHIP);
     section.finish();
     return !sum.isZero();
   }

@@ -104,12 +104,14 @@ final class Collector {
   private long collect(EntityKey entity, Set<String> stored, Set<String> used, long finalMillis)
       throws IOException {
     Map<String, Long> marks = work.unusedSince(entity);
+    // Either time may have jumped ahead.
+    long passed = Math.min(finalMillis, wallMillis.getAsLong());
     long deleted = 0;
     for (Map.Entry<String, Long> mark : marks.entrySet()) {
       FileKey key = new FileKey(entity, mark.getKey());
       if (used.contains(key.hash()) || !stored.contains(key.hash())) {
         work.forget(key);
-      } else if (finalMillis - Math.max(mark.getValue(), uncertainAt) >= keepMillis) {
+      } else if (passed - Math.max(mark.getValue(), uncertainAt) >= keepMillis) {
         store.delete(key);
         work.forget(key);
         deleted++;

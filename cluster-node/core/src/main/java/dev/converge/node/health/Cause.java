@@ -11,6 +11,8 @@ public enum Cause {
   CHECKING(
       "the journal may be missing its latest commits; the node is verifying it"
           + " against the other members"),
+  CLOCK_AHEAD(
+      "the node's clock is far ahead of its peers' clocks; writes resume when it is corrected"),
   JOINING("the node has not joined a replica set yet, or is returning to it"),
   MEMORY_EXHAUSTED(
       "the heap is more than 85 % full after garbage collection, so the store"

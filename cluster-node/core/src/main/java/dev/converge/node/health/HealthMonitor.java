@@ -7,6 +7,7 @@ import dev.converge.pekko.journal.CommitFailure;
 import dev.converge.pekko.journal.DatabaseAddress;
 import dev.converge.pekko.membership.Replicas;
 import dev.converge.pekko.partition.PartitionLayout;
+import dev.converge.pekko.replication.ClockLimit;
 import dev.converge.pekko.threads.ThreadScheduler;
 import java.io.File;
 import java.nio.file.Path;
@@ -220,7 +221,10 @@ public final class HealthMonitor implements AutoCloseable {
     String server = address.dialect().isFile() ? "" : " at " + address;
     addFailure(causes, "the journal" + server, partition.database().failure());
     String refusal = partition.replicas().membershipRefusal();
-    if (refusal != null) {
+    ClockLimit clock = partition.entities().clock().limit();
+    if (clock.isContradicted()) {
+      causes.put(Cause.CLOCK_AHEAD, String.valueOf(clock.refusal()));
+    } else if (refusal != null) {
       causes.put(membershipCause(partition.replicas()), refusal);
     }
     return causes;

@@ -241,6 +241,8 @@ public final class NodeStorage {
             .withOfflineHorizon(offlineHorizon(raw))
             .retiringAfter(RetirementSettings.retireAfter(raw))
             .suspendingAfter(RetirementSettings.suspendAfter(raw))
+            .withMaxClockLead(RetirementSettings.maxClockLead(raw))
+            .requiringSet(RetirementSettings.requiresMembership(raw))
             .promisingEvery(config.entities().promiseInterval())
             .flushed(isFlushed(config))
             .onBoot(BootId.read())

@@ -13,6 +13,7 @@ public final class StoreCondition {
   private volatile @Nullable String suspension;
   private volatile BooleanSupplier mayLackCommits = () -> false;
   private volatile BooleanSupplier isSplit = () -> false;
+  private volatile Supplier<@Nullable String> clockRefusal = () -> null;
 
   /** Creates a condition; {@code isSuspendable} tells whether writes may need the local disk. */
   public StoreCondition(
@@ -44,6 +45,11 @@ public final class StoreCondition {
     mayLackCommits = isChecking;
   }
 
+  /** Refuses writes while a supplier gives a reason not to trust the node's clock. */
+  public void refuseWritesFor(Supplier<@Nullable String> reason) {
+    clockRefusal = reason;
+  }
+
   /** Lets no write reach its quorum while a configured peer belongs to another replica set. */
   public void withholdQuorumsWhile(BooleanSupplier hasForeignPeer) {
     isSplit = hasForeignPeer;
@@ -72,6 +78,10 @@ public final class StoreCondition {
 
   /** Throws if nothing can be saved. The database's own error is for operators, not for callers. */
   void checkRemoval() {
+    String wrongClock = clockRefusal.get();
+    if (wrongClock != null) {
+      throw new StoreDatabaseException(wrongClock);
+    }
     CommitFailure failure = failure();
     if (failure != null) {
       throw failure.isDiskFull() || suspension != null

@@ -28,7 +28,7 @@ public record Writer(ReplicaId replica, NodeClock clock, long life) {
 
   /** Returns a timestamp later than any that this node has issued or observed. */
   public HybridTimestamp now() {
-    return clock.now();
+    return clock.nowForWrite();
   }
 
   /**
@@ -37,6 +37,6 @@ public record Writer(ReplicaId replica, NodeClock clock, long life) {
    */
   public HybridTimestamp nowAfter(HybridTimestamp seen) {
     clock.observe(seen);
-    return clock.now();
+    return clock.nowForWrite();
   }
 }

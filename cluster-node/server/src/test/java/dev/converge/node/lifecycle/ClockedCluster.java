@@ -196,7 +196,11 @@ public final class ClockedCluster implements AutoCloseable {
 
   /** Starts a node, and waits for nothing. */
   void launch(int node) {
-    launch(node, config(node, Deployment.BUILT_IN), Deployment.BUILT_IN);
+    launch(node, Deployment.BUILT_IN);
+  }
+
+  void launch(int node, Deployment deployment) {
+    launch(node, config(node, deployment), deployment);
   }
 
   /** Starts a retired node on its old data, and again as a new incarnation once it has heard. */

@@ -9,6 +9,10 @@ import dev.converge.node.config.DatabaseConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
@@ -139,6 +143,35 @@ class LostDisksTest {
     assertThat(replicas(2).path("phase").asText()).isEqualTo("unformed");
     JsonNode counter = cluster.get(2, "/v1/entities/counter/c").expect(200).body();
     assertThat(counter.path("final").asBoolean(true)).isFalse();
+  }
+
+  @Test
+  void withTheProductionSettingANodeOutsideAnyReplicaSetIsNotReady() {
+    cluster.settings("converge.replicas.require-membership = on");
+    cluster.launch(2);
+    assertThat(operator.awaitAlarm(2, "joining")).contains("node-1 has not been reached yet");
+    cluster.get(2, "/health/ready").expect(503);
+    operator.increment(2, "c", "").expect(503);
+    cluster.start(BUILT_IN, 0, 1);
+    operator.eventually(() -> operator.increment(2, "c", "?write=final").expect(200));
+  }
+
+  @Test
+  void aMemberThatCannotCommitIsSuspendedAndReturnsWhenItCan() throws SQLException {
+    cluster.settings("converge.replicas.suspend-after = 10s");
+    cluster.start(BUILT_IN, 0, 1, 2);
+    cluster.settle();
+    String journal =
+        "jdbc:sqlite:" + cluster.dataFolder(1).resolve("journal.db") + "?busy_timeout=60000";
+    try (Connection connection = DriverManager.getConnection(journal);
+        Statement statement = connection.createStatement()) {
+      statement.execute("BEGIN IMMEDIATE");
+      increment(0, 1);
+      assertThat(operator.awaitAlarm(0, "member-suspended")).startsWith("node-2 is suspended");
+      operator.increment(2, "c", "?write=final").expect(200);
+    }
+    cluster.running().forEach(operator::awaitNoAlarm);
+    operator.awaitCount(1, "c", 2);
   }
 
   @Test

@@ -7,6 +7,8 @@ import dev.converge.engine.event.ReplicatedEvent;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
 
 /**
  * Bounds the memory of an {@link IndexedFold} while its events cannot become final, as during an
@@ -69,6 +71,14 @@ public final class Eviction<S, E> {
    */
   public void rebuildWith(Journal<S, E> journal) {
     fold.journal = journal;
+  }
+
+  /**
+   * Keeps released requests until they have also expired by a wall clock, so that a node still
+   * recognizes a retry after event time has jumped ahead. No decision of the fold depends on that.
+   */
+  public void expireRequestsBy(LongSupplier wallMillis) {
+    fold.wallMillis = wallMillis;
   }
 
   /** Returns whether a released event may not be final and stable. */

@@ -18,6 +18,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -60,6 +62,9 @@ public final class IndexedFold<S, E> {
 
   /** See {@link Eviction#rebuildWith}. */
   Eviction.@Nullable Journal<S, E> journal;
+
+  /** See {@link Eviction#expireRequestsBy}. */
+  LongSupplier wallMillis = () -> Long.MAX_VALUE;
 
   /** Creates an empty fold. */
   public IndexedFold(EntityModel<S, E> model) {
@@ -253,7 +258,8 @@ public final class IndexedFold<S, E> {
       byDot.remove(entry.event.dot());
       released.add(entry);
     }
-    origins.forget(released.time());
+    long passed = Math.max(0, Math.min(released.time().millis(), wallMillis.getAsLong()));
+    origins.forget(new HybridTimestamp(passed, 0));
   }
 
   private Base<S, E> baseAfter(int count) {
@@ -388,6 +394,7 @@ public final class IndexedFold<S, E> {
    */
   public IndexedFold<S, E> from(FoldCheckpoint<S, E> older, Collection<ReplicatedEvent<E>> events) {
     IndexedFold<S, E> fold = new IndexedFold<>(model, options, older);
+    fold.wallMillis = wallMillis;
     fold.insert(events);
     fold.tooLate.addAll(tooLate);
     // After a start nothing is known of frontiers; but what a checkpoint covers, is final.

@@ -273,7 +273,7 @@ final class ActorDirectory {
 
     @Override
     public long nowMillis() {
-      return runtime.clock().now().millis();
+      return runtime.clock().presentMillis();
     }
 
     @Override

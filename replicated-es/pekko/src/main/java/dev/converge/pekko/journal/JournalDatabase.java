@@ -217,6 +217,11 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
 
   /** Returns this replica's id, which lives as long as the database. */
   @Override
+  public long wallMillis() {
+    return wallMillis.getAsLong();
+  }
+
+  @Override
   public ReplicaId self() {
     return self;
   }

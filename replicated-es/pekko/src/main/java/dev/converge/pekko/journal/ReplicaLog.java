@@ -46,6 +46,11 @@ public interface ReplicaLog {
     return true;
   }
 
+  /** Returns the time by which this log dates its snapshots, in milliseconds since 1970. */
+  default long wallMillis() {
+    return System.currentTimeMillis();
+  }
+
   /** Returns why this log may lack data that its replica should have; null if it does not. */
   default @Nullable MissingData missingData() {
     return null;

@@ -1,22 +1,26 @@
 package dev.converge.pekko.membership;
 
+import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.engine.frontier.Promise;
 import dev.converge.engine.membership.ReplicaSet;
 import dev.converge.pekko.membership.codec.VersionedReader;
 import dev.converge.pekko.membership.codec.VersionedWriter;
 import dev.converge.pekko.wire.WireException;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Suspends or retires members that have been silent for too long. The smallest remaining member
- * asks the others, and proposes the change if all have found the same members silent for that long.
- * One broken link therefore removes nobody, and neither does a cluster in which a remaining member
- * lacks the setting.
+ * Suspends or retires members that have been silent for too long, and suspends those that have held
+ * finality back for that long. The smallest remaining member asks the others, and proposes the
+ * change if all have found the same members silent for that long. One broken link therefore removes
+ * nobody, and neither does a cluster in which a remaining member lacks the setting.
  */
 final class AutoRetirement {
   /** What happens to a silent member. */
@@ -33,6 +37,18 @@ final class AutoRetirement {
     }
   }
 
+  /** What this replica knows of the members. */
+  interface View {
+    /** Returns whether this replica may propose the change. */
+    boolean proposes();
+
+    /** Returns the end of a member's log here, and the time of its watermark within that. */
+    Promise progressOf(ReplicaId member);
+
+    /** Returns the latest time that a stored event has, or that a caller waits for. */
+    HybridTimestamp needed();
+  }
+
   private static final int FORMAT_VERSION = 1;
   private static final Logger LOG = LoggerFactory.getLogger(AutoRetirement.class);
 
@@ -42,8 +58,10 @@ final class AutoRetirement {
   private final Epochs epochs;
   private final Proposals proposals;
   private final Peers peers;
-  private final BooleanSupplier isActive;
+  private final View view;
+  private final BooleanSupplier isAllowed;
   private final SilenceWatch watch;
+  private final StallWatch stalls;
   private boolean isProposing;
   private long quietUntil;
 
@@ -53,7 +71,8 @@ final class AutoRetirement {
       Epochs epochs,
       Proposals proposals,
       Peers peers,
-      BooleanSupplier isActive) {
+      View view,
+      BooleanSupplier isAllowed) {
     this.action = action;
     this.limit =
         action == Action.RETIRE ? context.settings.retireAfter() : context.settings.suspendAfter();
@@ -61,7 +80,9 @@ final class AutoRetirement {
     this.epochs = epochs;
     this.proposals = proposals;
     this.peers = peers;
-    this.isActive = isActive;
+    this.view = view;
+    this.isAllowed = isAllowed;
+    this.stalls = new StallWatch(context.settings.patience());
     this.watch = new SilenceWatch(limit, context.settings.patience());
     this.quietUntil = context.nanos();
   }
@@ -86,8 +107,24 @@ final class AutoRetirement {
       }
     }
     // Time in a minority does not count, or the last node to reconnect after an outage would go.
-    boolean mayJudge = isActive.getAsBoolean() && set.isMajority(alive);
-    return watch.observe(mayJudge ? silent : Set.of(), context.nanos());
+    boolean mayJudge = view.proposes() && isAllowed.getAsBoolean() && set.isMajority(alive);
+    Set<ReplicaId> overdue = watch.observe(mayJudge ? silent : Set.of(), context.nanos());
+    Set<ReplicaId> stalled = stalledAmong(mayJudge && action == Action.SUSPEND ? alive : Set.of());
+    alive.removeAll(stalled);
+    // All who remain must vote. A replica that finds a majority stalled has stalled itself.
+    if (overdue.size() < silent.size() || !set.isMajority(alive)) {
+      return Set.of();
+    }
+    overdue.addAll(stalled);
+    return overdue;
+  }
+
+  private Set<ReplicaId> stalledAmong(Set<ReplicaId> members) {
+    Map<ReplicaId, Promise> progress = new TreeMap<>();
+    members.forEach(member -> progress.put(member, view.progressOf(member)));
+    progress.remove(context.self());
+    stalls.observe(progress, view.needed(), context.nanos());
+    return stalls.stalledFor(limit);
   }
 
   /** A joiner that is still copying holds finality back like a member that is down. */
@@ -98,6 +135,10 @@ final class AutoRetirement {
   /** Observes the members and starts a change that is due; called periodically. */
   void tick() {
     Set<ReplicaId> silent = overdue();
+    // A member that is still storing older events does not know that a watermark is due.
+    for (ReplicaId member : stalls.stalledFor(limit.dividedBy(4))) {
+      FinalityRequests.ask(context, member, view.needed());
+    }
     if (silent.isEmpty() || isProposing || context.nanos() - quietUntil < 0) {
       return;
     }
@@ -135,9 +176,10 @@ final class AutoRetirement {
       return;
     }
     LOG.warn(
-        "{} {}: unreachable for {} s (converge.replicas.{}-after)",
+        "{} {}: {} for {} s (converge.replicas.{}-after)",
         action == Action.RETIRE ? "retiring" : "suspending",
         silent,
+        stalls.stalledFor(limit).isEmpty() ? "unreachable" : "holding finality back",
         limit.toSeconds(),
         action.verb);
     isProposing = true;

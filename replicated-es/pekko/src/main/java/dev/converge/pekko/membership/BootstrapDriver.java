@@ -15,7 +15,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Drives {@link Bootstrap} on a node that is not in a replica set yet. The node accepts writes
- * meanwhile, unless its database is empty and it may already have been a member.
+ * meanwhile, unless its settings forbid that, or its database is empty and it may already have been
+ * a member.
  */
 final class BootstrapDriver {
   static final String STATE = "formation";
@@ -66,7 +67,8 @@ final class BootstrapDriver {
   }
 
   void take(Bootstrap.Input input) {
-    if (waiting.size() < MAX_WAITING) {
+    // Peers and ticks repeat themselves for as long as a disk hangs.
+    if (waiting.size() < MAX_WAITING && !waiting.contains(input)) {
       waiting.add(input);
     }
     next();
@@ -133,6 +135,9 @@ final class BootstrapDriver {
 
   /** Returns the reason why writes are refused; null if they are accepted. */
   @Nullable String refusesWrites() {
+    if (context.settings.requiresSet()) {
+      return status() + " (converge.replicas.require-membership is on)";
+    }
     boolean isEmpty = context.log.held().get(context.self()) == 0;
     return isEmpty && !graceIsOver && !bootstrap.isKnownToBeFirst()
         ? "the database is empty; waiting up to "

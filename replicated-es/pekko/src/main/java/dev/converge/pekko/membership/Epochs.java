@@ -68,6 +68,7 @@ final class Epochs {
   private final TreeSet<ReplicaId> closing = new TreeSet<>();
 
   private boolean busy;
+  private boolean isDraining;
 
   /** Starts from the stored state. */
   Epochs(MembershipContext context, Membership.Durable stored, Listener listener) {
@@ -121,9 +122,17 @@ final class Epochs {
   }
 
   private void next() {
-    while (!busy && !waiting.isEmpty() && !context.isOver()) {
-      busy = true;
-      take(waiting.remove());
+    if (isDraining) {
+      return; // thousands of inputs wait behind a disk that hangs, too many for recursion
+    }
+    isDraining = true;
+    try {
+      while (!busy && !waiting.isEmpty() && !context.isOver()) {
+        busy = true;
+        take(waiting.remove());
+      }
+    } finally {
+      isDraining = false;
     }
   }
 

@@ -63,6 +63,12 @@ final class FinalityRequests {
     }
   }
 
+  /** Asks one member for a watermark of a time. */
+  static void ask(MembershipContext context, ReplicaId member, HybridTimestamp time) {
+    byte[] request = VersionedWriter.write(FORMAT_VERSION, out -> out.time(time));
+    context.link.ask(member.name(), TOPIC, request, ROUND);
+  }
+
   /** Returns the time that a peer's request asks for. */
   static HybridTimestamp decode(byte[] request) {
     return VersionedReader.read(

@@ -78,12 +78,12 @@ final class Floors {
     if (history.add(context.clock.now().millis(), stable)) {
       store();
     }
-    if (!hasInherited && !history.isComplete(context.clock.wallMillis().getAsLong())) {
+    if (!hasInherited && !history.isComplete(context.clock.trustedMillis())) {
       inherit();
     }
     VersionVector next =
         own.merge(summary.floorOf(context.self()))
-            .merge(history.beyondHorizon(context.clock.wallMillis().getAsLong()));
+            .merge(history.beyondHorizon(context.clock.trustedMillis()));
     if (!busy && isNew(next)) {
       own = next;
       announce(next);

@@ -1,5 +1,6 @@
 package dev.converge.pekko.membership;
 
+import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.engine.membership.EpochChange;
 import dev.converge.engine.membership.Membership;
@@ -36,6 +37,19 @@ record FormerJournal(long after, long givenUpUntilMillis, List<String> doubts) {
       ReplicaLog former, ReplicaLog present, Membership set, Collection<ReplicaId> others) {
     List<String> doubts = new ArrayList<>();
     long after = divergence(former, present, knownEnd(former, set), doubts);
+    for (Dot fork : LogAudit.forksIn(former)) {
+      LogRow own = readable(former, fork.replica(), fork.sequence());
+      LogRow theirs = readable(present, fork.replica(), fork.sequence());
+      if (own != null && theirs != null && isSame(own, theirs)) {
+        continue;
+      } else if (fork.replica().equals(former.self())) {
+        after = Math.min(after, divergence(former, present, fork.sequence(), doubts));
+      } else if (own != null) {
+        doubts.add(
+            "another version of the rows of %s around row %d"
+                .formatted(fork.replica(), fork.sequence()));
+      }
+    }
     Membership.Durable stored = Epochs.storedIn(former);
     SetName name = SetName.of(set.durable());
     boolean hasMoved = stored != null && !SetName.of(stored).equals(name);

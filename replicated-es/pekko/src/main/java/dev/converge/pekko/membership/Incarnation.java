@@ -1,5 +1,6 @@
 package dev.converge.pekko.membership;
 
+import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
@@ -59,8 +60,10 @@ final class Incarnation {
   private final SetMove move;
   private final Confirmations confirmations;
   private final DiskCheck disk;
+  private final ClockCheck clock;
   private final LostLogs losses;
   private final LostTails lostTails;
+  private final LogAudit audit;
   private final FormatVersionTracker formatVersion;
   private final SuspensionConsent consent;
   private final List<Runnable> frontierListeners = new CopyOnWriteArrayList<>();
@@ -97,8 +100,10 @@ final class Incarnation {
             confirmations,
             () -> over(LostEventRecovery.AS_RETIRED));
     this.disk = new DiskCheck(context);
+    this.clock = new ClockCheck(context);
     this.losses = new LostLogs(context);
     this.lostTails = new LostTails(context);
+    this.audit = new LogAudit(context, peers, this::roster);
     this.formatVersion = new FormatVersionTracker(context);
     this.consent = new SuspensionConsent(context, formatVersion);
   }
@@ -131,6 +136,7 @@ final class Incarnation {
     consent.load();
     losses.load(formerLogs);
     lostTails.load();
+    audit.load();
     boolean isResuming = Handover.awaitsAdmission(log);
     DiskCheck.Finding found = disk.check(lost != null && stored.isPresent());
     Optional<HybridTimestamp> formerWatermark = Succession.formerWatermark(log);
@@ -153,6 +159,8 @@ final class Incarnation {
     context.run(
         () -> {
           peers.start();
+          formerWatermark.filter(it -> stored.isPresent()).ifPresent(context.clock::observe);
+          clock.start();
           if (lost != null) {
             losses.add(lost, true);
           }
@@ -162,7 +170,6 @@ final class Incarnation {
           if (end.isPresent() || isDue) {
             comeBack();
           } else if (stored.isPresent()) {
-            formerWatermark.ifPresent(context.clock::observe);
             formed(stored.get(), found);
           } else if (joins) {
             join(former);
@@ -175,6 +182,7 @@ final class Incarnation {
   }
 
   private void tick() {
+    clock.tick();
     BootstrapDriver open = unformed;
     if (open != null) {
       open.take(new Bootstrap.Input.Tick());
@@ -189,6 +197,7 @@ final class Incarnation {
     formatVersion.tick(members());
     losses.tick();
     lostTails.tick();
+    audit.tick();
     move.tick();
     if (context.random.nextInt(4) == 0) {
       peers.sendDescription(false);
@@ -272,6 +281,7 @@ final class Incarnation {
                 summary = imported;
                 losses.imported();
                 lostTails.imported();
+                audit.imported();
                 context.host.imported();
                 begin(durable, DiskCheck.Finding.SURE, record);
               }
@@ -339,6 +349,11 @@ final class Incarnation {
               public void settle() {
                 publish();
                 confirmations.settle();
+              }
+
+              @Override
+              public void closed(Dot end) {
+                audit.compare(end);
               }
 
               @Override
@@ -517,6 +532,7 @@ final class Incarnation {
   // Input from the peer link
 
   void described(ReplicaId replica, NodeDescription received) {
+    clock.tick();
     peers.described(replica, received);
     if (unformed != null) {
       unformed.described(replica, received);
@@ -548,7 +564,8 @@ final class Incarnation {
 
   @Nullable String refusesWrites() {
     String why = refusal;
-    return why != null ? why : outdated;
+    why = why != null ? why : outdated;
+    return why != null ? why : clock.refusesWrites();
   }
 
   ReplicaLifecycle.Phase phase() {
@@ -666,6 +683,10 @@ final class Incarnation {
     return consent;
   }
 
+  LogAudit audit() {
+    return audit;
+  }
+
   DiskCheck disk() {
     return disk;
   }
@@ -683,6 +704,8 @@ final class Incarnation {
       consent.note(member.epochs().roster()).ifPresent(notes::add);
     }
     notes.addAll(move.notes());
+    notes.addAll(clock.notes());
+    notes.addAll(audit.notes());
     notes.addAll(formatVersion.notes());
     notes.addAll(losses.notes());
     return notes;

@@ -1,5 +1,6 @@
 package dev.converge.pekko.membership;
 
+import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.frontier.Promise;
@@ -39,6 +40,11 @@ record LinkAdapter(MembershipContext context, Incarnation incarnation) implement
     if (member != null && !context.isOver()) {
       member.waits(row);
     }
+  }
+
+  @Override
+  public void continues(String peer, ReplicaId origin, long lsn) {
+    incarnation.audit().compare(peer, new Dot(origin, lsn));
   }
 
   @Override
@@ -88,6 +94,7 @@ record LinkAdapter(MembershipContext context, Incarnation incarnation) implement
     }
     incarnation.described(replica, received);
     incarnation.consent().met(peer);
+    incarnation.audit().met(peer);
     incarnation.confirmations().met(replica, held);
     Member member = incarnation.member();
     if (member != null) {

@@ -1,5 +1,6 @@
 package dev.converge.pekko.membership;
 
+import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
@@ -38,7 +39,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** A member of a replica set. It connects the components that drive the engine's state machines. */
-final class Member implements Epochs.Listener, LifecycleDriver.Listener, Resumption.Listener {
+final class Member
+    implements Epochs.Listener, LifecycleDriver.Listener, Resumption.Listener, AutoRetirement.View {
   private static final Logger LOG = LoggerFactory.getLogger(Member.class);
 
   /** A listener for changes that concern other components. */
@@ -51,6 +53,9 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener, Resumpt
 
     /** Rechecks the waits for held or safe positions. */
     void settle();
+
+    /** Signals that a log has been closed after this row. */
+    void closed(Dot end);
 
     /** Signals the end of this incarnation. */
     void over(long after);
@@ -94,6 +99,7 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener, Resumpt
   private VersionVector applied;
 
   private HybridTimestamp latest = HybridTimestamp.ZERO;
+  private HybridTimestamp wanted = HybridTimestamp.ZERO;
   private final OpenEvents openEvents = new OpenEvents();
   private Promise ownWatermark;
   private PendingTails tails;
@@ -176,7 +182,7 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener, Resumpt
             peers::isAlive);
     this.autoRetirement =
         new AutoRetirement(
-            AutoRetirement.Action.RETIRE, context, epochs, proposals, peers, this::proposes);
+            AutoRetirement.Action.RETIRE, context, epochs, proposals, peers, this, () -> true);
     this.autoSuspension =
         new AutoRetirement(
             AutoRetirement.Action.SUSPEND,
@@ -184,7 +190,8 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener, Resumpt
             epochs,
             proposals,
             peers,
-            () -> proposes() && consent.isGiven(epochs.roster()));
+            this,
+            () -> consent.isGiven(epochs.roster()));
     this.resumption = new Resumption(context, epochs, summary, peers, this);
     this.hold =
         new WriteHold(context, epochs, !isResuming && consent.mayHaveSuspended(epochs.roster()));
@@ -255,8 +262,21 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener, Resumpt
   }
 
   /** An admitted successor must be able to suspend a sponsor that fails before its record. */
-  private boolean proposes() {
+  @Override
+  public boolean proposes() {
     return epochs.isActive() && (accepts || (isResuming && !over));
+  }
+
+  @Override
+  public Promise progressOf(ReplicaId member) {
+    Promise watermark = relayed.relayable().get(member);
+    return new Promise(
+        applied.get(member), watermark == null ? HybridTimestamp.ZERO : watermark.time());
+  }
+
+  @Override
+  public HybridTimestamp needed() {
+    return latest.max(wanted);
   }
 
   /** Advances the {@link Resumption}. */
@@ -401,7 +421,7 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener, Resumpt
         && refusesWrites() == null) {
       agedMillis = now;
       floors.tick(frontiers.now().stable());
-      frontiers.tick(context.clock.now(), applied);
+      frontiers.tick(context.clock.now(), context.clock.trustedMillis(), applied);
     }
   }
 
@@ -453,6 +473,15 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener, Resumpt
           change.cutOff(context.self()));
     }
     tails = PendingTails.of(epochs.membership(), summary);
+    epochs
+        .roster()
+        .cutOffs()
+        .forEach(
+            (log, end) -> {
+              if (end > 0 && (change.retired().contains(log) || Roster.suspends(change, log))) {
+                listener.closed(new Dot(log, end));
+              }
+            });
     frontiers.began(set, change, applied);
     proposals.began();
     lifecycle.gone(change, epochs.roster());
@@ -490,7 +519,7 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener, Resumpt
     String note =
         "epoch "
             + here.epoch()
-            + " differs on "
+            + ReplicasStatus.DIVERGED
             + peer
             + ": a membership change was forced on both sides. Choose one side, and give"
             + " the nodes of the other side a new incarnation ('converge rejoin')";
@@ -588,6 +617,7 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener, Resumpt
   /** Schedules a watermark of this time, also where the local clock is behind it. */
   void watermarkWanted(HybridTimestamp time, boolean isUrgent) {
     context.clock.observe(time);
+    wanted = wanted.max(time);
     watermarks.wanted(time, isUrgent);
   }
 

@@ -1,6 +1,7 @@
 package dev.converge.pekko.membership;
 
 import java.time.Duration;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +24,8 @@ import org.jspecify.annotations.Nullable;
  *     newer one. While one replica does so, each can roll back to the previous release
  * @param retireAfter the silence after which a majority retires a member; zero for never
  * @param suspendAfter the silence after which a majority suspends a member; zero for never
+ * @param maxClockLead how far the wall clock may be ahead of the peers' clocks; zero for no limit
+ * @param requiresSet whether writes are refused until this node belongs to a replica set
  */
 public record ReplicasSettings(
     Duration grace,
@@ -37,7 +40,9 @@ public record ReplicasSettings(
     @Nullable String address,
     boolean holdsLevel,
     Duration retireAfter,
-    Duration suspendAfter) {
+    Duration suspendAfter,
+    Duration maxClockLead,
+    boolean requiresSet) {
   /** Creates settings that neither hold back an upgrade nor retire silent members. */
   public ReplicasSettings(
       Duration grace,
@@ -95,6 +100,39 @@ public record ReplicasSettings(
         Duration.ZERO);
   }
 
+  /** Creates settings that trust every clock. */
+  public ReplicasSettings(
+      Duration grace,
+      Duration promiseInterval,
+      Duration retryInterval,
+      Duration patience,
+      Duration floorInterval,
+      Duration floorLag,
+      int pageBytes,
+      @Nullable String bootId,
+      boolean flushed,
+      @Nullable String address,
+      boolean holdsLevel,
+      Duration retireAfter,
+      Duration suspendAfter) {
+    this(
+        grace,
+        promiseInterval,
+        retryInterval,
+        patience,
+        floorInterval,
+        floorLag,
+        pageBytes,
+        bootId,
+        flushed,
+        address,
+        holdsLevel,
+        retireAfter,
+        suspendAfter,
+        Duration.ZERO,
+        false);
+  }
+
   /** The defaults for nodes on a local network; without a boot id and an address. */
   public static final ReplicasSettings DEFAULT =
       new ReplicasSettings(
@@ -109,122 +147,94 @@ public record ReplicasSettings(
           false,
           null);
 
-  private ReplicasSettings with(
-      Duration promising,
-      @Nullable String boot,
-      boolean isFlushed,
-      @Nullable String hostAndPort,
-      boolean holds) {
+  /** The components that a copy may change. */
+  private final class Draft {
+    Duration grace = grace();
+    Duration promiseInterval = promiseInterval();
+    Duration floorLag = floorLag();
+    @Nullable String bootId = bootId();
+    boolean flushed = flushed();
+    @Nullable String address = address();
+    boolean holdsLevel = holdsLevel();
+    Duration retireAfter = retireAfter();
+    Duration suspendAfter = suspendAfter();
+    Duration maxClockLead = maxClockLead();
+    boolean requiresSet = requiresSet();
+  }
+
+  private ReplicasSettings with(Consumer<Draft> change) {
+    Draft it = new Draft();
+    change.accept(it);
     return new ReplicasSettings(
-        grace,
-        promising,
+        it.grace,
+        it.promiseInterval,
         retryInterval,
         patience,
         floorInterval,
-        floorLag,
+        it.floorLag,
         pageBytes,
-        boot,
-        isFlushed,
-        hostAndPort,
-        holds,
-        retireAfter,
-        suspendAfter);
+        it.bootId,
+        it.flushed,
+        it.address,
+        it.holdsLevel,
+        it.retireAfter,
+        it.suspendAfter,
+        it.maxClockLead,
+        it.requiresSet);
   }
 
   /** Returns a copy with another {@link #grace}. */
   public ReplicasSettings withGrace(Duration wait) {
-    return new ReplicasSettings(
-        wait,
-        promiseInterval,
-        retryInterval,
-        patience,
-        floorInterval,
-        floorLag,
-        pageBytes,
-        bootId,
-        flushed,
-        address,
-        holdsLevel,
-        retireAfter,
-        suspendAfter);
+    return with(it -> it.grace = wait);
   }
 
   /** Returns a copy with another offline horizon. */
   public ReplicasSettings withOfflineHorizon(Duration horizon) {
-    return new ReplicasSettings(
-        grace,
-        promiseInterval,
-        retryInterval,
-        patience,
-        floorInterval,
-        horizon,
-        pageBytes,
-        bootId,
-        flushed,
-        address,
-        holdsLevel,
-        retireAfter,
-        suspendAfter);
+    return with(it -> it.floorLag = horizon);
   }
 
   /** Returns a copy that retires members after this much silence; zero for never. */
   public ReplicasSettings retiringAfter(Duration silence) {
-    return new ReplicasSettings(
-        grace,
-        promiseInterval,
-        retryInterval,
-        patience,
-        floorInterval,
-        floorLag,
-        pageBytes,
-        bootId,
-        flushed,
-        address,
-        holdsLevel,
-        silence,
-        suspendAfter);
+    return with(it -> it.retireAfter = silence);
   }
 
   /** Returns a copy that suspends members after this much silence; zero for never. */
   public ReplicasSettings suspendingAfter(Duration silence) {
-    return new ReplicasSettings(
-        grace,
-        promiseInterval,
-        retryInterval,
-        patience,
-        floorInterval,
-        floorLag,
-        pageBytes,
-        bootId,
-        flushed,
-        address,
-        holdsLevel,
-        retireAfter,
-        silence);
+    return with(it -> it.suspendAfter = silence);
+  }
+
+  /** Returns a copy with another {@link #maxClockLead}. */
+  public ReplicasSettings withMaxClockLead(Duration lead) {
+    return with(it -> it.maxClockLead = lead);
+  }
+
+  /** Returns a copy that does or does not refuse writes outside a replica set. */
+  public ReplicasSettings requiringSet(boolean requires) {
+    return with(it -> it.requiresSet = requires);
   }
 
   /** Returns a copy with another interval between watermarks. */
   public ReplicasSettings promisingEvery(Duration interval) {
-    return with(interval, bootId, flushed, address, holdsLevel);
+    return with(it -> it.promiseInterval = interval);
   }
 
   /** Returns a copy that states whether acknowledged writes survive a power loss. */
   public ReplicasSettings flushed(boolean isFlushed) {
-    return with(promiseInterval, bootId, isFlushed, address, holdsLevel);
+    return with(it -> it.flushed = isFlushed);
   }
 
   /** Returns a copy with the machine's boot id. */
   public ReplicasSettings onBoot(@Nullable String id) {
-    return with(promiseInterval, id, flushed, address, holdsLevel);
+    return with(it -> it.bootId = id);
   }
 
   /** Returns a copy with the address at which this node is reached. */
   public ReplicasSettings at(@Nullable String hostAndPort) {
-    return with(promiseInterval, bootId, flushed, hostAndPort, holdsLevel);
+    return with(it -> it.address = hostAndPort);
   }
 
   /** Returns a copy that does or does not hold back newer format versions. */
   public ReplicasSettings holdingLevel(boolean holds) {
-    return with(promiseInterval, bootId, flushed, address, holds);
+    return with(it -> it.holdsLevel = holds);
   }
 }

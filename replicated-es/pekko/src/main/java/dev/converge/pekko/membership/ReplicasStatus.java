@@ -2,6 +2,7 @@ package dev.converge.pekko.membership;
 
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -47,6 +48,38 @@ public record ReplicasStatus(
 
   /** The words in such a note if a rejoin would move this replica to the other set. */
   public static final String REJOIN_HERE = "'converge rejoin' on this node";
+
+  /** The words that identify a note about event time that is ahead of the wall clock. */
+  public static final String EVENTS_AHEAD = "events are dated ";
+
+  /** The words that identify a note about a member that has another branch of a log. */
+  public static final String FORKED = " and this node have different versions of row ";
+
+  /** The words that identify a note about two decisions for one epoch. */
+  public static final String DIVERGED = " differs on ";
+
+  private static final Map<String, String> ALARMS =
+      Map.of(
+          UNRECOVERED,
+          "unrecovered",
+          FOREIGN,
+          "foreign-peer",
+          EVENTS_AHEAD,
+          "events-ahead",
+          FORKED,
+          "forked-log",
+          DIVERGED,
+          "forked-membership");
+
+  /** Returns the kind of alarm that a note raises; null if it only informs. */
+  public static @Nullable String alarmOf(String note) {
+    // The first words decide, because the rest of a note may quote an entity's id.
+    return ALARMS.keySet().stream()
+        .filter(note::contains)
+        .min(Comparator.comparingInt(note::indexOf))
+        .map(ALARMS::get)
+        .orElse(null);
+  }
 
   public ReplicasStatus {
     members = List.copyOf(members);

@@ -8,6 +8,7 @@ import dev.converge.pekko.membership.codec.MembershipCodec;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Builds the replica set after a restore from a backup. The restoring node is its only member. All
@@ -23,9 +24,13 @@ public final class RestoredSet {
    * @throws dev.converge.pekko.wire.WireException if the row is damaged
    */
   public void see(ExportedPage.Row row) {
-    former.add(row.origin());
-    if (row.isJoin()) {
-      former.add(MembershipCodec.joinRecord(row.payload()).joiner());
+    see(row.origin(), row.isJoin() ? row.payload() : null);
+  }
+
+  void see(ReplicaId origin, byte @Nullable [] joinRecord) {
+    former.add(origin);
+    if (joinRecord != null) {
+      former.add(MembershipCodec.joinRecord(joinRecord).joiner());
     }
   }
 

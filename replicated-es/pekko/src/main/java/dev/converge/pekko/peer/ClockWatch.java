@@ -1,7 +1,9 @@
 package dev.converge.pekko.peer;
 
+import dev.converge.pekko.replication.LinkSide;
 import java.util.Arrays;
 import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An estimate of a peer's clock skew from the times in its messages. Transit delay makes the peer
@@ -16,6 +18,7 @@ final class ClockWatch {
   private final long[] offsets = new long[SAMPLES];
   private int count;
   private long heard;
+  private long heardAt;
   private boolean isOff;
 
   ClockWatch(long limit) {
@@ -44,6 +47,15 @@ final class ClockWatch {
   void heard(long theirs, long monotonic) {
     offsets[(int) (heard++ % SAMPLES)] =
         Math.max(-(1L << 60), Math.min(1L << 60, theirs)) - monotonic;
+    heardAt = monotonic;
+  }
+
+  /** Returns the peer's time by its last message alone; null without samples. */
+  LinkSide.@Nullable PeerTime last(long monotonic) {
+    return heard == 0
+        ? null
+        : new LinkSide.PeerTime(
+            offsets[(int) ((heard - 1) % SAMPLES)] + monotonic, monotonic - heardAt);
   }
 
   /**

@@ -7,6 +7,7 @@ import dev.converge.crdt.binary.DecodingLimits;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.pekko.journal.ReplicaLog;
 import dev.converge.pekko.replication.PeerException;
+import dev.converge.pekko.wire.LogRow;
 import dev.converge.pekko.wire.PeerMessage.Hello;
 import dev.converge.pekko.wire.PeerMessage.Holding;
 import dev.converge.pekko.wire.RowHash;
@@ -244,16 +245,19 @@ final class HandshakeDriver {
           if (!isRead) {
             peer.peering.compareAgain();
           } else {
-            then.accept(
-                row == null
-                    || theirs.length == 0
-                    || RowIntegrity.isErased(row)
-                    || RowIntegrity.isSame(row, theirs));
+            then.accept(matches(row, theirs));
           }
         });
   }
 
-  private static byte[] question(ReplicaId origin, long lsn) {
+  static boolean matches(@Nullable LogRow row, byte[] hash) {
+    return row == null
+        || hash.length == 0
+        || RowIntegrity.isErased(row)
+        || RowIntegrity.isSame(row, hash);
+  }
+
+  static byte[] question(ReplicaId origin, long lsn) {
     BinaryWriter out = new BinaryWriter().writeString(origin.name());
     return out.writeVarint(origin.incarnation()).writeVarint(lsn).toByteArray();
   }

@@ -564,6 +564,7 @@ final class LinkMachine {
     peer.peering.up(now);
     peer.met = replica;
     receiver.dropIncomplete(replica);
+    receiver.met(peer.name);
     elsewhere = Math.max(elsewhere, ownLsn);
     data(peer, Level.INFO)
         .log(

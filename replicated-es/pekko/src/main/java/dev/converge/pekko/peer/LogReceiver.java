@@ -57,6 +57,9 @@ final class LogReceiver {
   /** The first rows of all-or-nothing batches whose last row is missing, by origin. */
   private final Map<ReplicaId, List<LogRow>> incomplete = new HashMap<>();
 
+  /** The peer from which the last row of each log has come. */
+  private final Map<ReplicaId, String> sources = new HashMap<>();
+
   /** Held, in progress, ready or incomplete. */
   private VersionVector given;
 
@@ -150,6 +153,9 @@ final class LogReceiver {
   }
 
   private void give(String from, LogRow row, int following) {
+    if (!from.equals(sources.put(row.origin(), from)) && row.lsn() > 1) {
+      membership.continues(from, row.origin(), row.lsn() - 1);
+    }
     given = given.with(row.origin(), row.lsn());
     if (following > 0) {
       incomplete.computeIfAbsent(row.origin(), origin -> new ArrayList<>()).add(row);
@@ -331,6 +337,11 @@ final class LogReceiver {
       others.remove(origin);
       given = VersionVector.of(others).with(origin, rows.get(0).lsn() - 1).merge(log.held());
     }
+  }
+
+  /** Records a handshake, before which the peer may have replaced its database. */
+  void met(String peer) {
+    sources.values().removeIf(peer::equals);
   }
 
   /** Accounts for rows that reached the journal otherwise, as the import of a joining replica. */

@@ -406,6 +406,12 @@ public final class PeerLink implements LinkSide, AutoCloseable {
   }
 
   @Override
+  public @Nullable PeerTime timeOf(String peer) {
+    Peer found = machine.peer(peer);
+    return found == null ? null : found.clock.last(machine.now());
+  }
+
+  @Override
   public void send(String peer, byte[] message) {
     machine.sendAbout(peer, message);
   }
@@ -414,6 +420,17 @@ public final class PeerLink implements LinkSide, AutoCloseable {
   public void fetch(String peer, VersionVector upTo) {
     ticks.soon();
     machine.fetch(peer, upTo);
+  }
+
+  @Override
+  public CompletionStage<Boolean> hasSameRow(String peer, ReplicaId origin, long lsn) {
+    return ask(
+            peer,
+            HandshakeDriver.ROW_HASH,
+            HandshakeDriver.question(origin, lsn),
+            Duration.ofSeconds(5))
+        .thenApplyAsync(
+            hash -> HandshakeDriver.matches(log.row(origin, lsn).orElse(null), hash), blocking);
   }
 
   @Override

@@ -8,6 +8,23 @@ public interface HybridClock {
   /** Returns the wall clock below it: milliseconds since the epoch; may jump. */
   LongSupplier wallMillis();
 
+  /** Returns how far the wall clock is trusted. */
+  ClockLimit limit();
+
+  /** Sets how far the wall clock is trusted. */
+  void limit(ClockLimit limit);
+
+  /** Returns the wall clock's time as far as it is trusted, for deciding that data has expired. */
+  default long trustedMillis() {
+    return limit().apply(wallMillis().getAsLong());
+  }
+
+  /** Returns the present time for applications and devices, which no event here is later than. */
+  default long presentMillis() {
+    long wall = limit().isContradicted() ? 0 : wallMillis().getAsLong();
+    return Math.max(now().millis(), wall);
+  }
+
   /** Returns a reading later than every one given or observed before. */
   HybridTimestamp now();
 

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The operations that membership needs from the peer link. To be called on the thread of the
@@ -24,6 +25,17 @@ public interface LinkSide {
   /** Returns whether something was heard of that peer lately. */
   boolean isReachable(String peer);
 
+  /**
+   * A peer's wall clock.
+   *
+   * @param millis its present time, extrapolated by the local monotonic clock
+   * @param ageMillis how long ago the peer reported it
+   */
+  record PeerTime(long millis, long ageMillis) {}
+
+  /** Returns a peer's wall clock; null if the peer was never heard. */
+  @Nullable PeerTime timeOf(String peer);
+
   /** Sends a message about the set of replicas; it may be lost. */
   void send(String peer, byte[] message);
 
@@ -32,6 +44,14 @@ public interface LinkSide {
    * or the own one where its end was lost. Asks again until they are held, or the peer is lost.
    */
   void fetch(String peer, VersionVector upTo);
+
+  /**
+   * Compares a row that is stored here with a peer's copy. A compacted or erased row counts as
+   * equal.
+   *
+   * @return fails if the peer is unreachable, or lacks the row
+   */
+  CompletionStage<Boolean> hasSameRow(String peer, ReplicaId origin, long lsn);
 
   /** Sends delayed rows at once, because a caller is waiting for replication. */
   void hurry();

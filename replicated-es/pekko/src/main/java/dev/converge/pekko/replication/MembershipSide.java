@@ -26,6 +26,9 @@ public interface MembershipSide {
   /** Signals that the next row of a log has missing dependencies; repeated while that lasts. */
   void waits(LogRow row);
 
+  /** Signals that the rows of a log after this one come from another peer or session. */
+  default void continues(String peer, ReplicaId origin, long lsn) {}
+
   /** Returns whether that replica is told what is stored here: false while it is fenced. */
   boolean tells(ReplicaId peer);
 

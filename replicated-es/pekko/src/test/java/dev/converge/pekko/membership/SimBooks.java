@@ -44,6 +44,10 @@ final class SimBooks {
   int carried;
   int copies;
   int powerLosses;
+  HybridTimestamp latestEvent = HybridTimestamp.ZERO;
+
+  /** Whether a wrong clock has dated a write when no peer could tell. */
+  boolean hasUnverifiedWrite;
 
   /** {successor → predecessor}: the two share one disk. */
   final Map<ReplicaId, ReplicaId> predecessors = new HashMap<>();
@@ -70,11 +74,14 @@ final class SimBooks {
       first = theirs;
       world.send("the first set is " + first.members());
     }
+    if (world.hasMistakes && !first.equals(theirs)) {
+      return;
+    }
     require(first.equals(theirs), "two first sets, " + first + " and at " + disk.id + " " + theirs);
     for (EpochChange change : durable.changes()) {
       EpochChange known = changes.putIfAbsent(change.epoch(), change);
       require(
-          known == null || known.equals(change),
+          known == null || known.equals(change) || world.hasMistakes,
           "two changes, " + known + " and at " + disk.id + " " + change);
       if (known == null) {
         world.send("decided: " + change);
@@ -138,8 +145,9 @@ final class SimBooks {
   /** Checks that a stored row is not ordered before anything that its node called final. */
   void stored(SimDisk disk, LogRow row) {
     if (row.entry() instanceof LogEntry.Event event) {
-      HybridTimestamp time = finals.get(disk.id);
+      HybridTimestamp time = world.hasMistakes ? null : finals.get(disk.id);
       EventRecord record = event.record();
+      latestEvent = latestEvent.max(record.time());
       String name = name(event, record);
       boolean isBack = missed.getOrDefault(disk.id, new HashSet<>()).remove(place(row));
       require(
@@ -159,6 +167,10 @@ final class SimBooks {
 
   void acknowledged(String request, LogRow row) {
     acknowledged.put(request, new Ack(row.origin(), row.lsn()));
+  }
+
+  Set<String> requests() {
+    return acknowledged.keySet();
   }
 
   void safe(String request) {

@@ -4,6 +4,8 @@ import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.frontier.Promise;
+import dev.converge.pekko.wire.EventRecord;
+import dev.converge.pekko.wire.LogEntry;
 import dev.converge.pekko.wire.LogRow;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -11,7 +13,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** One incarnation's database, which survives the end of a process. */
@@ -32,6 +37,9 @@ final class SimDisk {
 
   /** The server's timeline; each failover starts a new one. */
   int timeline;
+
+  /** No transaction ends before this time, in nanoseconds. */
+  long hangsUntil;
 
   private record Commit(int arrivals, Map<String, byte[]> states, Promise promise) {}
 
@@ -138,6 +146,26 @@ final class SimDisk {
     promise = last.promise();
     staged.clear();
     return keep(last.arrivals());
+  }
+
+  private Stream<EventRecord> events() {
+    return arrivals.stream()
+        .flatMap(
+            row ->
+                row.entry() instanceof LogEntry.Event it ? Stream.of(it.record()) : Stream.empty());
+  }
+
+  Set<String> requests() {
+    return events().map(EventRecord::originId).collect(Collectors.toSet());
+  }
+
+  HybridTimestamp latestEvent() {
+    return events().map(EventRecord::time).reduce(HybridTimestamp.ZERO, HybridTimestamp::max);
+  }
+
+  boolean hasSameRows(SimDisk other) {
+    return held.equals(other.held)
+        && arrivals.stream().allMatch(it -> SimLink.isSame(it, other.row(it.origin(), it.lsn())));
   }
 
   List<LogRow> log(ReplicaId origin) {

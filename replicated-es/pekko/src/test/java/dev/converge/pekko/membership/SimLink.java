@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -34,6 +35,9 @@ final class SimLink implements LinkSide {
     long heard = -10_000 * SimWorld.MS;
     boolean up;
     boolean lost = true;
+    final Set<Long> ended = new HashSet<>();
+    long clockOffset;
+    long clockAt = -1;
     VersionVector wanted = VersionVector.empty();
   }
 
@@ -47,7 +51,8 @@ final class SimLink implements LinkSide {
       Map<ReplicaId, Promise> promises,
       byte[] greeting,
       List<LogRow> yours,
-      boolean answers) {}
+      boolean answers,
+      long wallMillis) {}
 
   private final SimWorld world;
   private final SimNode node;
@@ -56,6 +61,7 @@ final class SimLink implements LinkSide {
   private final long session;
   private final Map<String, Peer> peers = new TreeMap<>();
   private final Map<String, AskHandler> handlers = new HashMap<>();
+  private final Map<ReplicaId, String> sources = new HashMap<>();
   private @Nullable MembershipSide membership;
   private boolean storing;
 
@@ -158,7 +164,8 @@ final class SimLink implements LinkSide {
             Map.copyOf(side().promises()),
             side().greeting(),
             List.copyOf(process.disk().log(theirs)),
-            answers);
+            answers,
+            node.wallMillis());
     toPeer(name, (there, from) -> there.greeted(node.name(), hello));
   }
 
@@ -175,10 +182,17 @@ final class SimLink implements LinkSide {
     Peer peer = peer(name);
     boolean isNew = peer.session != hello.session() || !peer.up;
     if (hello.session() != peer.session
-        && peer.id != null
-        && peer.id.incarnation() > hello.id().incarnation()) {
+        && (peer.ended.contains(hello.session())
+            || (!world.hasMistakes
+                && peer.id != null
+                && peer.id.incarnation() > hello.id().incarnation()))) {
       return;
     }
+    if (world.hasMistakes && hello.session() != peer.session) {
+      peer.ended.add(peer.session);
+    }
+    side().greeted(name, hello.greeting());
+    heardClock(name, hello.wallMillis());
     peer.session = hello.session();
     peer.id = hello.id();
     peer.heard = world.now();
@@ -188,6 +202,7 @@ final class SimLink implements LinkSide {
       hello(name, true);
     }
     if (isNew) {
+      sources.values().removeIf(name::equals);
       long own = 0;
       long same = 0;
       boolean differs = false;
@@ -201,6 +216,11 @@ final class SimLink implements LinkSide {
           }
         }
       }
+      long common = Math.min(own, log.held().get(log.self()));
+      if (common > 0
+          && isSame(process.disk().row(log.self(), common), hello.yours().get((int) common - 1))) {
+        same = common; // the real link searches only if the last common rows differ
+      }
       side()
           .met(
               name,
@@ -212,6 +232,18 @@ final class SimLink implements LinkSide {
               same,
               hello.greeting());
     }
+  }
+
+  private void heardClock(String name, long wallMillis) {
+    peer(name).clockAt = world.now() / SimWorld.MS;
+    peer(name).clockOffset = wallMillis - peer(name).clockAt;
+  }
+
+  @Override
+  public @Nullable PeerTime timeOf(String name) {
+    Peer peer = peer(name);
+    long now = world.now() / SimWorld.MS;
+    return peer.clockAt < 0 ? null : new PeerTime(now + peer.clockOffset, now - peer.clockAt);
   }
 
   static boolean isSame(LogRow a, LogRow b) {
@@ -228,9 +260,11 @@ final class SimLink implements LinkSide {
     long epoch = side().epoch();
     Map<ReplicaId, Promise> promises = Map.copyOf(side().promises());
     ReplicaId self = log.self();
+    long wallMillis = node.wallMillis();
     inSession(
         name,
         (there, from) -> {
+          there.heardClock(node.name(), wallMillis);
           there.side().told(self, epoch, held, promises);
           there.sendOwn(node.name(), really);
         });
@@ -260,7 +294,7 @@ final class SimLink implements LinkSide {
   }
 
   private void rows(String name, List<LogRow> rows) {
-    if (storing) {
+    if (storing || side().isForeign(name)) {
       return;
     }
     List<LogRow> next = new ArrayList<>();
@@ -274,6 +308,9 @@ final class SimLink implements LinkSide {
         peer.wanted = peer.wanted.merge(row.after()).merge(VersionVector.empty());
         side().waits(row);
         continue;
+      }
+      if (!name.equals(sources.put(row.origin(), name)) && row.lsn() > 1) {
+        side().continues(name, row.origin(), row.lsn() - 1);
       }
       next.add(row.at(0));
       held = held.with(row.origin(), row.lsn());
@@ -327,6 +364,14 @@ final class SimLink implements LinkSide {
   }
 
   @Override
+  public CompletionStage<Boolean> hasSameRow(String peer, ReplicaId origin, long lsn) {
+    LogRow theirs = world.node(peer).disk().row(origin, lsn);
+    return theirs == null || !isReachable(peer)
+        ? CompletableFuture.failedFuture(new PeerException(peer + " does not have the row"))
+        : CompletableFuture.completedFuture(isSame(process.disk().row(origin, lsn), theirs));
+  }
+
+  @Override
   public void hurry() {}
 
   @Override
@@ -363,7 +408,8 @@ final class SimLink implements LinkSide {
     inSession(
         peer,
         (there, from) -> {
-          AskHandler handler = there.handlers.get(topic);
+          boolean isForeign = there.side().isForeign(node.name()) && !topic.equals(BETWEEN_SETS);
+          AskHandler handler = isForeign ? null : there.handlers.get(topic);
           CompletionStage<byte[]> reply =
               handler == null
                   ? CompletableFuture.failedFuture(new PeerException("no " + topic))

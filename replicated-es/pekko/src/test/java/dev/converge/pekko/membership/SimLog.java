@@ -114,7 +114,9 @@ final class SimLog implements ReplicaLog {
     }
     running = true;
     world.laterNanos(
-        SimWorld.MS / 2 + world.random().nextInt(3) * SimWorld.MS,
+        Math.max(0, disk.hangsUntil - world.now())
+            + SimWorld.MS / 2
+            + world.random().nextInt(3) * SimWorld.MS,
         () -> {
           running = false;
           Job job = queue.poll();

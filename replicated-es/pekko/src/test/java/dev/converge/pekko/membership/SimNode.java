@@ -23,6 +23,8 @@ final class SimNode {
   private int boot;
   private long downUntil;
   private @Nullable SimProcess process;
+  private boolean knowsPeers = true;
+  private long clockOffset;
   private boolean gone;
   private boolean unsure;
   private boolean upgraded;
@@ -36,7 +38,8 @@ final class SimNode {
     this.configured = configured;
     this.skew = world.random().nextInt(80);
     this.incarnation = 100L + world.random().nextInt(100);
-    this.disk = new SimDisk(new ReplicaId(name, incarnation));
+    this.disk =
+        new SimDisk(new ReplicaId(name, world.hasMistakes ? newIncarnation() : incarnation));
   }
 
   String name() {
@@ -44,11 +47,41 @@ final class SimNode {
   }
 
   Set<String> configured() {
-    return configured;
+    return knowsPeers ? configured : Set.of();
+  }
+
+  /** Chooses whether the configuration of the next process names the peers. */
+  void knowPeers(boolean knows) {
+    knowsPeers = knows;
+  }
+
+  void setClock(Duration offset) {
+    clockOffset = offset.toMillis();
+  }
+
+  /** Returns whether its clock is right and its disk responds. */
+  boolean isSound() {
+    return clockOffset == 0 && disk.hangsUntil <= world.now();
+  }
+
+  /** A copy of the data directory. */
+  record Directory(SimDisk disk, List<SimDisk> attics) {}
+
+  Directory copyDirectory() {
+    return new Directory(disk.copy(), attics.stream().map(SimDisk::copy).toList());
+  }
+
+  /** Replaces the data directory by a copy, without a reboot that would raise a doubt. */
+  void putBack(Directory earlier) {
+    crash();
+    disk = earlier.disk().copy();
+    attics.clear();
+    earlier.attics().forEach(attic -> attics.add(attic.copy()));
+    world.send(disk + " is put back");
   }
 
   long wallMillis() {
-    return 1_000 + skew + world.now() / SimWorld.MS;
+    return world.trueMillis() + skew + clockOffset;
   }
 
   SimDisk disk() {
@@ -189,12 +222,14 @@ final class SimNode {
   }
 
   private SimDisk fresh() {
-    incarnation += 1 + world.random().nextInt(5);
+    incarnation =
+        world.hasMistakes ? newIncarnation() : incarnation + 1 + world.random().nextInt(5);
     return new SimDisk(new ReplicaId(name, incarnation));
   }
 
   long newIncarnation() {
-    return ++incarnation;
+    // As in a real node, the number comes from the clock.
+    return world.hasMistakes ? wallMillis() << 20 | ++incarnation % 1_000 : ++incarnation;
   }
 
   void loseDisk() {

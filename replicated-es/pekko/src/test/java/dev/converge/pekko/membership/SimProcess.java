@@ -9,7 +9,9 @@ import dev.converge.engine.event.ContentHash;
 import dev.converge.engine.event.OriginId;
 import dev.converge.pekko.NodeClock;
 import dev.converge.pekko.journal.ReplicaLog;
+import dev.converge.pekko.replication.ClockLimit;
 import dev.converge.pekko.replication.LostWrite;
+import dev.converge.pekko.replication.MachineClock;
 import dev.converge.pekko.threads.Scheduler;
 import dev.converge.pekko.wire.EventRecord;
 import dev.converge.pekko.wire.EventRecordCodec;
@@ -42,7 +44,7 @@ final class SimProcess implements ReplicasHost, Scheduler {
     this.node = node;
     this.disk = disk;
     this.log = new SimLog(world, disk, node::crash);
-    this.clock = new NodeClock(node::wallMillis);
+    this.clock = new NodeClock((MachineClock) node::wallMillis);
     for (LogRow row : disk.arrivals) {
       applied(row);
     }
@@ -73,7 +75,8 @@ final class SimProcess implements ReplicasHost, Scheduler {
                     false,
                     node.name() + ":1")
                 .retiringAfter(node.retireAfter())
-                .suspendingAfter(node.suspendAfter()),
+                .suspendingAfter(node.suspendAfter())
+                .withMaxClockLead(Duration.ofMinutes(world.hasMistakes ? 30 : 0)),
             new Random(world.random().nextLong()));
   }
 
@@ -198,7 +201,10 @@ final class SimProcess implements ReplicasHost, Scheduler {
   private final Map<String, Long> minted = new HashMap<>();
 
   private CompletionStage<LogRow> mint(String key, OriginId origin, CausalContext context) {
-    HybridTimestamp time = clock.now();
+    HybridTimestamp time = clock.nowForWrite();
+    world.books().hasUnverifiedWrite |=
+        time.millis() > world.trueMillis() + 60_000
+            && (clock.limit().verdict() == ClockLimit.Verdict.UNVERIFIED || link.peers().isEmpty());
     long sequence =
         Math.max(
                 minted.getOrDefault(key, 0L),

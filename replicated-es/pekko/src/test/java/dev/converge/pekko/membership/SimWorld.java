@@ -1,5 +1,6 @@
 package dev.converge.pekko.membership;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -31,6 +32,8 @@ final class SimWorld {
   private long number;
   private boolean calm;
 
+  boolean hasMistakes;
+
   /** The number of commits on all disks. */
   long commits;
 
@@ -45,6 +48,19 @@ final class SimWorld {
     this.isAtServers = isAtServers;
     this.random = new Random(seed);
     this.fault = fault;
+  }
+
+  /**
+   * Returns a world in which an operator may void the guarantees, and clocks may be days behind.
+   */
+  static SimWorld withMistakes(long seed) {
+    SimWorld world = new SimWorld(seed, SimFault.NONE);
+    world.hasMistakes = true;
+    return world;
+  }
+
+  long trueMillis() {
+    return (hasMistakes ? Duration.ofDays(100).toMillis() : 1_000) + now / MS;
   }
 
   SimFault fault() {

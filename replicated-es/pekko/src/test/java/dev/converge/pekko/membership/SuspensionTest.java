@@ -13,7 +13,6 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -22,12 +21,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code converge.replicas.suspend-after} in the membership simulation. */
-class SuspensionTest {
+class SuspensionTest extends SimScript {
   private static final Duration AFTER = Duration.ofSeconds(1);
-
-  private SimWorld world;
-  private SimFaults faults;
-  private int writes;
 
   private static void enable(SimNode node) {
     node.upgrade();
@@ -39,70 +34,8 @@ class SuspensionTest {
   }
 
   private void form(int size, Consumer<SimNode> settings) {
-    world = new SimWorld(1, SimFault.NONE);
-    faults = new SimFaults(world, false, size);
-    faults.inUse().forEach(settings);
-    world.calm();
-    faults.inUse().forEach(SimNode::start);
-    pass(1_500);
+    form(new SimWorld(1, SimFault.NONE), size, settings);
     SimRun.converge(world, faults);
-  }
-
-  private long now() {
-    return world.now() / SimWorld.MS;
-  }
-
-  private void pass(long millis) {
-    world.runUntil(now() + millis);
-  }
-
-  private boolean happens(BooleanSupplier condition) {
-    for (long end = now() + 15_000; !condition.getAsBoolean() && now() < end; ) {
-      pass(1);
-    }
-    return condition.getAsBoolean();
-  }
-
-  private void await(String what, BooleanSupplier condition) {
-    assertThat(happens(condition))
-        .as(() -> what + "\n" + String.join("\n", world.trace()))
-        .isTrue();
-  }
-
-  private Replicas replicas(String name) {
-    return world.node(name).process().replicas();
-  }
-
-  private boolean isBack(String name) {
-    return world.node(name).process() != null
-        && replicas(name).refusesWrites() == null
-        && replicas(name).activeSet().contains(world.node(name).disk().id)
-        && world.books().latest().contains(world.node(name).disk().id)
-        && !world.books().suspended().contains(name);
-  }
-
-  /** Writes an event, and returns the token of its session. */
-  private VersionVector write(String name) {
-    int before = world.books().size();
-    world.node(name).process().write("note", "write " + writes++);
-    await("a write at " + name, () -> world.books().size() > before);
-    return world.node(name).disk().held;
-  }
-
-  private boolean finalizes(String name) {
-    long time = world.node(name).wallMillis();
-    write(name);
-    return happens(() -> replicas(name).frontier().finalTime().millis() >= time);
-  }
-
-  private void isolate(String... names) {
-    for (String name : names) {
-      world.nodes().stream()
-          .filter(other -> !List.of(names).contains(other.name()))
-          .forEach(other -> world.cut(world.node(name), other));
-    }
-    await("the suspension", () -> world.books().suspended().equals(List.of(names)));
-    pass(100);
   }
 
   @Test

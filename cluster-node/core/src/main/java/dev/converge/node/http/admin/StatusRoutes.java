@@ -19,6 +19,7 @@ import dev.converge.pekko.membership.ReplicasStatus;
 import dev.converge.pekko.peer.LinkReport;
 import dev.converge.pekko.peer.PeerStatus;
 import java.time.Duration;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -155,9 +156,8 @@ final class StatusRoutes {
         .replicas()
         .filter(set -> set.finalityLagMillis() > FINALITY_ALARM.toMillis())
         .ifPresent(set -> add(alarms, "journal-growing", journalGrowing(set)));
-    state.replicas().ifPresent(set -> addForeign(alarms, set));
+    state.replicas().ifPresent(set -> addNotes(alarms, set, scopes));
     state.replicas().ifPresent(set -> addSuspended(alarms, set));
-    state.replicas().ifPresent(set -> addUnrecovered(alarms, set, scopes));
     if (scopes.isAll()) { // The texts of these may name any entity.
       new TreeMap<>(entities.hookFailures())
           .entrySet().stream()
@@ -198,20 +198,20 @@ final class StatusRoutes {
     health.largeStore().ifPresent(detail -> add(alarms, "store-large", detail));
   }
 
-  private static void addUnrecovered(ArrayNode alarms, ReplicasStatus set, Scopes scopes) {
-    set.notes().stream()
-        .filter(note -> note.contains(ReplicasStatus.UNRECOVERED))
-        .map(note -> scopes.isAll() ? note : ReplicasStatus.UNRECOVERED + "some entities")
-        .distinct()
-        .limit(ALARMS_OF_A_KIND)
-        .forEach(detail -> add(alarms, "unrecovered", detail));
-  }
-
-  private static void addForeign(ArrayNode alarms, ReplicasStatus set) {
-    set.notes().stream()
-        .filter(note -> note.contains(ReplicasStatus.FOREIGN))
-        .limit(ALARMS_OF_A_KIND)
-        .forEach(detail -> add(alarms, "foreign-peer", detail));
+  private static void addNotes(ArrayNode alarms, ReplicasStatus set, Scopes scopes) {
+    Map<String, Set<String>> byKind = new TreeMap<>();
+    for (String note : set.notes()) {
+      String kind = ReplicasStatus.alarmOf(note);
+      if (kind != null) {
+        boolean isHidden = !scopes.isAll() && note.contains(ReplicasStatus.UNRECOVERED);
+        byKind
+            .computeIfAbsent(kind, it -> new LinkedHashSet<>())
+            .add(isHidden ? ReplicasStatus.UNRECOVERED + "some entities" : note);
+      }
+    }
+    byKind.forEach(
+        (kind, notes) ->
+            notes.stream().limit(ALARMS_OF_A_KIND).forEach(it -> add(alarms, kind, it)));
   }
 
   private static void addSuspended(ArrayNode alarms, ReplicasStatus set) {
@@ -221,7 +221,9 @@ final class StatusRoutes {
         long rows = member.lagRows().values().stream().mapToLong(Long::longValue).sum();
         String state =
             member.reachable()
-                ? "is returning, " + rows + " rows behind"
+                ? "is returning, "
+                    + rows
+                    + " rows behind; if that lasts, check whether it can commit"
                 : "unreachable; compaction waits until it returns or you retire it";
         add(alarms, "member-suspended", name + " is suspended and " + state).put("peer", name);
       }

@@ -197,6 +197,7 @@ public final class LocalNode implements GatewayNode, AutoCloseable {
     HybridTimestamp shared = new HybridTimestamp(latest, 0);
     for (NodeClock clock : clocks.values()) {
       clock.observe(shared);
+      latest = Math.max(latest, clock.presentMillis());
     }
     return latest == 0 ? System.currentTimeMillis() : latest;
   }

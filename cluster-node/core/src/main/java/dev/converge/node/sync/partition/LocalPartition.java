@@ -91,7 +91,7 @@ public final class LocalPartition implements HostedPartition {
 
   /** Returns a time, in milliseconds since 1970, that no event here is later than. */
   public long now() {
-    return entities.clock().now().millis();
+    return entities.clock().presentMillis();
   }
 
   /** Works like {@link RecentChanges#after} for a few rows from before this opening. */

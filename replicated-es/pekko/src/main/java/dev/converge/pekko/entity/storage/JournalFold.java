@@ -82,6 +82,7 @@ public final class JournalFold<S, E> {
     this.rows = new OrderedRows(storage.log(), key, start, upTo);
     this.memory = new EntityMemory<>(key, storage.log().self(), storage.kind(), start, limits);
     memory.replica().fold().eviction().rebuildWith(storage::foldOf);
+    memory.replica().fold().eviction().expireRequestsBy(storage.log()::wallMillis);
     this.tentative = new TentativeSnapshots<>(storage, limits, start.fold().size());
     if (upTo != null) {
       memory.requireOrder();

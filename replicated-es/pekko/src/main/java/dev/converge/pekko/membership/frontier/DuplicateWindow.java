@@ -29,13 +29,18 @@ final class DuplicateWindow {
   /**
    * Takes the present frontiers.
    *
+   * @param wallMillis the wall clock's time, because event time may have jumped ahead of it
    * @param held the rows at this replica, read after {@code finalTime}
    */
   void advance(
-      HybridTimestamp now, HybridTimestamp finalTime, VersionVector held, VersionVector stable) {
+      HybridTimestamp now,
+      long wallMillis,
+      HybridTimestamp finalTime,
+      VersionVector held,
+      VersionVector stable) {
     if (candidate != null
         && stableSince != null
-        && finalTime.millis() - stableSince.millis() >= MARGIN.toMillis()) {
+        && Math.min(finalTime.millis(), wallMillis) - stableSince.millis() >= MARGIN.toMillis()) {
       closed = closed.max(candidate.finalTime());
       candidate = null;
       stableSince = null;

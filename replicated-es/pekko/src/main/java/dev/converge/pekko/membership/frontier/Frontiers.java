@@ -128,7 +128,7 @@ public final class Frontiers {
   /**
    * Advances the {@link DuplicateWindow}; call it periodically with the rows that were received.
    */
-  public void tick(HybridTimestamp now, VersionVector held) {
-    duplicates.advance(now, members.finalTime(), held, members.stable());
+  public void tick(HybridTimestamp now, long wallMillis, VersionVector held) {
+    duplicates.advance(now, wallMillis, members.finalTime(), held, members.stable());
   }
 }

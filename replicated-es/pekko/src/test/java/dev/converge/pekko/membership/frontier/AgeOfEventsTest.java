@@ -58,13 +58,15 @@ class AgeOfEventsTest {
   @Test
   void repetitionsEndAnHourAfterEveryReplicaHasTheEventHoweverOldItIs() {
     DuplicateWindow window = new DuplicateWindow();
-    window.advance(at(HOUR), at(HOUR), upTo(5), upTo(4));
-    window.advance(at(9 * HOUR), at(9 * HOUR), upTo(8), upTo(4));
-    window.advance(at(10 * HOUR), at(10 * HOUR), upTo(9), upTo(9));
+    window.advance(at(HOUR), HOUR, at(HOUR), upTo(5), upTo(4));
+    window.advance(at(9 * HOUR), 9 * HOUR, at(9 * HOUR), upTo(8), upTo(4));
+    window.advance(at(10 * HOUR), 10 * HOUR, at(10 * HOUR), upTo(9), upTo(9));
     assertThat(window.closed()).as("stable only just now").isEqualTo(HybridTimestamp.ZERO);
-    window.advance(at(12 * HOUR), at(10 * HOUR + MINUTE), upTo(9), upTo(9));
+    window.advance(at(12 * HOUR), 12 * HOUR, at(10 * HOUR + MINUTE), upTo(9), upTo(9));
     assertThat(window.closed()).as("a peer is silent").isEqualTo(HybridTimestamp.ZERO);
-    window.advance(at(12 * HOUR), at(11 * HOUR), upTo(9), upTo(9));
+    window.advance(at(99 * HOUR), 10 * HOUR, at(99 * HOUR), upTo(9), upTo(9));
+    assertThat(window.closed()).as("event time has jumped").isEqualTo(HybridTimestamp.ZERO);
+    window.advance(at(12 * HOUR), 12 * HOUR, at(11 * HOUR), upTo(9), upTo(9));
     assertThat(window.closed()).isEqualTo(at(HOUR));
   }
 }

@@ -1,0 +1,307 @@
+package dev.converge.multinode.nemesis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.converge.multinode.MultiNode;
+import dev.converge.multinode.suite.ConvergeTestNode;
+import dev.converge.node.backup.BackupContents;
+import dev.converge.node.config.ConfigLoader;
+import dev.converge.node.storage.OfflineRestore;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/**
+ * An operator's mistakes on real processes, with writes before, during and after each. One thread.
+ */
+final class Mistakes {
+  private static final Duration LIMIT = Duration.ofMinutes(3);
+
+  enum Kind {
+    STARTED_ALONE,
+    EARLIER_COPY,
+    MISSED_RESTORE,
+    EMPTY_DISK,
+    CLOCK_AHEAD,
+    CLOCK_BEHIND,
+    HANGING_DISK
+  }
+
+  private final MultiNode group;
+  private final Random random;
+  private final Path scratch;
+  private final Map<String, List<Path>> copies = new HashMap<>();
+
+  /** The acknowledged items, except those whose last copy the operator has destroyed. */
+  private final Set<String> acknowledged = new TreeSet<>();
+
+  private int count;
+
+  Mistakes(MultiNode group, Random random, Path scratch) {
+    this.group = group;
+    this.random = random;
+    this.scratch = scratch;
+  }
+
+  void make(Kind kind) throws Exception {
+    String node = group.names().get(random.nextInt(group.names().size()));
+    System.out.printf("%tT %s at %s%n", System.currentTimeMillis(), kind, node);
+    write(group.names());
+    switch (kind) {
+      case STARTED_ALONE -> startAlone(node);
+      case EARLIER_COPY -> putBack(node);
+      case MISSED_RESTORE -> restoreWithout(node);
+      case EMPTY_DISK -> replace(node);
+      case CLOCK_AHEAD -> setClock(node, Duration.ofDays(40), "clock-ahead");
+      case CLOCK_BEHIND -> setClock(node, Duration.ofDays(-40), "events-ahead");
+      case HANGING_DISK -> hang(node);
+    }
+    write(group.names());
+  }
+
+  private void startAlone(String node) throws IOException {
+    discard(node);
+    Path marker = Files.createFile(ConvergeTestNode.withoutPeers(group.dataFolder(node)));
+    group.start(node);
+    write(List.of(node));
+    stop(node);
+    Files.delete(marker);
+    group.start(node);
+    awaitAlarm(node, "foreign-peer");
+  }
+
+  private void putBack(String node) throws IOException {
+    stop(node);
+    group.start(node);
+    awaitFinalWrite(node);
+    write(group.names());
+    discard(node);
+    List<Path> earlier = copies.get(node);
+    copy(earlier.get(random.nextInt(earlier.size())), group.dataFolder(node));
+    isolate(node);
+    group.start(node);
+    write(group.names());
+    if (random.nextBoolean()) {
+      awaitFinalWrite(without(node).get(0));
+    }
+    group.heal();
+  }
+
+  private void restoreWithout(String missed) throws Exception {
+    String at = without(missed).get(0);
+    awaitFinalWrite(at);
+    Path backup = scratch.resolve("backup-" + count++);
+    Set<String> backedUp = items(at);
+    try (InputStream in = URI.create(url(at, "/v1/backup")).toURL().openStream()) {
+      Files.copy(in, backup);
+    }
+    write(group.names());
+    stop(missed);
+    for (String node : without(missed)) {
+      discard(node);
+    }
+    acknowledged.retainAll(backedUp);
+    Path config = group.dataFolder(at).resolveSibling(at + ".conf");
+    OfflineRestore.run(
+        ConfigLoader.load(config).node(), backup, BackupContents.check(backup), null);
+    group.start(without(missed).toArray(String[]::new));
+    without(missed).forEach(this::awaitFinalWrite);
+    group.start(missed);
+    awaitAlarm(missed, "foreign-peer");
+    awaitAlarm(at, "foreign-peer");
+  }
+
+  private void replace(String node) throws IOException {
+    isolate(node);
+    write(List.of(node));
+    discard(node);
+    group.start(node);
+    awaitAlarm(node, "joining");
+    assertThat(get(node, "/health/ready").status())
+        .as("an empty node without peers")
+        .isEqualTo(503);
+    group.heal();
+  }
+
+  private void setClock(String node, Duration offset, String alarm) throws IOException {
+    if (random.nextBoolean()) {
+      stop(node);
+    }
+    group.setClock(node, offset);
+    group.start(node);
+    write(group.names());
+    awaitAlarm(node, alarm);
+    awaitFinalWrite(without(node).get(0));
+    group.setClock(node, Duration.ZERO);
+  }
+
+  private void hang(String node) throws Exception {
+    String journal =
+        "jdbc:sqlite:" + group.dataFolder(node).resolve("journal.db") + "?busy_timeout=60000";
+    try (Connection connection = DriverManager.getConnection(journal);
+        Statement statement = connection.createStatement()) {
+      statement.execute("BEGIN IMMEDIATE");
+      write(without(node));
+      awaitFinalWrite(without(node).get(0));
+      awaitAlarm(without(node).get(0), "member-suspended");
+    }
+  }
+
+  /**
+   * Follows the alarms' remedies until the nodes agree, and checks that no write is lost in
+   * silence.
+   */
+  void check() {
+    String[] trouble = {""};
+    boolean agree =
+        Outages.poll(
+            LIMIT,
+            1_000,
+            () -> {
+              trouble[0] = trouble();
+              return trouble[0].isEmpty();
+            });
+    assertThat(agree).as(() -> trouble[0] + group.output(30)).isTrue();
+    Set<String> missing = new TreeSet<>(acknowledged);
+    missing.removeAll(items(group.names().get(0)));
+    List<String> alarms = group.names().stream().flatMap(it -> alarms(it).stream()).toList();
+    System.out.println(acknowledged.size() + " writes, missing " + missing + ", alarms " + alarms);
+    assertThat(missing.isEmpty() || !alarms.isEmpty()).as("lost in silence: %s", missing).isTrue();
+    acknowledged.removeAll(missing);
+  }
+
+  private String trouble() {
+    for (String node : group.names().stream().sorted(this::fewerItemsFirst).toList()) {
+      List<String> alarms = new ArrayList<>(alarms(node));
+      alarms.removeIf(it -> it.startsWith("unrecovered"));
+      if (alarms.toString().contains("'converge rejoin' on this node")) {
+        return "rejoining "
+            + node
+            + ": "
+            + new Client().plain(url(node, "/v1/replicas/restore"), Map.of());
+      }
+    }
+    Set<String> first = items(group.names().get(0));
+    JsonNode store = get(group.names().get(0), "/v1/data/items").body().path("value");
+    for (String node : group.names()) {
+      if (!alarms(node).stream().allMatch(it -> it.startsWith("unrecovered")) || !isFinal(node)) {
+        return node + " has the alarms " + alarms(node);
+      } else if (!items(node).equals(first)
+          || !get(node, "/v1/data/items").body().path("value").equals(store)) {
+        return node + " differs without an alarm";
+      }
+    }
+    return "";
+  }
+
+  private int fewerItemsFirst(String one, String other) {
+    return Integer.compare(items(one).size(), items(other).size());
+  }
+
+  private void write(List<String> nodes) {
+    for (String node : nodes) {
+      for (int i = 1 + random.nextInt(4); i > 0; i--) {
+        String item = node + "/" + count++;
+        if (new Client().plain(url(node, "/v1/entities/cart/c"), Keys.CART.adding(item)).status()
+            == 200) {
+          acknowledged.add(item);
+        }
+        new Client()
+            .plain(
+                url(node, "/v1/data/items"), Map.of("type", "gset", "op", "add", "element", item));
+      }
+    }
+  }
+
+  private Set<String> items(String node) {
+    return new TreeSet<>(Keys.CART.elements(get(node, "/v1/entities/cart/c").body()));
+  }
+
+  private List<String> alarms(String node) {
+    return get(node, "/v1/status")
+        .body()
+        .path("alarms")
+        .valueStream()
+        .map(it -> it.path("kind").asText() + ": " + it.path("detail").asText())
+        .toList();
+  }
+
+  private void awaitAlarm(String node, String kind) {
+    group.await(
+        node + " has the alarm " + kind,
+        LIMIT,
+        () -> alarms(node).stream().anyMatch(it -> it.startsWith(kind)));
+  }
+
+  private boolean isFinal(String node) {
+    String url = url(node, "/v1/entities/counter/probe?write=final&timeout=2s");
+    return new Client().plain(url, Map.of("command", "increment")).status() == 200;
+  }
+
+  void awaitFinalWrite(String node) {
+    group.await("a final write at " + node, LIMIT, () -> isFinal(node));
+  }
+
+  /** Stops a node, and keeps a copy of its directory for later mistakes. */
+  private void stop(String node) throws IOException {
+    group.terminate(node);
+    Path copy = scratch.resolve("copy-" + count++);
+    copy(group.dataFolder(node), copy);
+    copies.computeIfAbsent(node, it -> new ArrayList<>()).add(copy);
+  }
+
+  /** Destroys a node's directory, and with it the writes that no other running node has. */
+  private void discard(String node) throws IOException {
+    group.kill(node);
+    Set<String> left = new TreeSet<>();
+    without(node).stream().filter(group::isRunning).forEach(other -> left.addAll(items(other)));
+    if (without(node).stream().allMatch(group::isRunning)) {
+      acknowledged.removeIf(item -> item.startsWith(node + "/") && !left.contains(item));
+    }
+    Files.move(group.dataFolder(node), scratch.resolve("discarded-" + count++));
+    Files.createDirectories(group.dataFolder(node));
+  }
+
+  private static void copy(Path from, Path to) throws IOException {
+    Files.deleteIfExists(to);
+    try (Stream<Path> files = Files.walk(from)) {
+      for (Path file : files.toList()) {
+        Files.copy(file, to.resolve(from.relativize(file).toString()));
+      }
+    }
+  }
+
+  private void isolate(String node) {
+    for (String other : without(node)) {
+      group.cutOneWay(node, other);
+      group.cutOneWay(other, node);
+    }
+  }
+
+  private List<String> without(String node) {
+    return group.names().stream().filter(it -> !it.equals(node)).toList();
+  }
+
+  private Client.Answer get(String node, String path) {
+    return new Client().plain(url(node, path), null);
+  }
+
+  private String url(String node, String path) {
+    return "http://127.0.0.1:" + group.servicePort(node) + path;
+  }
+}

@@ -1,0 +1,189 @@
+package dev.converge.pekko.membership;
+
+import dev.converge.crdt.clock.Dot;
+import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.engine.membership.Roster;
+import dev.converge.pekko.journal.ReplicaLog;
+import dev.converge.pekko.membership.codec.VersionedReader;
+import dev.converge.pekko.membership.codec.VersionedWriter;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Finds members that hold different branches of a log. A replica that runs on an older copy of its
+ * database can give one member new rows at positions that another has already, and positions alone
+ * would never show that. A row is therefore compared wherever a log continues from another source,
+ * and where it ends. Each position is a {@link Dot} of an origin and an LSN. Runs on the loop.
+ */
+final class LogAudit {
+  /** The name of the stored positions at which members have differed, and their topic. */
+  static final String STATE = "forked-logs";
+
+  private static final int FORMAT_VERSION = 1;
+  private static final int MAX_FORKS = 100;
+  private static final int MAX_PENDING = 1_000;
+  private static final Logger LOG = LoggerFactory.getLogger(LogAudit.class);
+
+  private final MembershipContext context;
+  private final Peers peers;
+  private final Supplier<@Nullable Roster> roster;
+  private final SharedValue shared;
+  private final Set<Dot> forks = new TreeSet<>();
+  private final Map<String, Deque<Dot>> pending = new TreeMap<>();
+  private final Map<String, Set<Dot>> differing = new TreeMap<>();
+  private final Set<String> asked = new HashSet<>();
+
+  LogAudit(MembershipContext context, Peers peers, Supplier<@Nullable Roster> roster) {
+    this.context = context;
+    this.peers = peers;
+    this.roster = roster;
+    this.shared = new SharedValue(context, STATE, () -> encode(forks));
+  }
+
+  /** Returns the forks that a journal knows of. May block. */
+  static List<Dot> forksIn(ReplicaLog log) {
+    return log.state(STATE).map(LogAudit::decode).orElse(List.of());
+  }
+
+  /** Reads the known forks; blocks on the database. */
+  void load() {
+    forks.addAll(forksIn(context.log));
+    shared.receive(bytes -> decode(bytes).forEach(this::found));
+  }
+
+  /** See {@link SharedValue#imported}. */
+  void imported() {
+    shared.imported();
+  }
+
+  /** Handles a handshake, before which the peer may have replaced its journal. */
+  void met(String peer) {
+    forks.forEach(row -> compare(peer, row));
+  }
+
+  /** Schedules the comparison of a row with every peer. */
+  void compare(Dot row) {
+    context.link.peers().forEach(peer -> compare(peer, row));
+  }
+
+  /** Schedules the comparison of a row with a peer, for when both have it. */
+  void compare(String peer, Dot row) {
+    Deque<Dot> rows = pending.computeIfAbsent(peer, it -> new ArrayDeque<>());
+    if (rows.size() < MAX_PENDING && !rows.contains(row)) {
+      rows.add(row);
+    }
+  }
+
+  /** Advances the comparisons; call it periodically. */
+  void tick() {
+    if (!forks.isEmpty()) {
+      shared.tick();
+    }
+    pending.keySet().forEach(this::next);
+  }
+
+  private void next(String peer) {
+    Roster now = roster.get();
+    Deque<Dot> rows = pending.get(peer);
+    ReplicaId other = context.link.replicaOf(peer).filter(peers::isAlive).orElse(null);
+    // Outside the active set, a journal with another branch is replaced at the return.
+    if (now == null
+        || rows == null
+        || other == null
+        || !now.isActive(other)
+        || !now.isActive(context.self())) {
+      return;
+    }
+    rows.removeIf(it -> it.sequence() > now.cutOffs().getOrDefault(it.replica(), Long.MAX_VALUE));
+    Dot row = rows.stream().filter(context.log.held()::contains).findFirst().orElse(null);
+    if (row == null || !peers.isOfSameSet(other) || !asked.add(peer)) {
+      return;
+    }
+    rows.remove(row);
+    context.then(
+        context.link.hasSameRow(peer, row.replica(), row.sequence()),
+        isSame -> {
+          asked.remove(peer);
+          compared(peer, row, isSame);
+          next(peer);
+        },
+        error -> {
+          compare(peer, row);
+          context.later(context.settings.retryInterval().multipliedBy(4), () -> asked.remove(peer));
+        });
+  }
+
+  private void compared(String peer, Dot row, boolean isSame) {
+    Set<Dot> rows = differing.computeIfAbsent(peer, it -> new TreeSet<>());
+    if (isSame) {
+      rows.remove(row);
+    } else if (rows.add(row)) {
+      LOG.error(
+          "{} and {} have different versions of row {} of {}",
+          context.self(),
+          peer,
+          row.sequence(),
+          row.replica());
+      found(row);
+    }
+  }
+
+  private void found(Dot row) {
+    if (forks.size() < MAX_FORKS && forks.add(row)) {
+      shared.changed();
+      compare(row);
+    }
+  }
+
+  /** Describes the members that differ from this one, and the remedy. */
+  List<String> notes() {
+    Roster now = roster.get();
+    if (now == null) {
+      return List.of();
+    }
+    List<String> names = now.set().voters().stream().map(ReplicaId::name).toList();
+    List<String> others = new ArrayList<>(names);
+    others.removeIf(name -> differing.getOrDefault(name, Set.of()).isEmpty());
+    List<String> notes = new ArrayList<>();
+    for (String peer : others) {
+      Dot row = differing.getOrDefault(peer, Set.of()).iterator().next();
+      notes.add(
+          "%s%s%d of %s, which has run on an older copy of its data. Each side has writes that the other lacks. Run %s; that node keeps its old journal in the attic"
+              .formatted(
+                  peer,
+                  ReplicasStatus.FORKED,
+                  row.sequence(),
+                  row.replica(),
+                  2 * others.size() >= names.size()
+                      ? ReplicasStatus.REJOIN_HERE
+                      : "'converge rejoin' on " + peer));
+    }
+    return notes;
+  }
+
+  static byte[] encode(Collection<Dot> rows) {
+    return VersionedWriter.write(
+        FORMAT_VERSION,
+        out -> out.list(rows, (o, it) -> o.replica(it.replica()).number(it.sequence())));
+  }
+
+  static List<Dot> decode(byte[] bytes) {
+    return VersionedReader.read(
+        "the forks of logs",
+        FORMAT_VERSION,
+        bytes,
+        in -> in.list(i -> new Dot(i.replica(), i.number())));
+  }
+}
