@@ -40,11 +40,10 @@ record FormerJournal(long after, long givenUpUntilMillis, List<String> doubts) {
     for (Dot fork : LogAudit.forksIn(former)) {
       LogRow own = readable(former, fork.replica(), fork.sequence());
       LogRow theirs = readable(present, fork.replica(), fork.sequence());
-      if (own != null && theirs != null && isSame(own, theirs)) {
-        continue;
-      } else if (fork.replica().equals(former.self())) {
+      boolean differs = own != null && (theirs == null || !isSame(own, theirs));
+      if (differs && fork.replica().equals(former.self())) {
         after = Math.min(after, divergence(former, present, fork.sequence(), doubts));
-      } else if (own != null) {
+      } else if (differs) {
         doubts.add(
             "another version of the rows of %s around row %d"
                 .formatted(fork.replica(), fork.sequence()));

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
  * writes whose last copy the operator has destroyed, which no node can know of.
  */
 class OperatorSimulationTest {
+  private static final List<Kind> KINDS = List.of(Kind.values());
   private static final long MISTAKES_MS = 9_000;
   private static final long HEALING_MS = 40_000;
 
@@ -55,9 +56,9 @@ class OperatorSimulationTest {
     world = SimWorld.withMistakes(seed * 0x9E3779B97F4A7C15L);
     Duration suspendAfter = Duration.ofSeconds(world.chance(0.7) ? 1 : 0);
     mistakes = new SimMistakes(world, world.chance(0.75) ? 3 : 5, suspendAfter);
-    List<Kind> kinds = new ArrayList<>(List.of(Kind.values()[(int) (seed % Kind.values().length)]));
+    List<Kind> kinds = new ArrayList<>(List.of(KINDS.get((int) (seed % KINDS.size()))));
     while (kinds.size() < 3 && world.chance(0.4)) {
-      kinds.add(Kind.values()[world.random().nextInt(Kind.values().length)]);
+      kinds.add(KINDS.get(world.random().nextInt(KINDS.size())));
     }
     mistakes.start(kinds, MISTAKES_MS);
     world.runUntil(MISTAKES_MS + 3_000);
