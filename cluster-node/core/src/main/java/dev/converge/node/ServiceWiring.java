@@ -70,6 +70,7 @@ record ServiceWiring(
         FileWiring.startAttachments(setup, partitions, types.hosted(), members, lifetime);
     files.ifPresent(metrics::addFiles);
     NodeStore store = StoreWiring.start(config, storage, replication, members, lifetime);
+    metrics.stuck().add(() -> StoreWiring.alarms(store));
     ClusterRuntime cluster =
         new ClusterRuntime(
             config,

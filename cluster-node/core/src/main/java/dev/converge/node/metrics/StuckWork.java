@@ -47,7 +47,7 @@ public final class StuckWork {
   public record Alarm(String kind, @Nullable EntityKey entity, String detail) {}
 
   /** Adds a supplier that must not block. */
-  void add(Supplier<List<Alarm>> source) {
+  public void add(Supplier<List<Alarm>> source) {
     sources.add(source);
   }
 

@@ -2,6 +2,7 @@ package dev.converge.node.store;
 
 import dev.converge.node.store.bucket.Buckets;
 import dev.converge.node.store.bucket.HeapCheck;
+import java.util.List;
 
 /**
  * The whole store of a node or the divided store of a worker, as the node's other parts see it.
@@ -43,12 +44,22 @@ public interface NodeStore {
         && whole.local().bucket(Buckets.of(key)).isQuick(key);
   }
 
+  /** Returns the peers whose store is ignored, because its process run seems to be an old one. */
+  default List<String> ignoredPeers() {
+    return List.of();
+  }
+
   /** Adapts an undivided store, whose class is API and so cannot implement this interface. */
   static NodeStore of(ReplicatedStore whole) {
     return new NodeStore() {
       @Override
       public DistributedData data() {
         return whole;
+      }
+
+      @Override
+      public List<String> ignoredPeers() {
+        return whole.local().peerTracker().ignored();
       }
 
       @Override

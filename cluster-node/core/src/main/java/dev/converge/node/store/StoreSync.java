@@ -397,9 +397,10 @@ final class StoreSync {
   private void received(String from, StoreMessage message, long now) {
     Peer peer = peers.get(from);
     Sender sender = message.from();
-    if (peer == null
-        || peer.system != sender.system()
-        || processes.getOrDefault(sender.name(), 0L) > sender.process()) {
+    if (peer == null || peer.system != sender.system()) {
+      return;
+    } else if (processes.getOrDefault(sender.name(), 0L) > sender.process()) {
+      store.peerTracker().ignored(sender.name(), now);
       return;
     }
     processes.put(sender.name(), sender.process());

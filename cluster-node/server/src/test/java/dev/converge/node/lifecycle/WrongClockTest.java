@@ -99,6 +99,43 @@ class WrongClockTest {
     assertThat(lead(2)).isLessThan(60_000);
   }
 
+  private void assertStoreReplicatesFromLastNode() {
+    JsonNode increment = json("{'type':'gcounter','op':'increment','by':1}");
+    operator.eventually(
+        () -> cluster.post(2, "/v1/data/visits?write=all&timeout=2s", increment, "").expect(200));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, -1})
+  void theStoreReplicatesAfterABootWithAWrongClock(int direction) {
+    cluster.start(right, 0, 1, 2);
+    assertStoreReplicatesFromLastNode();
+    cluster.stop(2);
+    error.set(direction * WRONG);
+    cluster.launch(2, wrong);
+    error.set(0);
+    assertStoreReplicatesFromLastNode();
+    cluster.stop(2);
+    cluster.wipe(2);
+    cluster.start(right, 2);
+    assertStoreReplicatesFromLastNode();
+  }
+
+  @Test
+  void aReplacementWhoseClockIsBehindRaisesAnAlarmUntilItRestarts() {
+    cluster.start(right, 0, 1, 2);
+    assertStoreReplicatesFromLastNode();
+    cluster.stop(2);
+    cluster.wipe(2);
+    error.set(-WRONG);
+    cluster.launch(2, wrong);
+    assertThat(operator.awaitAlarm(0, "store-peer-ignored")).contains("ignores node-3");
+    cluster.stop(2);
+    cluster.start(right, 2);
+    assertStoreReplicatesFromLastNode();
+    operator.awaitNoAlarm(0);
+  }
+
   @Test
   void aClusterThatIsAheadRaisesAnAlarmRemembersRequestsAndRefusesAnUnknownRestorePoint()
       throws Exception {

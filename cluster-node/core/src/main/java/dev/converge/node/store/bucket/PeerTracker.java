@@ -2,6 +2,7 @@ package dev.converge.node.store.bucket;
 
 import java.util.BitSet;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -26,6 +27,9 @@ public final class PeerTracker {
   private static final class Peer {
     long heardAt;
     boolean isReachable;
+
+    /** Whether only an earlier process run has sent messages for a while. */
+    boolean isIgnored;
 
     /** The buckets that were found equal since the last gap in contact. */
     final BitSet same = new BitSet();
@@ -94,7 +98,19 @@ public final class PeerTracker {
     Peer peer = peer(name);
     look(peer, now);
     peer.isReachable = true;
+    peer.isIgnored = false;
     peer.heardAt = now;
+  }
+
+  /** Records a message from a process run that precedes one of which this node has heard. */
+  public synchronized void ignored(String name, long now) {
+    Peer peer = peer(name);
+    peer.isIgnored = now - peer.heardAt > SILENCE_MILLIS;
+  }
+
+  /** Returns the peers that are running, but whose messages are ignored. */
+  public synchronized List<String> ignored() {
+    return awaited().stream().filter(name -> peer(name).isIgnored).sorted().toList();
   }
 
   /** Records that a peer's copy of a bucket equals the local one, with nothing withheld. */

@@ -26,6 +26,7 @@ const ALARMS = {
   'forked-log': ['Members have different rows', 'troubleshooting.html#members-have-different-histories'],
   'forked-membership': ['Members disagree on the replica set', 'troubleshooting.html#members-have-different-histories'],
   'events-ahead': ['Events are dated in the future', 'troubleshooting.html#events-are-dated-in-the-future'],
+  'store-peer-ignored': ['The store ignores a peer', 'troubleshooting.html#the-store-ignores-a-peer'],
   unrecovered: ['Some writes cannot be recovered', 'node-down.html#what-happens-to-a-tail'],
   hook: ['A final-event hook is failing', 'troubleshooting.html#a-hook-fails'],
   timer: ['has a stuck timer', 'troubleshooting.html#a-timer-is-stuck'],
