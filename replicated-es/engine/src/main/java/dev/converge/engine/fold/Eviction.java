@@ -7,7 +7,6 @@ import dev.converge.engine.event.ReplicatedEvent;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /**
