@@ -20,7 +20,7 @@ export const SHARDS = {
   releases: 'multinode/release/*',
   postgres: 'multinode/postgres/* DatabaseFailoverTest *OnPostgresqlTest',
   regions: `@region RegionNemesisTest LocalRegionsProcessTest LostAccessInRegionTest node/region/*
-    cluster-node/sharding/*`,
+    LinearizableRegionsTest cluster-node/sharding/*`,
   faults: 'multinode-tests/* node/disk/*',
   cores: 'crdt/* replicated-es/* node/store/* LifecycleTest',
   devices: `edge/* node/device/* node/sync/* node/files/* cluster-node/access/* Sync* *Device* *UnderRulesTest

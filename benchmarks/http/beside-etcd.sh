@@ -16,27 +16,7 @@ rows() { # WORKLOAD REMARK WARM
   row "$1" "$2" 256 "$seconds"
 }
 
-# The nodes are suspended meanwhile, so that etcd does not pay for their background work. They recover in the next warm-up.
-etcd_rows() (
-  trap "kill -CONT ${servers[*]}" EXIT
-  kill -STOP "${servers[@]}"
-  port=24791 servers=("${etcd[@]}")
-  rows 'etcd: put' '' 1
-)
-
-start_etcd() {
-  local cluster=a=http://127.0.0.1:24801,b=http://127.0.0.1:24802,c=http://127.0.0.1:24803 number=1 name
-  etcd=()
-  for name in a b c; do
-    etcd --name $name --data-dir "$(mktemp -d -p "$folder")" --initial-cluster $cluster --initial-cluster-state new \
-      --listen-client-urls http://127.0.0.1:2479$number --advertise-client-urls http://127.0.0.1:2479$number \
-      --listen-peer-urls http://127.0.0.1:2480$number --initial-advertise-peer-urls http://127.0.0.1:2480$number \
-      >"$folder/etcd-$name.log" 2>&1 &
-    etcd+=($!)
-    number=$((number + 1))
-  done
-  await 'ready to serve client requests' "$folder/etcd-a.log"
-}
+etcd_rows() { on_etcd rows 'etcd: put' '' 1; }
 
 # Writes each of the 100,000 keys, so that reads find them all.
 create_keys() {

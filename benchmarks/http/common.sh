@@ -50,3 +50,26 @@ row_at_age() { # WORKLOAD AGE
   load "$1" 32 $((left > 0 ? left : 1))
   row "$1" ", $2 s after the start" 32 6
 }
+
+start_etcd() {
+  local cluster=a=http://127.0.0.1:24801,b=http://127.0.0.1:24802,c=http://127.0.0.1:24803 number=1 name
+  etcd=()
+  for name in a b c; do
+    etcd --name $name --data-dir "$(mktemp -d -p "$folder")" --initial-cluster $cluster --initial-cluster-state new \
+      --listen-client-urls http://127.0.0.1:2479$number --advertise-client-urls http://127.0.0.1:2479$number \
+      --listen-peer-urls http://127.0.0.1:2480$number --initial-advertise-peer-urls http://127.0.0.1:2480$number \
+      >"$folder/etcd-$name.log" 2>&1 &
+    etcd+=($!)
+    number=$((number + 1))
+  done
+  await 'ready to serve client requests' "$folder/etcd-a.log"
+}
+
+# Runs a command against etcd. The nodes are suspended meanwhile, so that etcd does not pay for their background work.
+# They recover in the next warm-up.
+on_etcd() (
+  trap "kill -CONT ${servers[*]}" EXIT
+  kill -STOP "${servers[@]}"
+  port=24791 servers=("${etcd[@]}")
+  "$@"
+)

@@ -13,7 +13,25 @@ local function key(level)
   return wrk.format("POST", "/v1/data/key-" .. math.random(100000) .. level, json, '{"type":"gcounter","op":"increment"}')
 end
 
+-- One of 1,000 keys, in base64.
+local function etcd_key() return '"key":"a2V5' .. string.format("%04d", math.random(0, 999)) .. '"' end
+
+local if_match = {["Content-Type"] = "application/json", ["If-Match"] = os.getenv("TAG")}
+
 local rows = {
+  -- Both compare a key's value, and store that value again, so that every comparison succeeds.
+  ["etcd: compare-and-swap"] = function()
+    local pair = etcd_key() .. ',"value":"dmFsdWU="'
+    return wrk.format("POST", "/v3/kv/txn", json, '{"compare":[{"target":"VALUE",' .. pair .. '}],"success":[{"requestPut":{' .. pair .. '}}]}')
+  end,
+  ["compare-and-set"] = function()
+    return wrk.format("POST", "/v1/entities/stock/s" .. math.random(1000), if_match, '{"command":"patch","fields":{"key":"value"}}')
+  end,
+  ["etcd: linearizable read"] = function() return wrk.format("POST", "/v3/kv/range", json, "{" .. etcd_key() .. "}") end,
+  ["linearizable read"] = function() return wrk.format("GET", "/v1/entities/stock/s" .. math.random(1000) .. "?read=linearizable") end,
+  ["increments of one entity"] = function()
+    return wrk.format("POST", "/v1/entities/stock/hot?timeout=30s", json, '{"command":"edit","edits":[{"op":"increment","path":"count","value":1}]}')
+  end,
   ["etcd: put"] = function()
     -- Base64, as etcd's gateway wants it: key0000 to key9999.
     return wrk.format("POST", "/v3/kv/put", json, '{"key":"a2V5' .. string.format("%04d", math.random(0, 9999)) .. '","value":"dmFsdWU="}')

@@ -68,6 +68,7 @@ public final class EntityClient {
         .request("POST", path(id), "write=" + write.level())
         .forEntity(id)
         .level(write.level())
+        .endingFirst()
         .body(command.body())
         .after(session)
         .key(write.key().orElseGet(transport::newKey));

@@ -9,7 +9,13 @@ public enum Read {
   /** Includes every write that a majority of the replicas has stored. */
   MAJORITY("majority"),
   /** Includes every write that any replica has stored. Supported by the store only. */
-  ALL("all");
+  ALL("all"),
+
+  /**
+   * Reads a final state with every write that was acknowledged before the read began. It needs
+   * every node that is not suspended. Supported for single entities only.
+   */
+  LINEARIZABLE("linearizable");
 
   private final String word;
 

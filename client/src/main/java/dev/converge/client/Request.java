@@ -52,6 +52,7 @@ final class Request {
   private boolean orMissing;
   private boolean hasExactDecimals;
   private Duration wait = Duration.ZERO;
+  private boolean endsFirst;
 
   private final long end;
   private final CompletableFuture<Answer> answer = new CompletableFuture<>();
@@ -158,6 +159,15 @@ final class Request {
   /** Sets the consistency level, for which the node may have to wait for others. */
   Request level(String name) {
     wait = name.equals("local") ? Duration.ZERO : WAIT_FOR_OTHERS;
+    return this;
+  }
+
+  /**
+   * Has the node give up before this client retries elsewhere. A linearizable command could
+   * otherwise still take effect after its retry has been refused.
+   */
+  Request endingFirst() {
+    endsFirst = true;
     return this;
   }
 
@@ -289,7 +299,8 @@ final class Request {
    * only a node that is down has them, it must report that before the attempt times out.
    */
   private String query(List<String> tokens, Duration limit) {
-    boolean mayWait = isAfterSession && !tokens.isEmpty() && course.changes() && wait.isZero();
+    boolean mayWait =
+        (endsFirst || (isAfterSession && !tokens.isEmpty())) && course.changes() && wait.isZero();
     String all = mayWait ? query + "&timeout=" + limit.toMillis() * 2 / 3 + "ms" : query;
     return all.isEmpty() ? "" : "?" + all;
   }

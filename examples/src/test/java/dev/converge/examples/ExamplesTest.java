@@ -13,6 +13,7 @@ class ExamplesTest {
   private static final Set<String> WITH_NODES =
       Set.of(
           "auction",
+          "bank-account",
           "boards",
           "edge-notes",
           "order-numbers",
@@ -35,6 +36,7 @@ class ExamplesTest {
         .extracting(example -> new CommandLine(example).getCommandName())
         .contains(
             "auction",
+            "bank-account",
             "boards",
             "edge-fleet",
             "edge-notes",

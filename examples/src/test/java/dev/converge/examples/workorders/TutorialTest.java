@@ -28,6 +28,7 @@ class TutorialTest {
         "access-rules",
         "attachments",
         "hooks",
+        "linearizable",
         "production",
         "react",
         "schemas",

@@ -33,6 +33,10 @@ final class Regions implements Nemesis.Deck, AutoCloseable {
   private final int firstPort;
 
   Regions(Path folder, Path output, List<String> names) throws IOException {
+    this(folder, output, names, "");
+  }
+
+  Regions(Path folder, Path output, List<String> names, String settings) throws IOException {
     workers = names.stream().flatMap(name -> Stream.of(name + "-1", name + "-2")).toList();
     firstPort = FreePorts.row(2 * workers.size(), new Random());
     names.forEach(name -> servers.put(name, new Servers()));
@@ -69,7 +73,7 @@ final class Regions implements Nemesis.Deck, AutoCloseable {
     group =
         MultiNode.start(
             Layout.of("regions", workers, WorkerTestNode.class, output)
-                .withConfig(config.toString()));
+                .withConfig(config + settings));
   }
 
   private static @Nullable DroppedPorts droppedPorts() {

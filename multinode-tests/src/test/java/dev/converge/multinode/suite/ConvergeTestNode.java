@@ -40,7 +40,7 @@ public final class ConvergeTestNode implements TestNode {
     LoadedConfig loaded = ConfigLoader.load(file);
     LongSupplier clock = context.clock();
     RestartingNode started =
-        ConvergeNode.builder(loaded)
+        Accounts.servedIfSet(ConvergeNode.builder(loaded), context, said)
             .clock(said.hasPath("test.machine-clock") ? (MachineClock) clock::getAsLong : clock)
             .host(ActorLoad.NOTES)
             .host(ActorLoad.ACTOR_NOTES)

@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.converge.multinode.NodeContext;
 import dev.converge.multinode.TestNode;
+import dev.converge.node.ConvergeNode;
 import dev.converge.node.RestartingNode;
 import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.config.LoadedConfig;
@@ -46,7 +47,10 @@ public final class WorkerTestNode implements TestNode {
                 .getConfig("test.only." + context.name())
                 .withFallback(given.withoutPath("test"))
                 .withFallback(ConfigFactory.parseString(own)));
-    RestartingNode started = RestartingNode.start(loaded.node(), loaded.raw(), context.clock());
+    RestartingNode started =
+        Accounts.servedIfSet(ConvergeNode.builder(loaded), context, given)
+            .clock(context.clock())
+            .startRestarting();
     node = started;
     ConvergeTestNode.supervise(started);
   }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.crdt.platform.Backports;
+import dev.converge.engine.conflict.Resolvers;
 import dev.converge.engine.fold.EntityModel;
 import dev.converge.engine.fold.ModelSource;
 import dev.converge.engine.replica.TimerItem;
@@ -12,6 +13,7 @@ import dev.converge.pekko.TypeCodecs.CborStateCodec;
 import dev.converge.pekko.TypeCodecs.EntityClasses;
 import dev.converge.pekko.codec.Cbor;
 import dev.converge.pekko.codec.CborStates;
+import dev.converge.pekko.wire.ConfiguredEntity;
 import dev.converge.pekko.wire.Keys;
 import dev.converge.pekko.wire.TypeGraph;
 import java.time.Instant;
@@ -385,6 +387,52 @@ public record EntityType<C, E, S>(
    */
   public EntityType<C, E, S> warnOnLossyEvents() {
     return with(Revision.of(factory).withBehavior(behavior().acceptingLoss()));
+  }
+
+  /**
+   * Returns a copy whose commands behave as if one actor ran them one at a time, whichever nodes
+   * they reach. An invariant that the command handler checks then holds. In exchange, each command
+   * waits for every member that is not suspended, and times out during a network partition.
+   *
+   * <p>A command that has missed another node's event is discarded and run again, so its handler
+   * may be called several times. Only its last response and side effects count. After a timeout,
+   * its outcome is unknown: repeat it with the same request id. The type cannot be used in batches.
+   *
+   * <p>The option applies to the events that are written with it, so setting or removing it needs
+   * no new {@linkplain #revision(int) revision}. The guarantee requires it on all nodes.
+   *
+   * @throws IllegalArgumentException if the entity has a resolver, commutes, or ignores contexts
+   */
+  public EntityType<C, E, S> linearizable() {
+    ReplicatedEntity<C, E, S> entity = factory.apply("example");
+    // The resolver of a configured type still judges the events from before the option.
+    boolean resolves =
+        entity.conflicts() != Resolvers.<S, E>none() && !(entity instanceof ConfiguredEntity);
+    String override =
+        resolves
+            ? "conflicts()"
+            : entity.commutes() ? "commutes()" : entity.usesContext() ? null : "usesContext()";
+    if (override != null) {
+      throw new IllegalArgumentException(
+          ("entity type '" + name + "' cannot be linearizable, because it overrides " + override)
+              + ", which is for concurrent events; remove that method or the option");
+    }
+    return with(Revision.of(factory).withBehavior(behavior().with(Revision.Writers.LINEARIZABLE)));
+  }
+
+  /** Returns whether the type is {@linkplain #linearizable linearizable}. */
+  public boolean isLinearizable() {
+    return factory instanceof Revision<?, ?, ?> revision
+        && revision.behavior().writers() == Revision.Writers.LINEARIZABLE;
+  }
+
+  /**
+   * Returns a copy in which every node accepts commands by itself, so that the event handler must
+   * accept every event in every state. This is the default. Declaring it ends the warning for a
+   * class that extends the single-writer {@code EventSourcedBehavior}.
+   */
+  public EntityType<C, E, S> concurrentWriters() {
+    return with(Revision.of(factory).withBehavior(behavior().with(Revision.Writers.CONCURRENT)));
   }
 
   private Revision.Behavior<E, S> behavior() {

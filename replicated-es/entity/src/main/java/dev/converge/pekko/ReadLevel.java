@@ -34,4 +34,21 @@ public sealed interface ReadLevel {
   static ReadLevel majority() {
     return new Majority();
   }
+
+  /**
+   * Returns the level that reads a final state with every write that was acknowledged, and all that
+   * such a read returned, before this one began. It needs every member that is not suspended, and
+   * stores nothing.
+   *
+   * <p>The level is a {@link Session} with a token that no replica reaches, so that exhaustive
+   * switches over this interface stay valid. Test for it with {@link #isLinearizable}.
+   */
+  static ReadLevel linearizable() {
+    return new Session(SessionToken.UNREACHABLE);
+  }
+
+  /** Returns whether this is the level {@link #linearizable}. */
+  default boolean isLinearizable() {
+    return this instanceof Session session && session.token().equals(SessionToken.UNREACHABLE);
+  }
 }

@@ -67,14 +67,22 @@ record Revision<C, E, S>(
     return new Revision<>(factory, number, migrations, keepsHistory, timers, changed);
   }
 
+  /** What a type declares about commands that reach different nodes at once. */
+  enum Writers {
+    UNDECLARED,
+    CONCURRENT,
+    LINEARIZABLE
+  }
+
   /** The reactions of an entity type, and how it treats commands and events. */
   record Behavior<E, S>(
       List<NamedReaction<E, S>> reactions,
       List<Class<?>> internal,
       @Nullable EventCodec<?> commands,
-      boolean acceptsLoss) {
+      boolean acceptsLoss,
+      Writers writers) {
     static <E, S> Behavior<E, S> none() {
-      return new Behavior<E, S>(List.of(), List.of(), null, false);
+      return new Behavior<E, S>(List.of(), List.of(), null, false, Writers.UNDECLARED);
     }
 
     Behavior<E, S> withReaction(String type, NamedReaction<E, S> reaction) {
@@ -88,7 +96,7 @@ record Revision<C, E, S>(
       }
       List<NamedReaction<E, S>> more = new ArrayList<>(reactions);
       more.add(reaction);
-      return new Behavior<>(List.copyOf(more), internal, commands, acceptsLoss);
+      return new Behavior<>(List.copyOf(more), internal, commands, acceptsLoss, writers);
     }
 
     Behavior<E, S> withTargets(int index, List<String> types) {
@@ -100,21 +108,25 @@ record Revision<C, E, S>(
           index,
           new NamedReaction<>(
               old.name(), old.awaitsFinality(), old.events(), old.reaction(), targets));
-      return new Behavior<>(List.copyOf(changed), internal, commands, acceptsLoss);
+      return new Behavior<>(List.copyOf(changed), internal, commands, acceptsLoss, writers);
     }
 
     Behavior<E, S> withInternal(Class<?> command) {
       List<Class<?>> more = new ArrayList<>(internal);
       more.add(command);
-      return new Behavior<>(reactions, List.copyOf(more), commands, acceptsLoss);
+      return new Behavior<>(reactions, List.copyOf(more), commands, acceptsLoss, writers);
     }
 
     Behavior<E, S> withCommands(EventCodec<?> codec) {
-      return new Behavior<>(reactions, internal, codec, acceptsLoss);
+      return new Behavior<>(reactions, internal, codec, acceptsLoss, writers);
     }
 
     Behavior<E, S> acceptingLoss() {
-      return new Behavior<>(reactions, internal, commands, true);
+      return new Behavior<>(reactions, internal, commands, true, writers);
+    }
+
+    Behavior<E, S> with(Writers declared) {
+      return new Behavior<>(reactions, internal, commands, acceptsLoss, declared);
     }
 
     boolean isInternal(Class<?> command) {

@@ -35,6 +35,10 @@ public final class SessionToken {
   /** The token of a client that has seen nothing. */
   public static final SessionToken EMPTY = new SessionToken(VersionVector.empty());
 
+  /** The token of {@link ReadLevel#linearizable}. */
+  static final SessionToken UNREACHABLE =
+      of(VersionVector.empty().with(ReplicaId.of("_"), Long.MAX_VALUE));
+
   /** The most replicas in a token that is read: far more than a cluster ever had. */
   private static final int MAX_ENTRIES = 1_000;
 

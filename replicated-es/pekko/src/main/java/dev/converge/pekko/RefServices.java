@@ -73,6 +73,10 @@ final class RefServices<C, E, S> {
   final Service<Request<RunIf<C>>, Attempt<S>> runIf;
   final Service<Request<Decide<C>>, Attempt<S>> decide;
   final Service<Request<Get>, EntityAnswer<S>> get;
+
+  /** Has its own name, so that a host that does not know the level refuses it. */
+  final Service<Request<Get>, EntityAnswer<S>> getLinearizable;
+
   final Service<Request<History>, HistoryPage<E>> history;
   final Service<Request<EventFinal>, Optional<Folded<E>>> eventFinal;
   final Service<Request<VersionFinal>, EntityAnswer<S>> versionFinal;
@@ -120,6 +124,13 @@ final class RefServices<C, E, S> {
             type -> Wire.of(Get.class, DURATION.nullableAt("limit")),
             TypeWire::answers,
             (ref, it) -> ref.get(it.level(), it.limit()));
+    getLinearizable =
+        serve(
+            "entity-get-linearizable/1",
+            POLL,
+            type -> Wire.of(Get.class, DURATION.nullableAt("limit")),
+            TypeWire::answers,
+            (ref, it) -> ref.get(ReadLevel.linearizable(), it.limit()));
     history =
         serve(
             "entity-history/1",

@@ -198,7 +198,11 @@ final class RegionRef<C, E, S> implements Guardable<C, E, S>, OrderedRef<C> {
   public CompletionStage<EntityAnswer<S>> get(ReadLevel level, @Nullable Duration limit) {
     return route.read(
         here -> here.get(type, id).get(level, limit),
-        () -> call(services.get, limit, new Get(level, limit)));
+        () ->
+            call(
+                level.isLinearizable() ? services.getLinearizable : services.get,
+                limit,
+                new Get(level, limit)));
   }
 
   @Override

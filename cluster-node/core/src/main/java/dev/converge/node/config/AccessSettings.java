@@ -153,6 +153,11 @@ public record AccessSettings(
           "has no effect with last-edit-wins, where the later of a deletion and an edit wins;"
               + " remove it, or set resolver = field-merge");
     }
+    for (String key : List.of("on-delete-update", "on-create-create")) {
+      if (document.has(key) && policy.resolver() == Resolver.LINEARIZABLE) {
+        document.warning(key, "has no effect with linearizable, where no writes are concurrent");
+      }
+    }
     var unusedChoice = document.choice(ON_PARENT_DELETED, OnParentDeleted.values());
     if (document.has(SCHEMA) && document.json(SCHEMA).isEmpty()) {
       var unused = document.path(SCHEMA, SCHEMA_VALUES);

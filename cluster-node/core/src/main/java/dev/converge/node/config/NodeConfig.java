@@ -222,7 +222,9 @@ public record NodeConfig(
     /** Escalates the conflict for manual resolution. */
     MANUAL,
     /** Merges field by field. The most recent edit wins, regardless of when a device uploads it. */
-    LAST_EDIT_WINS
+    LAST_EDIT_WINS,
+    /** Runs all writes one at a time, so none are concurrent. Each waits for every member. */
+    LINEARIZABLE
   }
 
   /** The policy for a delete that is concurrent with an update. */

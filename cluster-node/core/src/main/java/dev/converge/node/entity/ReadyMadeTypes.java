@@ -1,5 +1,6 @@
 package dev.converge.node.entity;
 
+import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.DocumentTypeConfig;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -62,11 +63,15 @@ public final class ReadyMadeTypes {
   }
 
   static DocumentPolicy policy(DocumentTypeConfig rules) {
+    boolean isLinearizable = rules.resolver() == NodeConfig.Resolver.LINEARIZABLE;
     return new DocumentPolicy(
-        DocumentPolicy.Resolver.valueOf(rules.resolver().name()),
+        isLinearizable
+            ? DocumentPolicy.Resolver.FIELD_MERGE
+            : DocumentPolicy.Resolver.valueOf(rules.resolver().name()),
         DocumentPolicy.OnDeleteUpdate.valueOf(rules.onDeleteUpdate().name()),
         DocumentPolicy.OnCreateCreate.valueOf(rules.onCreateCreate().name()),
-        new SealedFields(rules.sealed()));
+        new SealedFields(rules.sealed()),
+        isLinearizable);
   }
 
   private static void add(

@@ -42,7 +42,7 @@ public final class Caching {
       return varying.addHeader(NO_STORE);
     }
     HttpResponse tagged =
-        (response.body() instanceof Body.Strict body
+        (response.body() instanceof Body.Strict body && response.getHeader(TAG).isEmpty()
                 ? varying.addHeader(tag(DocumentId.of(body.data())))
                 : varying)
             .addHeader(PRIVATE_NO_CACHE);

@@ -41,9 +41,15 @@ public record CallerShare(CallerLimits limits, String caller) {
    * Runs the handler of a request in the caller's turn.
    *
    * @param size the {@code DecodedSize} of the body
+   * @param awaitsAll whether it waits for all members
    */
   public CompletionStage<HttpResponse> serve(
-      Router.Route route, Call call, int size, Supplier<CompletionStage<HttpResponse>> handler) {
+      Router.Route route,
+      Call call,
+      int size,
+      boolean awaitsAll,
+      Supplier<CompletionStage<HttpResponse>> handler) {
+    String queue = awaitsAll ? FINAL : mayWait(call) ? REMOTE : DATA;
     return switch (route.workload()) {
       case VITAL, OPERATOR -> handler.get();
       case METRICS ->
@@ -51,8 +57,8 @@ public record CallerShare(CallerLimits limits, String caller) {
       case SYNC -> decode(call.body(), MAX_WAIT, handler).thenCompose(Function.identity());
       case ENTITY_SCAN, STORE_SCAN, JOURNAL_SCAN ->
           inTurn(SCAN, CallerScheduler.LARGE, size, handler);
-      case ENTITY, STORE, CHANGES -> inTurn(queueOf(call), size, size, handler);
-      case ENTITY_LIST -> isScan(call) ? handler.get() : inTurn(queueOf(call), size, size, handler);
+      case ENTITY, STORE, CHANGES -> inTurn(queue, size, size, handler);
+      case ENTITY_LIST -> isScan(call) ? handler.get() : inTurn(queue, size, size, handler);
       case OTHER -> inTurn(OTHER, size, size, handler);
     };
   }
@@ -83,13 +89,6 @@ public record CallerShare(CallerLimits limits, String caller) {
    */
   public CompletionStage<HttpResponse> list(Supplier<CompletionStage<HttpResponse>> task) {
     return inTurn(SCAN, CallerScheduler.LARGE, 0, task);
-  }
-
-  private static String queueOf(Call call) {
-    if (!mayWait(call)) {
-      return DATA;
-    }
-    return call.query("write", "").equals("final") ? FINAL : REMOTE;
   }
 
   private static boolean mayWait(Call call) {

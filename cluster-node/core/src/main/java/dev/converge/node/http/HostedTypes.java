@@ -7,6 +7,7 @@ import dev.converge.node.entity.HostedType;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -60,6 +61,13 @@ public final class HostedTypes {
   /** Returns the default consistency levels of a type. */
   public Levels levels(HostedType<?, ?, ?> type) {
     return levels.getOrDefault(type.type().name(), Levels.LOCAL);
+  }
+
+  /** Returns the names of the linearizable types. */
+  public Set<String> linearizable() {
+    return types.keySet().stream()
+        .filter(name -> Objects.requireNonNull(types.get(name)).type().isLinearizable())
+        .collect(Collectors.toSet());
   }
 
   public boolean isDocument(HostedType<?, ?, ?> type) {

@@ -1,5 +1,6 @@
 package dev.converge.node.http;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.node.http.ApiSpec.Operation;
 import dev.converge.node.http.message.Body;
@@ -92,6 +93,16 @@ public record Preconditions(List<String> ifMatch, List<String> ifNoneMatch) {
       current.add(tagOf(shown));
       current.add(tagOf(NumbersAsText.converted(shown)));
     }
+    return holdFor(current, exists);
+  }
+
+  /** Works like {@link #holdFor(ObjectNode, boolean)} for the {@linkplain #tagOfState state}. */
+  public boolean holdForState(ObjectNode entity, boolean exists) {
+    String tentative = tagOfState(entity.put("final", false)).value();
+    return holdFor(List.of(tentative, tagOfState(entity.put("final", true)).value()), exists);
+  }
+
+  private boolean holdFor(List<String> current, boolean exists) {
     boolean isExcluded =
         ifNoneMatch.equals(ANY)
             ? exists
@@ -107,6 +118,15 @@ public record Preconditions(List<String> ifMatch, List<String> ifNoneMatch) {
 
   private static String tagOf(byte[] document) {
     return Caching.tag(DocumentId.of(document)).value();
+  }
+
+  /**
+   * Returns the tag of a linearizable entity. It omits the version, which also grows with
+   * executions that have lost, which must not fail the next compare-and-set.
+   */
+  public static HttpHeader tagOfState(ObjectNode entity) {
+    JsonNode covered = Json.array().add(entity.path("state")).add(entity.path("final"));
+    return Caching.tag(DocumentId.of(Json.show(covered)));
   }
 
   /** Adds the tag of the entity in a command's response, for the caller's next precondition. */

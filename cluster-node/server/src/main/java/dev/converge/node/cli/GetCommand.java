@@ -19,7 +19,8 @@ import picocli.CommandLine.Option;
 final class GetCommand extends DataCommand {
   enum Level {
     LOCAL,
-    MAJORITY;
+    MAJORITY,
+    LINEARIZABLE;
 
     /** The HTTP API and shell completion use this spelling. */
     @Override
@@ -33,7 +34,8 @@ final class GetCommand extends DataCommand {
   @Option(
       names = "--read",
       paramLabel = "LEVEL",
-      description = "Consistency level: local or majority. Default: the type's configured level.")
+      description =
+          "Consistency level: local, majority or linearizable. Default: the type's configured level.")
   private @Nullable Level level;
 
   @Override

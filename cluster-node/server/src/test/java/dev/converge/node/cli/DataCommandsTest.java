@@ -98,6 +98,8 @@ class DataCommandsTest {
     assertThat(added.lines()).contains("type     cart", "id       c1", "    \"tea\" : 2");
     assertThat(line("get cart c1 --read majority --json").values("/state/items/tea"))
         .containsExactly("2");
+    assertThat(line("get cart c1 --read linearizable --json").values("/final"))
+        .containsExactly("true");
   }
 
   @Test

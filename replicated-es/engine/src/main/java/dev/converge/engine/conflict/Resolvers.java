@@ -27,17 +27,21 @@ import org.jspecify.annotations.Nullable;
  * first wins, its position counts, so that a final winner stays.
  */
 public final class Resolvers {
+  private static final ConflictResolver<?, ?> NONE =
+      Keyed.of(
+          "none",
+          event -> Set.of(),
+          event -> Set.of(),
+          conflict -> {
+            throw new AssertionError("events without conflict keys have no rivals");
+          });
+
   private Resolvers() {}
 
   /** Returns a resolver that detects no conflicts and applies every event. */
+  @SuppressWarnings("unchecked") // it looks at neither states nor events
   public static <S, E> ConflictResolver<S, E> none() {
-    return Keyed.of(
-        "none",
-        event -> Set.of(),
-        event -> Set.of(),
-        conflict -> {
-          throw new AssertionError("events without conflict keys have no rivals");
-        });
+    return (ConflictResolver<S, E>) NONE;
   }
 
   /**

@@ -30,6 +30,8 @@ import org.jspecify.annotations.Nullable;
  *   <tr><td>6</td><td>the event's place in a batch, 6 bytes</td></tr>
  *   <tr><td>7</td><td>the {@linkplain #originalTime original time} of a recovered event, 8
  *       bytes</td></tr>
+ *   <tr><td>8</td><td>the mark of a {@linkplain #isLinearizable linearizable} execution, 1 byte: 1,
+ *       or 2 if it is {@linkplain #isVoid void}</td></tr>
  *   <tr><td>9</td><td>the {@linkplain #ruling ruling} on an event that was set aside: 1 byte that
  *       is 1 to apply it and 0 to dismiss it, its sequence number and its replica's incarnation in 8
  *       bytes each, and the replica's name in UTF-8</td></tr>
@@ -52,6 +54,10 @@ public final class EventFields {
   private static final int ORIGINAL_TIME = 7;
   private static final int RULING = 9;
   private static final int RULING_HEADER = 1 + 2 * Long.BYTES;
+
+  private static final int EXECUTION = 8;
+  private static final byte CONDITIONAL = 1;
+  private static final byte VOID = 2;
 
   private static final int CODES = 256;
 
@@ -127,7 +133,8 @@ public final class EventFields {
         || !hasLength(sorted.get(COMMAND), Long.BYTES)
         || !hasLength(sorted.get(ORIGINAL_TIME), Long.BYTES)
         || !hasLength(sorted.get(REVISION), Integer.BYTES)
-        || !hasLength(sorted.get(SETTINGS), 1)) {
+        || !hasLength(sorted.get(SETTINGS), 1)
+        || !hasLength(sorted.get(EXECUTION), 1)) {
       throw new IllegalArgumentException("invalid event fields: " + sorted.keySet());
     }
     EventFields fields = shared(sorted);
@@ -240,6 +247,33 @@ public final class EventFields {
         new String(value, RULING_HEADER, value.length - RULING_HEADER, StandardCharsets.UTF_8);
     ReplicaId replica = new ReplicaId(name, numbers.getLong(1 + Long.BYTES));
     return new Ruling(new Dot(replica, numbers.getLong(1)), value[0] == 1);
+  }
+
+  /** Returns a copy that marks an event as {@linkplain #isLinearizable linearizable}. */
+  public EventFields linearizable() {
+    return with(EXECUTION, new byte[] {CONDITIONAL});
+  }
+
+  /** Returns a copy that marks a linearizable event as {@linkplain #isVoid void}. */
+  public EventFields voided() {
+    return with(EXECUTION, new byte[] {VOID});
+  }
+
+  /**
+   * Returns whether a linearizable entity type wrote the event. It then takes effect only if its
+   * author had seen every event that took effect before it.
+   */
+  public boolean isLinearizable() {
+    return values.containsKey(EXECUTION);
+  }
+
+  /**
+   * Returns whether this is a recovered, linearizable event that never takes effect, because the
+   * state on which it was decided cannot be proved to be the one that it would meet.
+   */
+  public boolean isVoid() {
+    byte[] value = values.get(EXECUTION);
+    return value != null && value[0] != CONDITIONAL;
   }
 
   /** Validates and returns an author name; throws like {@link #by}. */

@@ -39,7 +39,21 @@ final class Caller<S, E> {
   }
 
   SortedSet<String> keys(ReplicatedEvent<E> event) {
-    return ask(event.dot(), "conflictKeys", () -> sorted(resolver.conflictKeys(event.payload())));
+    return Executions.keys(
+        event,
+        ask(event.dot(), "conflictKeys", () -> sorted(resolver.conflictKeys(event.payload()))));
+  }
+
+  /** Fails for a linearizable event of a model that commutes, which would apply the losers. */
+  void requireOrdered(ReplicatedEvent<E> event) {
+    if (model.commutes()) {
+      throw FoldException.threw(
+          options,
+          event.dot(),
+          handlerName(),
+          new IllegalStateException(
+              "the entity has linearizable events, so its commutes() must return false"));
+    }
   }
 
   private static SortedSet<String> sorted(Set<String> keys) {

@@ -76,9 +76,14 @@ final class DuplicateEvents {
    * call.
    */
   boolean mayMatter() {
+    return takeChange() || !counted.isEmpty();
+  }
+
+  /** Returns whether the duplicates have changed since the last call. */
+  boolean takeChange() {
     boolean was = changed;
     changed = false;
-    return was || !counted.isEmpty();
+    return was;
   }
 
   /**

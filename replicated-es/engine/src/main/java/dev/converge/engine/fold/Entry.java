@@ -43,6 +43,9 @@ final class Entry<S, E> implements Comparable<Entry<S, E>> {
   /** The event that counts in place of this one, or null; set by the request index. */
   @Nullable Dot insteadOf;
 
+  /** True for a linearizable event that has {@linkplain Executions lost}, or is not judged yet. */
+  boolean isLost;
+
   /** The resolution as written, if the event is a human decision. */
   @Nullable Resolution said;
 
@@ -77,6 +80,7 @@ final class Entry<S, E> implements Comparable<Entry<S, E>> {
     this.sequence = event.dot().sequence();
     this.time = event.time().packed();
     this.seeing = event;
+    this.isLost = event.fields().isLinearizable();
     this.hasCloud = !event.context().cloud().isEmpty();
   }
 
@@ -138,7 +142,7 @@ final class Entry<S, E> implements Comparable<Entry<S, E>> {
 
   /** Returns whether later events meet this one as a rival. */
   boolean counts(boolean seesDiscarded) {
-    return duplicateOf == null && (seesDiscarded || !(decision instanceof Decision.Discard));
+    return duplicateOf == null && Executions.counts(event, decision, seesDiscarded);
   }
 
   /** Returns whether this is a human decision that stands. */

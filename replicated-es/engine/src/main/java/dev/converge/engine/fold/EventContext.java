@@ -144,14 +144,15 @@ public final class EventContext {
 
   /**
    * Returns whether this event follows one that its author had not seen, whatever their conflict
-   * keys. Discarded events and duplicates of requests count too. O(log n).
+   * keys. Discarded events and duplicates of requests count too. It is false for the event of a
+   * linearizable entity type, which meets the state that its author saw. O(log n).
    *
    * @throws IllegalStateException if the model {@linkplain EntityModel#commutes commutes}, or if
    *     called after {@link EntityModel#apply} has returned
    */
   public boolean concurrent() {
     requireValid();
-    return concurrent.getAsBoolean();
+    return !event.fields().isLinearizable() && concurrent.getAsBoolean();
   }
 
   /** All events of a context precede its event, so counting them finds whether others do too. */

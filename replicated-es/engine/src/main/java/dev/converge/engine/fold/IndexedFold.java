@@ -93,7 +93,8 @@ public final class IndexedFold<S, E> {
     origins.remember(start.numbered());
     this.resolutions = new Resolutions<>(conflicts, byDot::get);
     start.conflicts().forEach(resolutions::hold);
-    this.judge = new Judge<>(user, conflicts, resolutions, repeated, this::isConcurrent);
+    this.judge =
+        new Judge<>(user, conflicts, resolutions, repeated, this::isConcurrent, this::lostChanged);
     this.released = new Released<>(start);
     this.tail = new Tail<>(base, released.kept(), model.commutes(), conflicts, resolutions, judge);
     tail.settle();
@@ -406,6 +407,14 @@ public final class IndexedFold<S, E> {
 
   private boolean wasFinal(ReplicatedEvent<E> event) {
     return event.time().compareTo(finalTime) <= 0 || released.vector().contains(event.dot());
+  }
+
+  /** Lets a request count another of its executions, all of which follow this entry. */
+  private void lostChanged(Entry<S, E> entry) {
+    origins.reconsider(entry).forEach(tail::judgeLater);
+    if (repeated.takeChange()) {
+      tail.see(repeated, entry);
+    }
   }
 
   private boolean isConcurrent(Entry<S, E> entry) {

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +21,7 @@ final class Judge<S, E> {
   private final DuplicateEvents repeated;
   private final boolean readsState;
   private final Predicate<Entry<S, E>> isConcurrent;
+  private final Consumer<Entry<S, E>> onLostChanged;
 
   /** The events that an earlier fold of the same events has set aside. */
   final Map<Dot, FoldException> knownMisfits = new HashMap<>();
@@ -33,7 +35,9 @@ final class Judge<S, E> {
       ConflictIndex<S, E> conflicts,
       Resolutions<S, E> resolutions,
       DuplicateEvents repeated,
-      Predicate<Entry<S, E>> isConcurrent) {
+      Predicate<Entry<S, E>> isConcurrent,
+      Consumer<Entry<S, E>> onLostChanged) {
+    this.onLostChanged = onLostChanged;
     this.isConcurrent = isConcurrent;
     this.user = user;
     this.conflicts = conflicts;
@@ -91,6 +95,7 @@ final class Judge<S, E> {
   boolean step(Entry<S, E> entry, Lineage<S, E> lineage) {
     FoldException known = knownMisfits.isEmpty() ? null : knownMisfits.get(entry.event.dot());
     if (known != null) {
+      var unused = lost(entry); // it has not, and so counts for its request
       setAside(entry, known);
       return true;
     }
@@ -116,6 +121,7 @@ final class Judge<S, E> {
 
   /** Decides about an entry, all before it being decided. */
   void judge(Entry<S, E> entry, Lineage<S, E> before) {
+    Decision<E> lost = lost(entry);
     Dot duplicateOf = entry.insteadOf;
     boolean hasRival = false;
     if (duplicateOf == null && entry.lookups != null) {
@@ -129,7 +135,9 @@ final class Judge<S, E> {
     entry.asked = false;
     entry.lookups = null;
     entry.misfit = null;
-    if (duplicateOf != null) {
+    if (lost != null) {
+      decision = lost;
+    } else if (duplicateOf != null) {
       decision = NaiveFold.duplicate(entry.event, duplicateOf);
     } else if (entry.said != null) {
       decision =
@@ -160,6 +168,21 @@ final class Judge<S, E> {
       conflicts.decided(entry);
       resolutions.judged(entry);
     }
+  }
+
+  /** Returns the decision on an entry if it is linearizable and has lost; otherwise null. */
+  private @Nullable Decision<E> lost(Entry<S, E> entry) {
+    if (!entry.event.fields().isLinearizable()) {
+      return null;
+    }
+    user.requireOrdered(entry.event);
+    Entry<S, E> missed = conflicts.earliest(entry.touched, null, entry);
+    Decision<E> lost = Executions.lost(entry.event, missed == null ? null : missed.event.dot());
+    if (entry.isLost != (lost != null)) {
+      entry.isLost = lost != null;
+      onLostChanged.accept(entry);
+    }
+    return lost;
   }
 
   /** Applies an entry that is decided. */

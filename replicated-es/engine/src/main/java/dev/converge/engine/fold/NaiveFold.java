@@ -83,13 +83,17 @@ public final class NaiveFold<S, E> {
   }
 
   private void next(ReplicatedEvent<E> written) {
-    Dot first = counted(written);
     ReplicatedEvent<E> event = seeing(written);
+    Decision<E> lost = written.fields().isLinearizable() ? lost(event) : null;
+    Dot first = lost == null ? counted(written) : null;
     List<Rival<E>> rivals = first == null ? rivals(event) : List.of();
     List<Dot> concurrentWith = listOf(rivals.stream().map(Rival::dot));
     Decision<E> decision;
     try {
-      decision = first == null ? decide(written, event, rivals) : duplicate(event, first);
+      decision =
+          lost != null
+              ? lost
+              : first == null ? decide(written, event, rivals) : duplicate(event, first);
       apply(written, event, decision, concurrentWith);
     } catch (FoldException e) {
       decision =
@@ -145,6 +149,13 @@ public final class NaiveFold<S, E> {
       }
     }
     return DuplicateEvents.seeing(event, seen);
+  }
+
+  private @Nullable Decision<E> lost(ReplicatedEvent<E> event) {
+    user.requireOrdered(event);
+    Optional<ReplicatedEvent<E>> missed =
+        rivals(event).stream().map(Rival::event).min(ReplicatedEvent.TOTAL_ORDER);
+    return Executions.lost(event, missed.map(ReplicatedEvent::dot).orElse(null));
   }
 
   /** Returns the event that counts for the request behind {@code event}, if that is another. */
@@ -218,7 +229,7 @@ public final class NaiveFold<S, E> {
     for (Folded<E> other : history) {
       boolean counts =
           other.duplicateOf() == null
-              && (resolver.seesDiscarded() || !(other.decision() instanceof Decision.Discard));
+              && Executions.counts(other.event(), other.decision(), resolver.seesDiscarded());
       if (counts && event.concurrentWith(other.event())) {
         SortedSet<String> shared = new TreeSet<>(keys);
         shared.retainAll(user.keys(other.event()));

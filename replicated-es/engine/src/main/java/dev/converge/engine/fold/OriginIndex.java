@@ -151,6 +151,18 @@ final class OriginIndex<S, E> {
       uses.last = next(uses.last == null ? start(uses) : uses.last, entry, id);
       return List.of();
     }
+    return recount(uses, entry);
+  }
+
+  /** Works like {@link #add} for a present entry that has now lost, or no longer has. */
+  List<Entry<S, E>> reconsider(Entry<S, E> entry) {
+    OriginId id = entry.event.originId();
+    return id == null
+        ? List.of()
+        : recount(Objects.requireNonNull(byRequest.get(id.request())), entry);
+  }
+
+  private List<Entry<S, E>> recount(Uses<S, E> uses, Entry<S, E> entry) {
     List<Entry<S, E>> changed = new ArrayList<>();
     Execution execution = start(uses);
     for (Entry<S, E> other : uses.entries) {
@@ -184,13 +196,13 @@ final class OriginIndex<S, E> {
   }
 
   /** Decides about the next entry; gives the execution that counts after it. */
-  private Execution next(@Nullable Execution before, Entry<S, E> entry, OriginId id) {
+  private @Nullable Execution next(@Nullable Execution before, Entry<S, E> entry, OriginId id) {
     HybridTimestamp time = entry.event.time();
     Dot dot = entry.event.dot();
-    if (before == null || !remembers(remembered, before.first.time(), time)) {
+    if (entry.isLost || before == null || !remembers(remembered, before.first.time(), time)) {
       entry.insteadOf = null;
       repeated.put(dot, null);
-      return new Execution(CountedRequest.of(id, entry.event));
+      return entry.isLost ? before : new Execution(CountedRequest.of(id, entry.event));
     }
     entry.insteadOf = before.take(id, dot);
     boolean standsForAnother = entry.insteadOf != null && FoldRules.seesRepeated(entry.event);
@@ -266,11 +278,14 @@ final class OriginIndex<S, E> {
       return;
     }
     uses.entries.remove(0);
-    if (entry.duplicateOf() == null) {
+    if (entry.duplicateOf() == null && !entry.isLost) {
       leaves(uses, CountedRequest.of(id, entry.event));
     }
     if (uses.entries.isEmpty()) {
       uses.last = null;
+      if (uses.released == null) {
+        byRequest.remove(id.request());
+      }
     }
   }
 

@@ -2,7 +2,9 @@ package dev.converge.engine.membership;
 
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
+import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.engine.event.EventFields;
 import dev.converge.engine.event.OriginId;
 import dev.converge.engine.event.ReplicatedEvent;
 import java.util.HashMap;
@@ -21,6 +23,9 @@ public final class EventRecoveryPlan {
   private final VersionVector valid;
   private final Map<Dot, Dot> renamed = new HashMap<>();
 
+  /** Whether an event has come back to other events than its author had seen. */
+  private boolean hasDiverged;
+
   /**
    * Creates the plan for one entity.
    *
@@ -34,6 +39,7 @@ public final class EventRecoveryPlan {
   public EventRecoveryPlan(VersionVector valid, Map<Dot, Dot> earlier) {
     this(valid);
     renamed.putAll(earlier);
+    hasDiverged = !earlier.isEmpty();
     renamed.values().removeIf(now -> !valid.contains(now));
   }
 
@@ -70,8 +76,32 @@ public final class EventRecoveryPlan {
     return CausalContext.of(vector, cloud);
   }
 
+  /**
+   * Returns the fields with which an event comes back under {@code self}.
+   *
+   * <p>A linearizable event of this replica set is void: it was never acknowledged, and a retry of
+   * its command may have been refused since. One of another set may have been final there, and is
+   * void unless it follows exactly the events that its author had seen, in the same order. Its new
+   * context cannot show that, because it omits the events that no member has.
+   */
+  public EventFields fieldsOf(ReplicatedEvent<?> event, ReplicaId self, boolean isOfAnotherSet) {
+    boolean mayApply =
+        !event.fields().isLinearizable()
+            || (isOfAnotherSet
+                && followsAll(event)
+                && renamed.values().stream().allMatch(now -> now.replica().equals(self)));
+    return mayApply ? event.fields() : event.fields().voided();
+  }
+
+  private boolean followsAll(ReplicatedEvent<?> event) {
+    return !hasDiverged
+        && event.context().vector().covers(valid)
+        && event.context().size() == CausalContext.of(valid).size() + renamed.size();
+  }
+
   /** Records the new dot of an event rewritten with {@link #originOf} and {@link #contextOf}. */
   public void cameBack(ReplicatedEvent<?> event, Dot now) {
+    hasDiverged = !followsAll(event);
     renamed.put(event.dot(), now);
   }
 }

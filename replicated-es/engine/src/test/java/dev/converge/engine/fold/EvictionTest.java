@@ -38,7 +38,7 @@ class EvictionTest {
         seed -> {
           Random random = new Random(seed);
           List<ReplicatedEvent<Note>> events =
-              new ArrayList<>(RandomHistory.of(random, 1 + random.nextInt(maxSize)));
+              new ArrayList<>(RandomHistory.withExecutions(random, 1 + random.nextInt(maxSize)));
           events.sort(ReplicatedEvent.TOTAL_ORDER);
           NaiveFold.Result<S, Note> expected = NaiveFold.fold(model, events);
           ConflictingEventNeeds needs = new ConflictingEventNeeds();

@@ -37,8 +37,11 @@ class FoldEquivalenceTest {
         part,
         seed -> {
           Random random = new Random(seed);
+          int size = 1 + random.nextInt(maxSize);
           List<ReplicatedEvent<Note>> events =
-              RandomHistory.of(random, 1 + random.nextInt(maxSize));
+              seed % 2 == 0 || model.commutes()
+                  ? RandomHistory.of(random, size)
+                  : RandomHistory.withExecutions(random, size);
           List<List<ReplicatedEvent<Note>>> batches = RandomHistories.batches(random, events);
           if (differs(model, batches)) {
             throw new AssertionError(explain(model, smaller(batches, b -> differs(model, b))));

@@ -44,7 +44,7 @@ class ReleaseTest {
         seed -> {
           Random random = new Random(seed);
           List<ReplicatedEvent<Note>> events =
-              RandomHistory.of(random, 1 + random.nextInt(maxSize));
+              RandomHistory.withExecutions(random, 1 + random.nextInt(maxSize));
           new Releasing<>(model, random).run(RandomHistories.batches(random, events));
         });
   }

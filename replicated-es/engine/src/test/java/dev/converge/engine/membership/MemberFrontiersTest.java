@@ -152,4 +152,19 @@ class MemberFrontiersTest {
     node.confirmed(R3, 1, vector(1, 0, 0));
     assertThat(node.finalTime()).isLessThan(at(30));
   }
+
+  /** This is why a linearizable read asks the members, instead of waiting for its own time. */
+  @Test
+  void anIsolatedNodeWithASlowClockFinalizesItsPresentFromOldWatermarks() {
+    List<ReplicaId> all = List.of(ReplicaId.of("slow"), ReplicaId.of("p"), ReplicaId.of("q"));
+    MemberFrontiers slow = new MemberFrontiers(all.get(0), ReplicaSet.first(all));
+    slow.promised(all.get(1), new Promise(0, new HybridTimestamp(900, 0)));
+    slow.promised(all.get(2), new Promise(0, new HybridTimestamp(900, 0)));
+
+    // It hears nothing more, while the others suspend it and finalize writes after 900.
+    HybridTimestamp now = new HybridTimestamp(500, 0);
+    slow.promised(all.get(0), new Promise(0, now));
+
+    assertThat(slow.finalTime()).isEqualTo(now);
+  }
 }

@@ -55,6 +55,9 @@ final class CarryBack {
         row.entity(),
         old.payload(),
         name,
+        world.mutation() == Mutation.RECOVERED_BY_CONTEXT
+            ? old.fields()
+            : plan.fieldsOf(old, disk.id, false),
         context,
         now -> {
           world.count(Coverage.CARRIED_OVER);

@@ -3,6 +3,7 @@ package dev.converge.engine.simulation;
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.engine.event.EventFields;
 import dev.converge.engine.event.OriginId;
 import dev.converge.engine.event.ReplicatedEvent;
 import dev.converge.engine.fold.FoldCheckpoint;
@@ -12,7 +13,6 @@ import dev.converge.engine.replica.BrokenReplicas;
 import dev.converge.engine.replica.EntityFrontier;
 import dev.converge.engine.replica.EntityReplica;
 import dev.converge.engine.replica.TailNeededException;
-import dev.converge.engine.support.Events;
 import dev.converge.engine.support.Models;
 import dev.converge.engine.support.Models.Model;
 import dev.converge.engine.support.Note;
@@ -92,12 +92,13 @@ final class Entities {
       Note note,
       HybridTimestamp time,
       @Nullable OriginId origin,
+      EventFields fields,
       CausalContext context) {
     EntityReplica<List<String>, Note> entity = all.get(index);
     if (entity.needsTail(context)) {
       restore(index);
     }
-    return entity.mint(note, note.bytes(), time, 1, origin, Events.NEWEST_RULES, context);
+    return entity.mint(note, note.bytes(), time, 1, origin, fields, context);
   }
 
   /** Events of others; what left memory comes back if one of them is ignorant of it. */

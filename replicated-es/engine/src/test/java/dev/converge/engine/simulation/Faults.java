@@ -24,7 +24,13 @@ final class Faults {
       world.trace().say(world.now(), "* " + action.kind());
     }
     switch (action.kind()) {
-      case COMMAND -> world.clients().command(random);
+      case COMMAND -> {
+        if (world.settings().isLinearizable()) {
+          world.tellers().start(random);
+        } else {
+          world.clients().command(random);
+        }
+      }
       case DECIDE -> world.clients().decide(random);
       case CRASH -> crash(random);
       case PARTITION -> partition(random);

@@ -26,7 +26,10 @@ final class Healing {
   /** Describes what is still wrong; null if nothing is. */
   @Nullable String lacks() {
     Operator operator = world.operator();
-    if (!world.clients().isIdle() || !operator.isIdle() || operator.isForcing()) {
+    if (!world.clients().isIdle()
+        || !world.tellers().isIdle()
+        || !operator.isIdle()
+        || operator.isForcing()) {
       return "a client, or an operator, waits";
     }
     if (!operator.dead().isEmpty()) {
@@ -98,6 +101,7 @@ final class Healing {
 
   /** Checks that everyone holds everything, and it is what the specification says. */
   void check() {
+    world.tellers().check();
     List<Set<Dot>> dots = new ArrayList<>();
     for (int i = 0; i < world.settings().entities(); i++) {
       dots.add(check(i));
@@ -136,7 +140,9 @@ final class Healing {
         world.count(Coverage.CONFLICTS);
       }
     }
-    actsOnce(expected.history());
+    if (!world.settings().isLinearizable()) {
+      actsOnce(expected.history());
+    }
     return dots;
   }
 

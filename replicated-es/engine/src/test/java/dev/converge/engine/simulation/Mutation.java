@@ -45,5 +45,13 @@ enum Mutation {
   /** A successor takes its first times from its own clock, not from its join record. */
   RETURN_BEFORE_RECORD,
   /** A successor whose join record is cut off gets no other sponsor. */
-  NO_SECOND_SPONSOR
+  NO_SECOND_SPONSOR,
+  /** An execution that has missed an applied event is applied too. */
+  LOSERS_APPLIED,
+  /** A command without events responds from the local state. */
+  REFUSAL_AT_ONCE,
+  /** A read waits for the finality of the local state, and asks no member. */
+  NO_BARRIER,
+  /** A recovered execution is judged by its context alone. */
+  RECOVERED_BY_CONTEXT
 }

@@ -83,4 +83,17 @@ class MutationTest {
     System.out.println(mutation + " is caught by seed " + caught.seed() + " with suspensions");
     assertThat(caught.seed()).isBetween(1L, (long) seeds);
   }
+
+  @ParameterizedTest
+  @CsvSource({
+    "LOSERS_APPLIED, 50",
+    "REFUSAL_AT_ONCE, 50",
+    "NO_BARRIER, 200",
+    "RECOVERED_BY_CONTEXT, 600"
+  })
+  void eachRuleOfLinearizableEntitiesIsNeeded(Mutation mutation, int seeds) {
+    Caught caught = caught(mutation, Settings.LINEARIZABLE, seeds, "is not linearizable");
+    System.out.println(mutation + " is caught by seed " + caught.seed());
+    assertThat(caught.seed()).isBetween(1L, (long) seeds);
+  }
 }

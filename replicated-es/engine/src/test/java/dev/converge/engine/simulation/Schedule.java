@@ -51,7 +51,11 @@ final class Schedule {
       some(Action.Kind.LOSE_DISK, random.nextInt(2));
       some(Action.Kind.DESTROY, random.nextInt(5) / 4);
       some(Action.Kind.RETIRE, random.nextInt(3));
-      some(Action.Kind.FORCE, random.nextInt(8) / 7);
+      // A forced retirement may lose final events.
+      some(Action.Kind.FORCE, settings.isLinearizable() ? 0 : random.nextInt(8) / 7);
+    }
+    if (settings.isLinearizable()) {
+      some(Action.Kind.COMMAND, 10 + random.nextInt(20));
     }
   }
 

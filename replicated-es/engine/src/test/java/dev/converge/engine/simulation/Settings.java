@@ -1,5 +1,6 @@
 package dev.converge.engine.simulation;
 
+import dev.converge.engine.conflict.Resolvers;
 import dev.converge.engine.support.Models;
 import dev.converge.engine.support.Models.Model;
 import dev.converge.engine.support.Note;
@@ -17,6 +18,7 @@ import java.util.SplittableRandom;
  * @param aheadCapacity how many rows of a node may wait for the rows before them
  * @param batchSize rows in a batch
  * @param neverConnected whether the first and the third machine cannot reach each other
+ * @param isLinearizable whether the clients are {@link Tellers}
  * @param suspends whether members are suspended, instead of retired and replaced
  */
 record Settings(
@@ -28,25 +30,32 @@ record Settings(
     int batchSize,
     boolean neverConnected,
     Model<List<String>> model,
+    boolean isLinearizable,
     boolean suspends) {
   /** The seeds from here on are those of worlds with suspensions. */
   static final long SUSPENDING = 1_000_000_000;
+
+  /** The seeds from here on are those of linearizable entities; every second has suspensions. */
+  static final long LINEARIZABLE = 2_000_000_000;
 
   static final SyncLimits<Note> ACCEPTED = SyncLimits.events(50);
 
   static Settings of(long seed) {
     SplittableRandom random = new SplittableRandom(seed ^ 0x5E771265L);
     int replicas = 3 + Math.max(0, random.nextInt(7) - 2);
+    boolean isLinearizable = seed >= LINEARIZABLE;
+    boolean suspends = isLinearizable ? seed % 2 == 0 : seed >= SUSPENDING;
     return new Settings(
         replicas,
-        seed < SUSPENDING ? replicas + random.nextInt(3) : replicas,
+        suspends ? replicas : replicas + random.nextInt(3),
         1 + random.nextInt(2),
         random.nextInt(6),
         random.nextInt(12),
         2 + random.nextInt(8),
         random.nextInt(4) == 0 && seed < SUSPENDING,
-        model(random),
-        seed >= SUSPENDING);
+        isLinearizable ? Models.append(Resolvers.none()) : model(random),
+        isLinearizable,
+        suspends);
   }
 
   private static Model<List<String>> model(SplittableRandom random) {

@@ -4,9 +4,11 @@ import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.HybridLogicalClock;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.engine.event.EventFields;
 import dev.converge.engine.event.OriginId;
 import dev.converge.engine.event.ReplicatedEvent;
 import dev.converge.engine.replica.EntityReplica;
+import dev.converge.engine.support.Events;
 import dev.converge.engine.support.Note;
 import java.util.List;
 import java.util.function.Consumer;
@@ -113,11 +115,22 @@ final class Shell {
       @Nullable OriginId origin,
       @Nullable CausalContext seen,
       Consumer<ReplicatedEvent<Note>> stored) {
+    return write(entity, note, origin, Events.NEWEST_RULES, seen, stored);
+  }
+
+  /** Works like the other overload, with the event's fields. */
+  ReplicatedEvent<Note> write(
+      int entity,
+      Note note,
+      @Nullable OriginId origin,
+      EventFields fields,
+      @Nullable CausalContext seen,
+      Consumer<ReplicatedEvent<Note>> stored) {
     EntityReplica<List<String>, Note> replica = entities.get(entity);
     observe(replica.latestTime());
     OriginId named = world.mutation() == Mutation.ORIGIN_ID_IGNORED ? null : origin;
     CausalContext context = seen == null ? replica.context() : seen;
-    ReplicatedEvent<Note> event = entities.mint(entity, note, reading(), named, context);
+    ReplicatedEvent<Note> event = entities.mint(entity, note, reading(), named, fields, context);
     if (world.mutation() == Mutation.REPLY_BEFORE_STORED) {
       stored.accept(event);
       long lsn = disk.ownLsn() + 1;

@@ -10,6 +10,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The engine's promises, under everything that networks, disks, clocks and operators can do. */
@@ -36,6 +37,15 @@ class SimulationTest {
     if (last - first >= ENOUGH) {
       assertThat(runs.missing()).as("what never happened").isEmpty();
     }
+  }
+
+  @Test
+  @Tag("integration")
+  void commandsAndReadsOfLinearizableEntitiesAreLinearizable() throws InterruptedException {
+    Runs runs = new Runs(Mutation.NONE, Set.of());
+    long seeds = Long.getLong("converge.seeds", SEEDS) / 5;
+    runs.run(Settings.LINEARIZABLE + 1, Settings.LINEARIZABLE + seeds);
+    System.out.println(runs);
   }
 
   private static Set<Integer> leftOut() {

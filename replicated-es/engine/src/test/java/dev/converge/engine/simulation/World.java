@@ -32,6 +32,7 @@ final class World {
   private final Books books = new Books();
   private final Invariants invariants;
   private final Clients clients;
+  private final Tellers tellers = new Tellers(this);
   private final Operator operator;
   private final long[] counts = new long[Coverage.values().length];
   private long now;
@@ -212,6 +213,10 @@ final class World {
 
   Clients clients() {
     return clients;
+  }
+
+  Tellers tellers() {
+    return tellers;
   }
 
   Operator operator() {

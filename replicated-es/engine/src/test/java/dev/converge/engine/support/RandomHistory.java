@@ -3,6 +3,7 @@ package dev.converge.engine.support;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.engine.conflict.Resolvers;
+import dev.converge.engine.event.EventFields;
 import dev.converge.engine.event.ReplicatedEvent;
 import dev.converge.engine.testkit.Author;
 import dev.converge.engine.testkit.RandomHistories;
@@ -29,6 +30,20 @@ public final class RandomHistory {
         .collect(Collectors.toList());
   }
 
+  /** Works like {@link #of}, but none, some or all of the events are linearizable. */
+  public static List<ReplicatedEvent<Note>> withExecutions(Random random, int size) {
+    int share = random.nextInt(4);
+    List<ReplicatedEvent<Note>> events = of(random, size);
+    events.replaceAll(
+        event -> {
+          EventFields fields = event.fields();
+          return random.nextInt(3) >= share
+              ? event
+              : with(event, random.nextInt(20) == 0 ? fields.voided() : fields.linearizable());
+        });
+    return events;
+  }
+
   /** Marks a quarter of the events, by their hashes, so that a seed keeps its history. */
   private static ReplicatedEvent<Note> maybeRecovered(ReplicatedEvent<Note> event) {
     byte[] hash = event.hash().bytes();
@@ -39,13 +54,18 @@ public final class RandomHistory {
 
   /** Returns an event as if it had first been written at an earlier time. */
   public static <E> ReplicatedEvent<E> recovered(ReplicatedEvent<E> event, long millis) {
+    return with(event, event.fields().withOriginalTime(new HybridTimestamp(millis, 0)));
+  }
+
+  /** Returns an event with other fields, and the same hash. */
+  public static <E> ReplicatedEvent<E> with(ReplicatedEvent<E> event, EventFields fields) {
     return new ReplicatedEvent<>(
         event.dot(),
         event.time(),
         event.context(),
         event.schemaVersion(),
         event.originId(),
-        event.fields().withOriginalTime(new HybridTimestamp(millis, 0)),
+        fields,
         event.hash(),
         event.payload());
   }

@@ -7,12 +7,23 @@ package dev.converge.node.entity;
  * @param onDeleteUpdate a delete against an update
  * @param onCreateCreate two creations
  * @param sealed the fields that take ciphertext only
+ * @param isLinearizable whether no writes are concurrent, so that the rest has little to decide
  */
 public record DocumentPolicy(
     Resolver resolver,
     OnDeleteUpdate onDeleteUpdate,
     OnCreateCreate onCreateCreate,
-    SealedFields sealed) {
+    SealedFields sealed,
+    boolean isLinearizable) {
+  /** Creates a policy for concurrent writes. */
+  public DocumentPolicy(
+      Resolver resolver,
+      OnDeleteUpdate onDeleteUpdate,
+      OnCreateCreate onCreateCreate,
+      SealedFields sealed) {
+    this(resolver, onDeleteUpdate, onCreateCreate, sealed, false);
+  }
+
   /** Creates a policy without encrypted fields. */
   public DocumentPolicy(
       Resolver resolver, OnDeleteUpdate onDeleteUpdate, OnCreateCreate onCreateCreate) {

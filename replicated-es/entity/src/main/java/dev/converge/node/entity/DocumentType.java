@@ -49,7 +49,7 @@ public final class DocumentType
     EntityType<Document.Command, DocumentEvent, Document.State> plain =
         new EntityType<>(name, new Events(), id -> new Document(policy, first.get()));
     EntityType<Document.Command, DocumentEvent, Document.State> stored =
-        plain.withStates(new States(name));
+        (policy.isLinearizable() ? plain.linearizable() : plain).withStates(new States(name));
     this.sealed = policy.sealed();
     this.isWrittenWhole = policy.resolver() == Resolver.LAST_WRITER_WINS;
     this.type = escalates ? stored.withEscalation() : stored;

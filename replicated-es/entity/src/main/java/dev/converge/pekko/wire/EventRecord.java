@@ -115,4 +115,9 @@ public record EventRecord(
   public String toString() {
     return "EventRecord[" + dot + " at " + time + ", " + payload.length + " bytes]";
   }
+
+  /** Returns a copy with other fields, to be written again. Its hash is not updated. */
+  public EventRecord with(EventFields other) {
+    return new EventRecord(dot, time, context, schemaVersion, originId, other, hash, payload);
+  }
 }

@@ -232,10 +232,26 @@ final class ActorDirectory {
       synchronized (ActorDirectory.this) {
         hasServed |= open.contains(request);
       }
-      Loan loan = new Loan(runtime, key, request, borrower);
-      await(loan.response);
-      loan.start();
-      return loan.response;
+      if (!runtime.sequencer().handles(key)) {
+        Loan loan = new Loan(runtime, key, request, borrower, null);
+        await(loan.response);
+        loan.start();
+        return loan.response;
+      }
+      CompletableFuture<EntityAnswer<Object>> result = new CompletableFuture<>();
+      await(result);
+      runtime
+          .sequencer()
+          .submit(
+              key,
+              request.response,
+              result,
+              attempt -> {
+                Loan loan = new Loan(runtime, key, request, borrower, attempt);
+                loan.start();
+                return loan.response;
+              });
+      return result;
     }
 
     @Override

@@ -611,7 +611,7 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
         Unsettled waitsFor = present.unsettled();
         VersionVector retainedAfter = refolder.retainedAfter();
         if (waitsFor != null && waitsFor.isMovedBy(frontier)) {
-          present.advance(frontier, host.holdBehind(kind.type()), retainedAfter);
+          present.advance(frontier, host.holdBehind(kind.type(), key), retainedAfter);
         }
         // Otherwise the snapshot could be older than the last one.
         if (retainedAfter == null) {

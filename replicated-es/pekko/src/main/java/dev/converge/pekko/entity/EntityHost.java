@@ -53,7 +53,7 @@ interface EntityHost {
    * Returns the LSN after which local events of the type must stay in memory, as they are still
    * awaited.
    */
-  long holdBehind(EntityType<?, ?, ?> type);
+  long holdBehind(EntityType<?, ?, ?> type, String key);
 
   /** Reports a change in whether an entity has conflicts that await a human decision. */
   void conflicts(String key, boolean open);

@@ -99,6 +99,7 @@ public final class EntityRuntime implements EntityHost {
   private final OriginalTimes originalTimes;
   private final BulkCreations creations;
   private final ActorDirectory actors;
+  private final Sequencer sequencer = new Sequencer(this);
 
   /** True while a frontier notification has been sent but not yet processed. */
   private final AtomicBoolean isFrontierNotified = new AtomicBoolean();
@@ -177,6 +178,7 @@ public final class EntityRuntime implements EntityHost {
     this.stopped =
         directory.terminated.whenComplete(
             (done, error) -> {
+              sequencer.close();
               actors.close();
               view.close();
             });
@@ -262,6 +264,7 @@ public final class EntityRuntime implements EntityHost {
             coldReads.used(event.key());
           }
         }
+        sequencer.committed(event.key());
         actors.changed(event.key(), !row.origin().equals(self()));
       }
     }
@@ -307,9 +310,11 @@ public final class EntityRuntime implements EntityHost {
     }
   }
 
-  /** Requests that a time becomes final, and waits for that. */
-  CompletionStage<?> awaitFinal(HybridTimestamp time, Duration limit) {
-    parts.replicas().hurryFinality();
+  /** Requests that a time becomes final, and waits for that; without a limit, until the stop. */
+  public CompletionStage<?> awaitFinal(HybridTimestamp time, @Nullable Duration limit) {
+    if (time.compareTo(frontier().finalTime()) > 0) {
+      parts.replicas().hurryFinality(time);
+    }
     return finalTimeWaits.await(time, limit);
   }
 
@@ -326,7 +331,7 @@ public final class EntityRuntime implements EntityHost {
       work.response().completeExceptionally(EntityErrors.erased(parts.log(), key));
       return;
     }
-    if (actors.intercepts(key, work)) {
+    if (actors.intercepts(key, work) || sequencer.intercepts(key, work)) {
       return;
     }
     EntityHandle handle = directory.slot(key);
@@ -350,7 +355,10 @@ public final class EntityRuntime implements EntityHost {
 
   /** Works like {@link #give}, but does not keep a new entity in memory. */
   void giveInBulk(String key, EntityMsg.Write write) {
-    if (actors.handles(key) || parts.log().mayHave(key) || !creations.offer(key, write)) {
+    if (actors.handles(key)
+        || sequencer.handles(key)
+        || parts.log().mayHave(key)
+        || !creations.offer(key, write)) {
       give(key, write);
     }
   }
@@ -384,6 +392,10 @@ public final class EntityRuntime implements EntityHost {
 
   ActorDirectory actors() {
     return actors;
+  }
+
+  Sequencer sequencer() {
+    return sequencer;
   }
 
   public DispatchProgress dispatchProgress() {
@@ -611,9 +623,9 @@ public final class EntityRuntime implements EntityHost {
   }
 
   @Override
-  public long holdBehind(EntityType<?, ?, ?> type) {
+  public long holdBehind(EntityType<?, ?, ?> type, String key) {
     HookRunner all = hooks;
-    return all == null ? Long.MAX_VALUE : all.holdBehind(type);
+    return Math.min(sequencer.holdBehind(key), all == null ? Long.MAX_VALUE : all.holdBehind(type));
   }
 
   @Override

@@ -10,6 +10,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The callers that wait for a time to become final. They wait here and not in their entities, which
@@ -23,16 +24,21 @@ final class FinalTimeWaits {
   private final AtomicLong numbers = new AtomicLong();
   private final AtomicLong finalTime = new AtomicLong();
 
-  /** Completes once a time is final, or fails with a {@code TimeoutException}. */
-  CompletionStage<?> await(HybridTimestamp time, Duration limit) {
+  private volatile @Nullable RuntimeException stopped;
+
+  /** Completes once a time is final, or fails with a {@code TimeoutException} after a limit. */
+  CompletionStage<?> await(HybridTimestamp time, @Nullable Duration limit) {
     Wait wait = new Wait(time, numbers.incrementAndGet(), new CompletableFuture<>());
     waits.add(wait);
+    RuntimeException why = stopped;
     if (time.packed() <= finalTime.get()) {
       wait.done().complete(true);
+    } else if (why != null) {
+      wait.done().completeExceptionally(why);
+    } else if (limit != null) {
+      wait.done().orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS);
     }
-    return wait.done()
-        .orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS)
-        .whenComplete((done, error) -> waits.remove(wait));
+    return wait.done().whenComplete((done, error) -> waits.remove(wait));
   }
 
   void advance(HybridTimestamp time) {
@@ -47,6 +53,7 @@ final class FinalTimeWaits {
 
   void stop() {
     RuntimeException why = new EntityUnavailableException("the replica has stopped", null);
+    stopped = why;
     waits.forEach(wait -> wait.done().completeExceptionally(why));
   }
 }

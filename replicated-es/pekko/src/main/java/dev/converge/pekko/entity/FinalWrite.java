@@ -67,9 +67,9 @@ final class FinalWrite<C, E, S> {
 
   CompletionStage<Outcome<E, S>> outcome() {
     if (written.written().isEmpty()) {
-      // Nothing orders this command among the others, so it may have seen a stale state.
+      // Only a linearizable type orders this command among the others.
       return CompletableFuture.completedFuture(
-          new Outcome<>(with(written, false, null), List.of()));
+          new Outcome<>(with(written, type.isLinearizable(), null), List.of()));
     }
     return read(written.written())
         .thenCompose(this::ofCountedExecution)
@@ -207,8 +207,7 @@ final class FinalWrite<C, E, S> {
     return new Outcome<>(with(after, true, lost), found.events());
   }
 
-  private static <S> EntityAnswer<S> with(
-      EntityAnswer<S> it, boolean isFinal, @Nullable String lost) {
+  static <S> EntityAnswer<S> with(EntityAnswer<S> it, boolean isFinal, @Nullable String lost) {
     return new EntityAnswer<>(
         it.id(),
         it.state(),

@@ -3,6 +3,7 @@ package dev.converge.pekko.entity;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityUnavailableException;
+import dev.converge.pekko.entity.command.Attempt;
 import dev.converge.pekko.entity.command.CommandRequest;
 import dev.converge.pekko.entity.command.LiveEntity;
 import dev.converge.pekko.entity.memory.RefoldNeededException;
@@ -34,13 +35,23 @@ final class Loan {
 
   final CompletableFuture<EntityAnswer<Object>> response = new CompletableFuture<>();
 
-  Loan(EntityRuntime runtime, String key, ActorLink.Request request, ActorLink.Borrower borrower) {
+  Loan(
+      EntityRuntime runtime,
+      String key,
+      ActorLink.Request request,
+      ActorLink.Borrower borrower,
+      @Nullable Attempt attempt) {
     this.runtime = runtime;
     this.key = key;
     this.request = request;
     this.borrower = borrower;
     CommandRequest options = request.options != null ? request.options : traced();
-    var run = new EntityMsg.Run(request.command, options, response, new AtomicBoolean());
+    var run =
+        new EntityMsg.Run(
+            request.command,
+            attempt == null ? options : options.as(attempt),
+            response,
+            new AtomicBoolean());
     this.hold = new EntityMsg.Hold(run, true, this::taken);
     response.whenComplete((answer, error) -> releaseIfWaiting());
   }

@@ -60,6 +60,11 @@ import org.jspecify.annotations.Nullable;
 /** A reference to the local replica of an entity. It waits for the requested consistency level. */
 public final class LocalRef<C, E, S>
     implements Guardable<C, E, S>, BulkRef<C, E, S>, OrderedRef<C>, ActorLink.Source {
+  /** The linearizable commands that an entity completes within one timeout, at the least. */
+  private static final int TURNS_PER_TIMEOUT = 20;
+
+  private static final String NEEDS_ALL = "it needs every replica that is not suspended";
+
   private final EntityRuntime runtime;
   private final PartitionId partition;
   private final EntityType<C, E, S> type;
@@ -150,6 +155,9 @@ public final class LocalRef<C, E, S>
       return runtime.actors().tell(key, command);
     }
     int batches = 1 + runtime.waiting(key) / Inbox.BATCH;
+    if (type.isLinearizable()) {
+      batches += runtime.sequencer().waiting(key) / TURNS_PER_TIMEOUT;
+    }
     return batches == 1
         ? run(command)
         : run(
@@ -419,6 +427,9 @@ public final class LocalRef<C, E, S>
   @Override
   public CompletionStage<EntityAnswer<S>> get(ReadLevel level, @Nullable Duration limit) {
     Deadline deadline = new Deadline(limit);
+    if (level.isLinearizable()) {
+      return getLinearizable(deadline);
+    }
     if (level instanceof ReadLevel.Session session) {
       return SessionWait.reach(runtime, partition, session.token(), deadline.limit)
           .thenCompose(here -> read(LiveEntity::response, deadline))
@@ -446,6 +457,39 @@ public final class LocalRef<C, E, S>
     }
     CompletableFuture<EntityAnswer<?>> response = new CompletableFuture<>();
     return give(new EntityMsg.Query<>(LiveEntity::response, response, true), response, deadline);
+  }
+
+  private CompletionStage<EntityAnswer<S>> getLinearizable(Deadline deadline) {
+    CompletableFuture<EntityAnswer<?>> response = new CompletableFuture<>();
+    AtomicReference<Throwable> obstacle = new AtomicReference<>();
+    FinalReads.barrier(runtime, response, obstacle::set)
+        .thenCompose(passed -> FinalReads.finalState(runtime, type, key, deadline.left()))
+        .whenComplete(
+            (answer, error) -> {
+              if (error == null) {
+                response.complete(answer);
+              } else {
+                response.completeExceptionally(error);
+              }
+            });
+    return response
+        .orTimeout(deadline.left().toMillis(), TimeUnit.MILLISECONDS)
+        .handle(
+            (answer, error) -> {
+              if (error != null && Failures.cause(error) instanceof TimeoutException) {
+                Throwable last = obstacle.get();
+                throw new EntityUnavailableException(
+                    "the linearizable read did not complete within %d ms; %s%s"
+                        .formatted(
+                            deadline.limit.toMillis(),
+                            NEEDS_ALL,
+                            last == null || last.getMessage() == null
+                                ? ""
+                                : " (" + last.getMessage() + ")"),
+                    error);
+              }
+              return typed(known(answer, error, "the entity did not respond", deadline));
+            });
   }
 
   /** Works like {@link FinalStates#at(EntityType, String, VersionVector)}, without blocking. */
@@ -626,6 +670,9 @@ public final class LocalRef<C, E, S>
     } else {
       runtime.give(key, work);
     }
+    if (type.isLinearizable() && work instanceof EntityMsg.Write) {
+      return (CompletionStage<B>) awaitTurn(response, deadline);
+    }
     runtime.backlog().add(1);
     boolean isRead = work instanceof EntityMsg.Query<?>;
     return (CompletionStage<B>)
@@ -639,6 +686,22 @@ public final class LocalRef<C, E, S>
                   }
                   return known(value, error, "the entity did not respond", deadline);
                 });
+  }
+
+  /** Waits for a linearizable command, which is no backlog while it waits for other nodes. */
+  private <A> CompletionStage<A> awaitTurn(CompletableFuture<A> response, Deadline deadline) {
+    return response
+        .orTimeout(deadline.left().toMillis(), TimeUnit.MILLISECONDS)
+        .handle(
+            (value, error) -> {
+              if (error instanceof TimeoutException) {
+                throw new EntityUnavailableException(
+                    "the outcome of the linearizable command is unknown after %d ms; %s. Repeat it with the same idempotency key"
+                        .formatted(deadline.limit.toMillis(), NEEDS_ALL),
+                    error);
+              }
+              return known(value, error, "the entity did not respond", deadline);
+            });
   }
 
   private <A> A known(

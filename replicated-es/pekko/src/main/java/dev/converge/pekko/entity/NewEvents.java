@@ -7,6 +7,7 @@ import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.entity.command.LiveEntity;
+import dev.converge.pekko.threads.Failures;
 import dev.converge.pekko.wire.Keys;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -15,6 +16,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the events that an actor has not seen, one page at a time. */
@@ -35,26 +37,46 @@ final class NewEvents {
     }
     var type =
         (EntityType<?, Object, ?>) Objects.requireNonNull(runtime.types().get(Keys.typeOf(key)));
+    return state(runtime, type, key)
+        .thenCompose(
+            present -> {
+              if (after == null || after.covers(present.version())) {
+
+                return CompletableFuture.completedFuture(
+                    new ActorLink.Update(present.state(), List.of(), present.version(), false));
+              }
+              List<Dot> dots = new ArrayList<>();
+              for (Dot last : present.version().lastDots()) {
+                long known = after.get(last.replica());
+                for (long next = known + 1;
+                    next <= Math.min(last.sequence(), known + PAGE);
+                    next++) {
+                  dots.add(new Dot(last.replica(), next));
+                }
+              }
+              return new Outcomes(runtime)
+                  .of(type, key, dots)
+                  .thenApply(found -> page(present, after, dots, found.outcomes()));
+            });
+  }
+
+  /** The actor of a linearizable entity sees only final events, because others may still lose. */
+  private static CompletionStage<EntityAnswer<?>> state(
+      EntityRuntime runtime, EntityType<?, ?, ?> type, String key) {
+    if (type.isLinearizable()) {
+      return FinalReads.finalState(runtime, type, key, runtime.settings().askTimeout())
+          .exceptionallyCompose(
+              error ->
+                  CompletableFuture.failedFuture(
+                      Failures.cause(error) instanceof TimeoutException
+                          ? new EntityUnavailableException(
+                              "its events are not final, which needs every replica that is not suspended",
+                              error)
+                          : error));
+    }
     CompletableFuture<EntityAnswer<?>> read = new CompletableFuture<>();
     runtime.give(key, new EntityMsg.Query<>(LiveEntity::response, read));
-    return read.thenCompose(
-        present -> {
-          if (after == null || after.covers(present.version())) {
-
-            return CompletableFuture.completedFuture(
-                new ActorLink.Update(present.state(), List.of(), present.version(), false));
-          }
-          List<Dot> dots = new ArrayList<>();
-          for (Dot last : present.version().lastDots()) {
-            long known = after.get(last.replica());
-            for (long next = known + 1; next <= Math.min(last.sequence(), known + PAGE); next++) {
-              dots.add(new Dot(last.replica(), next));
-            }
-          }
-          return new Outcomes(runtime)
-              .of(type, key, dots)
-              .thenApply(found -> page(present, after, dots, found.outcomes()));
-        });
+    return read;
   }
 
   private static ActorLink.Update page(

@@ -67,14 +67,6 @@ final class OriginalTimes {
   private static EventRecord marked(EventRecord event) {
     return event.fields().originalTime() != null
         ? event
-        : new EventRecord(
-            event.dot(),
-            event.time(),
-            event.context(),
-            event.schemaVersion(),
-            event.originId(),
-            event.fields().withOriginalTime(event.time()),
-            event.hash(),
-            event.payload());
+        : event.with(event.fields().withOriginalTime(event.time()));
   }
 }

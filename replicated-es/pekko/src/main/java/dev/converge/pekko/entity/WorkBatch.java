@@ -12,6 +12,7 @@ import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.Erasure;
 import dev.converge.pekko.PreconditionFailedException;
 import dev.converge.pekko.RequestReusedException;
+import dev.converge.pekko.entity.command.Attempt;
 import dev.converge.pekko.entity.command.CommandResult;
 import dev.converge.pekko.entity.command.EntityResponses;
 import dev.converge.pekko.entity.command.EventCreator;
@@ -158,14 +159,27 @@ final class WorkBatch<C, E, S> {
   }
 
   private void write(EntityMsg.Write write, Supplier<CommandResult<S>> decide) {
+    Attempt attempt = write.request().attempt();
+    if (attempt != null && attempt.isAbandoned()) {
+      write.response().cancel(false);
+      return;
+    } else if (attempt != null) {
+      attempt.begin(live);
+    }
     CommandResult<S> decided;
     try {
       decided = decide.get();
     } catch (RefoldNeededException e) {
       throw e;
     } catch (Throwable e) {
+      if (attempt != null) {
+        attempt.refused();
+      }
       fail(write, failureOf(key, e));
       return;
+    }
+    if (attempt != null) {
+      attempt.created(live, decided.events().size());
     }
     add(write, decided);
   }
@@ -204,7 +218,10 @@ final class WorkBatch<C, E, S> {
           EntityAnswer<S> answer = EntityResponses.afterCommit(live, decided, write.request());
           // Before the response, which takes the replies to another worker.
           Consumer<S> sideEffects = decided.sideEffects();
-          if (sideEffects != null && answer.lost() == null) {
+          Attempt attempt = write.request().attempt();
+          if (sideEffects != null && attempt != null) {
+            attempt.postpone(() -> sideEffects.accept(answer.state()));
+          } else if (sideEffects != null && answer.lost() == null) {
             sideEffects.accept(answer.state());
           }
           ((CompletableFuture) write.response()).complete(answer);

@@ -198,6 +198,13 @@ final class ActorSession implements ActorLink.Actor {
     }
   }
 
+  /** Drops the oldest commands if their callers have timed out, while the actor cannot run them. */
+  void dropExpired() {
+    while (waiting.peek() instanceof Queued queued && queued.request().response.isDone()) {
+      waiting.remove();
+    }
+  }
+
   boolean hasWork() {
     return unstashing > 0 || !waiting.isEmpty();
   }

@@ -174,6 +174,7 @@ final class BehaviorActor extends ExtensibleBehavior<Object> {
   private Behavior<Object> next() {
     ActorLink link = session.link();
     if (isBusy) {
+      session.dropExpired();
       return Behaviors.same();
     } else if (isStopped
         || (session.isPassivating && !session.hasWork())
@@ -352,10 +353,10 @@ final class BehaviorActor extends ExtensibleBehavior<Object> {
         if (!isRepeated && folded.effect().isPresent()) {
           VersionVector clock =
               event.context().vector().with(event.replica(), event.dot().sequence());
+          boolean isConcurrent =
+              !event.fields().isLinearizable() && !clock.covers(known.meet(read.reached()));
           user.signals.handle(
-              state,
-              new EventApplied(
-                  folded.effect().get(), origin, !clock.covers(known.meet(read.reached())), clock));
+              state, new EventApplied(folded.effect().get(), origin, isConcurrent, clock));
         }
       }
       session.seen = read.reached();

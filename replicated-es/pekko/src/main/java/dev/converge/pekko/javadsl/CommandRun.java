@@ -45,6 +45,7 @@ final class CommandRun implements ActorLink.Borrower {
         () -> {
           hasBegun = true;
           isDecisionUsed = false;
+          thrown = null;
           task.run();
         });
   }

@@ -4,6 +4,7 @@ import dev.converge.engine.conflict.Conflict;
 import dev.converge.engine.conflict.ConflictResolver;
 import dev.converge.engine.conflict.Decision;
 import dev.converge.engine.conflict.Resolution;
+import dev.converge.engine.conflict.Resolvers;
 import dev.converge.engine.conflict.Rivals;
 import dev.converge.engine.event.ReplicatedEvent;
 import dev.converge.engine.fold.EventContext;
@@ -12,13 +13,15 @@ import dev.converge.pekko.CommandAuthor;
 import dev.converge.pekko.Effect;
 import dev.converge.pekko.OpenConflict;
 import dev.converge.pekko.ReplicatedEntity;
+import dev.converge.pekko.SingleWriter;
 import java.util.Collection;
 import java.util.Optional;
 import java.util.Set;
 
 /** A behavior with null states, as an entity with optional ones. */
 @SuppressWarnings("NullAway") // the behavior accepts null
-final class NullableEntity<C, E, S> extends ReplicatedEntity<C, E, Optional<S>> {
+final class NullableEntity<C, E, S> extends ReplicatedEntity<C, E, Optional<S>>
+    implements SingleWriter.Wrapper {
   private final ReplicatedEventSourcedBehavior<C, E, S> behavior;
 
   NullableEntity(ReplicatedEventSourcedBehavior<C, E, S> behavior) {
@@ -83,7 +86,13 @@ final class NullableEntity<C, E, S> extends ReplicatedEntity<C, E, Optional<S>> 
 
   @Override
   public ConflictResolver<Optional<S>, E> conflicts() {
-    return new Resolver<>(behavior.conflicts());
+    ConflictResolver<S, E> plain = behavior.conflicts();
+    return plain == Resolvers.<S, E>none() ? Resolvers.none() : new Resolver<>(plain);
+  }
+
+  @Override
+  public ReplicatedEntity<?, ?, ?> wrapped() {
+    return behavior;
   }
 
   private record Resolver<S, E>(ConflictResolver<S, E> plain)

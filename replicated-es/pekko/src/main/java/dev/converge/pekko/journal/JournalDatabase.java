@@ -300,6 +300,16 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
   }
 
   @Override
+  public CompletionStage<Void> verifyOwner() {
+    if (connections.backend().isFile() && isConfirmed()) {
+      return CompletableFuture.allOf(); // a lock on the file excludes other processes
+    }
+    CompletableFuture<Void> done = new CompletableFuture<>();
+    commits.submit(new Job.Probe(done));
+    return done;
+  }
+
+  @Override
   public VersionVector held() {
     return commits.head().held();
   }

@@ -11,6 +11,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
@@ -49,6 +50,14 @@ public interface ReplicaLog {
   /** Returns the time by which this log dates its snapshots, in milliseconds since 1970. */
   default long wallMillis() {
     return System.currentTimeMillis();
+  }
+
+  /**
+   * Completes once this process is known to have owned the log after the call, which {@link
+   * #isConfirmed} can tell only by the clock. On a server, this costs a commit.
+   */
+  default CompletionStage<Void> verifyOwner() {
+    return CompletableFuture.allOf();
   }
 
   /** Returns why this log may lack data that its replica should have; null if it does not. */

@@ -5,6 +5,8 @@ import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.pekko.membership.codec.VersionedReader;
 import dev.converge.pekko.membership.codec.VersionedWriter;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -12,7 +14,8 @@ import org.jspecify.annotations.Nullable;
  * Finality on demand. Replicas publish a watermark only after an event, so the final time of an
  * idle cluster does not advance. A caller that waits for a time requests a watermark from all
  * members instead. All callers share one round per second. Final writes, for which a client waits,
- * have shorter rounds, and members publish their watermarks for them without delay.
+ * have shorter rounds, which end as soon as their time is final, and members publish their
+ * watermarks for them without delay.
  */
 final class FinalityRequests {
   static final String TOPIC = "promise";
@@ -20,7 +23,7 @@ final class FinalityRequests {
   static final String URGENT_TOPIC = "promise-now";
   private static final Duration ROUND = Duration.ofSeconds(1);
 
-  /** Bounds the flushed commits that a stream of final writes causes. */
+  /** Bounds the requests while a member does not respond, and those of the feed. */
   private static final Duration URGENT_ROUND = Duration.ofMillis(25);
 
   private final MembershipContext context;
@@ -28,6 +31,16 @@ final class FinalityRequests {
   private final boolean isUrgent;
   private boolean isPaused;
   private boolean isWanted;
+
+  /** The time of the last round. */
+  private HybridTimestamp asked = HybridTimestamp.ZERO;
+
+  private HybridTimestamp reached = HybridTimestamp.ZERO;
+
+  /** The latest time that a client waits for, packed. */
+  private final AtomicLong awaited = new AtomicLong();
+
+  private final AtomicBoolean isSignalled = new AtomicBoolean();
 
   FinalityRequests(MembershipContext context, Supplier<@Nullable Member> member, boolean isUrgent) {
     this.isUrgent = isUrgent;
@@ -43,7 +56,11 @@ final class FinalityRequests {
       return;
     }
     HybridTimestamp now = context.clock.now();
-    self.watermarkWanted(now, isUrgent);
+    asked = now;
+    self.watermarkWanted(now, isUrgent ? context.self().name() : null);
+    if (isUrgent) {
+      context.link.hurry();
+    }
     byte[] request = VersionedWriter.write(FORMAT_VERSION, out -> out.time(now));
     for (ReplicaId other : self.set().voters()) {
       if (!other.equals(context.self())) {
@@ -53,13 +70,40 @@ final class FinalityRequests {
       }
     }
     isPaused = true;
-    context.later(isUrgent ? URGENT_ROUND : ROUND, this::resume);
+    context.later(isUrgent ? URGENT_ROUND : ROUND, () -> resume(now));
   }
 
-  private void resume() {
-    isPaused = false;
-    if (isWanted) {
-      request();
+  /** Requests a time for a client, unless a round covers it. Thread-safe. */
+  void await(HybridTimestamp time) {
+    awaited.accumulateAndGet(time.packed(), Math::max);
+    if (!isSignalled.getAndSet(true)) {
+      context.run(
+          () -> {
+            isSignalled.set(false);
+            if (awaited.get() <= asked.packed()) {
+              context.link.hurry();
+            } else if (!isPaused || reached.compareTo(asked) >= 0) {
+              isPaused = false;
+              request();
+            }
+          });
+    }
+  }
+
+  /** Ends a round whose time has become final, if a client waits for a later one. */
+  void reached(HybridTimestamp finalTime) {
+    reached = finalTime;
+    if (finalTime.compareTo(asked) >= 0 && awaited.get() > asked.packed()) {
+      await(finalTime);
+    }
+  }
+
+  private void resume(HybridTimestamp round) {
+    if (round.equals(asked)) {
+      isPaused = false;
+      if (isWanted || awaited.get() > asked.packed()) {
+        request();
+      }
     }
   }
 

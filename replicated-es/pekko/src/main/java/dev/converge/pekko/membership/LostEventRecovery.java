@@ -199,7 +199,9 @@ final class LostEventRecovery {
           long after = left.stream().mapToLong(it -> it.from() - 1).min().orElse(journal.after());
           TailReader reader = new TailReader(former, after, context.settings.pageBytes());
           rows = pending.contains(former) ? reader.rowsLeft() : rows;
-          page(new Pass(former, journal, reader, new TailWriter(context, left)));
+          boolean isForeign =
+              !set.set().contains(former.self()) && set.retirementOf(former.self()) == null;
+          page(new Pass(former, journal, reader, new TailWriter(context, left, isForeign)));
         });
   }
 

@@ -614,11 +614,15 @@ final class Member
     }
   }
 
-  /** Schedules a watermark of this time, also where the local clock is behind it. */
-  void watermarkWanted(HybridTimestamp time, boolean isUrgent) {
+  /**
+   * Schedules a watermark of this time, also where the local clock is behind it.
+   *
+   * @param waiting the node that needs it at once, or null
+   */
+  void watermarkWanted(HybridTimestamp time, @Nullable String waiting) {
     context.clock.observe(time);
     wanted = wanted.max(time);
-    watermarks.wanted(time, isUrgent);
+    watermarks.wanted(time, waiting);
   }
 
   /** Applies the newest local watermark, whichever component stored it. */

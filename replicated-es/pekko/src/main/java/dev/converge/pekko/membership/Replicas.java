@@ -1,5 +1,6 @@
 package dev.converge.pekko.membership;
 
+import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.membership.Membership;
@@ -42,6 +43,7 @@ public final class Replicas implements ReplicaState {
   private final MembershipContext context;
   private final Incarnation incarnation;
   private final MajorityReads reads;
+  private final ReadBarrier barrier;
   private final FinalityRequests finality;
   private final FinalityRequests urgentFinality;
   private volatile @Nullable String externalRefusal;
@@ -68,8 +70,10 @@ public final class Replicas implements ReplicaState {
     this.context = new MembershipContext(loop, blocking, log, link, clock, host, settings, random);
     this.incarnation = new Incarnation(context, formerLogs);
     this.reads = new MajorityReads(context, incarnation::roster);
+    this.barrier = new ReadBarrier(context, () -> isSplit() ? null : incarnation.member());
     this.finality = new FinalityRequests(context, incarnation::member, false);
     this.urgentFinality = new FinalityRequests(context, incarnation::member, true);
+    incarnation.onFrontier(() -> urgentFinality.reached(frontier().finalTime()));
   }
 
   /**
@@ -356,6 +360,16 @@ public final class Replicas implements ReplicaState {
   @Override
   public void hurryFinality() {
     context.run(urgentFinality::request);
+  }
+
+  @Override
+  public void hurryFinality(HybridTimestamp time) {
+    urgentFinality.await(time);
+  }
+
+  @Override
+  public CompletionStage<VersionVector> allHold() {
+    return barrier.join();
   }
 
   // Operator requests

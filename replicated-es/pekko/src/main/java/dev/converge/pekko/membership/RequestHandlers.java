@@ -26,13 +26,15 @@ final class RequestHandlers {
 
   void register() {
     context.link.onAsk(MajorityReads.TOPIC, (from, body) -> held());
+    context.link.onAsk(
+        ReadBarrier.TOPIC,
+        (from, body) -> ifActive(now -> ReadBarrier.respond(context, now, body)));
     context.link.onAsk(Succession.TOPIC, (from, body) -> ifActive(this::sponsor));
     context.link.onAsk(
-        FinalityRequests.TOPIC,
-        (from, body) -> ifActive(now -> requestWatermark(now, body, false)));
+        FinalityRequests.TOPIC, (from, body) -> ifActive(now -> requestWatermark(now, body, null)));
     context.link.onAsk(
         FinalityRequests.URGENT_TOPIC,
-        (from, body) -> ifActive(now -> requestWatermark(now, body, true)));
+        (from, body) -> ifActive(now -> requestWatermark(now, body, from.name())));
     context.link.onAsk(
         Floors.STATE,
         (from, body) -> ifActive(now -> CompletableFuture.completedFuture(now.stableHistory())));
@@ -80,8 +82,8 @@ final class RequestHandlers {
   }
 
   private static CompletionStage<byte[]> requestWatermark(
-      Member member, byte[] request, boolean isUrgent) {
-    member.watermarkWanted(FinalityRequests.decode(request), isUrgent);
+      Member member, byte[] request, @Nullable String waiting) {
+    member.watermarkWanted(FinalityRequests.decode(request), waiting);
     return CompletableFuture.completedFuture(new byte[0]);
   }
 

@@ -43,12 +43,14 @@ final class TailWriter {
   private static final int ATTEMPTS_WHILE_SLOW = 30;
 
   private final MembershipContext context;
+  private final boolean isOfAnotherSet;
   private final Map<String, BlockedEntity> resumed = new HashMap<>();
   private final Map<String, EventRecoveryPlan> plans = new HashMap<>();
   private final Map<String, BlockedEntity> blocked = new LinkedHashMap<>();
 
   /** Creates a writer for what an earlier attempt has left, or for everything if that is empty. */
-  TailWriter(MembershipContext context, List<BlockedEntity> left) {
+  TailWriter(MembershipContext context, List<BlockedEntity> left, boolean isOfAnotherSet) {
+    this.isOfAnotherSet = isOfAnotherSet;
     this.context = context;
     left.forEach(entity -> resumed.put(entity.key(), entity));
   }
@@ -171,7 +173,9 @@ final class TailWriter {
               parts.add(
                   new LostWrite(
                       key,
-                      events,
+                      planOf(key).fieldsOf(first, context.self(), isOfAnotherSet).isVoid()
+                          ? events.stream().map(it -> it.with(it.fields().voided())).toList()
+                          : events,
                       unit.isBatch() ? name.request() : name,
                       planOf(key).contextOf(first)));
             });

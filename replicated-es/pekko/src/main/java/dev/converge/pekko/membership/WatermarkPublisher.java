@@ -2,6 +2,9 @@ package dev.converge.pekko.membership;
 
 import dev.converge.crdt.clock.HybridTimestamp;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -12,12 +15,16 @@ import org.slf4j.LoggerFactory;
  */
 final class WatermarkPublisher {
   private static final Duration AFTER_ERROR = Duration.ofSeconds(1);
+  private static final Duration AFTER_COMMAND = Duration.ofMillis(1);
   private static final Logger LOG = LoggerFactory.getLogger(WatermarkPublisher.class);
 
   private final MembershipContext context;
   private final Runnable onPublished;
   private HybridTimestamp latest = HybridTimestamp.ZERO;
-  private HybridTimestamp urgent = HybridTimestamp.ZERO;
+
+  /** The times that nodes wait for, by their names. */
+  private final Map<String, HybridTimestamp> waiting = new HashMap<>();
+
   private boolean isStoringUrgent;
   private boolean planned;
   private boolean active;
@@ -52,10 +59,10 @@ final class WatermarkPublisher {
   /**
    * Schedules a watermark of this time for waiting peers, although no such event is stored here.
    */
-  void wanted(HybridTimestamp time, boolean isUrgent) {
+  void wanted(HybridTimestamp time, @Nullable String node) {
     stored(time);
-    if (isUrgent) {
-      urgent = urgent.max(time);
+    if (node != null) {
+      waiting.merge(node, time, HybridTimestamp::max);
       publishIfUrgent();
     }
   }
@@ -63,12 +70,21 @@ final class WatermarkPublisher {
   /** Stores a watermark ahead of the schedule, which remains as the fallback. */
   private void publishIfUrgent() {
     HybridTimestamp published = context.log.promise().time();
-    if (!active || isStoringUrgent || published.compareTo(urgent) >= 0) {
+    waiting.entrySet().removeIf(it -> isSent(it.getKey(), it.getValue(), published));
+    if (!active || isStoringUrgent || waiting.isEmpty()) {
       return;
     }
     HybridTimestamp time = context.clock.promisable();
-    if (time.compareTo(published) > 0) {
-      isStoringUrgent = true;
+    isStoringUrgent = true;
+    if (time.compareTo(published) <= 0) {
+      // A command of an earlier time is still on its way.
+      context.later(
+          AFTER_COMMAND,
+          () -> {
+            isStoringUrgent = false;
+            publishIfUrgent();
+          });
+    } else {
       context.then(
           context.log.promise(time),
           promise -> {
@@ -78,6 +94,15 @@ final class WatermarkPublisher {
           },
           error -> isStoringUrgent = false);
     }
+  }
+
+  /** Sends a node the watermark that it waits for; returns false if there is none yet. */
+  private boolean isSent(String node, HybridTimestamp wanted, HybridTimestamp published) {
+    if (published.compareTo(wanted) < 0) {
+      return false;
+    }
+    context.link.report(node);
+    return true;
   }
 
   private boolean isOwed() {

@@ -475,6 +475,14 @@ final class LinkMachine {
     }
   }
 
+  /** Sends a status message at once, if that is a peer. */
+  void report(String name) {
+    Peer peer = peers.get(name);
+    if (peer != null) {
+      tell(peer, millis.getAsLong());
+    }
+  }
+
   private void sendGathered(long now) {
     gathersSince = now;
     sendable = last;

@@ -440,6 +440,12 @@ public final class PeerLink implements LinkSide, AutoCloseable {
   }
 
   @Override
+  public void report(String peer) {
+    hurry();
+    machine.report(peer);
+  }
+
+  @Override
   public void changed() {
     ticks.soon();
     machine.changed();

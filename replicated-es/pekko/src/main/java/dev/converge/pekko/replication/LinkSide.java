@@ -62,6 +62,11 @@ public interface LinkSide {
    */
   void changed();
 
+  /** Sends delayed rows and a status message at once, because that peer waits for a watermark. */
+  default void report(String peer) {
+    changed();
+  }
+
   /** Adds a peer, or changes its address ({@code host:port}). */
   void addPeer(String peer, String address);
 

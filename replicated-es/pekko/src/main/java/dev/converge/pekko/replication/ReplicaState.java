@@ -145,4 +145,20 @@ public interface ReplicaState {
    * after they have stored an event.
    */
   default void hurryFinality() {}
+
+  /** Works like {@link #hurryFinality()} for a client that waits until a time is final. */
+  default void hurryFinality(HybridTimestamp time) {
+    hurryFinality();
+  }
+
+  /**
+   * Asks all active members what they hold, once. The result covers every row that was final
+   * anywhere before this call.
+   *
+   * @return fails within a few seconds if a member does not respond, or this replica may no longer
+   *     be one
+   */
+  default CompletionStage<VersionVector> allHold() {
+    return CompletableFuture.failedFuture(new UnsupportedOperationException("it has no members"));
+  }
 }

@@ -12,6 +12,9 @@ public record Forms(int written, int read) {
   /** The highest form that this version reads. */
   public static final int NEWEST = 5;
 
+  /** The version with linearizable events, which an older fold would apply unconditionally. */
+  public static final int LINEARIZABLE = 5;
+
   /**
    * The version with suspended members, and with recovered events that keep their original time.
    */

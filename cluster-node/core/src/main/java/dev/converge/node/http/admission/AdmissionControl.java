@@ -11,6 +11,8 @@ import dev.converge.node.metrics.HttpMetrics;
 import dev.converge.pekko.memory.MemoryBudget;
 import dev.converge.pekko.threads.Backlog;
 import java.time.Duration;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
@@ -51,6 +53,8 @@ public final class AdmissionControl {
 
   /** The admitted requests for data, including forwarded ones. */
   final CallerCounts inFlight = new CallerCounts();
+
+  private volatile Set<String> linearizableTypes = Set.of();
 
   private final CallerQuota bodies;
   private final QueueLimit queue;
@@ -140,9 +144,22 @@ public final class AdmissionControl {
       metrics.overloaded("requests");
       throw Problem.tooMany(
           limit
-              + " final writes are already waiting on this node; retry later, and check that all"
+              + " final writes and linearizable requests are already waiting on this node; retry later, and check that all"
               + " replicas are reachable");
     }
+  }
+
+  /** Names the entity types whose commands are final writes at any level. */
+  public void setLinearizableTypes(Set<String> names) {
+    linearizableTypes = Set.copyOf(names);
+  }
+
+  /** Returns whether a request for entities waits for all members. */
+  boolean awaitsAll(HttpRequest request, Map<String, String> path, Map<String, String> query) {
+    return request.method().equals("GET")
+        ? "linearizable".equals(query.getOrDefault("read", query.get("consistency")))
+        : "final".equals(query.get("write"))
+            || linearizableTypes.contains(path.getOrDefault("type", ""));
   }
 
   /**

@@ -47,12 +47,13 @@ public final class AdmissionTicket {
     /** Work until the handler returns; then it waits for other nodes. */
     STORE_QUORUM;
 
-    static Kind of(HttpRequest request, Workload workload, Map<String, String> query) {
+    static Kind of(
+        HttpRequest request, Workload workload, Map<String, String> query, boolean awaitsAll) {
       if (!workload.isForData() || (workload == Workload.STORE_SCAN && wantsStream(request))) {
         return workload == Workload.SYNC ? DEVICE : CONTROL;
       }
       if (workload.isForEntities()) {
-        return "final".equals(query.get("write")) ? FINAL_WRITE : ENTITY;
+        return awaitsAll ? FINAL_WRITE : ENTITY;
       }
       return query.getOrDefault("write", "local").equals("local") ? STORE : STORE_QUORUM;
     }
@@ -104,9 +105,10 @@ public final class AdmissionTicket {
   }
 
   /** Admits a request for data to the backlog, before its body is read. */
-  public void admit(HttpRequest request, Map<String, String> query) {
+  public void admit(HttpRequest request, Map<String, String> path, Map<String, String> query) {
     Caller known = caller();
-    Kind asked = Kind.of(request, known.route().workload(), query);
+    Kind asked =
+        Kind.of(request, known.route().workload(), query, limits.awaitsAll(request, path, query));
     if (asked.isForData()) {
       limits.checkBacklog(request, known.name(), asked == Kind.FINAL_WRITE);
       if (asked == Kind.FINAL_WRITE) {
@@ -159,7 +161,7 @@ public final class AdmissionTicket {
           }
         };
     return call.share()
-        .serve(caller().route(), call, size, handling)
+        .serve(caller().route(), call, size, kind == Kind.FINAL_WRITE, handling)
         .exceptionallyCompose(
             error -> {
               if (Failures.cause(error) instanceof CallerScheduler.NoTurnException) {

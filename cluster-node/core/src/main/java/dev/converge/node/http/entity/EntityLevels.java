@@ -113,11 +113,12 @@ final class EntityLevels {
     return switch (level) {
       case "local" -> ReadLevel.local();
       case "majority" -> ReadLevel.majority();
+      case "linearizable" -> ReadLevel.linearizable();
       case "session" -> ReadLevel.session(requiredSession(call));
       default ->
           throw Problem.badParameter(
               "consistency",
-              "query parameter 'consistency' must be local, session or majority, not '"
+              "query parameter 'consistency' must be local, session, majority or linearizable, not '"
                   + level
                   + "'");
     };

@@ -1,5 +1,6 @@
 package dev.converge.node.http.entity;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.http.Access;
 import dev.converge.node.http.Call;
@@ -7,6 +8,7 @@ import dev.converge.node.http.ClientContext;
 import dev.converge.node.http.EventStream;
 import dev.converge.node.http.HostedAt;
 import dev.converge.node.http.HostedTypes;
+import dev.converge.node.http.Preconditions;
 import dev.converge.node.http.Problem;
 import dev.converge.node.http.ProblemType;
 import dev.converge.node.http.Responses;
@@ -18,6 +20,7 @@ import dev.converge.node.http.rules.RuleCheck;
 import dev.converge.node.json.Fields;
 import dev.converge.node.json.Json;
 import dev.converge.node.security.access.User;
+import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityRef;
 import dev.converge.pekko.PartitionUnavailableException;
 import dev.converge.pekko.ReadLevel;
@@ -146,11 +149,16 @@ public final class EntityRoutes {
     CompletionStage<HttpResponse> response =
         rules
             .state(call, type.type(), ref.id(), ref.get(level, EntityLevels.limit(call)))
-            .thenApply(
-                answer ->
-                    Responses.seen(
-                        call, Responses.json(json.answer(type, answer)), answer.token()));
+            .thenApply(answer -> Responses.seen(call, shown(type, answer), answer.token()));
     return isMerge ? response.exceptionallyCompose(error -> mergeOnly(call, error)) : response;
+  }
+
+  private <S> HttpResponse shown(HostedType<?, ?, S> type, EntityAnswer<S> answer) {
+    ObjectNode entity = json.answer(type, answer);
+    HttpResponse response = Responses.json(entity);
+    return type.type().isLinearizable()
+        ? response.addHeader(Preconditions.tagOfState(entity))
+        : response;
   }
 
   private static boolean isMerge(Call call) {

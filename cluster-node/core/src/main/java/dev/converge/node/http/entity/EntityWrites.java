@@ -132,9 +132,13 @@ final class EntityWrites {
           (ref, with) -> execution.run(ref, given -> ref.run(command, given), with));
     }
     Predicate<EntityAnswer<S>> holds =
-        now ->
-            conditions.holdFor(
-                json.answer(type, now), !now.version().isEmpty() || now.parked() > 0);
+        now -> {
+          ObjectNode entity = json.answer(type, now);
+          boolean exists = !now.version().isEmpty() || now.parked() > 0;
+          return type.type().isLinearizable()
+              ? conditions.holdForState(entity, exists)
+              : conditions.holdFor(entity, exists);
+        };
     return respond(
             call,
             type,
@@ -180,6 +184,10 @@ final class EntityWrites {
 
   private <S> HttpResponse response(Call call, HostedType<?, ?, S> type, Result<S> result) {
     ObjectNode entity = rendered(call, type, result.answer());
+    if (type.type().isLinearizable() && entity.has("state") && !Preconditions.of(call).isEmpty()) {
+      return Responses.afterWrite(call, EntityJson.decided(entity, result.decision()))
+          .addHeader(Preconditions.tagOfState(entity));
+    }
     if (result.decision() == null || call.wantsMinimal() || Preconditions.of(call).isEmpty()) {
       return Responses.afterWrite(call, EntityJson.decided(entity, result.decision()));
     }

@@ -85,7 +85,7 @@ public final class ForwardedRequests implements Service.Handler<RequestEnvelope,
                   ticket.identify(route, envelope.caller()),
                   route.showsValues() ? Set.of(NumbersAsText.PARAMETER) : Set.of())
               .at(partition);
-      ticket.admit(request, envelope.query());
+      ticket.admit(request, envelope.path(), envelope.query());
       return ticket
           .run(
               call,

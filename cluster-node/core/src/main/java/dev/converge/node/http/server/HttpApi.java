@@ -106,6 +106,7 @@ public final class HttpApi {
             metrics,
             system.executionContext(),
             () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
+    admission.setLinearizableTypes(hosted.linearizable());
     AccessRules rules = userGroups.rules();
     RuleCheck check =
         new RuleCheck(

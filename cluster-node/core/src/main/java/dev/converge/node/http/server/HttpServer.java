@@ -206,7 +206,7 @@ public final class HttpServer {
       query = query(request);
       checkContentType(request);
       run.check(request);
-      ticket.admit(request, query);
+      ticket.admit(request, match.path(), query);
     } catch (RuntimeException e) {
       return refused(request, e);
     }

@@ -224,6 +224,11 @@ public final class StoreRoutes {
               parameter,
               "the store has no level 'final', because its writes are merged and not ordered; use"
                   + " majority or all, or write to an entity such as a claim");
+      case "linearizable" ->
+          throw Problem.badParameter(
+              parameter,
+              "the store has no level 'linearizable', because its writes are merged and not"
+                  + " ordered; use majority or all, or keep the value in an entity");
       default ->
           throw Problem.badParameter(
               parameter,

@@ -13,7 +13,7 @@ import java.util.List;
  */
 public final class BatchDecider {
   /** The limit of a batch's payloads together; see {@link BatchMark#MAX_EVENTS}. */
-  private static final int MAX_BYTES = 8 << 20;
+  static final int MAX_BYTES = 8 << 20;
 
   private final List<BatchCommand<?, ?>> parts;
   private final List<PreparedCommand<?, ?>> prepared = new ArrayList<>();

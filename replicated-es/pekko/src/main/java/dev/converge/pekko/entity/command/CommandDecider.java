@@ -76,7 +76,7 @@ public final class CommandDecider<C, E, S> {
   private PreparedCommand<S, E> decideExactly(
       @Nullable C command, @Nullable Manual<C> onConflict, CommandRequest request) {
     try {
-      requireWritable();
+      requireWritable(request);
       OriginId name = RequestChecks.storedName(live, request);
       List<Dot> earlier = name == null ? List.of() : RequestChecks.duplicated(live, name, request);
       return earlier.isEmpty()
@@ -88,13 +88,21 @@ public final class CommandDecider<C, E, S> {
     }
   }
 
-  private void requireWritable() {
+  private void requireWritable(CommandRequest request) {
     if (live.memory().parked().hasOf(live.self())) {
       throw new EntityUnavailableException(
           "this node wrote events of "
               + live.kind().type().key(live.id())
               + " with newer code than it now runs; upgrade this node",
           null);
+    }
+    if (live.kind().type().isLinearizable()) {
+      if (request.attempt() == null) {
+        throw new CommandRefusedException(
+            "entity type '%s' is linearizable, so its commands cannot be part of a batch; send each on its own"
+                .formatted(live.kind().type().name()));
+      }
+      EntityResponses.requireReadable(live);
     }
   }
 
@@ -159,6 +167,9 @@ public final class CommandDecider<C, E, S> {
                 stored,
                 request.notAfter())
             : null;
+    if (events != null && events.fields().isLinearizable()) {
+      events = events.indivisible();
+    }
     if (restoration != null) {
       restoration.requireReached(
           events == null ? live.state() : events.preview(live), live.kind().type().name());
@@ -252,6 +263,7 @@ public final class CommandDecider<C, E, S> {
           fields.withSettings(
               command == null ? configured.settings() : configured.settings(command));
     }
+    fields = request.attempt() != null ? fields.linearizable() : fields;
     return request.author() == null ? fields : fields.by(request.author());
   }
 }

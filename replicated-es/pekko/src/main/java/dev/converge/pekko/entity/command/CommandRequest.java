@@ -25,7 +25,8 @@ public record CommandRequest(
     @Nullable Span span,
     @Nullable Predicate<EntityAnswer<?>> condition,
     VersionVector floor,
-    @Nullable CommandGuard<?> guard) {
+    @Nullable CommandGuard<?> guard,
+    @Nullable Attempt attempt) {
   public static final CommandRequest PLAIN = new CommandRequest(null, null, null);
 
   public CommandRequest(
@@ -38,7 +39,7 @@ public record CommandRequest(
       @Nullable Span span,
       @Nullable Predicate<EntityAnswer<?>> condition,
       VersionVector floor) {
-    this(name, seen, commandHash, own, notAfter, author, span, condition, floor, null);
+    this(name, seen, commandHash, own, notAfter, author, span, condition, floor, null, null);
   }
 
   public CommandRequest(
@@ -48,12 +49,18 @@ public record CommandRequest(
 
   public CommandRequest onlyIf(Predicate<EntityAnswer<?>> test) {
     return new CommandRequest(
-        name, seen, commandHash, own, notAfter, author, span, test, floor, guard);
+        name, seen, commandHash, own, notAfter, author, span, test, floor, guard, attempt);
   }
 
   public CommandRequest guardedBy(CommandGuard<?> by) {
     return new CommandRequest(
-        name, seen, commandHash, own, notAfter, author, span, condition, floor, by);
+        name, seen, commandHash, own, notAfter, author, span, condition, floor, by, attempt);
+  }
+
+  /** Returns a linearizable request, which sees all events whatever its author had seen. */
+  public CommandRequest as(Attempt next) {
+    return new CommandRequest(
+        name, null, commandHash, List.of(), notAfter, author, span, condition, floor, guard, next);
   }
 
   /** Returns false if the author wrote without reading the entity first. */

@@ -1,16 +1,22 @@
 package dev.converge.pekko.entity.command;
 
+import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.conflict.Decision;
 import dev.converge.engine.conflict.Escalation;
+import dev.converge.engine.event.ReplicatedEvent;
 import dev.converge.engine.fold.FoldException;
 import dev.converge.engine.fold.Folded;
+import dev.converge.engine.fold.IndexedFold;
 import dev.converge.pekko.EntityAnswer;
+import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.OpenConflict;
 import dev.converge.pekko.SessionToken;
 import dev.converge.pekko.entity.memory.EntityMemory;
 import dev.converge.pekko.value.Copies;
+import dev.converge.pekko.wire.BatchMark;
+import dev.converge.pekko.wire.Keys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -27,6 +33,50 @@ public final class EntityResponses {
     boolean isFinal =
         memory.parked().isEmpty() && !memory.hasDeferred() && live.isFinalState(live.version());
     return response(live, state, live.version(), isFinal, List.of(), null);
+  }
+
+  /** Refuses a linearizable request that would miss events which this node cannot read. */
+  public static void requireReadable(LiveEntity<?, ?, ?> live) {
+    if (!live.memory().parked().isEmpty()) {
+      throw new EntityUnavailableException(
+          Keys.shown(live.kind().type().key(live.id()))
+              + " has events that only newer code can read; upgrade this node, or use another",
+          null);
+    }
+  }
+
+  /**
+   * Returns the state after the final events; null while others have left memory too, or the final
+   * time divides the events of a command.
+   */
+  public static <S> @Nullable EntityAnswer<S> finalPart(LiveEntity<?, ?, S> live) {
+    IndexedFold<S, ?> fold = live.replica().fold();
+    VersionVector version = fold.releasedVector();
+    if (!live.isFinal(version)) {
+      return null;
+    }
+    Dot last = null;
+    for (ReplicatedEvent<?> event : fold.eventsInMemory()) {
+      if (live.isFinal(event.time())) {
+        last = event.dot();
+        version = version.with(last.replica(), last.sequence());
+      } else {
+        BatchMark mark = BatchMark.of(event.fields());
+        if (mark != null && live.isFinal(mark.start(event.time()))) {
+          return null;
+        }
+      }
+    }
+    S state;
+    if (version.equals(live.version())) {
+      state = live.state();
+    } else {
+      state =
+          last == null
+              ? fold.stateSeenBy(CausalContext.of(version))
+              : fold.stateAfter(last).orElseThrow();
+    }
+    return response(live, state, version, true, List.of(), null);
   }
 
   /** Returns the current state without a token: uncommitted events have no log positions yet. */

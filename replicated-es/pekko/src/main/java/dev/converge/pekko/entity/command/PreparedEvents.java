@@ -126,6 +126,24 @@ record PreparedEvents<E>(
     return new PreparedEvents<>(decoded, payloads, versions, name, fields, start, context, first);
   }
 
+  /**
+   * Returns these events as a batch of their own, if there are several. No replica then has only
+   * some of them, so no event that has seen the first can be ordered before the last.
+   */
+  PreparedEvents<E> indivisible() {
+    int last = versions.length - 1;
+    if (last <= 0) {
+      return this;
+    }
+    if (last >= BatchMark.MAX_EVENTS
+        || payloads.stream().mapToLong(it -> it.length).sum() > BatchDecider.MAX_BYTES) {
+      throw new CommandRefusedException(
+          "a linearizable command can write at most %d events or %d MiB; split it into several"
+              .formatted(BatchMark.MAX_EVENTS, BatchDecider.MAX_BYTES >> 20));
+    }
+    return inBatch(time, new BatchMark(last, 0, last), null);
+  }
+
   /** Returns the fields of one of the events. */
   EventFields fieldsOf(int index) {
     if (mark == null) {

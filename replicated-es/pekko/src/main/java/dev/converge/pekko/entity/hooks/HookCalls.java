@@ -86,6 +86,16 @@ final class HookCalls {
       return failedFuture(
           new EntityUnavailableException("this node does not host the entity's type", null));
     }
+    // A stored execution may still lose, or win although it seems to have lost.
+    return type.isLinearizable() && !group.awaitsFinality() && !entry.isErasure()
+        ? runtime
+            .awaitFinal(entry.time(), timeout)
+            .thenCompose(reached -> call(type, entry, sinceNanos))
+        : call(type, entry, sinceNanos);
+  }
+
+  private CompletionStage<?> call(
+      EntityType<?, ?, ?> type, HookQueue.Entry entry, long sinceNanos) {
     ChangeReceiver receiver = group.receiver();
     CompletionStage<?> called;
     if (receiver != null) {
@@ -191,7 +201,9 @@ final class HookCalls {
       LOG.warn("event {} of {} is no longer in the journal", entry.dot(), key);
       return completedFuture(true);
     }
-    if (folded == null || (group.awaitsFinality() && !folded.isFinal())) {
+    if (folded == null
+        || (!folded.isFinal()
+            && (group.awaitsFinality() || folded.event().fields().isLinearizable()))) {
       return failedFuture(
           new EntityUnavailableException(
               "the event is blocked by events that this node cannot read", null));

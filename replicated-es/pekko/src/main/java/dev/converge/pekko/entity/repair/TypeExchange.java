@@ -57,7 +57,8 @@ final class TypeExchange {
         + type.revision()
         + (type.upcasters().isEmpty() ? "" : ", upcasters " + type.upcasters().keySet())
         + StoredStates.fingerprints(type)
-        + (type.keepsHistory() ? ", keeps history" : "");
+        + (type.keepsHistory() ? ", keeps history" : "")
+        + (type.isLinearizable() ? ", linearizable" : "");
   }
 
   /** Adds settings from the node's configuration to the definition of a type. */

@@ -1,0 +1,135 @@
+package dev.converge.pekko.membership;
+
+import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.crdt.clock.VersionVector;
+import dev.converge.pekko.membership.codec.VersionedReader;
+import dev.converge.pekko.membership.codec.VersionedWriter;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Requests the log positions of all active members, for linearizable reads; compare Raft's <em>read
+ * index</em>. Callers that arrive during a round share the next one. It writes nothing to a local
+ * database and reads no clock: watermarks would need a flush on each node, and old ones from fast
+ * clocks could satisfy a node that has been suspended since.
+ */
+final class ReadBarrier {
+  static final String TOPIC = "read-barrier";
+  private static final int FORMAT_VERSION = 1;
+  private static final Duration ROUND = Duration.ofSeconds(2);
+
+  private final MembershipContext context;
+  private final Supplier<@Nullable Member> member;
+
+  /** The round that has not begun. Guarded by this. */
+  private @Nullable CompletableFuture<VersionVector> next;
+
+  /** Confined to the loop. */
+  private @Nullable CompletableFuture<VersionVector> current;
+
+  ReadBarrier(MembershipContext context, Supplier<@Nullable Member> member) {
+    this.context = context;
+    this.member = member;
+    context.atEnd(
+        () -> {
+          end(current);
+          end(take());
+        });
+  }
+
+  private static void end(@Nullable CompletableFuture<?> round) {
+    if (round != null) {
+      round.completeExceptionally(MembershipContext.over());
+    }
+  }
+
+  /** See {@link dev.converge.pekko.replication.ReplicaState#allHold}; on any thread. */
+  CompletionStage<VersionVector> join() {
+    CompletableFuture<VersionVector> round;
+    synchronized (this) {
+      if (next != null) {
+        return next;
+      }
+      round = new CompletableFuture<>();
+      next = round;
+    }
+    context.runOrFail(round, this::begin);
+    return round;
+  }
+
+  private synchronized @Nullable CompletableFuture<VersionVector> take() {
+    CompletableFuture<VersionVector> round = next;
+    next = null;
+    return round;
+  }
+
+  private void begin() {
+    CompletableFuture<VersionVector> round = current == null ? take() : null;
+    if (round == null) {
+      return;
+    }
+    current = round;
+    context.then(
+        ask(),
+        rows -> {
+          proceed();
+          round.complete(rows);
+        },
+        error -> {
+          proceed();
+          round.completeExceptionally(error);
+        });
+  }
+
+  private void proceed() {
+    current = null;
+    begin();
+  }
+
+  private CompletionStage<VersionVector> ask() {
+    Member self = member.get();
+    if (self == null || !self.takesPart()) {
+      return CompletableFuture.failedFuture(
+          new MembershipException("this node is not an active member of one cluster"));
+    }
+    byte[] request = VersionedWriter.write(FORMAT_VERSION, out -> out.number(self.set().epoch()));
+    CompletionStage<VersionVector> all = held(context);
+    for (ReplicaId other : self.epochs().roster().active().voters()) {
+      if (!other.equals(context.self())) {
+        CompletionStage<VersionVector> one =
+            context
+                .link
+                .ask(other.name(), TOPIC, request, ROUND)
+                .thenApply(response -> positionsOf(other, response));
+        all = all.thenCombine(one, VersionVector::merge);
+      }
+    }
+    return all;
+  }
+
+  private static VersionVector positionsOf(ReplicaId member, byte[] response) {
+    if (!MajorityReads.replicaOf(response).equals(member)) {
+      throw new MembershipException(member.name() + " has a new incarnation");
+    }
+    return MajorityReads.vectorOf(response);
+  }
+
+  /** A process that has lost its database to another one would report outdated positions. */
+  private static CompletionStage<VersionVector> held(MembershipContext context) {
+    return context.log.verifyOwner().thenApply(verified -> context.log.held());
+  }
+
+  /** Responds to a peer, unless its epoch is over: it would not ask all present members. */
+  static CompletionStage<byte[]> respond(MembershipContext context, Member self, byte[] request) {
+    long epoch =
+        VersionedReader.read("a read barrier", FORMAT_VERSION, request, VersionedReader::number);
+    if (epoch < self.set().epoch()) {
+      return CompletableFuture.failedFuture(new MembershipException("the replica set has changed"));
+    }
+    context.link.hurry();
+    return held(context).thenApply(rows -> MajorityReads.encode(context.self(), rows));
+  }
+}
