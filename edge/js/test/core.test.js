@@ -106,6 +106,27 @@ test('commits of tabs count in their order, however they arrive', () => {
   assert.deepEqual([mirror.hasGap, mirror.view(COUNTER).value], [false, { value: 2 }]);
 });
 
+test('a queued write that no longer fits the state is left out of the view, and later ones are applied', () => {
+  /** @param {any} balance @param {any} command */
+  const predict = (balance, { amount }) => (balance + amount < 0 ? assert.fail('overdrawn') : balance + amount);
+  const mirror = new Mirror(new Map([['account', { empty: 0, predict }]]), () => {});
+  const account = { type: 'account', id: 'a' };
+  /** @param {number} state */
+  const confirmed = (state) => new Map([['account|a', { ...account, seen: ONE, time: 1, state }]]);
+  /** @type {any[]} */
+  const added = [-70, 5].map((amount, i) => ({
+    ...account,
+    seq: i + 1,
+    name: `w${i}`,
+    status: 'pending',
+    command: { command: 'change', amount },
+  }));
+  mirror.take(0, { states: confirmed(100), added });
+  assert.equal(mirror.view(account).value, 35);
+  mirror.take(1, { states: confirmed(20) });
+  assert.deepEqual([mirror.view(account).value, mirror.view(account).pending], [25, 2]);
+});
+
 test('splices act as on an array, one by one and coalesced', () => {
   const { empty, predict, coalesce } = sequenceModel('elements');
   /** @type {number[][]} */

@@ -3,7 +3,12 @@ package dev.converge.pekko;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.converge.crdt.clock.CausalContext;
+import dev.converge.crdt.clock.Dot;
+import dev.converge.crdt.clock.HybridTimestamp;
+import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.engine.event.EventFields;
 import dev.converge.engine.event.ReplicatedEvent;
 import dev.converge.engine.fold.EntityModel;
 import dev.converge.engine.fold.EventContext;
@@ -12,6 +17,7 @@ import dev.converge.engine.fold.Folded;
 import dev.converge.engine.fold.IndexedFold;
 import dev.converge.engine.fold.NaiveFold;
 import dev.converge.engine.testkit.RandomHistories;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -98,6 +104,46 @@ class SetAsideStatesTest {
       }
     }
     assertThat(setAside).isGreaterThan(50);
+  }
+
+  private static ReplicatedEvent<String> firstOf(String replica, String payload) {
+    Dot dot = new Dot(ReplicaId.of(replica), 1);
+    return ReplicatedEvent.of(
+        dot,
+        new HybridTimestamp(1, 0),
+        CausalContext.empty(),
+        1,
+        null,
+        EventFields.NONE,
+        payload,
+        new byte[0]);
+  }
+
+  /** Kotlin and Scala handlers can throw checked exceptions. */
+  @SuppressWarnings("unchecked")
+  private static <T extends Exception> void raise(Exception thrown) throws T {
+    throw (T) thrown;
+  }
+
+  @Test
+  void aConstantThatTheHandlerModifiesBeforeItThrowsIsRestored() {
+    for (Exception thrown : List.of(new IllegalStateException(), new IOException())) {
+      Lines empty = new Lines();
+      BiFunction<Lines, String, Lines> append =
+          (lines, event) -> {
+            if (event.equals("misfit")) {
+              lines.add(event);
+              raise(thrown);
+            }
+            return lines;
+          };
+      var fold = new IndexedFold<>(new Log<>(() -> empty, append).model());
+      fold.insert(List.of(firstOf("a", "fits"), firstOf("b", "misfit")));
+
+      assertThat(fold.openConflicts()).hasSize(1);
+      assertThat(fold.state().all).as("after %s", thrown).isEmpty();
+      assertThat(empty.all).isEmpty();
+    }
   }
 
   /** Folds as a node does in bounded memory: each event leaves it, and the journal has the rest. */

@@ -35,6 +35,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.junit.jupiter.api.Tag;
@@ -258,6 +260,29 @@ class SetAsideOnNodesTest {
     }
   }
 
+  /** Which writes are concurrent depends on timing here, but most are. */
+  @Test
+  void ordersSurviveTwoPlacementsAndTwoTimersInAHealthyCluster() {
+    Order.isDue = false;
+    try (var cluster = ClusterTestKit.start(3, ORDER)) {
+      List<String> ids = IntStream.range(0, 20).mapToObj(i -> "order-" + i).toList();
+      for (String id : ids) {
+        Stream.of(1, 2)
+            .map(node -> cluster.node(node).entities().get(ORDER, id).run(new Order.Place()))
+            .toList()
+            .forEach(SetAsideOnNodesTest::join);
+      }
+      cluster.awaitConverged();
+      Order.isDue = true;
+      for (String id : ids) {
+        var order = cluster.node(3).entityRefFor(ORDER, id);
+        await(id + " expires")
+            .until(() -> join(order.<String>ask(Order.Status::new, Waits.LIMIT)).equals("over"));
+      }
+      cluster.awaitConverged();
+    }
+  }
+
   @Test
   void aNewEventThatDoesNotFitIsRefusedAndOlderNodesGetNoDecision() {
     try (var cluster =
@@ -286,7 +311,8 @@ class SetAsideOnNodesTest {
   }
 
   @Test
-  void theEventsOutlastCompactionAndRestartsUntilAnOperatorDecides(@TempDir Path folder) {
+  void theEventsOutlastCompactionRestartsAndRestoresUntilAnOperatorDecides(@TempDir Path folder)
+      throws Exception {
     Deployment deployment = new Deployment(Resolver.FIELD_MERGE, node -> node.serve(ACCOUNT));
     try (var cluster =
         new ClockedCluster(folder, 3, TestClock.inThePast(), () -> DatabaseConfig.DEFAULT)) {
@@ -324,6 +350,11 @@ class SetAsideOnNodesTest {
 
       decide(cluster, 0, "side").expect(200);
       cluster.replicate();
+      cluster.settle();
+      cluster.backUpAndRestore(0, deployment);
+      cluster.running().forEach(node -> cluster.read(node, "account/x").expect(200));
+      await("the other event").untilAsserted(() -> assertThat(alarms(cluster, 1)).hasSize(1));
+      assertThat(alarms(cluster, 1).get(0)).contains("1 event ");
       decide(cluster, 1, "as-it-is").expect(200);
       for (int node : cluster.running()) {
         await("the alarm ends").untilAsserted(() -> assertThat(alarms(cluster, node)).isEmpty());

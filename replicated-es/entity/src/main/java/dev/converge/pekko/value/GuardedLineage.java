@@ -102,7 +102,7 @@ final class GuardedLineage<S, E> implements Lineage<S, E> {
     S given = state;
     try {
       state = model.call(given, event, context);
-    } catch (RuntimeException e) {
+    } catch (Exception e) { // Kotlin and Scala handlers can throw checked ones
       new Constants().restoreIfModified(constants);
       throw e;
     }
