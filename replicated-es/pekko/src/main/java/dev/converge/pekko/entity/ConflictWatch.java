@@ -13,13 +13,14 @@ import dev.converge.pekko.wire.Keys;
 import dev.converge.pekko.wire.LogEntry;
 import dev.converge.pekko.wire.LogRow;
 import dev.converge.pekko.wire.WireException;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,8 +52,11 @@ final class ConflictWatch {
 
   private final Set<String> loggedTypes = ConcurrentHashMap.newKeySet();
 
-  /** The names of the types whose concurrent writes are checked. */
-  private final Set<String> watched;
+  /** The types that cannot set events aside, or whose rows are scanned anyway, as far as known. */
+  private final Set<String> unwatched = ConcurrentHashMap.newKeySet();
+
+  /** The entities with concurrent writes, before their types are examined; guarded by this. */
+  private final Set<String> suspects = new LinkedHashSet<>();
 
   /** Guarded by this. */
   private final ConcurrentWrites writes;
@@ -74,11 +78,6 @@ final class ConflictWatch {
   ConflictWatch(EntityRuntime runtime) {
     this.runtime = runtime;
     this.writes = new ConcurrentWrites(runtime.log().held(), RECENT_ENTITIES);
-    this.watched =
-        runtime.types().values().stream()
-            .filter(ConflictWatch::setsAside)
-            .map(EntityType::name)
-            .collect(Collectors.toUnmodifiableSet());
     this.watches = runtime.types().values().stream().anyMatch(EntityType::escalates);
     runtime
         .log()
@@ -147,11 +146,10 @@ final class ConflictWatch {
     }
     for (LogRow row : rows) {
       if (row.entry() instanceof LogEntry.Event event
-          && !watched.isEmpty()
-          && watched.contains(Keys.typeOf(event.key()))
+          && !unwatched.contains(Keys.typeOf(event.key()))
           && mayChangeConflicts(row, event)
-          && toCheck.hasRoom()) {
-        toCheck.add(event.key());
+          && suspects.size() < ConflictCheckQueue.CAPACITY) {
+        suspects.add(event.key());
       }
     }
   }
@@ -165,14 +163,38 @@ final class ConflictWatch {
     }
   }
 
-  /** Returns whether a type may set events aside, and its rows are not scanned anyway. */
-  private static boolean setsAside(EntityType<?, ?, ?> type) {
+  /** Queues the suspects that may have an event set aside. Calls the application's code. */
+  private void queueSuspects() {
+    List<String> keys;
+    synchronized (this) {
+      keys = List.copyOf(suspects);
+      suspects.clear();
+    }
+    Map<String, Boolean> types = new HashMap<>();
+    for (String key : keys) {
+      if (types.computeIfAbsent(Keys.typeOf(key), type -> setsAside(key))) {
+        synchronized (this) {
+          if (toCheck.hasRoom()) {
+            toCheck.add(key);
+          }
+        }
+      } else {
+        unwatched.add(Keys.typeOf(key));
+      }
+    }
+  }
+
+  private boolean setsAside(String key) {
+    EntityType<?, ?, ?> type = runtime.types().get(Keys.typeOf(key));
+    if (type == null || type.escalates()) {
+      return false;
+    }
     try {
-      ReplicatedEntity<?, ?, ?> entity = type.factory().apply("example");
-      return !type.escalates() && !entity.commutes() && !GuardedModel.isBuiltIn(entity.getClass());
+      ReplicatedEntity<?, ?, ?> entity = type.factory().apply(Keys.idOf(key));
+      return !entity.commutes() && !GuardedModel.isBuiltIn(entity.getClass());
     } catch (Throwable e) {
       UserCode.rethrowIfFatal(e);
-      return !type.escalates(); // the factory may accept other ids
+      return true; // the load reports it
     }
   }
 
@@ -211,7 +233,10 @@ final class ConflictWatch {
       }
       ticks++;
       changed |= watches && ticks % SAVE_EACH == 0 && !saved.equals(scanned);
-      if (!changed && toCheck.isEmpty() && (!watches || scanned.covers(runtime.log().held()))) {
+      if (!changed
+          && suspects.isEmpty()
+          && toCheck.isEmpty()
+          && (!watches || scanned.covers(runtime.log().held()))) {
         return;
       }
       busy = true;
@@ -229,6 +254,7 @@ final class ConflictWatch {
   }
 
   private void work() {
+    queueSuspects();
     if (watches) {
       resumeScan();
     }
