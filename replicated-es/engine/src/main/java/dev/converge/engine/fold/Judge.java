@@ -114,7 +114,7 @@ final class Judge<S, E> {
   private void setAside(Entry<S, E> entry, FoldException failure) {
     BooleanSupplier hasMissed =
         () -> isConcurrent.test(entry) || conflicts.hasRival(entry.touched, null, entry);
-    decide(entry, SetAside.after(failure, user.model(), hasMissed), null);
+    decide(entry, SetAside.after(failure, user.model(), entry.event, hasMissed), null);
     entry.misfit = failure;
     entry.lookups = null;
   }

@@ -100,6 +100,7 @@ public final class NaiveFold<S, E> {
           SetAside.after(
               e,
               model,
+              written,
               () -> !rivals.isEmpty() || EventContext.isConcurrent(model, written, history.size()));
       // The handler may have modified the state before it threw.
       state = user.startAt(model.emptyState());

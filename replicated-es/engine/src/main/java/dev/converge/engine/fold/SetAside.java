@@ -44,9 +44,17 @@ public final class SetAside {
    * @throws FoldException if missed events do not explain the failure
    */
   static <E> Decision<E> after(
-      FoldException failure, EntityModel<?, E> model, BooleanSupplier isConcurrent) {
+      FoldException failure,
+      EntityModel<?, E> model,
+      ReplicatedEvent<E> event,
+      BooleanSupplier isConcurrent) {
     // Replicas apply commuting events in different orders, and would set different ones aside.
-    if (!failure.dependsOnState() || model.commutes() || !isConcurrent.getAsBoolean()) {
+    // A linearizable event that takes effect has missed only losers, so it meets its author's
+    // state.
+    if (!failure.dependsOnState()
+        || model.commutes()
+        || event.fields().isLinearizable()
+        || !isConcurrent.getAsBoolean()) {
       throw failure;
     }
     Throwable thrown = Objects.requireNonNull(failure.getCause());

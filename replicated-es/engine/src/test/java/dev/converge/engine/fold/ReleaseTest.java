@@ -44,7 +44,9 @@ class ReleaseTest {
         seed -> {
           Random random = new Random(seed);
           List<ReplicatedEvent<Note>> events =
-              RandomHistory.withExecutions(random, 1 + random.nextInt(maxSize));
+              model.commutes()
+                  ? RandomHistory.of(random, 1 + random.nextInt(maxSize))
+                  : RandomHistory.withExecutions(random, 1 + random.nextInt(maxSize));
           new Releasing<>(model, random).run(RandomHistories.batches(random, events));
         });
   }

@@ -154,6 +154,32 @@ class SetAsideTest {
   }
 
   @Test
+  void aLinearizableEventThatThrowsFailsTheFoldAlthoughItHasMissedALoser() {
+    List<ReplicatedEvent<Note>> events =
+        Stream.of(
+                DEPOSIT,
+                event("node-2:1", 20, amount(1)),
+                event("node-1:2", 30, amount(-500), "node-1:1"))
+            .map(
+                it ->
+                    ReplicatedEvent.of(
+                        it.dot(),
+                        it.time(),
+                        it.context(),
+                        1,
+                        null,
+                        it.fields().linearizable(),
+                        it.payload(),
+                        new byte[0]))
+            .toList();
+    IndexedFold<Long, Note> fold = new IndexedFold<>(ACCOUNT);
+    fold.insert(events);
+
+    assertThatThrownBy(fold::state).hasMessageContaining("overdrawn");
+    assertThatThrownBy(() -> NaiveFold.fold(ACCOUNT, events)).hasMessageContaining("overdrawn");
+  }
+
+  @Test
   void theFirstRulingSettlesTheConflictAndAppliesTheEventAtMostOnce() {
     var refill = event("node-1:3", 40, amount(100), ALL);
     String[] seen = Stream.concat(Stream.of(ALL), Stream.of("node-1:3")).toArray(String[]::new);
