@@ -171,14 +171,20 @@ final class AccountLoad {
     clients.forEach(client -> client.getNow(null));
   }
 
-  /** Returns the number of events that have returned in a tail. */
-  long recovered() {
-    long count = 0;
-    for (int account = 0; account < ACCOUNTS; account++) {
-      var history = http(group.names().get(0)).get(path(account) + "/history?limit=10000");
-      count += history.expectSuccess().body().findValues("originalTime").size();
-    }
-    return count;
+  /** Leaves an undecided deposit to a new account at an isolated node. */
+  void writeTail(String node) {
+    String path = "/v1/entities/account/tail-" + node;
+    Map<String, Object> body = Map.of("command", "add", "name", "tail", "amount", 1);
+    assertThat(http(node).post(path + "?timeout=5s", body).status()).isEqualTo(503);
+    assertThat(http(node).get(path).body().at("/state/balance").asInt()).isOne();
+  }
+
+  /** Checks that this deposit has returned, and has no effect. */
+  void checkTail(String node) {
+    JsonNode history = http(node).get("/v1/entities/account/tail-" + node + "/history").body();
+    assertThat(history.path("events"))
+        .hasSize(2)
+        .allMatch(it -> it.has("originalTime") && it.path("decision").asText().equals("discarded"));
   }
 
   /** Ends the load, and checks its history and the side effects. */

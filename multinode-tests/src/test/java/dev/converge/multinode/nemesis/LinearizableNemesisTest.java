@@ -1,7 +1,5 @@
 package dev.converge.multinode.nemesis;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import dev.converge.multinode.Layout;
 import dev.converge.multinode.MultiNode;
 import dev.converge.multinode.suite.ConvergeTestNode;
@@ -35,7 +33,7 @@ class LinearizableNemesisTest {
     try (MultiNode group =
             MultiNode.start(
                 Layout.of("linearizable", names, ConvergeTestNode.class, output)
-                    .withConfig("test.accounts = on, converge.replicas.suspend-after = 5s")
+                    .withConfig("test.accounts = on, converge.replicas.suspend-after = 10s")
                     .withProxies());
         Recorder recorder = new Recorder(output.resolve("faults.jsonl"))) {
       group.setClock("node-1", Duration.ofMillis(-1_500));
@@ -47,7 +45,6 @@ class LinearizableNemesisTest {
       outage(group, load, names.subList(0, nodes / 2), false);
       outage(group, load, names.subList(nodes - nodes / 2, nodes), true);
       load.check();
-      assertThat(load.recovered()).as("events that have returned in tails").isPositive();
     }
   }
 
@@ -61,6 +58,7 @@ class LinearizableNemesisTest {
         group.cutOneWay(other, one);
       }
     }
+    load.writeTail(minority.get(0));
     load.awaitProgress(majority);
     if (isKilled) {
       minority.forEach(group::kill);
@@ -68,5 +66,6 @@ class LinearizableNemesisTest {
     group.heal();
     group.start(minority.toArray(String[]::new));
     load.awaitProgress(group.names());
+    load.checkTail(minority.get(0));
   }
 }
