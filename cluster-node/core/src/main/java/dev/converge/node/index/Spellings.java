@@ -19,6 +19,10 @@ final class Spellings extends Analyzer {
   /** Decomposition turns a symbol such as ㎏ into letters, which must not join their neighbors. */
   private static final Pattern SYMBOL = Pattern.compile("[™℠№]|([\\p{So}\\p{Sc}])");
 
+  /** Nor must the digits of a fraction, a superscript or a circled number join another number. */
+  private static final Pattern BETWEEN_NUMBERS =
+      Pattern.compile("(?<=\\p{Nd})(?=\\p{No})|(?<=\\p{No})(?=[\\p{Nd}¼-¾⅐-⅟↉①-⒛])");
+
   private static final Pattern APOSTROPHE = Pattern.compile("[´ʹʻʼ׳״]");
 
   /**
@@ -33,7 +37,8 @@ final class Spellings extends Analyzer {
   private Spellings() {}
 
   static String fold(String text) {
-    String spaced = APOSTROPHE.matcher(SYMBOL.matcher(text).replaceAll(" $1 ")).replaceAll("'");
+    String apart = BETWEEN_NUMBERS.matcher(text).replaceAll(" ");
+    String spaced = APOSTROPHE.matcher(SYMBOL.matcher(apart).replaceAll(" $1 ")).replaceAll("'");
     String plain =
         IGNORED.matcher(Normalizer.normalize(spaced, Normalizer.Form.NFKD)).replaceAll("");
     return FILTERS.normalize("", Words.lowerCase(plain)).utf8ToString().toLowerCase(Locale.ROOT);

@@ -25,7 +25,7 @@ final class Words {
   private static final int MAX_WORD_CHARS = 100;
 
   /** Changes whenever the same string gets other words or another lower case. */
-  static final int VERSION = 2;
+  static final int VERSION = 3;
 
   /** Precedes the joined forms of an entity's words, which do not count for its length. */
   static final String JOINED = " " + GAP + " " + GAP;

@@ -359,6 +359,24 @@ class TextIndexTest {
     }
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "Rohr 1½ Zoll, 11, 1 1/2",
+    "Rohr 1½ Zoll, 11, 1½",
+    "2¾ cups, 23, 2",
+    "½10, 210, 10",
+    "10² m², 102, 10 2 m2",
+    "①②, 12, 2"
+  })
+  void aFractionOrSuperscriptIsNotPartOfTheNumberBesideIt(String stored, String joined, String apart)
+      throws SQLException {
+    put("x", stored, "");
+    for (Match match : Match.values()) {
+      assertThat(find(joined, match)).as("%s", match).isEmpty();
+      assertThat(find(apart, match)).as("%s", match).containsExactly("x");
+    }
+  }
+
   @Test
   void eachTypedRunOfCharactersIsOnePhrase() throws SQLException {
     put("sea", "海上运输", "ステーキ");
