@@ -180,9 +180,10 @@ final class Downloads {
           !hasChanges && step.now.steady() < session.pollAt() + step.settings.poll() / 2;
       if (step.phase == Phase.IDLE && isBlocked) {
         step.due = Math.min(step.due, Batches.retryAt(step));
-      } else if (step.phase == Phase.IDLE
-          && !isEarly
-          && !changes.more()) { // otherwise the next sync polls again
+      } else if (step.phase == Phase.IDLE && isEarly) {
+        // A gateway that never holds a poll must not be asked in a loop.
+        step.due = Math.min(step.due, step.now.steady() + step.settings.firstBackoff());
+      } else if (step.phase == Phase.IDLE && !changes.more()) { // otherwise the next sync polls
         poll(step, step.session);
       }
       if (step.phase == Phase.IDLE

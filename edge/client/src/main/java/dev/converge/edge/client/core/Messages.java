@@ -128,7 +128,7 @@ final class Messages {
 
   private static boolean hasChanges(Frame frame) {
     return frame instanceof Frame.Changes changes
-        ? !changes.items().isEmpty()
+        ? !changes.items().isEmpty() || changes.access() != null || changes.sums() != null
         : frame instanceof Frame.Peers
             || (frame instanceof Frame.Verdicts verdicts && !verdicts.safe().isEmpty());
   }

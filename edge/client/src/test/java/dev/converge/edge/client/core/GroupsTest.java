@@ -90,6 +90,27 @@ class GroupsTest extends DrivenDevice {
   }
 
   @Test
+  void the_next_poll_starts_at_once_after_a_page_with_only_groups_or_sums() {
+    load(noteIn("team/1", "a"), noteIn("team/2", "b"));
+    long first = last(Frame.Got.class).ask();
+    changes(access("b"), null, List.of());
+    assertThat(last(Frame.Got.class).ask()).isEqualTo(first + 1);
+    changes(access(), List.of(), List.of());
+    changes(null, List.of(), List.of());
+    assertThat(last(Frame.Got.class).ask()).isEqualTo(first + 3);
+    assertThat(last(Frame.Got.class).delay()).isPositive();
+  }
+
+  @Test
+  void a_poll_that_ends_early_and_empty_is_followed_by_a_sync_after_a_pause() {
+    load(noteIn("team/1", "a"));
+    int before = sent.size();
+    changes(null, null, List.of());
+    assertThat(sent).hasSize(before);
+    assertThat(state.wakeAt()).isEqualTo(time + Settings.DEFAULT.firstBackoff());
+  }
+
+  @Test
   void an_area_is_not_fetched_while_a_new_group_is_listed_also_after_a_restart() {
     load(noteIn("team/1", "a"));
     assertThat(state.isFetched(note("team/3"))).isTrue();
