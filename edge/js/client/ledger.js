@@ -1,7 +1,7 @@
 /** @import { Change, Confirmed, Contents, Filter, Named, Progress, Write } from './types.js' */
 import { compare, isEqual } from './json.js';
 import { matches } from './query.js';
-import { hasFailed, isDone, isEmptied, keyOf, Queue, workingCopy } from './queue.js';
+import { hasFailed, isEmptied, keyOf, needsState, Queue, workingCopy } from './queue.js';
 import { NOTHING } from './tokens.js';
 
 export const MAX_IDS = 10_000;
@@ -64,7 +64,7 @@ export class Ledger {
       this.queue.put(
         workingCopy(write, { status: write.status === 'pending' ? 'sending' : write.status, notBefore: 0 }),
       );
-      if (!isDone(write) && !this.states.get(keyOf(write))?.isNamed) this.need(write);
+      if (needsState(write) && !this.states.get(keyOf(write))?.isNamed) this.need(write);
     }
   }
 
@@ -142,7 +142,7 @@ export class Ledger {
 
   /** @param {Named} entity */
   isInUse(entity) {
-    return this.#watchers.has(keyOf(entity)) || !!this.queue.findLast(entity, (write) => !isDone(write));
+    return this.#watchers.has(keyOf(entity)) || !!this.queue.findLast(entity, needsState);
   }
 
   /** Makes sure that the states of an entity come. @param {Named} entity @param {boolean} pins until `leave` */

@@ -7,7 +7,7 @@ import { joinedPatch } from './joins.js';
 import { byType, Ledger, MAX_IDS } from './ledger.js';
 import { awaitedBy, mayMerge } from './order.js';
 import { FIRST_PIECE, takeHave } from './parts.js';
-import { hasFailed, keyOf, lacksVerdict, runOf, UNSENT } from './queue.js';
+import { hasFailed, isOutdated, keyOf, lacksVerdict, runOf, UNSENT } from './queue.js';
 import { ageOf, forgetSynced } from './retention.js';
 import { backoffOf } from './settings.js';
 import { BATCH_TIME, expire, sendNext } from './upload.js';
@@ -147,14 +147,10 @@ export class Machine {
     const given = ledger.queue.get(seq);
     if (!given || session?.flying.has(given) || !(hasFailed(given) || (given.rule === 'schema' && !isRetry))) return;
     const parts = ledger.queue.partsOf(given);
-    // With its old context such a write would be held again.
-    const isOutdated = parts.some(
-      ({ rule = '', creation }) =>
-        /^(stale-context|not-loaded|rolled-back)$/.test(rule) || (rule === 'needs' && creation),
-    );
+    const needsContext = parts.some(isOutdated);
     for (const write of parts) {
       for (const other of isRetry ? [] : ledger.queue.open()) awaitedBy(this, other, write);
-      const { seen } = (isOutdated && ledger.states.get(keyOf(write))) || write;
+      const { seen } = (needsContext && ledger.states.get(keyOf(write))) || write;
       ledger.update(
         write,
         isRetry ? { ...UNSENT, seen, name: write.status === 'refused' ? this.self.nextName() : write.name } : null,

@@ -35,6 +35,11 @@ export const isHeld = (write) => write.rule === 'held' && lacksVerdict(write);
 export const isOnTop = (write) => !hasFailed(write) && !write.isIn;
 /** @param {Write} write */
 export const isDone = (write) => hasFailed(write) || (write.status === 'safe' && write.isIn);
+/** Tells whether a write has failed, and would fail again with its old context. @param {Write} write */
+export const isOutdated = ({ rule = '', creation }) =>
+  /^(stale-context|not-loaded|rolled-back)$/.test(rule) || (rule === 'needs' && !!creation);
+/** Tells whether a write needs its entity's state, if only for a retry. @param {Write} write */
+export const needsState = (write) => !isDone(write) || isOutdated(write);
 /** Tells whether a write may have an event that a token does not cover. @param {Write} write @param {string} token */
 export const isBeyond = (write, token) => lacksVerdict(write) || (!!write.place && !covers(token, write.place));
 

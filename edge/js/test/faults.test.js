@@ -358,3 +358,27 @@ test("a write that two gateways took shows once, although a list has a state wit
   assert.ok(await world.pass(60_000, () => client.queue()[0]?.isIn));
   assert.deepEqual([...shown], ['once']);
 });
+
+for (const rule of ['not-loaded', 'stale-context'])
+  for (const restarts of [false, true])
+    test(`a write refused as ${rule} is retried on the present state, which no filter matches${restarts ? ', after a restart' : ''}`, async (t) => {
+      const world = new World(t);
+      const { cluster } = world;
+      cluster.add('a', 'old');
+      const answer = cluster.answer.bind(cluster);
+      cluster.answer = async (gateway, id, frame) =>
+        frame.seen?.[0] === tokenOf([])
+          ? [{ ...frame, frame: 'verdicts', items: [{ n: frame.items[0].n, is: 'refused', rule }] }]
+          : answer(gateway, id, frame);
+      const store = new Disk();
+      let client = await world.open({ store });
+      await client.want({ type: 'tags', where: { version: 7 } });
+      const refused = await world.until(client.verdict(await addTag(client, 'a', 'new')));
+      assert.equal(refused.rule, rule);
+      if (restarts) client = await client.close().then(() => world.open({ store }));
+      await world.until(client.sync());
+      await client.retry(refused);
+      await world.pass(5000);
+      assert.deepEqual(cluster.item('a').state.tags, ['new', 'old']);
+      assert.deepEqual((await store.load()).states, [], 'the state is kept only for the write');
+    });
