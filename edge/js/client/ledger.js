@@ -87,6 +87,11 @@ export class Ledger {
     this.queue.changed(write);
   }
 
+  /** Passes a creation on to the name that its write takes. @param {Write} write @param {string} name */
+  renameCreation(write, name) {
+    for (const other of this.queue.of(write)) if (other.creation === write.name) this.update(other, { creation: name });
+  }
+
   /** Deletes what a write holds of an erased or withheld entity. An empty part keeps its batch complete. @param {Write} write */
   purge(write) {
     const fields = hasFailed(write) ? ERASED : null;

@@ -106,6 +106,7 @@ export class Machine {
         () => joinedPatch(joinPatches, last, write) ?? models.get(write.type)?.coalesce?.(last.command, write.command),
       );
       if (command && mayMerge(this, last, write)) {
+        ledger.renameCreation(last, write.name);
         ledger.update(last, null);
         ledger.update(write, { command });
       }
@@ -151,10 +152,9 @@ export class Machine {
     for (const write of parts) {
       for (const other of isRetry ? [] : ledger.queue.open()) awaitedBy(this, other, write);
       const { seen } = (needsContext && ledger.states.get(keyOf(write))) || write;
-      ledger.update(
-        write,
-        isRetry ? { ...UNSENT, seen, name: write.status === 'refused' ? this.self.nextName() : write.name } : null,
-      );
+      const name = isRetry && write.status === 'refused' ? this.self.nextName() : write.name;
+      ledger.renameCreation(write, name);
+      ledger.update(write, isRetry ? { ...UNSENT, seen, name } : null);
       if (isRetry) ledger.need(write);
       this.postponed.delete(write);
       session?.verified.delete(write);

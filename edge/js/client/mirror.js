@@ -5,8 +5,8 @@
 import { demand } from './errors.js';
 import { frozen, isEqual } from './json.js';
 import { hasPrefixOf } from './ledger.js';
-import { incomplete } from './models.js';
-import { commandOf, isEmptied, isOnTop, keyOf, Queue } from './queue.js';
+import { incomplete, lacksDocument } from './models.js';
+import { commandOf, hasBase, isEmptied, isOnTop, keyOf, Queue } from './queue.js';
 import { Table } from './table.js';
 import { NOTHING } from './tokens.js';
 
@@ -16,6 +16,14 @@ const LONG_QUEUE = 16;
 /** Tells whether queries see an entity: it has been written, and is not deleted. @param {View} view @param {Confirmed} [known] */
 export const isRow = ({ pending, erased, value }, known) =>
   (pending > 0 || (!!known?.time && erased === undefined)) && value?.deleted !== true;
+
+/** @param {View} view @returns {View} */
+const withPending = (view, writes = 1, value = view.value) => ({
+  ...view,
+  value,
+  pending: view.pending + writes,
+  ...(view.isFinal && { isFinal: false }),
+});
 
 /** A tab's copy of the database in memory, from which views come without waiting. */
 export class Mirror {
@@ -151,7 +159,11 @@ export class Mirror {
   stage(view, writes) {
     this.#views.set(keyOf(view), view);
     for (const write of writes) this.#unsaved.set(write.name, write);
-    this.#touch(view, false);
+    // A terminal's write may have missed a deletion, which `check` does not know.
+    this.#touch(
+      view,
+      writes.some((it) => it.via && it.basis !== undefined),
+    );
   }
 
   /** Takes back a write that could not be stored. @param {Write} write */
@@ -163,7 +175,7 @@ export class Mirror {
   /** @param {View} view @param {Command} command @returns {View} */
   #predict(view, command, writes = 1) {
     const value = command.command === '~decide' ? view.value : this.model(view.type).predict(view.value, command);
-    return { ...view, value, pending: view.pending + writes, ...(view.isFinal && { isFinal: false }) };
+    return withPending(view, writes, value);
   }
 
   /** Tells whether all entities of a subscription that passes a test have come. @param {(filter: Filter) => boolean} test */
@@ -198,10 +210,13 @@ export class Mirror {
     for (const write of writes) {
       try {
         if (write.id === view.id && write.type === view.type && isOnTop(write) && !isEmptied(write))
-          view = this.#predict(view, commandOf(write));
+          view =
+            hasBase(write) && lacksDocument(this.model(view.type), view.value, commandOf(write))
+              ? withPending(view)
+              : this.#predict(view, commandOf(write));
       } catch {
         // It does not fit the new state; the gateway's verdict will tell.
-        view = { ...view, pending: view.pending + 1, ...(view.isFinal && { isFinal: false }) };
+        view = withPending(view);
       }
     }
     return view;
@@ -247,7 +262,9 @@ export class Mirror {
     table = new Table((id) => {
       const known = this.states.get(keyOf({ type, id }));
       const view = this.view({ type, id });
-      return isRow(view, known) ? view : undefined;
+      // Writes whose base has left the device would show as a fragment.
+      const first = !known?.time && this.queue.find(view, isOnTop);
+      return isRow(view, known) && !(first && hasBase(first)) ? view : undefined;
     }, this.indexes.get(type));
     table.stale = new Set(this.ids(type));
     this.#tables.set(type, table);

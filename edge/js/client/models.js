@@ -68,6 +68,10 @@ const DOCUMENT = model(ABSENT, {
     beforeDeletion.get(state) ?? (state === ABSENT || state.deleted ? marked({ ...state }, true) : state),
 });
 
+/** Tells whether a command would change single fields of a document that is not there. @param {Model} type @param {Json} state @param {Command} command */
+export const lacksDocument = (type, state, { command }) =>
+  type === DOCUMENT && (state === ABSENT || state.deleted) && (command === 'patch' || command === 'edit');
+
 /** @satisfies {Handlers} */
 const COUNTER = {
   increment: (value, { by }) => add(value ?? 0, amount(by)),

@@ -1,6 +1,6 @@
 /** @import { Command, Moment, Named, Session, Write } from './types.js' */
 import { bisect } from './query.js';
-import { covers } from './tokens.js';
+import { covers, NOTHING } from './tokens.js';
 
 /** @satisfies {Partial<Write>} */
 export const UNSENT = {
@@ -35,6 +35,8 @@ export const isHeld = (write) => write.rule === 'held' && lacksVerdict(write);
 export const isOnTop = (write) => !hasFailed(write) && !write.isIn;
 /** @param {Write} write */
 export const isDone = (write) => hasFailed(write) || (write.status === 'safe' && write.isIn);
+/** Tells whether a write was made on top of a state or of another write's creation. @param {Write} write */
+export const hasBase = ({ creation, name, seen }) => (creation ? creation !== name : seen !== NOTHING);
 /** Tells whether a write has failed, and would fail again with its old context. @param {Write} write */
 export const isOutdated = ({ rule = '', creation }) =>
   /^(stale-context|not-loaded|rolled-back)$/.test(rule) || (rule === 'needs' && !!creation);

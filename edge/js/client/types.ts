@@ -318,7 +318,7 @@ export interface Write extends Named {
   priority?: Priority;
   /** The write that was given to `after`. */
   needs?: Named & { seq: number };
-  /** Shared by a write that creates a document and by those that build on it, which are refused if it is. */
+  /** The name of the write that creates a document. Those that build on it have it too, and are refused with it. */
   creation?: string;
   /**
    * The position of a part in its batch. The parts are consecutive in the queue, and `command.c` is the command that the

@@ -71,7 +71,11 @@ function postpone(machine, session, write, { is, rule, why, after = 0 }, wasAlon
   postponed.set(write, times + 1);
   if (write.place) session.backlog = undefined; // it may count as missing again
   const notBefore = now.steady + (after || (times && machine.backoff(times)));
-  if (is === 'renamed') return ledger.update(write, { ...UNSENT, name: machine.self.nextName(), notBefore });
+  if (is === 'renamed') {
+    const name = machine.self.nextName();
+    ledger.renameCreation(write, name);
+    return ledger.update(write, { ...UNSENT, name, notBefore });
+  }
   const tried = rule === 'undecided' ? write.tried : session.flying.get(write);
   const status = !tried && write.status === 'sending' ? 'pending' : write.status;
   ledger.update(write, { status, tried, rule, why, notBefore });

@@ -229,7 +229,11 @@ export class TerminalStore {
   #commitOf(message) {
     const own = this.#flight?.groups.flat() ?? [];
     const names = new Map(own.map((write) => [`${this.#terminal}.${numberOf(write)}`, write.name]));
-    for (const write of message.added ?? []) write.name = names.get(write.via) ?? write.name;
+    for (const write of message.added ?? []) {
+      const name = names.get(write.via) ?? write.name;
+      if (write.creation === write.name) write.creation = name;
+      write.name = name;
+    }
     return { kind: 'commit', revision: message.revision, change: changeOf(message) };
   }
 

@@ -3,6 +3,8 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
+import { newWrite } from '../client/queue.js';
+import { ScriptedDevice } from './scripted-device.js';
 import { EdgeClient } from '../client/index.js';
 import { MemoryStore } from '../client/memory.js';
 import { Sealing } from '../client/sealed.js';
@@ -254,4 +256,36 @@ test('the package has the licence, and its README no link that leaves it', () =>
   const read = (path) => readFileSync(new URL(path, import.meta.url), 'utf8');
   assert.equal(read('../LICENSE'), read('../../../LICENSE'));
   assert.doesNotMatch(read('../README.md'), /\]\(\.\./);
+});
+
+test('pending writes show no fragment of a document that is lost or deleted, and a retried creation shows', async () => {
+  const device = new ScriptedDevice();
+  const { mirror } = device;
+  const table = mirror.table('note');
+    /** @param {string} id @param {string} name @param {Json} fields @param {string} seen @param {string} [creation] */
+  const write = (id, name, fields, seen, creation) => {
+    const made = newWrite({ type: 'note', id, name, seen, version: 1, command: { command: 'patch', fields } }, device.now);
+    const stored = { ...made, seq: mirror.seq + 1, creation };
+    mirror.take(mirror.revision + 1, { added: [stored] });
+    device.machine.add({ ...stored });
+    return /** @type {import('../client/types.js').Write} */ (device.machine.ledger.queue.get(stored.seq));
+  };
+  const { ledger } = device.machine;
+  const [none, seen] = ['AQA', 'AQEGbm9kZS0xAAE'];
+  write('lost', 'r0.1', { likes: 1 }, seen);
+  write('deleted', 'r0.2', { likes: 1 }, seen);
+  ledger.confirm({ type: 'note', id: 'deleted' }, { time: 9, state: { fields: {}, deleted: true } });
+  const confirmed = write('created', 'r0.3', { title: 'tea' }, none, 'r0.3');
+  write('created', 'r0.4', { likes: 1 }, none, 'r0.3');
+  ledger.update(confirmed, null);
+  const refused = write('new', 'r0.5', { title: 'jam' }, none, 'r0.5');
+  device.machine.setAside(refused, 'refused', 'command', 'no');
+  device.machine.settle(refused.seq, true);
+  await device.play({ phase: 'idle' });
+  table.refresh();
+  assert.deepEqual([...table.rows.values()].map(({ id, value }) => [id, value.fields]), [['new', { title: 'jam' }]]);
+  for (const id of ['lost', 'deleted', 'created']) {
+    const { value, pending } = mirror.view({ type: 'note', id });
+    assert.deepEqual([value.fields, pending], [{}, 1], id);
+  }
 });

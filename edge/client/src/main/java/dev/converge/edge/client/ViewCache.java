@@ -75,6 +75,10 @@ final class ViewCache {
       return stack.lacksDocument() || is(command, "replace") ? 0 : creation;
     }
 
+    private boolean lacksDocumentFor(JsonNode command) {
+      return stack.lacksDocument() && (is(command, "patch") || is(command, "edit"));
+    }
+
     private boolean creates(JsonNode command) {
       return stack.lacksDocument()
           ? !is(command, "delete")
@@ -115,7 +119,12 @@ final class ViewCache {
     if (view == null || view.known != known || !view.writes.equals(onTop(name))) {
       view = confirmed(name, type);
       for (long seq : onTop(name)) {
-        view.add(seq, loop.command(seq));
+        JsonNode command = loop.command(seq);
+        if (view.lacksDocumentFor(command) && hasOtherBase(seq)) {
+          view.writes.add(seq); // it would show as a fragment
+        } else {
+          view.add(seq, command);
+        }
       }
     }
     kept.put(name, view);
@@ -171,6 +180,11 @@ final class ViewCache {
       }
     }
     return events;
+  }
+
+  private boolean hasOtherBase(long seq) {
+    Queued write = loop.state().queue().get(seq);
+    return write != null && loop.state().hasOtherBase(write);
   }
 
   private List<Long> onTop(EntityName name) {

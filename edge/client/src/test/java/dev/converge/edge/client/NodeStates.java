@@ -27,6 +27,13 @@ final class NodeStates {
     return encoded(type, id, events, form);
   }
 
+  static EntityState deleted(String type, String id, long events) {
+    ObjectNode form = Json.object().put("status", "DELETED");
+    form.putArray("deletions").add("node-1:" + events);
+    form.putObject("fields");
+    return encoded(type, id, events, form);
+  }
+
   static EntityState text(String id, long events, JsonNode runs) {
     ObjectNode form = Json.object();
     form.set("runs", runs);

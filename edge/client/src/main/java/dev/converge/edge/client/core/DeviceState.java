@@ -281,11 +281,37 @@ public record DeviceState(
             != null;
   }
 
-  /** Returns whether an entity is known to have been written. */
+  /**
+   * Returns whether the device has a state of an entity, or the writes that create it. Writes whose
+   * base has left the device would show as a fragment.
+   */
   public boolean exists(EntityName name) {
     TrackedEntity tracked = entities.get(name);
     return (tracked != null && !tracked.seen().equals(SessionToken.EMPTY))
-        || queue.of(name).stream().anyMatch(Queued::isOnTop);
+        || queue.of(name).stream()
+            .filter(Queued::isOnTop)
+            .findFirst()
+            .map(first -> !hasOtherBase(first))
+            .orElse(false);
+  }
+
+  /**
+   * Returns whether a write was made from something else than the present confirmed state and the
+   * device's own writes. If the entity is missing now, its author did not know that.
+   */
+  public boolean hasOtherBase(Queued write) {
+    TrackedEntity tracked = entities.get(write.entity());
+    if (tracked == null || tracked.seen().equals(SessionToken.EMPTY)) {
+      Queued creation = queue.get(write.handling().needs());
+      return !write.seen().equals(SessionToken.EMPTY)
+          || (creation != null && creation.entity().equals(write.entity()) && creation.isIn());
+    }
+    SessionToken known = write.seen();
+    for (Queued earlier : queue.of(write.entity())) {
+      SessionToken place = earlier.place();
+      known = earlier.seq() < write.seq() && place != null ? known.merge(place) : known;
+    }
+    return !known.covers(tracked.seen());
   }
 
   /** Returns the cluster's time, if there is a session. */
