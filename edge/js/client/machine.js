@@ -5,7 +5,7 @@ import { isGoverned, MAX_HOLDS, review, takeAccess } from './groups.js';
 import { helloOf, newSession, offers, setAsideOf, takeWelcome } from './handshake.js';
 import { joinedPatch } from './joins.js';
 import { byType, Ledger, MAX_IDS } from './ledger.js';
-import { awaitedBy, mayMerge } from './order.js';
+import { awaitedBy, mayMerge, resendPermissions } from './order.js';
 import { FIRST_PIECE, takeHave } from './parts.js';
 import { hasFailed, isOutdated, keyOf, lacksVerdict, runOf, UNSENT } from './queue.js';
 import { ageOf, forgetSynced } from './retention.js';
@@ -411,6 +411,7 @@ export class Machine {
       if (write.status === 'applied' && ageOf(write, now) > RESEND_UNSAFE_AFTER) session.verified.delete(write);
     }
     forgetSynced(this, session);
+    resendPermissions(this, session);
     session.backlog = undefined;
     const isRegular = this.#isWanted || now.steady >= session.fullAt;
     if (isRegular) {
@@ -482,7 +483,8 @@ export class Machine {
     const open = ledger.queue.open();
     for (const write of open) {
       const notBefore = Math.max(write.notBefore, session.slow?.until ?? 0);
-      if (notBefore > now.steady) this.due = Math.min(this.due, notBefore);
+      // A round passes a held write, even if it outlasts that write's pause.
+      if (notBefore > now.steady || session.passed.get(write) === this.round) this.due = Math.min(this.due, notBefore);
     }
     const stuck = open.find((write) => write.seq <= this.goal && lacksVerdict(write));
     const cause = this.isCriticalOnly ? 'only critical writes are sent' : 'the gateway is busy';

@@ -4,7 +4,26 @@
 import { isGoverned } from './groups.js';
 import { offers } from './handshake.js';
 import { isEqual } from './json.js';
-import { keyOf, lacksVerdict } from './queue.js';
+import { keyOf, lacksVerdict, resend } from './queue.js';
+
+/** Tells whether a write is to a type that grants groups, or is a parent. @param {Session} session @param {Write} write */
+const grants = (session, { type }) => !offers(session, 'grants') || offers(session, `grants:${type}`);
+
+/**
+ * Has the writes that another gateway has applied sent before the later ones that they may permit. An older gateway that
+ * lacks a parent or a membership would refuse those.
+ * @param {Machine} machine @param {Session} session
+ */
+export function resendPermissions({ ledger }, session) {
+  /** @type {Map<string, Set<string>>} by id */
+  const laterTypes = new Map();
+  for (const write of isGoverned(session) ? ledger.queue.open().reverse() : []) {
+    const types = laterTypes.get(write.id) ?? new Set();
+    if (!write.place) laterTypes.set(write.id, types.add(write.type));
+    else if (write.status !== 'applied' || session.verified.has(write)) continue;
+    else if (grants(session, write) || types.size > +types.has(write.type)) resend(session, write);
+  }
+}
 
 /**
  * The writes that cannot be sent now, and that later ones must not overtake. Writes to one entity keep their order.
@@ -24,14 +43,9 @@ export class Waiting {
   }
 
   /** @param {Write} write */
-  #grants({ type }) {
-    return !offers(this.#session, 'grants') || offers(this.#session, `grants:${type}`);
-  }
-
-  /** @param {Write} write */
   has(write) {
     const ids = this.#ids;
-    return this.#isolated.has(keyOf(write)) || this.#hasGrant || ids.has(write.id) || (ids.size && this.#grants(write));
+    return this.#isolated.has(keyOf(write)) || this.#hasGrant || ids.has(write.id) || (ids.size && grants(this.#session, write));
   }
 
   /**
@@ -45,7 +59,7 @@ export class Waiting {
       if (isIndefinite || write.rule === 'schema' || !isGoverned(this.#session)) isolated.add(keyOf(write));
       else {
         this.#ids.add(write.id);
-        this.#hasGrant ||= this.#grants(write);
+        this.#hasGrant ||= grants(this.#session, write);
       }
     }
   }

@@ -71,6 +71,9 @@ public final class RecentChanges implements RowListener {
 
   private volatile boolean hasBatches;
 
+  /** Covers the rows of batches, and the rows that this instance has not seen. */
+  private VersionVector batchesUpTo;
+
   /**
    * Starts without changes.
    *
@@ -83,6 +86,7 @@ public final class RecentChanges implements RowListener {
     this.since = held;
     this.upTo = held;
     this.batches = new RecentBatches(capacity);
+    this.batchesUpTo = upTo;
     this.router = new ChangeRouter(1 + capacity / 4, held);
   }
 
@@ -96,7 +100,7 @@ public final class RecentChanges implements RowListener {
     return upTo;
   }
 
-  /** Notes that the partition has had batches, of which this instance may not have seen any. */
+  /** Notes that the partition may have had batches that this instance has not seen. */
   public void expectBatches() {
     hasBatches = true;
   }
@@ -104,6 +108,14 @@ public final class RecentChanges implements RowListener {
   /** Returns whether the partition has ever had a batch. */
   public boolean hasBatches() {
     return hasBatches;
+  }
+
+  /** Returns positions that cover every batch among these rows. */
+  public synchronized VersionVector batchesWithin(VersionVector rows) {
+    if (!upTo.covers(rows)) {
+      return rows;
+    }
+    return hasBatches ? batchesUpTo.meet(rows) : VersionVector.empty();
   }
 
   /** Returns false only if no batch up to {@link #upTo} has changed an entity after a position. */
@@ -159,6 +171,7 @@ public final class RecentChanges implements RowListener {
   private void skip(VersionVector to) {
     upTo = upTo.merge(to);
     since = since.merge(to);
+    batchesUpTo = batchesUpTo.merge(to);
   }
 
   private void takeRowWaiters(List<Runnable> woken) {
@@ -262,8 +275,10 @@ public final class RecentChanges implements RowListener {
 
   private void note(String key, ReplicaId origin, long lsn, boolean isInBatch) {
     if (isInBatch) {
+      VersionVector position = VersionVector.empty().with(origin, lsn);
       hasBatches = true;
-      batched.merge(key, VersionVector.empty().with(origin, lsn), VersionVector::merge);
+      batched.merge(key, position, VersionVector::merge);
+      batchesUpTo = batchesUpTo.merge(position);
     }
     VersionVector known = Objects.requireNonNullElse(newest.remove(key), VersionVector.empty());
     newest.put(key, known.with(origin, lsn));

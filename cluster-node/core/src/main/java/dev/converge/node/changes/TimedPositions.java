@@ -33,16 +33,41 @@ public record TimedPositions(VersionVector rows, long time) {
 
   /** Returns the text of {@code mark.history}: each stamp's token and time, joined by dots. */
   public static String text(TimedPositions known, List<TimedPositions> pending) {
+    return text(known, pending, VersionVector.empty());
+  }
+
+  /**
+   * Works like {@link #text(TimedPositions, List)}, and marks the stamps that {@code batchless}
+   * covers. Older nodes read the mark as the sign of the time.
+   */
+  public static String text(
+      TimedPositions known, List<TimedPositions> pending, VersionVector batchless) {
     StringBuilder text = new StringBuilder();
-    known.appendTo(text);
-    pending.forEach(stamp -> stamp.appendTo(text));
+    known.appendTo(text, batchless);
+    pending.forEach(stamp -> stamp.appendTo(text, batchless));
     return text.toString();
   }
 
-  private void appendTo(StringBuilder text) {
+  /** Returns the positions of the marked stamps in a text; none if it cannot be read. */
+  public static VersionVector batchless(String text, PartitionLayout layout) {
+    VersionVector rows = VersionVector.empty();
+    try {
+      List<TimedPositions> stamps = parse(text, layout);
+      String[] parts = text.split("\\.");
+      for (int i = 0; i < stamps.size(); i++) {
+        rows = parts[2 * i + 1].startsWith("+") ? rows.merge(stamps.get(i).rows) : rows;
+      }
+      return rows;
+    } catch (IllegalArgumentException e) {
+      return VersionVector.empty();
+    }
+  }
+
+  private void appendTo(StringBuilder text, VersionVector batchless) {
     if (!isEmpty()) {
       text.append(text.isEmpty() ? "" : ".");
-      text.append(SessionToken.of(rows).text()).append('.').append(time);
+      text.append(SessionToken.of(rows).text());
+      text.append(batchless.covers(rows) ? ".+" : ".").append(time);
     }
   }
 

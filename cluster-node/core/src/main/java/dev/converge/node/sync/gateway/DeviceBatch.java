@@ -1,5 +1,6 @@
 package dev.converge.node.sync.gateway;
 
+import dev.converge.node.sync.partition.Refusals;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.converge.edge.protocol.BatchPart;
@@ -46,7 +47,11 @@ final class DeviceBatch {
   private final List<Part> parts;
   private final Commands commands;
 
-  DeviceBatch(List<Part> parts, Commands commands) {
+  /** See {@link Refusals#whileLagging}. */
+  private final boolean isLagging;
+
+  DeviceBatch(List<Part> parts, Commands commands, boolean isLagging) {
+    this.isLagging = isLagging;
     this.parts = parts;
     this.commands = commands;
   }
@@ -121,7 +126,9 @@ final class DeviceBatch {
   private CompletionStage<List<Verdict>> outcome(List<Optional<Verdict>> results) {
     List<Verdict> stored = new ArrayList<>();
     for (int i = 0; i < results.size(); i++) {
-      Verdict verdict = results.get(i).orElse(null);
+      WriteItem item = parts.get(i).item();
+      Verdict verdict =
+          results.get(i).map(it -> isLagging ? Refusals.whileLagging(item, it) : it).orElse(null);
       if (verdict != null && verdict.is() == Verdict.Is.REFUSED) {
         return refuse(i, verdict);
       } else if (verdict != null && !isSettled(verdict)) {

@@ -186,8 +186,7 @@ final class Handshakes {
       review(open); // a revocation may have come since the record was read
     }
     open.denies(!scoped.denied().isEmpty());
-    open.history().helloReceived(history);
-    historyVerifier.reloadIfCut(open, history);
+    historyVerifier.helloReceived(open, asked, history);
     exchange.session = open;
     exchange.onHello.accept(open);
     SyncLog.helloReceived(open);

@@ -1,5 +1,7 @@
 package dev.converge.node.sync.gateway;
 
+import java.util.function.BiPredicate;
+import java.util.Objects;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.converge.crdt.clock.ReplicaId;
@@ -159,21 +161,43 @@ final class HistoryVerifier {
   /** Makes a device load its states again, and returns that frame; its writes are not affected. */
   Frame.Reset reload(OpenSession open, String why) {
     SyncLog.reset(open.device(), why);
-    Frame.Reset reset =
-        new Frame.Reset(open.history().give(VersionVector.empty(), node.now()), null, false);
+    Frame.Reset reset = new Frame.Reset(give(open, VersionVector.empty(), node.now()), null, false);
     open.history().reset(reset);
     return reset;
   }
 
   /**
-   * Makes a device reload if it may show a batch that a retirement has cut off. Changes would
+   * Makes a device reload if it may show a batch that the cluster has cut off. Changes would
    * replace its parts one by one, as their entities happen to be written. The device's history
    * tells, and its sync cursor does not, because a lagging gateway shortens that.
    */
-  void reloadIfCut(OpenSession open, HistoryCheck check) {
-    if (check.mayHaveCutBatch() && open.can(Capabilities.BATCHES)) {
-      reload(open, "it has events that a retirement has cut off");
+  private void reloadIfCut(OpenSession open, HistoryCheck check) {
+    if (open.can(Capabilities.BATCHES) && open.history().dropBatches(check.cutOff())) {
+      reload(open, "it may have a batch that only a suspended or retired node has");
     }
+  }
+
+  /** Gives a session the history of its hello, which has passed {@link #check}. */
+  void helloReceived(OpenSession open, Frame.Hello hello, HistoryCheck check) {
+    String history = Objects.requireNonNullElse(hello.history(), "");
+    open.history().helloReceived(check, TimedPositions.batchless(history, node.layout()));
+    reloadIfCut(open, check);
+  }
+
+  private String give(OpenSession open, VersionVector events, long now) {
+    return open.history()
+        .give(events, now, rows -> holdsInAll(rows, GatewayPartition::areBatchesStable));
+  }
+
+  /** Returns whether a session's device has seen events that this node lacks and may still get. */
+  boolean isLagging(OpenSession open) {
+    return !holdsInAll(open.history().awaited(), (partition, rows) -> !partition.awaits(rows));
+  }
+
+  /** Tests positions in each of their partitions. A closed one fails. */
+  private boolean holdsInAll(VersionVector rows, BiPredicate<GatewayPartition, VersionVector> test) {
+    return LogPositions.byPartition(node.layout(), rows).entrySet().stream()
+        .allMatch(own -> node.find(own.getKey()).filter(it -> test.test(it, own.getValue())).isPresent());
   }
 
   /** Returns the response to a frame if the device's history is lost; otherwise empty. */
@@ -213,7 +237,7 @@ final class HistoryVerifier {
       history.reset(
           reset(
               open.device(),
-              new HistoryCheck(history.known(), history.pending(), Map.of(), isGivenUp, false)));
+              new HistoryCheck(history.known(), history.pending(), Map.of(), isGivenUp)));
     }
     return pendingObjection(open);
   }
@@ -370,7 +394,7 @@ final class HistoryVerifier {
     }
     long now = node.now();
     List<Frame> marked = new ArrayList<>();
-    marked.add(new Frame.Mark(open.history().give(given, now), isWrite ? now : 0));
+    marked.add(new Frame.Mark(give(open, given, now), isWrite ? now : 0));
     marked.addAll(response);
     return marked;
   }

@@ -1,5 +1,6 @@
 package dev.converge.node.sync.gateway;
 
+import dev.converge.node.sync.partition.Refusals;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.fasterxml.jackson.databind.node.NullNode;
@@ -134,7 +135,14 @@ final class WriteValidator {
     /** The verdicts on the first writes. */
     private final List<Verdict> verdicts = new ArrayList<>();
 
+    /**
+     * Whether the rules may lack a parent or a membership that the device has seen. It is found
+     * before they read any, because the missing events may arrive in between.
+     */
+    private final boolean isLagging;
+
     Upload(OpenSession open, Frame.Write write, boolean isDuplicate) {
+      this.isLagging = open.who().user().isPresent() && historyVerifier.isLagging(open);
       this.open = open;
       this.write = write;
       this.isDuplicate = isDuplicate;
@@ -166,7 +174,8 @@ final class WriteValidator {
       Principal writer = open.record().writer(open.who());
       for (WriteItem item : items) {
         WriteChain chain = chainOf(item);
-        chain.add(item, new Checked(commands, open, writer, user, item, write.until()).attempt());
+        Checked checked = new Checked(commands, open, writer, user, item, write.until());
+        chain.add(item, checked.attempt(isLagging));
         chains.add(chain);
       }
       CompletableFuture<?>[] running =
@@ -196,7 +205,7 @@ final class WriteValidator {
             new Checked(commands, open, writer, user, item.withTried(tried), write.until());
         all.add(checked.asPart(chainOf(item).addPart(item)));
       }
-      return new DeviceBatch(all, commands)
+      return new DeviceBatch(all, commands, isLagging)
           .run(first, node.layout(), user)
           .thenApply(
               decided -> {
@@ -327,13 +336,17 @@ final class WriteValidator {
               Author.of(writer));
     }
 
-    Attempt attempt() {
+    Attempt attempt(boolean isLagging) {
       WriteCheck check = check();
       if (check instanceof WriteCheck.Passed passed) {
         return own ->
             own.size() > WriteChain.MOST_RUNS
                 ? refuse(Frame.Problem.TOO_LARGE, WriteChain.TOO_MANY_RUNS)
-                : passed.command().run(options.withSeen(passed.seen(), own));
+                : passed
+                    .command()
+                    .run(options.withSeen(passed.seen(), own))
+                    .thenApply(
+                        result -> isLagging ? result.map(it -> Refusals.whileLagging(item, it)) : result);
       }
       return check instanceof WriteCheck.Refused refused
           ? own -> refuse(refused.rule(), refused.why())

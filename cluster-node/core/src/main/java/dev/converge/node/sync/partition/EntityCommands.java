@@ -110,7 +110,7 @@ public final class EntityCommands implements Commands {
       }
       SessionToken seen = options.seen();
       if (seen != null && partition.awaitsTail(seen.positions())) {
-        return completedFuture(Optional.of(awaitsPeers(item, LACKS_CONTEXT)));
+        return completedFuture(Optional.of(awaitsHistory(item)));
       }
       EntityRef<C, E, S> entity = node.rules().guard(type, item.id(), user, partition::entity);
       long finalTo = partition.completeTo();
@@ -237,9 +237,12 @@ public final class EntityCommands implements Commands {
     } catch (IllegalArgumentException noToken) {
       return Optional.empty();
     }
-    return partition.held().covers(partition.reachable(seen)) && !partition.awaitsTail(seen)
-        ? Optional.empty()
-        : Optional.of(awaitsPeers(item, LACKS_CONTEXT));
+    return partition.awaits(seen) ? Optional.of(awaitsHistory(item)) : Optional.empty();
+  }
+
+  /** Returns the verdict on a write that needs events which only its device has seen. */
+  static Verdict awaitsHistory(WriteItem item) {
+    return awaitsPeers(item, LACKS_CONTEXT);
   }
 
   /** Returns the verdict on a write that may be stored, and that its device must send again. */

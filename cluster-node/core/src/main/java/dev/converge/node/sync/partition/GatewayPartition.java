@@ -119,4 +119,19 @@ public interface GatewayPartition {
   default boolean awaitsTail(VersionVector rows) {
     return false;
   }
+
+  /** Returns whether some of these rows are missing here, and can still arrive. */
+  default boolean awaits(VersionVector rows) {
+    return !held().covers(reachable(rows)) || awaitsTail(rows);
+  }
+
+  /** Returns rows that every member is known to have. */
+  default VersionVector stable() {
+    return VersionVector.empty();
+  }
+
+  /** Returns whether no suspension or retirement can cut off a batch among these rows. */
+  default boolean areBatchesStable(VersionVector rows) {
+    return stable().covers(recent().batchesWithin(rows));
+  }
 }

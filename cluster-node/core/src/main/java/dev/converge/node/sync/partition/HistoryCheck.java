@@ -20,17 +20,30 @@ import java.util.stream.Stream;
  * @param pending those that this node lacks but another may have; each entry is for one partition
  * @param lost the last remaining position of each log that has lost rows
  * @param isGivenUp whether the loss is due to a restore from a backup
- * @param mayHaveCutBatch whether it names events that a retirement has cut off, which may be parts
- *     of a batch
+ * @param cutOff the positions that a retirement or suspension has cut off, in the partitions that
+ *     may have had batches
+ * @param tail the positions that are cut off only until a suspended member returns
  */
 public record HistoryCheck(
     VersionVector known,
     List<TimedPositions> pending,
     Map<ReplicaId, Long> lost,
     boolean isGivenUp,
-    boolean mayHaveCutBatch) {
+    VersionVector cutOff,
+    TimedPositions tail) {
+  private static final TimedPositions NO_TAIL = new TimedPositions(VersionVector.empty(), 0);
+
   public static final HistoryCheck EMPTY =
-      new HistoryCheck(VersionVector.empty(), List.of(), Map.of(), false, false);
+      new HistoryCheck(VersionVector.empty(), List.of(), Map.of(), false);
+
+  /** Creates a result in which nothing is cut off. */
+  public HistoryCheck(
+      VersionVector known,
+      List<TimedPositions> pending,
+      Map<ReplicaId, Long> lost,
+      boolean isGivenUp) {
+    this(known, pending, lost, isGivenUp, VersionVector.empty(), NO_TAIL);
+  }
 
   /**
    * Checks stamps whose positions are all those of events. The positions in a closed partition stay
@@ -72,7 +85,7 @@ public record HistoryCheck(
   }
 
   private HistoryCheck withPending(List<TimedPositions> stamps) {
-    return new HistoryCheck(known, stamps, lost, isGivenUp, mayHaveCutBatch);
+    return new HistoryCheck(known, stamps, lost, isGivenUp, cutOff, tail);
   }
 
   /** Checks the positions of a sync cursor, which may be those of other rows than events. */
@@ -98,8 +111,8 @@ public record HistoryCheck(
       boolean isCut = lsn < entry.getValue();
       // A joining node does not know yet whether its cluster has batches.
       boolean isDecided = here == lsn && !(isCut && partition.isJoining());
-      VersionVector named = at(origin, entry.getValue());
-      if (partition.isGivenUp(named)) {
+      TimedPositions seen = new TimedPositions(at(origin, entry.getValue()), stamp.time());
+      if (partition.isGivenUp(seen.rows())) {
         all = all.thenApply(before -> before.and(lost(origin, here, true)));
         continue;
       }
@@ -117,9 +130,8 @@ public record HistoryCheck(
                 // A cut-off may be no event, so neither result names it.
                 return before.and(
                     isDecided
-                        ? known(
-                            at(origin, match.lastEvent()), isCut && partition.recent().hasBatches())
-                        : pending(new TimedPositions(named, stamp.time())));
+                        ? known(partition, at(origin, match.lastEvent()), isCut ? seen : NO_TAIL)
+                        : pending(seen));
               });
     }
     return all;
@@ -132,15 +144,22 @@ public record HistoryCheck(
   private static HistoryCheck lost(ReplicaId origin, long left, boolean isGivenUp) {
     // A backup may end with another row than an event, which a history must not name.
     VersionVector known = isGivenUp ? VersionVector.empty() : at(origin, left);
-    return new HistoryCheck(known, List.of(), Map.of(origin, left), isGivenUp, false);
+    return new HistoryCheck(known, List.of(), Map.of(origin, left), isGivenUp);
   }
 
-  private static HistoryCheck known(VersionVector events, boolean mayHaveCutBatch) {
-    return new HistoryCheck(events, List.of(), Map.of(), false, mayHaveCutBatch);
+  private static HistoryCheck known(
+      GatewayPartition partition, VersionVector events, TimedPositions cutOff) {
+    return new HistoryCheck(
+        events,
+        List.of(),
+        Map.of(),
+        false,
+        partition.recent().hasBatches() ? cutOff.rows() : VersionVector.empty(),
+        partition.awaitsTail(cutOff.rows()) ? cutOff : NO_TAIL);
   }
 
   private static HistoryCheck pending(TimedPositions stamp) {
-    return new HistoryCheck(VersionVector.empty(), List.of(stamp), Map.of(), false, false);
+    return new HistoryCheck(VersionVector.empty(), List.of(stamp), Map.of(), false);
   }
 
   public HistoryCheck and(HistoryCheck other) {
@@ -151,7 +170,8 @@ public record HistoryCheck(
         Stream.concat(pending.stream(), other.pending.stream()).toList(),
         both,
         isGivenUp || other.isGivenUp,
-        mayHaveCutBatch || other.mayHaveCutBatch);
+        cutOff.merge(other.cutOff),
+        tail.merge(other.tail));
   }
 
   public boolean isLost() {

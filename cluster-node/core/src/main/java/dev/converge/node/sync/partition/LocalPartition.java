@@ -168,7 +168,7 @@ public final class LocalPartition implements HostedPartition {
     return isBehind;
   }
 
-  /** The first batch is what raises the cluster format version. */
+  /** No batch is written below its cluster format version. */
   private void noteBatches() {
     if (replicas.level() >= BatchMark.FORMAT_VERSION) {
       recent.expectBatches();
@@ -231,6 +231,11 @@ public final class LocalPartition implements HostedPartition {
   @Override
   public boolean awaitsTail(VersionVector rows) {
     return replicas.awaitsTail(rows);
+  }
+
+  @Override
+  public VersionVector stable() {
+    return replicas.frontier().stable();
   }
 
   @Override

@@ -1,5 +1,6 @@
 package dev.converge.node.sync.partition;
 
+import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.Verdict;
 import dev.converge.edge.protocol.WriteItem;
 
@@ -8,7 +9,7 @@ import dev.converge.edge.protocol.WriteItem;
  * the response; the write is then committed regardless. An attempt can have no effect once its
  * deadline has passed and all events up to that time are here, so a refusal after that is final.
  */
-final class Refusals {
+public final class Refusals {
   private Refusals() {}
 
   /** Returns whether any event that another gateway created for the write must have arrived. */
@@ -38,5 +39,15 @@ final class Refusals {
             "this node would reject the write ("
                 + why
                 + "), but another gateway may have accepted it; waiting for all other nodes");
+  }
+
+  /**
+   * Corrects an entity's verdict at a node that lacks events which the device has seen. The write's
+   * context covers its own entity, but access rules also read ancestors and memberships.
+   */
+  public static Verdict whileLagging(WriteItem item, Verdict verdict) {
+    return verdict.is() == Verdict.Is.REFUSED && Frame.Problem.NOT_ALLOWED.equals(verdict.rule())
+        ? EntityCommands.awaitsHistory(item)
+        : verdict;
   }
 }

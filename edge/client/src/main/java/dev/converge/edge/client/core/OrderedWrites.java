@@ -1,5 +1,7 @@
 package dev.converge.edge.client.core;
 
+import java.util.Map;
+import java.util.HashMap;
 import dev.converge.edge.protocol.Capabilities;
 import java.util.HashSet;
 import java.util.List;
@@ -27,6 +29,34 @@ final class OrderedWrites {
   OrderedWrites(SyncStep step) {
     this.step = step;
     this.governed = Groups.govern(step) ? step.session : null;
+  }
+
+  /**
+   * Has the writes that another gateway has applied sent before the later ones that they may
+   * permit. An older gateway that lacks a parent or a membership would refuse those.
+   */
+  static void resendPermissions(SyncStep step) {
+    OrderedWrites order = new OrderedWrites(step);
+    Session session = order.governed;
+    if (session == null) {
+      return;
+    }
+    Map<String, Set<String>> laterTypesById = new HashMap<>();
+    List<Queued> open = step.queue.open();
+    for (int i = open.size() - 1; i >= 0; i--) {
+      Queued write = open.get(i);
+      EntityName name = write.entity();
+      if (write.place() == null) {
+        laterTypesById.computeIfAbsent(name.id(), id -> new HashSet<>()).add(name.type());
+      } else if (write.status() == Status.APPLIED
+          && !step.isVerified(write)
+          && (order.grants(write)
+              || laterTypesById.getOrDefault(name.id(), Set.of()).stream()
+                  .anyMatch(type -> !type.equals(name.type())))) {
+        session = session.lacking(write.seq());
+      }
+    }
+    step.session = session;
   }
 
   boolean includes(Queued write) {

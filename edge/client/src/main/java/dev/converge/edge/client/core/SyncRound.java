@@ -31,6 +31,7 @@ final class SyncRound {
     step.session = next;
     Retention.leaveOld(step, next);
     Groups.requestUnconfirmed(step);
+    OrderedWrites.resendPermissions(step);
     step.round = step.round == null ? NOTHING : step.round;
     step.transfers = Transfers.NONE.held(step.transfers.held().inNextSync());
     step.schedule = step.schedule.started(step.nextSeq, step.now);
@@ -177,7 +178,10 @@ final class SyncRound {
     boolean isUnsent = false;
     for (Queued write : unit) {
       notBefore = write.isDone() ? notBefore : Math.max(notBefore, write.notBefore());
-      isUnsent |= write.place() == null && !write.isDone() && !step.pacing.restricts(write);
+      isUnsent |=
+          (write.place() == null || write.isHeld())
+              && !write.isDone()
+              && !step.pacing.restricts(write);
       isHeld |= waiting.includes(write);
       if (session != null) {
         isHeld |= !Planner.isRead(write, session) || Batches.isUnsupported(step, session, write);

@@ -1,5 +1,7 @@
 package dev.converge.edge.client.core;
 
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -175,6 +177,21 @@ class GroupsTest extends DrivenDevice {
     changes(null, null, List.of());
     assertThat(state.phase()).isEqualTo(Phase.IDLE);
     assertThat(held()).hasSize(1_199).doesNotContain("team/1000");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"folder, other, 1", "job, n, 1", "job, other, 2", "note, n, 2"})
+  void anAppliedWriteIsResentBeforeTheLaterOnesThatItMayPermit(String type, String id, long first) {
+    Set<String> can = Set.of(Capabilities.GROUPS, Capabilities.GRANTS, Capabilities.grants("folder"));
+    take(new Input.Command(new EntityName(type, id), 1, 128));
+    hello();
+    welcome(can, List.of(), "ann");
+    applyAfter(1);
+    write("n", Priority.NORMAL, 0);
+    state = start("r2");
+    hello();
+    welcome(can, List.of(), "ann");
+    assertThat(batch()).first().isEqualTo(first);
   }
 
   @Test
