@@ -1,12 +1,18 @@
 /** @import { Ledger } from './ledger.js' */
-/** @import { Confirmed, JsonObject, Named, Problem, Session } from './types.js' */
+/** @import { Confirmed, JsonObject, Named, Problem, Session, Write } from './types.js' */
 import { isGoverned, takeGone } from './groups.js';
 import { isEqual } from './json.js';
-import { UNLOADED } from './ledger.js';
+import { isProvisional, UNLOADED } from './ledger.js';
 import { patched } from './patches.js';
 import { matches } from './query.js';
 import { isBeyond, isOnTop, keyOf, lacksVerdict, resend } from './queue.js';
 import { covers, NOTHING, positions } from './tokens.js';
+
+/** Returns the state that a received one has to cover. The token of a provisional state does not identify its content. @param {Ledger} ledger @param {string} key */
+function comparable({ states }, key) {
+  const known = states.get(key);
+  return known && isProvisional(known) ? { ...known, seen: NOTHING, state: undefined } : known;
+}
 
 /** Returns the state to which a patch applies. @param {JsonObject} item @param {(Confirmed | JsonObject | undefined)[]} states */
 const baseOf = (item, ...states) => states.find((it) => it?.seen === item.base && it?.state !== undefined);
@@ -18,7 +24,7 @@ const baseOf = (item, ...states) => states.find((it) => it?.seen === item.base &
 export function blocks(ledger, session, item, finalTo = 0) {
   const entity = { type: item.t, id: item.k };
   const key = keyOf(entity);
-  const known = ledger.states.get(key);
+  const known = comparable(ledger, key);
   if (!item.together || !(item.patch || 'state' in item) || session.deferred.get(key)) return false;
   if (!known) return item.patch && ledger.filtersOf(entity).length;
   try {
@@ -69,7 +75,7 @@ function takeState(ledger, session, entity, item, finalTo) {
   const key = keyOf(entity);
   // The answer to a request from before the last `hello` may bring what that has denied.
   if (session.deferred.get(key)) return;
-  const known = ledger.states.get(key);
+  const known = comparable(ledger, key);
   positions(seen); // refuses a broken token before it is stored
   const held = session.held.get(key);
   let state = item.state;
@@ -121,7 +127,7 @@ function takeState(ledger, session, entity, item, finalTo) {
   const access = (groups || known?.groups || known?.isGone) && { groups, isGone: undefined };
   ledger.confirm(entity, isGone ? null : { ...fields, ...access });
   for (const write of ledger.queue.of(entity)) {
-    const isIn = !!write.place && ((isNewer && write.isIn) || covers(seen, write.place));
+    const isIn = !!write.place && ((isNewer && write.isIn && !isProvisional(known)) || covers(seen, write.place));
     if (erased !== undefined && !lacksVerdict(write) && !session.flying.has(write)) ledger.purge(write);
     else if (write.place && isIn !== write.isIn) ledger.update(write, { isIn });
   }
@@ -143,14 +149,20 @@ function staysBehind(ledger, { skipped }, entity, seen) {
   return ledger.staysBehind(entity);
 }
 
+/** Selects the writes that the next state need not contain. @param {Ledger} ledger @param {Named} entity @returns {(write: Write) => boolean} */
+const unconfirmedIn = (ledger, entity) => (isProvisional(ledger.states.get(keyOf(entity))) ? Boolean : isOnTop);
+
 /**
  * Tells whether a state may contain a write in an unknown place, which would then show twice.
  * @param {Ledger} ledger @param {Session} session @param {Named} entity @param {string} seen
  */
 function mayContainWrite(ledger, session, entity, seen) {
-  const writes = ledger.queue.of(entity).filter(isOnTop);
+  const writes = ledger.queue.of(entity).filter(unconfirmedIn(ledger, entity));
   const elsewhere = writes.filter((it) => it.place && !covers(seen, it.place) && !session.verified.has(it));
-  for (const write of elsewhere) resend(session, write);
+  for (const write of elsewhere) {
+    if (write.isIn) ledger.update(write, { status: 'applied' });
+    resend(session, write);
+  }
   return elsewhere.length > 0 || writes.some((write) => write.status === 'sending');
 }
 
@@ -159,5 +171,6 @@ function mayContainWrite(ledger, session, entity, seen) {
  * @param {Ledger} ledger @param {Session} session @param {Named} entity @param {string} seen
  */
 function mayContainCopy(ledger, session, entity, seen) {
-  return !!ledger.queue.find(entity, (it) => session.repeated.has(it) && isOnTop(it) && isBeyond(it, seen));
+  const isUnconfirmed = unconfirmedIn(ledger, entity);
+  return !!ledger.queue.find(entity, (it) => session.repeated.has(it) && isUnconfirmed(it) && isBeyond(it, seen));
 }

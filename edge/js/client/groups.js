@@ -2,7 +2,7 @@
 /** @import { Ledger } from './ledger.js' */
 /** @import { Access, Confirmed, Filter, Frame, JsonObject, Named, Session } from './types.js' */
 import { isEqual } from './json.js';
-import { hasPrefixOf, UNLOADED } from './ledger.js';
+import { hasPrefixOf, isProvisional, UNLOADED } from './ledger.js';
 import { keyOf } from './queue.js';
 import { covers } from './tokens.js';
 
@@ -53,7 +53,7 @@ export function takeAccess(ledger, access, items = []) {
  */
 export function takeGone(ledger, session, entity, seen, finalTo) {
   const key = keyOf(entity);
-  if ([ledger.states.get(key), session.held.get(key)].some((it) => it && it.time > finalTo && !covers(seen, it.seen)))
+  if ([ledger.states.get(key), session.held.get(key)].some((it) => it && !isProvisional(it) && it.time > finalTo && !covers(seen, it.seen)))
     return ledger.confirm(entity, { isBehind: true });
   session.held.delete(key);
   session.skipped.delete(key);

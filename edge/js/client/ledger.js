@@ -23,6 +23,10 @@ const ERASED = { command: { command: '~erased' }, rule: 'erased', errors: undefi
 export const isDenied = (known) => known?.problem?.code === 'not-allowed';
 /** Tells whether scopes or access rules keep an entity from the device. @param {Confirmed | undefined} known */
 export const isWithheld = (known) => known?.isGone || isDenied(known);
+/** The time of a provisional state. It is before every event, so that older clients also replace it, as one that is final. */
+export const PROVISIONAL_TIME = 1;
+/** Tells whether a state is from before a reset, and shown only until any other arrives. @param {Partial<Confirmed> | undefined} known */
+export const isProvisional = (known) => known?.isBehind && known.time === PROVISIONAL_TIME;
 /** Tells whether `want` has named an entity. @param {Confirmed | undefined} known */
 const isPinned = (known) => known?.isNamed && !known.use;
 /** @param {Filter} filter @param {Named} entity */
@@ -236,9 +240,11 @@ export class Ledger {
 
   /** Returns the entities to ask for by name. @param {{ has(key: string): boolean }} deferred */
   behind(deferred) {
+    const unlisted = this.unlisted();
     return [...this.unsettled.values()].filter(
       (known) =>
         known.isBehind &&
+        !(isProvisional(known) && unlisted.some((filter) => hasPrefixOf(filter, known))) &&
         !(known.problem && deferred.has(keyOf(known))) &&
         !this.queue.of(known).some((write) => write.status === 'sending'),
     );

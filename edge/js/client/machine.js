@@ -4,7 +4,7 @@ import { guarded } from './errors.js';
 import { isGoverned, MAX_HOLDS, review, takeAccess } from './groups.js';
 import { helloOf, newSession, offers, setAsideOf, takeWelcome } from './handshake.js';
 import { joinedPatch } from './joins.js';
-import { byType, Ledger, MAX_IDS } from './ledger.js';
+import { byType, isProvisional, Ledger, MAX_IDS } from './ledger.js';
 import { awaitedBy, mayMerge, resendPermissions } from './order.js';
 import { FIRST_PIECE, takeHave } from './parts.js';
 import { hasFailed, isOutdated, keyOf, lacksVerdict, runOf, UNSENT } from './queue.js';
@@ -380,6 +380,8 @@ export class Machine {
     if (advances) ledger.advance({ checkpoint: from, isPaging: more, finalTo: more ? 0 : finalTo });
     if (isAsked && more) this.horizon = Infinity;
     if (advances && isAsked && !more) {
+      // What the lists have not replaced is requested by id, and thus found to be gone.
+      if (ledger.unlisted().length && [...ledger.unsettled.values()].some(isProvisional)) session.isThrough = false;
       const areas = ledger.progress.areas.map((area) => ({ ...area, listings: Math.max(0, area.listings - 1) }));
       ledger.advance({ areas });
       const hasMoreIds = session.behind > MAX_IDS && ledger.behind(session.deferred).length < session.behind;

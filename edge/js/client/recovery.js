@@ -5,13 +5,13 @@
 /** @import { Confirmed, Frame, Session } from './types.js' */
 import { hash } from './groups.js';
 import { namedBy } from './handshake.js';
-import { UNLOADED } from './ledger.js';
+import { PROVISIONAL_TIME, UNLOADED } from './ledger.js';
 import { keyOf } from './queue.js';
 import { covers, positions } from './tokens.js';
 
 const STATES_PER_PART = 256;
 
-/** Deletes all states, and queues again the writes that the cluster has lost. @param {Machine} machine @param {Frame} reset */
+/** Makes all states provisional, and queues again the writes that the cluster has lost. @param {Machine} machine @param {Frame} reset */
 export function takeReset(machine, { history, kept, removed }) {
   const { ledger } = machine;
   const writes = kept === undefined ? [] : ledger.queue.all();
@@ -21,7 +21,7 @@ export function takeReset(machine, { history, kept, removed }) {
   for (const write of lost) {
     ledger.update(write, {
       status: 'sending',
-      isIn: false,
+      isIn: !!write.place && write.isIn && !!ledger.states.get(keyOf(write))?.time,
       place: undefined,
       conflict: undefined,
       rule: undefined,
@@ -33,9 +33,12 @@ export function takeReset(machine, { history, kept, removed }) {
     else ledger.need(write);
   }
   for (const known of ledger.states.values()) {
-    ledger.confirm(known, known.isNamed || ledger.isInUse(known) ? UNLOADED : null);
+    const seen = kept === undefined ? known.seen : meet(known.seen, kept);
+    if (known.time) ledger.confirm(known, { seen, time: PROVISIONAL_TIME, isBehind: true });
+    else ledger.confirm(known, known.isNamed || ledger.isInUse(known) ? UNLOADED : null);
   }
-  ledger.advance({ history, checkpoint: undefined, isPaging: false, finalTo: 0, access: undefined });
+  const access = ledger.progress.access && { ...ledger.progress.access, token: '' };
+  ledger.advance({ history, checkpoint: undefined, isPaging: false, finalTo: 0, access });
   ledger.reload(() => true);
 }
 

@@ -1,7 +1,7 @@
 /** @import { Machine } from './machine.js' */
 /** @import { Frame, JsonObject, Session, Write } from './types.js' */
 import { offers } from './handshake.js';
-import { isDenied } from './ledger.js';
+import { isDenied, isProvisional } from './ledger.js';
 import { isBeyond, keyOf, resend, UNSENT } from './queue.js';
 import { covers, NOTHING } from './tokens.js';
 
@@ -55,7 +55,8 @@ function judge(machine, session, write, { is, rule, why, errors, place = NOTHING
       session.conflicts.push(write);
     }
     const known = ledger.states.get(keyOf(write));
-    const isIn = write.isIn || isDenied(known) || covers(known?.seen ?? NOTHING, place);
+    // A write that the cluster had lost stays in the provisional state that shows it.
+    const isIn = (write.isIn && !!(write.place || isProvisional(known))) || isDenied(known) || covers(known?.seen ?? NOTHING, place);
     const status = write.status === 'safe' || session.early.has(write) ? 'safe' : 'applied';
     ledger.update(write, { status, isIn, place, rule, why, conflict, tries: 0 });
   }

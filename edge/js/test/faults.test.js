@@ -1,5 +1,5 @@
 // One fault at a time, in simulated time.
-/** @import { Write } from '../client/types.js' */
+/** @import { Json, Write } from '../client/types.js' */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { tokenOf } from './model-cluster.js';
@@ -382,3 +382,42 @@ for (const rule of ['not-loaded', 'stale-context'])
       assert.deepEqual(cluster.item('a').state.tags, ['new', 'old']);
       assert.deepEqual((await store.load()).states, [], 'the state is kept only for the write');
     });
+
+for (const removed of [false, true])
+  test(`a ${removed ? 'rollback' : 'restore'} keeps the states until their replacements arrive, also offline`, async (t) => {
+    const world = new World(t);
+    const { cluster, link } = world;
+    const store = new Disk();
+    let client = await synced(world, { store });
+    const ids = [...'abcdefghij'];
+    for (const id of ids) cluster.add(id, `${id}-kept`);
+    cluster.add('a', 'lost');
+    cluster.add('vanished', 'only');
+    await addTag(client, 'b', 'own');
+    await world.pass(5000);
+    const shown = () => client.query({ type: 'tags' }).map(({ value }) => `${value.tags}`);
+    const before = shown();
+    const answer = cluster.answer.bind(cluster);
+    cluster.answer = async (...request) => {
+      if (request[2].history?.startsWith('[1,') && link.latency === 20) link.loss = 1;
+      return answer(...request);
+    };
+    cluster.restore(ids.length, removed);
+    await world.pass(60_000);
+    await client.close();
+    client = await world.open({ store });
+    assert.deepEqual([link.loss, shown()], [1, before]);
+
+    await addTag(client, 'a', 'offline');
+    let fewest = Infinity;
+    client.watch({ type: 'tags' }, (rows) => {
+      fewest = Math.min(fewest, rows.length);
+    });
+    const start = world.sent.length;
+    Object.assign(link, { loss: 0, latency: 21 });
+    await world.pass(45_000);
+    assert.deepEqual(shown(), ids.map((id) => `${cluster.item(id).state.tags}`));
+    assert.deepEqual([tagsOf(client, 'a'), tagsOf(client, 'b').length, fewest], [['a-kept', 'offline'], removed ? 1 : 2, 10]);
+    const named = world.sent.slice(start).flatMap(({ behind = [] }) => behind.flatMap((/** @type {Json} */ it) => it.ids ?? []));
+    assert.deepEqual(named, ['vanished']);
+  });

@@ -15,7 +15,7 @@ final class NodeStates {
   private NodeStates() {}
 
   static String token(long events) {
-    return SessionToken.of(VersionVector.of(Map.of(ReplicaId.of("node-1"), events))).text();
+    return events == 0 ? SessionToken.EMPTY.text() : SessionToken.of(VersionVector.of(Map.of(ReplicaId.of("node-1"), events))).text();
   }
 
   static EntityState document(String type, String id, long events, Map<String, ?> fields) {
@@ -25,6 +25,13 @@ final class NodeStates {
     fields.forEach(
         (name, value) -> stored.putArray(name).add("node-1:" + events).add(Json.tree(value)));
     return encoded(type, id, events, form);
+  }
+
+  static EntityState absent(String type, String id) {
+    ObjectNode form = Json.object().put("status", "ABSENT");
+    form.putArray("deletions");
+    form.putObject("fields");
+    return encoded(type, id, 0, form);
   }
 
   static EntityState deleted(String type, String id, long events) {

@@ -350,7 +350,7 @@ class SafeApiTest {
             List.of(),
             false,
             Map.of(),
-            List.of()),
+            List.of(), Map.of()),
         null);
     try (EdgeClient phone = new EdgeClient(config(), store, gateway, null)) {
       phone.want("note", "7/");

@@ -1,5 +1,6 @@
 package dev.converge.edge.client;
 
+import dev.converge.edge.protocol.Filter;
 import dev.converge.edge.client.shell.Transport;
 import dev.converge.edge.protocol.EntityState;
 import dev.converge.edge.protocol.Frame;
@@ -30,6 +31,13 @@ final class ScriptedGateway implements Transport {
   volatile Set<String> can = Set.of();
   volatile Limits limits = Limits.DEFAULT;
   volatile @Nullable String refusal;
+
+  /** The response to the next request for states, after which the gateway is unreachable. */
+  volatile Frame.@Nullable Reset reset;
+
+  /** Whether a document that is requested by id and is not in {@link #states} comes as absent. */
+  volatile boolean sendsUnwritten;
+
   final AtomicInteger connections = new AtomicInteger();
   private volatile @Nullable Listener listener;
   final List<WriteItem> taken = new ArrayList<>();
@@ -82,9 +90,18 @@ final class ScriptedGateway implements Transport {
       taken.addAll(write.items());
       List<Verdict> items = write.items().stream().map(verdicts).toList();
       answers.add(new Frame.Verdicts(write.batch(), items, List.of()));
+    } else if (frame instanceof Frame.Got got && got.delay() == 0 && reset != null) {
+      isThere = false;
+      answers.add(reset);
     } else if (frame instanceof Frame.Got got && got.delay() == 0) {
+      List<EntityState> items = new ArrayList<>(states);
+      for (Filter filter : sendsUnwritten ? got.behind() : List.<Filter>of()) {
+        filter.ids().stream()
+            .filter(id -> states.stream().noneMatch(state -> state.id().equals(id)))
+            .forEach(id -> items.add(NodeStates.absent(filter.type(), id)));
+      }
       answers.add(new Frame.Verdicts(0, List.of(), safe));
-      answers.add(new Frame.Changes(got.ask(), states, "AQA", 0, false));
+      answers.add(new Frame.Changes(got.ask(), items, "AQA", 0, false));
     } else if (frame instanceof Frame.Read read) {
       EntityState state = answer;
       answers.add(

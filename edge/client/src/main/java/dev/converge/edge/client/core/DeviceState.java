@@ -287,7 +287,7 @@ public record DeviceState(
    */
   public boolean exists(EntityName name) {
     TrackedEntity tracked = entities.get(name);
-    return (tracked != null && !tracked.seen().equals(SessionToken.EMPTY))
+    return (tracked != null && tracked.hasState())
         || queue.of(name).stream()
             .filter(Queued::isOnTop)
             .findFirst()
@@ -301,7 +301,7 @@ public record DeviceState(
    */
   public boolean hasOtherBase(Queued write) {
     TrackedEntity tracked = entities.get(write.entity());
-    if (tracked == null || tracked.seen().equals(SessionToken.EMPTY)) {
+    if (tracked == null || !tracked.hasState()) {
       Queued creation = queue.get(write.handling().needs());
       return !write.seen().equals(SessionToken.EMPTY)
           || (creation != null && creation.entity().equals(write.entity()) && creation.isIn());

@@ -19,23 +19,35 @@ final class Divergence {
 
   private Divergence() {}
 
-  /** Discards all confirmed states, requeues the writes that the cluster lost, and reconnects. */
+  /** Makes all confirmed states provisional, requeues the writes that the cluster lost, and reconnects. */
   static void reset(SyncStep step, Frame.Reset reset) {
-    step.facts = step.facts.history(reset.history()).withAccess(null);
+    Frame.Access access = step.facts.access();
+    step.facts =
+        step.facts
+            .history(reset.history())
+            .withAccess(access == null ? null : new Frame.Access(access.groups(), ""));
     step.checkpoint = null;
     step.finalTo = 0;
     step.batches = step.batches.showing();
     step.mustScrub |= reset.removed();
     step.reloadRanges(range -> true);
-    step.entities.forEach((name, tracked) -> step.discard(name));
-    if (reset.kept() != null) {
-      SessionToken kept = step.tokens.parse(reset.kept());
+    SessionToken kept = reset.kept() == null ? null : step.tokens.parse(reset.kept());
+    step.entities.forEach(
+        (name, tracked) -> {
+          if (tracked.time() == 0) {
+            step.discard(name);
+          } else {
+            step.keepProvisionally(
+                name, tracked, kept == null ? tracked.seen() : meet(tracked.seen(), kept));
+          }
+        });
+    if (kept != null) {
       Map<SessionToken, SessionToken> cut = new HashMap<>();
       List<Queued> writes = step.queue.done();
       writes.addAll(step.queue.open());
       for (Queued write : writes) {
         SessionToken seen = cut.computeIfAbsent(write.seen(), token -> meet(token, kept));
-        step.put(afterReset(write.madeFrom(seen), kept, reset.removed()));
+        step.put(afterReset(step, write.madeFrom(seen), kept, reset.removed()));
       }
     }
     boolean isRepeated = step.health.isReloading();
@@ -50,7 +62,7 @@ final class Divergence {
     }
   }
 
-  private static Queued afterReset(Queued write, SessionToken kept, boolean isOnPurpose) {
+  private static Queued afterReset(SyncStep step, Queued write, SessionToken kept, boolean isOnPurpose) {
     SessionToken place = write.place();
     if (place == null || kept.covers(place)) {
       return write;
@@ -62,7 +74,7 @@ final class Divergence {
                 Status.ASKED,
                 SyncError.ROLLED_BACK,
                 "an operator restored the cluster to a time before this write")
-        : write.lost();
+        : write.lost().in(write.isIn() && step.isProvisional(write.entity()));
   }
 
   private static SessionToken meet(SessionToken one, SessionToken other) {

@@ -34,6 +34,7 @@ final class Downloads {
         (name, tracked) -> {
           if (tracked.isBehind()
               && (names.size() < most || name.compareTo(names.last()) < 0)
+              && !(tracked.isProvisional() && isBeingListed(step, name))
               && !step.transfers.skipped().contains(name)
               && step.health.isWorthRequesting(name, step.link)
               && !(isInterim && awaitsUpload(step, name, tracked))
@@ -65,6 +66,10 @@ final class Downloads {
                 room(step, session),
                 Divergence.digest(step, session),
                 Groups.holds(step, ask))));
+  }
+
+  private static boolean isBeingListed(SyncStep step, EntityName name) {
+    return step.ranges.findKey((range, isLacking) -> isLacking && range.has(name)) != null;
   }
 
   /** Returns whether an entity would have to be fetched again after its pending writes are sent. */
@@ -164,6 +169,10 @@ final class Downloads {
     step.connection = step.connection.caughtUp(!changes.more() && !isBlocked);
     if (step.connection.isCaughtUp()) {
       caughtUp(step, changes);
+      // What the lists have not replaced is requested by id, and thus found to be gone.
+      mustRequestAgain |=
+          step.ranges != step.before.ranges()
+              && step.entities.findKey((name, tracked) -> tracked.isProvisional()) != null;
     } else if (!changes.items().isEmpty()) {
       // The states may be of a partition that the earlier final time did not cover. Stores take 0
       // for no change.

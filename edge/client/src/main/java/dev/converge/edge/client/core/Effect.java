@@ -1,5 +1,6 @@
 package dev.converge.edge.client.core;
 
+import dev.converge.pekko.SessionToken;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.edge.client.core.value.ClusterFacts;
 import dev.converge.edge.protocol.BatchPart;
@@ -41,6 +42,8 @@ public sealed interface Effect {
    * @param groups the {@code TrackedEntity.groups} of entities, stored after their states; empty to
    *     delete
    * @param batch the parts of a new batch, each stored with its command
+   * @param provisional the stored states that become provisional, with their new tokens; see {@code
+   *     TrackedEntity.isProvisional}
    */
   record Save(
       @Nullable Queued made,
@@ -58,7 +61,8 @@ public sealed interface Effect {
       List<Long> scrubbed,
       boolean mustScrub,
       Map<EntityName, List<String>> groups,
-      List<Queued> batch)
+      List<Queued> batch,
+      Map<EntityName, SessionToken> provisional)
       implements Effect {}
 
   /**

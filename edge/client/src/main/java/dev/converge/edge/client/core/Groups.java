@@ -54,7 +54,7 @@ final class Groups {
           kept.retainAll(own);
           if (!kept.isEmpty()) {
             step.regroup(name, kept);
-          } else if (hasState(tracked)) {
+          } else if (tracked.hasState()) {
             remove(step, name, tracked, tracked.isBehind());
           }
         });
@@ -74,7 +74,7 @@ final class Groups {
         step.put(write.in(true));
       }
     }
-    if (hasState(tracked) || tracked.isBehind() || isUnsure) {
+    if (tracked.hasState() || tracked.isBehind() || isUnsure) {
       remove(step, name, tracked, isUnsure);
     }
   }
@@ -93,10 +93,6 @@ final class Groups {
     if (staysBehind) {
       step.behind(name, absent);
     }
-  }
-
-  private static boolean hasState(TrackedEntity tracked) {
-    return !tracked.seen().equals(SessionToken.EMPTY);
   }
 
   private static boolean isSettled(SyncStep step, EntityName name) {

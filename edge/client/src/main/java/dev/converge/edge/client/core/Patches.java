@@ -1,5 +1,6 @@
 package dev.converge.edge.client.core;
 
+import dev.converge.edge.client.core.value.TrackedEntity;
 import dev.converge.edge.protocol.EntityState;
 import dev.converge.edge.protocol.Frame;
 import java.util.ArrayList;
@@ -24,6 +25,8 @@ public final class Patches {
     for (EntityState item : changes.items()) {
       EntityState base =
           item.patch() == null ? null : stored.apply(new EntityName(item.type(), item.id()));
+      // The token of a provisional state does not identify its content.
+      base = base != null && base.time() == TrackedEntity.PROVISIONAL_TIME ? null : base;
       try {
         items.add(base == null ? item : item.patched(base));
       } catch (IllegalArgumentException e) {

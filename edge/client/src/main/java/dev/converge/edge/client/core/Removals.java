@@ -32,7 +32,7 @@ final class Removals {
   /** Removes the state of a denied entity. Its safe writes no longer wait for one. */
   static void denied(SyncStep step, EntityName name) {
     TrackedEntity tracked = step.entities.get(name);
-    if (tracked != null && !tracked.seen().equals(SessionToken.EMPTY)) {
+    if (tracked != null && tracked.hasState()) {
       // Access may return before a sync cursor that records the denial is stored.
       step.reloadRanges(range -> range.has(name));
       step.discard(name);

@@ -54,7 +54,10 @@ final class ResponseHandler {
       case APPLIED, CONFLICT -> {
         SessionToken place = step.tokens.parse(verdict.place());
         // A part that had no effect may have one if another gateway runs its batch again.
-        Queued unapplied = isPart && write.place() == null ? write.lost() : write;
+        // A write that the cluster had lost stays in the provisional state that shows it.
+        boolean isShown = write.isIn() && write.isUnsure() && step.isProvisional(write.entity());
+        Queued unapplied =
+            write.place() == null && (isPart || write.isIn()) ? write.lost().in(isShown) : write;
         step.put(
             unapplied
                 .applied(place, seen(step, write).covers(place), verdict.rule(), verdict.why())
@@ -187,8 +190,8 @@ final class ResponseHandler {
       return;
     }
     SessionToken seen = step.tokens.parse(state.seen());
-    boolean isMore = seen.covers(tracked.seen());
-    boolean isAllThereIs = tracked.time() > 0 && tracked.time() <= finalTo;
+    boolean isMore = seen.covers(tracked.seen()) && !tracked.isProvisional();
+    boolean isAllThereIs = isReplaceable(tracked, finalTo);
     if (state.gone()) {
       if (Groups.govern(step) && !step.isStale && (isMore || isAllThereIs)) {
         Groups.gone(step, name, tracked, seen, isUnsure(step, name, seen));
@@ -248,13 +251,18 @@ final class ResponseHandler {
     if (state.gone()
         || !(step.isWanted(name) || step.mayMatch(name))
         || step.health.isDenied(name)
-        || tracked.seen().covers(seen)) {
+        || (tracked.seen().covers(seen) && !tracked.isProvisional())) {
       return false;
     }
     return isUnsure(step, name, seen)
         || state.patch() != null
         || (step.schedule.isInterim() && Downloads.hasBacklog(step, name))
-        || !(seen.covers(tracked.seen()) || (tracked.time() > 0 && tracked.time() <= finalTo));
+        || !(seen.covers(tracked.seen()) || isReplaceable(tracked, finalTo));
+  }
+
+  /** Returns whether a state gives way to one that lacks some of its events. */
+  private static boolean isReplaceable(TrackedEntity tracked, long finalTo) {
+    return tracked.isProvisional() || (tracked.time() > 0 && tracked.time() <= finalTo);
   }
 
   /** Excludes an entity from syncing. It keeps its state, unless access is denied. */
@@ -279,11 +287,15 @@ final class ResponseHandler {
    */
   private static boolean isUnsure(SyncStep step, EntityName name, SessionToken seen) {
     boolean isUnsure = false;
+    boolean isProvisional = step.isProvisional(name);
     for (Queued write : step.queue.of(name)) {
       SessionToken place = write.place();
-      if (write.isOnTop() && place != null) {
+      if ((write.isOnTop() || isProvisional) && place != null) {
         boolean isClear =
             seen.covers(place) || (step.isVerified(write) && !mayHaveCopy(step, write));
+        if (!isClear && write.isDone()) {
+          step.put(write.notSafe());
+        }
         step.session =
             isClear || step.session == null ? step.session : step.session.lacking(write.seq());
         isUnsure |= !isClear;

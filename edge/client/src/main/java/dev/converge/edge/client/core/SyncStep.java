@@ -1,5 +1,6 @@
 package dev.converge.edge.client.core;
 
+import dev.converge.pekko.SessionToken;
 import dev.converge.crdt.persistent.PersistentMap;
 import dev.converge.edge.client.core.value.ClusterFacts;
 import dev.converge.edge.client.core.value.DeviceIdentity;
@@ -72,6 +73,7 @@ final class SyncStep {
   private final SortedSet<EntityName> left = new TreeSet<>();
   private final Map<EntityName, Boolean> matches = new TreeMap<>();
   private final Map<EntityName, List<String>> groups = new TreeMap<>();
+  private final Map<EntityName, SessionToken> provisional = new TreeMap<>();
   private final List<Effect> sends = new ArrayList<>();
   private final List<Effect> news = new ArrayList<>();
   private @Nullable Queued made;
@@ -200,6 +202,7 @@ final class SyncStep {
     if (!tracked.groups().isEmpty() || (old != null && !old.groups().isEmpty())) {
       groups.put(name, tracked.groups());
     }
+    mustScrub |= isProvisional(name); // it may have had events that an operator has removed
     entities = entities.put(name, tracked);
     behind.remove(name);
     states.put(name, state);
@@ -208,6 +211,18 @@ final class SyncStep {
       matches.put(name, true);
     }
     publish(new News.Changed(name));
+  }
+
+  /** Keeps showing a state until its replacement arrives. */
+  void keepProvisionally(EntityName name, TrackedEntity tracked, SessionToken kept) {
+    behind(name, tracked.provisional(kept));
+    provisional.put(name, kept);
+    publish(new News.Changed(name));
+  }
+
+  boolean isProvisional(EntityName name) {
+    TrackedEntity tracked = entities.get(name);
+    return tracked != null && tracked.isProvisional();
   }
 
   /** Replaces the groups of a state that stays. */
@@ -294,13 +309,14 @@ final class SyncStep {
   /** Puts the writes to an entity without a state on top again. */
   void showOwnWrites(EntityName name) {
     for (Queued write : queue.of(name)) {
-      if (write.place() != null) {
+      if (write.place() != null || write.isUnsure()) {
         put(write.in(false));
       }
     }
   }
 
   private void delete(EntityName name) {
+    mustScrub |= isProvisional(name);
     regroup(name, List.of());
     entities = entities.remove(name);
     health = health.without(name);
@@ -358,7 +374,8 @@ final class SyncStep {
               scrubbed,
               mustScrub,
               groups,
-              madeParts));
+              madeParts,
+              provisional));
     }
     effects.addAll(sends);
     effects.addAll(news);

@@ -94,6 +94,7 @@ public final class MemoryStore implements DeviceStore {
       states.put(name, state);
       entities.put(name, new TrackedEntity(SessionToken.parse(state.seen()), state.time(), false));
     }
+    what.provisional().forEach(this::keepProvisionally);
     for (EntityName name : what.behind()) {
       TrackedEntity known =
           entities.getOrDefault(name, new TrackedEntity(SessionToken.EMPTY, 0, true));
@@ -112,6 +113,22 @@ public final class MemoryStore implements DeviceStore {
     facts = what.facts() == null ? facts : what.facts();
     finalTo = what.finalTo();
     lastSync = what.lastSync();
+  }
+
+  private void keepProvisionally(EntityName name, SessionToken kept) {
+    entities.computeIfPresent(name, (same, known) -> known.provisional(kept));
+    states.computeIfPresent(
+        name,
+        (same, it) ->
+            new EntityState(
+                it.type(),
+                it.id(),
+                kept.text(),
+                TrackedEntity.PROVISIONAL_TIME,
+                it.state(),
+                it.form(),
+                it.version(),
+                it.erased()));
   }
 
   @Override

@@ -1,5 +1,6 @@
 package dev.converge.edge.client.store;
 
+import dev.converge.pekko.SessionToken;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.edge.client.core.Batches;
 import dev.converge.edge.client.core.Contents;
@@ -204,6 +205,14 @@ public final class SqliteStore implements DeviceStore {
           state.form(),
           state.version(),
           state.erased());
+    }
+    for (Map.Entry<EntityName, SessionToken> kept : what.provisional().entrySet()) {
+      database.execute(
+          Tables.WRITE_PROVISIONAL,
+          kept.getValue().text(),
+          TrackedEntity.PROVISIONAL_TIME,
+          kept.getKey().type(),
+          kept.getKey().id());
     }
     for (EntityName name : what.behind()) {
       database.execute(Tables.INSERT_WANTED, name.type(), name.id());

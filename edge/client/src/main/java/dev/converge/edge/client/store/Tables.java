@@ -76,6 +76,8 @@ final class Tables {
   static final String INSERT_WANTED =
       "INSERT OR IGNORE INTO entity (type, id, behind, seen, time, form) VALUES (?, ?, 1, '', 0, 0)";
   static final String WRITE_BEHIND = "UPDATE entity SET behind = 1 WHERE type = ? AND id = ?";
+  static final String WRITE_PROVISIONAL =
+      "UPDATE entity SET seen = ?, time = ? WHERE type = ? AND id = ?";
   static final String DELETE_ENTITY = "DELETE FROM entity WHERE type = ? AND id = ?";
 
   static final String READ_PENDING =

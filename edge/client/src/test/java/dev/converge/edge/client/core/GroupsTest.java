@@ -195,10 +195,15 @@ class GroupsTest extends DrivenDevice {
   }
 
   @Test
-  void a_reset_forgets_the_groups() {
+  void a_reset_forgets_the_token_and_the_next_groups_take_the_states_of_lost_ones() {
     load(noteIn("team/1", "a"));
     hear(new Frame.Reset("other", null, false));
-    assertThat(store.load().facts().access()).isNull();
+    assertThat(store.load().facts().access()).isEqualTo(new Frame.Access(List.of("a", "b"), ""));
+    assertThat(held()).containsExactly("team/1");
+    take(new Input.Opened(state.link()));
+    welcome(CAN, List.of(), "ann");
+    changes(access("b"), null, List.of());
+    assertThat(held()).isEmpty();
   }
 
   @TestFactory

@@ -293,6 +293,7 @@ final class ModelDevice {
       save.forgotten().forEach(write -> forgotten.add(tag(write.seq())));
       save.scrubbed().forEach(seq -> forgotten.add(tag(seq)));
       reloaded.addAll(save.left());
+      reloaded.addAll(save.provisional().keySet());
       store.save(save, pending);
       if (save.made() != null && pendingTag != null) {
         made.add(pendingTag);

@@ -1,5 +1,6 @@
 package dev.converge.edge.client.core;
 
+import dev.converge.edge.client.core.value.TrackedEntity;
 import dev.converge.edge.client.store.MemoryStore;
 import dev.converge.edge.protocol.EntityState;
 import dev.converge.edge.protocol.Frame;
@@ -367,6 +368,8 @@ final class World {
     }
     for (EntityName entity : ENTITIES) {
       List<String> view = device.view(entity);
+      TrackedEntity tracked = state.entities().get(entity);
+      boolean isProvisional = tracked != null && tracked.isProvisional();
       for (ModelDevice.Made write : device.made) {
         if (write.entity().equals(entity)) {
           int times = Collections.frequency(view, write.tag());
@@ -377,6 +380,7 @@ final class World {
           require(
               times == (isOut ? 0 : 1)
                   || (times == 0 && mayLack)
+                  || (times == 1 && isProvisional && cluster.rolledBack.contains(write.tag()))
                   || (times == (isOut ? 1 : 2) && device.offered.contains(write.tag())),
               device,
               "shows " + write.tag() + " " + times + " times: " + view);

@@ -71,7 +71,7 @@ class OptionalTablesTest {
             List.of(),
             false,
             Map.of(NOTE, ACCESS.groups()),
-            List.of()),
+            List.of(), Map.of()),
         null);
   }
 

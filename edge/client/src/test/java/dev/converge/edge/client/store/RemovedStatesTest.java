@@ -43,7 +43,7 @@ class RemovedStatesTest {
         List.of(),
         false,
         Map.of(NOTE, groups),
-        List.of());
+        List.of(), Map.of());
   }
 
   private boolean hasSecret() throws IOException {

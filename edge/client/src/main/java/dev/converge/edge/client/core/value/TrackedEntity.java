@@ -21,6 +21,12 @@ public record TrackedEntity(
   /** An entity that is wanted but not loaded yet. */
   public static final TrackedEntity NOTHING = new TrackedEntity(SessionToken.EMPTY, 0, true);
 
+  /**
+   * The time of a {@linkplain #isProvisional provisional} state. It is before every event, so that
+   * older clients also replace the state, as one whose events are final.
+   */
+  public static final long PROVISIONAL_TIME = 1;
+
   /** Creates one that is wanted without conditions. */
   public TrackedEntity(SessionToken seen, long time, boolean isBehind) {
     this(seen, time, isBehind, false);
@@ -44,5 +50,20 @@ public record TrackedEntity(
   /** Returns a copy that is behind. */
   public TrackedEntity behind() {
     return isBehind ? this : new TrackedEntity(seen, time, true, isMatch, groups);
+  }
+
+  /** Returns a provisional copy, whose writes are based on {@code kept}. */
+  public TrackedEntity provisional(SessionToken kept) {
+    return new TrackedEntity(kept, PROVISIONAL_TIME, true, isMatch, groups);
+  }
+
+  /** Returns whether the state is from before a reset, and shown only until any other arrives. */
+  public boolean isProvisional() {
+    return isBehind && time == PROVISIONAL_TIME;
+  }
+
+  /** Returns whether a state with events is stored. */
+  public boolean hasState() {
+    return !seen.equals(SessionToken.EMPTY) || isProvisional();
   }
 }
