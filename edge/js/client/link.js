@@ -134,9 +134,22 @@ export class Link {
       const code = CODES[/wrong tokens/.test(detail) ? 401 : response.status] ?? 'offline';
       throw Object.assign(failure(code, `${response.status}: ${detail}`), { after });
     }
-    const frames = this.#read(await response.text(), Number(response.headers.get('Content-Length')));
+    const frames = this.#read(await this.#textOf(response), Number(response.headers.get('Content-Length')));
     const isElsewhere = frames[0]?.code === 'hello-first' && frames[0].field === 'session';
     return isElsewhere && repeats ? this.#post(body, repeats - 1) : frames;
+  }
+
+  /** Reports the arrival of bytes as empty messages, which restart the timeout. @param {Response} response */
+  async #textOf(response) {
+    const reader = response.body?.getReader?.();
+    if (!reader) return response.text();
+    const decoder = new TextDecoder();
+    for (let text = ''; ; ) {
+      const { done, value } = await reader.read();
+      if (done) return text;
+      if (text) this.#listener.received([]);
+      text += decoder.decode(value, { stream: true });
+    }
   }
 
   /** Browsers report a response without CORS headers like a lost network. A request that needs none tells them apart. */

@@ -6,6 +6,7 @@ import { helloOf, newSession, offers, setAsideOf, takeWelcome } from './handshak
 import { joinedPatch } from './joins.js';
 import { byType, isProvisional, Ledger, MAX_IDS } from './ledger.js';
 import { awaitedBy, mayMerge, resendPermissions } from './order.js';
+import { Pages } from './pages.js';
 import { FIRST_PIECE, takeHave } from './parts.js';
 import { hasFailed, isOutdated, keyOf, lacksVerdict, runOf, UNSENT } from './queue.js';
 import { ageOf, forgetSynced } from './retention.js';
@@ -52,6 +53,7 @@ export class Machine {
   horizon = 0;
   /** The bytes of the next piece of a large command. */
   piece = FIRST_PIECE;
+  pages = new Pages();
   /** @type {WeakSet<Write>} writes of a refused message, which go alone */
   suspects = new WeakSet();
   /** @type {WeakMap<Write, number>} how often in a row each write was told to come again */
@@ -218,7 +220,7 @@ export class Machine {
 
   /** Sends a frame that has to be answered in time. Failures extend that, as the link may be slow. @param {Frame} frame */
   request(frame) {
-    this.due = this.now.steady + this.settings.answer * Math.min(6, Math.max(1, this.failures));
+    this.due = this.now.steady + this.settings.answer * Math.max(this.pages.slowness, Math.min(6, this.failures));
     this.send(frame);
   }
 
@@ -233,6 +235,7 @@ export class Machine {
   /** Tries the next gateway after a pause. @param {Code} code @param {string} why */
   fail(code, why, after = 0) {
     if (this.session?.flying.size) this.room = Math.max(1024, this.room / 4);
+    if (this.session?.asked) this.pages.failed(code === 'timeout');
     if (this.session?.upload?.ask) {
       this.piece = Math.max(1024, this.piece >> 2);
       this.#hasLostPiece = true;
@@ -268,7 +271,7 @@ export class Machine {
   /** @param {Frame[]} frames */
   receive(frames) {
     const { ledger, now, link } = this;
-    // A busy gateway is still working on the answer.
+    // A busy gateway is still working on the response, or its bytes are arriving.
     if (!frames.length && (this.phase === 'syncing' || this.phase === 'handshake'))
       this.due = Math.max(this.due, now.steady + this.settings.answer);
     const isNews = frames.some(
@@ -368,6 +371,9 @@ export class Machine {
       session.held.clear();
       takeAccess(ledger, access, items);
     }
+    if (isAsked) this.pages.arrived(now.steady - session.askedAt, more || session.naming.length);
+    // A download that makes progress keeps its short pauses, however often the link breaks.
+    if (isAsked && more && items.length) this.failures = 0;
     if (isAsked) Object.assign(session, { asked: 0, isThrough: !more || isBlocked, uploads: 0, turnAt: now.steady });
     else if (ask !== session.poll && session.abandoned) session.abandoned--;
     // The first time, the round sends what is in the way and asks again. Later it ends, and the next one backs off.
@@ -384,8 +390,9 @@ export class Machine {
       if (ledger.unlisted().length && [...ledger.unsettled.values()].some(isProvisional)) session.isThrough = false;
       const areas = ledger.progress.areas.map((area) => ({ ...area, listings: Math.max(0, area.listings - 1) }));
       ledger.advance({ areas });
-      const hasMoreIds = session.behind > MAX_IDS && ledger.behind(session.deferred).length < session.behind;
-      session.isThrough &&= !hasMoreIds && !ledger.unlisted().length;
+      for (const entity of session.naming) session.named.add(keyOf(entity));
+      if (!session.naming.length) session.named.clear();
+      session.isThrough &&= !session.naming.length && !ledger.unlisted().length;
     }
     if (advances && !more && isGoverned(session) && review(ledger, session, changes, isAsked))
       session.isThrough = false;
@@ -414,6 +421,7 @@ export class Machine {
     }
     forgetSynced(this, session);
     resendPermissions(this, session);
+    session.named.clear();
     session.backlog = undefined;
     const isRegular = this.#isWanted || now.steady >= session.fullAt;
     if (isRegular) {
@@ -455,8 +463,9 @@ export class Machine {
   /** @param {Session} session */
   #download(session) {
     const { ledger, now } = this;
-    const ids = ledger.behind(session.deferred);
-    const behind = [...byType(ids.slice(0, MAX_IDS)), ...ledger.unlisted()];
+    const lacking = ledger.behind(session.deferred).filter((it) => !session.named.has(keyOf(it)));
+    const ids = lacking.slice(0, this.#room(session) ? this.pages.names(MAX_IDS) : MAX_IDS);
+    const behind = [...byType(ids), ...ledger.unlisted()];
     const from = ledger.progress.checkpoint;
     const holds = byType(session.suspects.slice(0, MAX_HOLDS));
     if (this.#isQuick && session.poll && !behind.length && !holds.length && !session.conflicts.length)
@@ -466,8 +475,14 @@ export class Machine {
     if (isDue && !this.recovery) this.effects.push({ kind: 'audit' });
     const digest = isDue ? this.recovery?.sampleDigest(ledger, session, now.chance) : undefined;
     if (digest) this.#digestAt = now.steady + DIGEST_INTERVAL;
-    Object.assign(session, { asked: ++this.counter, behind: ids.length });
-    this.request({ frame: 'got', ask: session.asked, from, behind, digest, holds });
+    const naming = ids.length < lacking.length ? ids : [];
+    Object.assign(session, { asked: ++this.counter, askedAt: now.steady, naming });
+    this.request({ frame: 'got', ask: session.asked, from, behind, room: this.#room(session), digest, holds });
+  }
+
+  /** Gateways without any capability are older than `room`. @param {Session} session */
+  #room({ welcome }) {
+    return welcome.can && this.pages.size;
   }
 
   /** @param {Session} session */
@@ -475,6 +490,7 @@ export class Machine {
     const { ledger, now, settings } = this;
     this.failures = 0;
     this.#restarts.clear();
+    this.pages.synced();
     this.phase = 'idle';
     this.notSynced = setAsideOf(this, session);
     this.due = now.steady + (this.#isWanted ? 0 : settings.every);
@@ -504,6 +520,6 @@ export class Machine {
     const { poll, answer } = this.settings;
     if (!poll || session.blocked || (session.poll && this.now.steady < session.pollAt + poll + answer)) return;
     Object.assign(session, { poll: ++this.counter, pollAt: this.now.steady });
-    this.send({ frame: 'got', ask: session.poll, from: this.ledger.progress.checkpoint, delay: poll });
+    this.send({ frame: 'got', ask: session.poll, from: this.ledger.progress.checkpoint, delay: poll, room: this.#room(session) });
   }
 }

@@ -511,8 +511,11 @@ export interface Session {
   conflicts: Write[];
   batch: number;
   asked: number;
-  /** The number of entities that were behind at that request. */
-  behind: number;
+  askedAt: number;
+  /** The entities that this request names, if more are behind. */
+  naming: Named[];
+  /** The keys that earlier such requests have named. Those that are still behind must not keep the others out. */
+  named: Set<string>;
   poll: number;
   pollAt: number;
   /** Long polls from before the last `hello` that are still open. */

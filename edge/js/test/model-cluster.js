@@ -44,6 +44,8 @@ export class ModelCluster {
   isCurrent = true;
   /** False for gateways that do not know batches. */
   hasBatches = true;
+  /** True if a page ends at `room`, as at a node, instead of after a few states. */
+  hasRealPages = false;
   /** @type {Set<string>} entities that the gateways cannot load */
   damaged = new Set();
   /** How often a digest was compared, and was wrong. */
@@ -299,7 +301,7 @@ export class ModelCluster {
   }
 
   /** @param {number} home @param {Filter[]} want @param {Frame} got @returns {Frame} */
-  #changes(home, want, { ask, from = '{}', behind = [] }) {
+  #changes(home, want, { ask, from = '{}', behind = [], room = 256 << 10 }) {
     const held = this.#heldBy(home);
     const old = JSON.parse(from);
     const since = old.scope === this.scope ? old.vector : [];
@@ -318,7 +320,14 @@ export class ModelCluster {
       );
     const isFirst = !since.length || lacking.length || old.page?.question === question;
     const together = isFirst ? new Set() : batchedAfter(since);
-    const size = listed.some((id) => together.has(id)) ? Infinity : PAGE;
+    let left = room;
+    /** @param {string} id */
+    const fillsPage = (id) => {
+      left -= JSON.stringify(this.item(id, held)).length;
+      return left <= 0;
+    };
+    const fitting = this.hasRealPages ? listed.findIndex(fillsPage) + 1 || Infinity : PAGE;
+    const size = listed.some((id) => together.has(id)) ? Infinity : fitting;
     const upTo = each(Math.min, page.upTo, held);
     // An entity that a batch changes during a list is sent as it was at its start.
     const overtaken = batchedAfter(upTo);
@@ -328,7 +337,7 @@ export class ModelCluster {
       if (code) return { t: 'tags', k, seen: '', problem: { code, detail: 'no' } };
       return { ...this.item(k, overtaken.has(k) ? upTo : held), ...(!more && together.has(k) && { together: true }) };
     });
-    const next = more ? { vector: since, page: { question, after: listed[PAGE - 1], upTo } } : { vector: upTo };
+    const next = more ? { vector: since, page: { question, after: listed[size - 1], upTo } } : { vector: upTo };
     const cursor = JSON.stringify({ ...next, scope: this.scope });
     return {
       frame: 'changes',

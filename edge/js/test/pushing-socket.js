@@ -25,6 +25,8 @@ export const pushingSocket = (world) =>
     #gateway = world.rotates ? world.random(3) : 0;
     #counts = { hello: 0, got: 0 };
     #freeAt = { up: 0, down: 0 };
+    /** @type {Promise<unknown>} */
+    #arrivals = Promise.resolve();
 
     constructor() {
       setTimeout(() => this.onopen(), world.link.latency);
@@ -48,10 +50,23 @@ export const pushingSocket = (world) =>
         const continues = isLatest && page < PAGES && world.time < end && mayContinue(frames);
         const { from } = Object.assign(/** @type {Frame} */ (frames.at(-1)), continues ? { continues } : {});
         const data = JSON.stringify(frames);
-        this.#carry('down', () => this.onmessage({ data }));
+        this.#deliver(data);
         if (!continues) return;
         request = { ...frame, from, delay: end - world.time };
       }
+    }
+
+    /** @param {string} data */
+    #deliver(data) {
+      if (world.link.downRate === Infinity) {
+        world.received += data.length;
+        return this.#carry('down', () => this.onmessage({ data }));
+      }
+      this.#carry('down', () => {
+        this.#arrivals = this.#arrivals
+          .then(() => world.whole(world.download(data, () => this.readyState !== 1)))
+          .then(() => this.onmessage({ data }), Boolean);
+      });
     }
 
     /** Delays a message without changing the order. A loss ends the connection. @param {'up' | 'down'} way @param {() => void} arrive */

@@ -12,6 +12,8 @@ import { pushingSocket } from './pushing-socket.js';
 /** @type {Model} */
 const TAGS = { empty: { tags: [] }, predict: (state, { tag }) => ({ ...state, tags: [...state.tags, tag].sort() }) };
 
+const PACKET = 1400;
+
 /** A store whose disk can be full. */
 export class Disk extends MemoryStore {
   isFull = false;
@@ -28,8 +30,10 @@ export class World {
   time = 0;
   offsets = { wall: 1.8e12, cluster: 1.8e12 };
   cluster = new ModelCluster(() => this.time + this.offsets.cluster);
-  /** The network: milliseconds one way, the uplink's bytes a millisecond, and the share of lost messages. */
-  link = { latency: 20, rate: Infinity, loss: 0 };
+  /** The network: milliseconds one way, the bytes a millisecond up and down, and the share of lost messages. */
+  link = { latency: 20, rate: Infinity, downRate: Infinity, loss: 0 };
+  /** The bytes that have been sent to devices. */
+  received = 0;
   /** True if each request reaches the next gateway. */
   rotates = false;
   /** @type {Frame[]} all that devices have sent */
@@ -37,6 +41,7 @@ export class World {
   /** @type {Set<{ at: number, action(): void }>} */
   #timers = new Set();
   #uplinkFreeAt = 0;
+  #downlinkFreeAt = 0;
   /** @type {Error | undefined} what the model has found wrong with a message */
   #violation;
   #seed;
@@ -100,7 +105,35 @@ export class World {
     const answer = JSON.stringify(await this.answer(gateway, headers.get('X-Session-Id'), frame));
     await this.#travel(0);
     if (signal.aborted) throw new DOMException('the request was aborted', 'AbortError');
-    return { ok: true, headers: new Map(), text: async () => answer };
+    const packets = this.download(answer, () => signal.aborted);
+    const isSlow = this.link.downRate < Infinity;
+    if (!isSlow) this.received += answer.length;
+    return {
+      ok: true,
+      headers: new Map(),
+      text: async () => (isSlow ? this.whole(packets) : answer),
+      body: isSlow && { getReader: () => ({ read: () => packets.next() }) },
+    };
+  }
+
+  /** Yields the packets of a message as they arrive. @param {string} message @param {() => boolean} isClosed */
+  async *download(message, isClosed) {
+    const bytes = Buffer.from(message);
+    for (let at = 0; at < bytes.length; at += PACKET) {
+      const packet = bytes.subarray(at, at + PACKET);
+      this.received += packet.length;
+      this.#downlinkFreeAt = Math.max(this.#downlinkFreeAt, this.time) + packet.length / this.link.downRate;
+      await new Promise((resolve) => this.#later(this.#downlinkFreeAt - this.time, resolve));
+      if (isClosed()) throw new DOMException('the request was aborted', 'AbortError');
+      yield packet;
+    }
+  }
+
+  /** @param {AsyncIterable<Buffer>} packets */
+  async whole(packets) {
+    const all = [];
+    for await (const packet of packets) all.push(packet);
+    return `${Buffer.concat(all)}`;
   }
 
   /** @param {number} gateway @param {string | null} session @param {Frame} frame */
