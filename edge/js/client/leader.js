@@ -171,7 +171,7 @@ export class Leader {
     this.#reports.track(machine);
     clearTimeout(this.#timer);
     if (!machine.isAtRest)
-      this.#timer = setTimeout(() => this.step(() => machine.wake()), machine.due - performance.now());
+      this.#timer = setTimeout(() => this.step(() => machine.wake()), machine.wakeAt - performance.now());
   }
 
   /** @returns {Status} */
@@ -204,6 +204,7 @@ export class Leader {
         this.#reads.clear();
         return this.#tab.announce('peers', { peers: [] });
       case 'welcome':
+        if (this.#machine.session) this.#machine.session.reads = this.#reads.size;
         for (const { frame } of this.#reads.values()) await this.#link?.send(frame);
         for (const frame of this.#members.values()) await this.#link?.send(this.#presenceIn(frame));
         return;
@@ -247,7 +248,11 @@ export class Leader {
     const ifCurrent = (input) => this.step((machine) => machine.link === link && input(machine));
     this.#link?.close();
     this.#link = new Link(String(gateways[gateway % gateways.length]), options, {
-      opened: () => ifCurrent((machine) => machine.opened()),
+      opened: () =>
+        ifCurrent((machine) => {
+          machine.hasSocket = !!this.#link?.socket;
+          machine.opened();
+        }),
       received: async (frames) => {
         if (frames.some(({ frame }) => frame === 'reset')) await this.#loadRecovery();
         const { token } = options;

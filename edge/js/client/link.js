@@ -102,9 +102,10 @@ export class Link {
     };
   }
 
-  /** @param {Frame} frame */
+  /** @param {Frame} [frame] */
   async send(frame) {
-    const text = await encode([frame], this.#platform);
+    const frames = frame ? [frame] : [];
+    const text = await encode(frames, this.#platform);
     const bytes = utf8(text);
     let packed;
     if (this.socket && this.#can?.includes('delta') && bytes.length <= LARGEST_DELTA) packed = this.#sent.encode(bytes);
@@ -112,7 +113,7 @@ export class Link {
       const gzip = await this.#platform.gzip(bytes);
       if (gzip.length <= 0.9 * bytes.length) packed = gzip;
     }
-    this.#report('up', (packed ?? bytes).length, [frame], text);
+    this.#report('up', (packed ?? bytes).length, frames, text);
     if (!this.socket) this.#post(packed ?? text).then(this.#listener.received, this.#lose);
     else if (this.socket.readyState === OPEN) this.socket.send(packed ?? text);
   }

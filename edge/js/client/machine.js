@@ -27,7 +27,7 @@ const NO_RESULT = { uploaded: 0, downloaded: 0, conflicts: 0, refused: 0 };
 
 /**
  * The device's side of the sync protocol, without clock, network or storage. A shell sets `now`, calls a method,
- * stores the ledger's change, carries out `effects`, and calls `wake` at the time `due`.
+ * stores the ledger's change, carries out `effects`, and calls `wake` at the time `wakeAt`.
  */
 export class Machine {
   /** @type {Phase} */
@@ -42,6 +42,8 @@ export class Machine {
   notSynced = [];
   result = { ...NO_RESULT };
   isCriticalOnly = false;
+  /** Set by the shell. A socket can die silently, whereas each HTTP request has its own outcome. */
+  hasSocket = false;
   due = 0;
   failures = 0;
   link = 0;
@@ -85,6 +87,19 @@ export class Machine {
 
   get isAtRest() {
     return this.phase === 'paused' || this.phase === 'stopped';
+  }
+
+  /** The time at which to call `wake`. */
+  get wakeAt() {
+    return Math.min(this.due, this.#probeDue);
+  }
+
+  /** The time at which a silent socket gets an empty message, or has failed to return it. A read may take longer. */
+  get #probeDue() {
+    const { session, settings } = this;
+    if (session?.probedAt) return session.probedAt + (settings.answer / 2) * this.pages.slowness;
+    const isWaiting = this.hasSocket && this.phase === 'idle' && session?.poll && !session.reads;
+    return isWaiting ? session.heardAt + settings.answer : Infinity;
   }
 
   /** @param {number} failures */
@@ -187,6 +202,11 @@ export class Machine {
     const { ledger, session, phase } = this;
     const isDue = this.now.steady >= this.due;
     this.#isWanted ||= isWanted;
+    if (session && this.now.steady >= this.#probeDue) {
+      if (session.probedAt) return this.fail('timeout', 'the connection has gone silent');
+      session.probedAt = this.now.steady;
+      this.send();
+    }
     if (this.isAtRest || !(isDue || isWanted)) return;
     if (phase === 'idle' && session) ledger.isStale || ledger.untold.size ? this.#greet(session) : this.#start(session);
     else if (phase === 'idle' || phase === 'offline') this.connect();
@@ -213,8 +233,9 @@ export class Machine {
     this.opened();
   }
 
-  /** @param {Frame} frame */
+  /** @param {Frame} [frame] none for an empty message */
   send(frame) {
+    if (frame?.frame === 'read' && this.session) this.session.reads++;
     this.effects.push({ kind: 'send', frame });
   }
 
@@ -235,7 +256,7 @@ export class Machine {
   /** Tries the next gateway after a pause. @param {Code} code @param {string} why */
   fail(code, why, after = 0) {
     if (this.session?.flying.size) this.room = Math.max(1024, this.room / 4);
-    if (this.session?.asked) this.pages.failed(code === 'timeout');
+    if (this.session?.asked || this.session?.probedAt) this.pages.failed(code === 'timeout');
     if (this.session?.upload?.ask) {
       this.piece = Math.max(1024, this.piece >> 2);
       this.#hasLostPiece = true;
@@ -292,6 +313,7 @@ export class Machine {
       if (kind === 'mark' && frame.now) session.lead = frame.now - now.steady;
       if (kind === 'changes') this.#changes(session, frame, isNews);
       if (kind === 'slow') session.slow = { until: now.steady + (frame.ms ?? 0), items: frame.items };
+      if (kind === 'answer' && session.reads) session.reads--;
       if (kind === 'answer' && frame.item) this.#answer(session, frame);
       if (kind === 'answer' || kind === 'peers') this.effects.push({ kind, frame });
       if (kind === 'have') {
@@ -303,6 +325,7 @@ export class Machine {
         for (const item of [...session.held.values()]) takeItem(ledger, session, item);
       }
     }
+    if (this.session) Object.assign(this.session, { heardAt: now.steady, probedAt: 0 });
     this.#proceed();
   }
 

@@ -518,6 +518,12 @@ export interface Session {
   named: Set<string>;
   poll: number;
   pollAt: number;
+  /** When the last message arrived. */
+  heardAt: number;
+  /** When an empty message was sent to test the socket; 0 once anything has arrived. */
+  probedAt: number;
+  /** The number of reads without a response. */
+  reads: number;
   /** Long polls from before the last `hello` that are still open. */
   abandoned: number;
   /** The time from which a round is a regular sync again. */
@@ -566,7 +572,7 @@ export interface SyncReport {
 export type Effect =
   | { kind: 'open'; link: number; gateway: number }
   | { kind: 'close' }
-  | { kind: 'send'; frame: Frame }
+  | { kind: 'send'; frame?: Frame }
   | { kind: 'welcome' }
   | { kind: 'audit' }
   | { kind: 'conflicts'; writes: Write[] }

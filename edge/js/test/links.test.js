@@ -56,3 +56,18 @@ for (const pushes of [false, true]) {
     assert.ok(await world.pass(3_600_000, () => ids.every((id) => tagsOf(client, id).length === 2)));
   });
 }
+
+test('a socket that dies silently is noticed within 15 s, and a quiet one stays open', async (t) => {
+  const { world } = worldOf(t, true, 1, 1);
+  const client = await world.open();
+  await client.want(QUERY);
+  await world.pass(300_000);
+  assert.equal(world.count('hello'), 1);
+  for (let offset = 0; offset < 30; offset++) {
+    await world.pass(60_000 + offset * 1000);
+    world.silencedAt = world.time;
+    world.cluster.add('card-0', `${offset}`);
+    assert.ok(await world.pass(15_100, () => client.status.phase !== 'idle'), `still idle at ${offset}`);
+    assert.ok(await world.pass(12_000, () => tagsOf(client, 'card-0').includes(`${offset}`)));
+  }
+});

@@ -22,6 +22,7 @@ export const pushingSocket = (world) =>
     /** @type {string | null} */
     #session = null;
     #deltas = new Deltas();
+    #openedAt = world.time;
     #gateway = world.rotates ? world.random(3) : 0;
     #counts = { hello: 0, got: 0 };
     #freeAt = { up: 0, down: 0 };
@@ -35,6 +36,7 @@ export const pushingSocket = (world) =>
     /** @param {string | Uint8Array<ArrayBuffer>} data */
     send(data) {
       const [frame] = JSON.parse(typeof data === 'string' ? data : new TextDecoder().decode(this.#deltas.decode(data)));
+      if (!frame) return this.#carry('up', () => this.#deliver('[]'));
       world.sent.push(frame);
       this.#carry('up', () => this.#respond(frame).catch(() => this.close()));
     }
@@ -72,6 +74,7 @@ export const pushingSocket = (world) =>
     /** Delays a message without changing the order. A loss ends the connection. @param {'up' | 'down'} way @param {() => void} arrive */
     #carry(way, arrive) {
       const { latency, loss } = world.link;
+      if (this.#openedAt < world.silencedAt) return;
       this.#freeAt[way] = Math.max(this.#freeAt[way] + 1, world.time + Math.ceil(latency * (0.5 + Math.random())));
       setTimeout(
         () => (this.readyState === 1 && Math.random() >= loss ? arrive() : this.close()),

@@ -34,6 +34,8 @@ export class World {
   link = { latency: 20, rate: Infinity, downRate: Infinity, loss: 0 };
   /** The bytes that have been sent to devices. */
   received = 0;
+  /** The sockets that were opened before this time lose all messages, and do not close. */
+  silencedAt = 0;
   /** True if each request reaches the next gateway. */
   rotates = false;
   /** @type {Frame[]} all that devices have sent */

@@ -259,6 +259,8 @@ final class Loop implements Transport.Listener {
       transport.close(close.link());
     } else if (effect instanceof Effect.Send send) {
       transport.send(send.link(), List.of(send.frame()));
+    } else if (effect instanceof Effect.SendEmpty empty) {
+      transport.send(empty.link(), List.of());
     } else if (effect instanceof Effect.SendWrites writes) {
       send(writes, inputs);
     } else if (effect instanceof Effect.SendPart part) {

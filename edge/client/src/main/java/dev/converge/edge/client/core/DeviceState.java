@@ -141,7 +141,7 @@ public record DeviceState(
 
   /** Returns when to give {@link Input.Wake}, by the monotonic clock, or {@link #NEVER}. */
   public long wakeAt() {
-    long at = phase.isAtRest() ? NEVER : due;
+    long at = phase.isAtRest() ? NEVER : Math.min(due, Probe.dueAt(this));
     for (Map.Entry<Long, GatewayReads.Open> ask : asks) {
       at = Math.min(at, ask.getValue().deadline());
     }

@@ -46,6 +46,7 @@ public final class DeviceSync {
       if (received.link() != state.link() || state.phase().isAtRest()) {
         return step.end();
       }
+      Probe.heard(step);
       try {
         Messages.take(step, received.frames());
       } catch (IllegalArgumentException e) {
@@ -88,6 +89,7 @@ public final class DeviceSync {
       stored(step);
     } else if (input instanceof Input.Wake wake) {
       GatewayReads.expire(step);
+      Probe.wake(step);
       if (wake.isWanted() && !step.phase.isAtRest()) {
         step.schedule = step.schedule.requested(step.before.isCoveredByNextSync());
       }
@@ -104,9 +106,11 @@ public final class DeviceSync {
     } else if (input instanceof Input.Unsendable unsendable) {
       Uploads.unsendable(step, unsendable.reasons());
     } else if (input instanceof Input.Progress progress) {
-      if (progress.link() == step.link
-          && (step.phase == Phase.SYNCING || step.phase == Phase.HANDSHAKE)) {
-        step.expect();
+      if (progress.link() == step.link) {
+        Probe.heard(step);
+        if (step.phase == Phase.SYNCING || step.phase == Phase.HANDSHAKE) {
+          step.expect();
+        }
       }
     } else if (input instanceof Input.Pause) {
       end(step, new SyncError(SyncError.PAUSED, ""));

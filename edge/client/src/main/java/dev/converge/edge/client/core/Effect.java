@@ -78,6 +78,9 @@ public sealed interface Effect {
   /** Sends a frame. */
   record Send(long link, Frame frame) implements Effect {}
 
+  /** Sends a message without frames, to test the connection. */
+  record SendEmpty(long link) implements Effect {}
+
   /**
    * Sends writes, with their commands.
    *

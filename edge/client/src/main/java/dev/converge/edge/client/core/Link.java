@@ -13,6 +13,7 @@ import java.util.List;
  * @param suspects the states that the gateway is to confirm, as the sums of their groups differ
  * @param holdsRequest the request that has named the first suspects; 0 for none
  * @param token whether the application may have a newer token than the connection
+ * @param probe whether the connection is known to be alive
  */
 record Link(
     boolean keepsOrder,
@@ -20,8 +21,9 @@ record Link(
     boolean isCaughtUp,
     List<EntityName> suspects,
     long holdsRequest,
-    Token token) {
-  static final Link NONE = new Link(false, 0, false, List.of(), 0, Token.FIXED);
+    Token token,
+    Probe probe) {
+  static final Link NONE = new Link(false, 0, false, List.of(), 0, Token.FIXED, Probe.NONE);
 
   /** The age of a connection's token. */
   enum Token {
@@ -35,26 +37,30 @@ record Link(
 
   static Link of(Input.Opened opened) {
     Token token = opened.hasSuppliedToken() ? Token.FRESH : Token.FIXED;
-    return new Link(opened.keepsOrder(), 0, false, List.of(), 0, token);
+    return new Link(opened.keepsOrder(), 0, false, List.of(), 0, token, Probe.NONE);
   }
 
   /** Returns the connection after a repeated hello. */
   Link afterHello(long nextRequest) {
-    return new Link(keepsOrder, nextRequest, false, List.of(), 0, token);
+    return new Link(keepsOrder, nextRequest, false, List.of(), 0, token, probe);
   }
 
   /** Returns the connection after a sync. */
   Link synced() {
     return token == Token.FRESH
-        ? new Link(keepsOrder, firstRequest, isCaughtUp, suspects, holdsRequest, Token.AGED)
+        ? new Link(keepsOrder, firstRequest, isCaughtUp, suspects, holdsRequest, Token.AGED, probe)
         : this;
   }
 
   Link caughtUp(boolean is) {
-    return new Link(keepsOrder, firstRequest, is, suspects, holdsRequest, token);
+    return new Link(keepsOrder, firstRequest, is, suspects, holdsRequest, token, probe);
   }
 
   Link suspecting(List<EntityName> names, long ask) {
-    return new Link(keepsOrder, firstRequest, isCaughtUp, List.copyOf(names), ask, token);
+    return new Link(keepsOrder, firstRequest, isCaughtUp, List.copyOf(names), ask, token, probe);
+  }
+
+  Link probing(Probe next) {
+    return new Link(keepsOrder, firstRequest, isCaughtUp, suspects, holdsRequest, token, next);
   }
 }

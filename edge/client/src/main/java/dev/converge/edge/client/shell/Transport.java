@@ -55,7 +55,7 @@ public interface Transport extends AutoCloseable {
 
   /**
    * Returns whether a connection delivers its messages to a single gateway, in order and without
-   * duplicates.
+   * duplicates. The client tests such a connection with empty messages, which the gateway returns.
    */
   default boolean keepsOrder(long link) {
     return false;

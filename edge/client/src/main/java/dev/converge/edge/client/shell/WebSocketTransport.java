@@ -133,7 +133,7 @@ public final class WebSocketTransport implements Transport {
       this.wire = new SocketWire(listener);
       setDaemon(true);
       setTcpNoDelay(true);
-      setConnectionLostTimeout(0); // the device's own syncs find a dead connection
+      setConnectionLostTimeout(0); // a pong may wait behind a large page; the client probes
       if (http.tls != null && uri.getScheme().equals("wss")) {
         setSocketFactory(http.tls);
       }

@@ -147,4 +147,37 @@ class DeviceTimersTest extends DrivenDevice {
         .extracting(item -> item.how() + " " + item.at())
         .containsExactly("UNKNOWN 9000", "OFFSET 1000", "STEADY 2000");
   }
+
+  private void idleOnSocket() {
+    take(new Input.Wake(true));
+    take(new Input.Opened(state.link(), true));
+    welcome();
+    states();
+  }
+
+  @Test
+  void a_socket_that_dies_silently_is_given_up_after_fifteen_seconds() {
+    idleOnSocket();
+    long heard = time;
+    while (state.phase() != Phase.OFFLINE) {
+      wakeWhenDue();
+    }
+    assertThat(time - heard).isEqualTo(15_000);
+    assertThat(state.error()).extracting(SyncError::code).isEqualTo(SyncError.TIMEOUT);
+  }
+
+  @Test
+  void a_socket_stays_open_while_it_returns_empty_messages_or_bytes_arrive() {
+    idleOnSocket();
+    wakeWhenDue();
+    hear();
+    wakeWhenDue();
+    for (int i = 0; i < 2; i++) {
+      time += 4_000;
+      take(new Input.Progress(state.link()));
+      take(new Input.Wake(false));
+    }
+    assertThat(probes).isEqualTo(2);
+    assertThat(state.phase()).isEqualTo(Phase.IDLE);
+  }
 }

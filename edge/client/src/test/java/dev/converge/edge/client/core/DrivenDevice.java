@@ -32,6 +32,7 @@ abstract class DrivenDevice {
   final List<News.Synced> results = new ArrayList<>();
   long time = 1_000;
   long clockError;
+  int probes;
   DeviceState state = start("r1");
 
   DeviceState start(String run) {
@@ -54,6 +55,8 @@ abstract class DrivenDevice {
         store.save(save, parts.isEmpty() ? COMMAND : parts);
       } else if (effect instanceof Effect.Send send) {
         sent.add(send.frame());
+      } else if (effect.getClass().getSimpleName().equals("SendEmpty")) {
+        probes++;
       } else if (effect instanceof Effect.SendWrites writes) {
         sent.add(writes.frame(store::command));
       } else if (effect instanceof Effect.SendPart part) {
