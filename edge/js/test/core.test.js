@@ -26,7 +26,7 @@ const COUNTER = { type: 'counter', id: 'c' };
 
 /** @param {number} ask @param {object} [item] */
 const changes = (ask, item, more = false) => ({
-  in: [{ frame: 'changes', ask, items: item ? [{ t: 'counter', k: 'c', time: 1, ...item }] : [], from: 'x', more }],
+  in: [{ frame: 'changes', ask, items: item ? [{ t: 'counter', k: 'c', time: 5, ...item }] : [], from: 'x', more }],
 });
 
 async function listeningDevice() {

@@ -421,3 +421,17 @@ for (const removed of [false, true])
     const named = world.sent.slice(start).flatMap(({ behind = [] }) => behind.flatMap((/** @type {Json} */ it) => it.ids ?? []));
     assert.deepEqual(named, ['vanished']);
   });
+
+test('a held write is sent again at once if its pause has ended during the sync', async (t) => {
+  const world = new World(t);
+  const { cluster } = world;
+  const client = await synced(world);
+  const answer = cluster.answer.bind(cluster);
+  cluster.answer = async (gateway, id, frame) =>
+    frame.frame === 'write' && world.count('write') === 1
+      ? [{ ...frame, frame: 'verdicts', items: [{ n: frame.items[0].n, is: 'wait', rule: 'held', after: 500 }] }]
+      : answer(gateway, id, frame);
+  world.link.latency = 600;
+  await addTag(client, 'a', 'x');
+  assert.ok(await world.pass(8000, () => cluster.events.length));
+});

@@ -20,13 +20,13 @@ export function tokenOf(vector) {
   return Buffer.from([1, entries.length, ...entries.flat()]).toString('base64url');
 }
 /** @param {string} token */
-const vectorOf = (token) => GATEWAYS.map((it) => Number(positions(token).get(`${'abc'[it]}~0`) ?? 0));
+export const vectorOf = (token) => GATEWAYS.map((it) => Number(positions(token).get(`${'abc'[it]}~0`) ?? 0));
 /** @param {(...numbers: number[]) => number} choose @param {Vector[]} vectors */
-const each = (choose, ...vectors) => GATEWAYS.map((it) => choose(...vectors.map((vector) => vector[it] ?? 0)));
+export const each = (choose, ...vectors) => GATEWAYS.map((it) => choose(...vectors.map((vector) => vector[it] ?? 0)));
 /** @param {Vector} vector @param {Vector} other */
-const covers = (vector, other) => GATEWAYS.every((it) => (vector[it] ?? 0) >= (other[it] ?? 0));
+export const covers = (vector, other) => GATEWAYS.every((it) => (vector[it] ?? 0) >= (other[it] ?? 0));
 /** @param {Event[]} events */
-const endOf = (events) => GATEWAYS.map((it) => events.findLast(({ origin }) => origin === it)?.at ?? 0);
+export const endOf = (events) => GATEWAYS.map((it) => events.findLast(({ origin }) => origin === it)?.at ?? 0);
 /** @param {Filter[]} filters @param {string} id */
 const names = (filters, id) => filters.some(({ ids, prefix = '' }) => (ids ? ids.includes(id) : id.startsWith(prefix)));
 
