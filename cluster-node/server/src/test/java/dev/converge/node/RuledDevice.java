@@ -55,6 +55,7 @@ final class RuledDevice {
   private String session = "";
   private @Nullable String from;
   private @Nullable String token;
+  private @Nullable String history;
   private List<Filter> suspects = List.of();
   private long number;
 
@@ -83,7 +84,7 @@ final class RuledDevice {
     session = "";
     suspects = List.of();
     Frame answer =
-        ask(new Frame.Hello(1, 1, name, "r", "", Map.of(), want, new TreeSet<>(), 0, 0, 0, 0, can));
+        ask(new Frame.Hello(1, 1, name, "r", "", Map.of(), want, new TreeSet<>(), 0, 0, 0, 0, can, history));
     if (answer instanceof Frame.Welcome welcome) {
       session = welcome.sync();
     }
@@ -98,6 +99,10 @@ final class RuledDevice {
     assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
     List<Frame> frames = FrameCodec.read(response.body().getBytes(UTF_8), Limits.DEFAULT);
     heard.addAll(frames);
+    for (Frame one : frames) {
+      history = one instanceof Frame.Mark mark ? mark.history() : history;
+      history = one instanceof Frame.Reset reset ? reset.history() : history;
+    }
     return frames.get(frames.size() - 1);
   }
 

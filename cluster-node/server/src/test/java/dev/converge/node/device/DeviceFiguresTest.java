@@ -1,5 +1,11 @@
 package dev.converge.node.device;
 
+import java.nio.charset.StandardCharsets;
+import java.util.concurrent.Future;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ExecutorService;
+import java.util.TreeMap;
+import java.util.Random;
 import static dev.converge.node.device.OneGateway.offline;
 import static dev.converge.node.device.OneGateway.settle;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -33,6 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("full")
 class DeviceFiguresTest {
   private static final int PENDING = Integer.getInteger("converge.device.pending", 100_000);
+  private static final int CARDS = 160;
   private static OneGateway gateway;
 
   @BeforeAll
@@ -94,6 +101,63 @@ class DeviceFiguresTest {
         assertThat(written).isLessThan(60_000);
         assertThat(idle).isLessThan(300);
         assertThat(loaded).isLessThan(60_000);
+      }
+    }
+  }
+
+  /** The milliseconds until a new device has its first and its last document, and its bytes. */
+  private record Load(long first, long last, long bytes) {}
+
+  @Test
+  void a_first_load_at_two_kilobytes_a_second() throws Exception {
+    Random random = new Random(1);
+    for (int i = 0; i < CARDS; i++) {
+      String text = new String(random.ints(2_000, 'a', 'z' + 1).toArray(), 0, 2_000);
+      gateway.call(
+          "POST",
+          "/v1/entities/note/card-" + i,
+          "{\"command\":\"patch\",\"fields\":{\"text\":\"" + text + "\"}}");
+    }
+    ExecutorService threads = Executors.newCachedThreadPool();
+    Map<String, Future<List<Load>>> loads = new TreeMap<>();
+    for (String client : List.of("java", "js")) {
+      for (String kind : List.of("websocket", "http")) {
+        loads.put(
+            client + " " + kind,
+            threads.submit(
+                () -> List.of(load(client, kind, Long.MAX_VALUE), load(client, kind, 16_000))));
+      }
+    }
+    threads.shutdown();
+    for (var load : loads.entrySet()) {
+      System.out.println(load.getKey() + ", fast and slow: " + load.getValue().get());
+    }
+    for (var load : loads.entrySet()) {
+      List<Load> both = load.getValue().get();
+      assertThat(both.get(1).bytes()).as(load.getKey()).isLessThan(both.get(0).bytes() * 12 / 10);
+    }
+  }
+
+  private static Load load(String client, String kind, long bitsPerSecond) throws Exception {
+    try (ThinLink link = new ThinLink(gateway.port, bitsPerSecond, Duration.ofMillis(100), 0)) {
+      if (client.equals("js")) {
+        Process node =
+            new ProcessBuilder(
+                    "node", "../../edge/js/test/first-load.js", link.url(), kind, "card-", "" + CARDS)
+                .redirectErrorStream(true)
+                .start();
+        List<Long> times = node.inputReader(StandardCharsets.UTF_8).lines().map(Long::valueOf).toList();
+        return new Load(times.get(0), times.get(1), link.down.bytes());
+      }
+      EdgeConfig config = gateway.device(kind + "-" + bitsPerSecond).gateway(link.url());
+      long start = System.nanoTime();
+      try (EdgeClient phone = EdgeClient.open(kind.equals("http") ? config.httpOnly() : config)) {
+        phone.want("note", "card-");
+        OneGateway.await(() -> !phone.entities().isEmpty());
+        long first = (System.nanoTime() - start) / 1_000_000;
+        OneGateway.settle(phone);
+        assertThat(phone.entities()).hasSize(CARDS);
+        return new Load(first, (System.nanoTime() - start) / 1_000_000, link.down.bytes());
       }
     }
   }

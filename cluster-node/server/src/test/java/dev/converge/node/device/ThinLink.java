@@ -20,7 +20,7 @@ import java.util.concurrent.locks.LockSupport;
  * A TCP proxy on loopback that counts bytes, and can be as slow and lossy as a radio link.
  * Thread-safe.
  */
-final class ThinLink implements AutoCloseable {
+public final class ThinLink implements AutoCloseable {
   private static final int PACKET = 1_400;
   private static final int HEADERS = 40;
 
@@ -36,9 +36,10 @@ final class ThinLink implements AutoCloseable {
   private final long bitsPerSecond;
   private final long roundTrip;
   private final double loss;
+  private volatile int port;
 
   /** Only counts. */
-  ThinLink(int port) throws IOException {
+  public ThinLink(int port) throws IOException {
     this(port, Long.MAX_VALUE, Duration.ZERO, 0);
   }
 
@@ -49,7 +50,8 @@ final class ThinLink implements AutoCloseable {
     this.bitsPerSecond = bitsPerSecond;
     this.roundTrip = roundTrip.toNanos();
     this.loss = loss;
-    threads.execute(() -> accept(port));
+    this.port = port;
+    threads.execute(this::accept);
   }
 
   /** One direction, shared by all connections. */
@@ -76,7 +78,7 @@ final class ThinLink implements AutoCloseable {
     }
   }
 
-  String url() {
+  public String url() {
     return "http://127.0.0.1:" + server.getLocalPort();
   }
 
@@ -84,11 +86,17 @@ final class ThinLink implements AutoCloseable {
     return up.bytes() + down.bytes();
   }
 
+  /** Ends all connections, and leads the next ones to another node. */
+  public void moveTo(int otherPort) {
+    port = otherPort;
+    cut();
+  }
+
   void cut() {
     sockets.forEach(this::end);
   }
 
-  private void accept(int port) {
+  private void accept() {
     try {
       while (true) {
         Socket device = server.accept();

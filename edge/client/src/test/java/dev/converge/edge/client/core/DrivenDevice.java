@@ -55,7 +55,7 @@ abstract class DrivenDevice {
         store.save(save, parts.isEmpty() ? COMMAND : parts);
       } else if (effect instanceof Effect.Send send) {
         sent.add(send.frame());
-      } else if (effect.getClass().getSimpleName().equals("SendEmpty")) {
+      } else if (effect instanceof Effect.SendEmpty) {
         probes++;
       } else if (effect instanceof Effect.SendWrites writes) {
         sent.add(writes.frame(store::command));
