@@ -53,7 +53,11 @@ export function takeAccess(ledger, access, items = []) {
  */
 export function takeGone(ledger, session, entity, seen, finalTo) {
   const key = keyOf(entity);
-  if ([ledger.states.get(key), session.held.get(key)].some((it) => it && !isProvisional(it) && it.time > finalTo && !covers(seen, it.seen)))
+  if (
+    [ledger.states.get(key), session.held.get(key)].some(
+      (it) => it && !isProvisional(it) && it.time > finalTo && !covers(seen, it.seen),
+    )
+  )
     return ledger.confirm(entity, { isBehind: true });
   session.held.delete(key);
   session.skipped.delete(key);

@@ -543,6 +543,12 @@ export class Machine {
     const { poll, answer } = this.settings;
     if (!poll || session.blocked || (session.poll && this.now.steady < session.pollAt + poll + answer)) return;
     Object.assign(session, { poll: ++this.counter, pollAt: this.now.steady });
-    this.send({ frame: 'got', ask: session.poll, from: this.ledger.progress.checkpoint, delay: poll, room: this.#room(session) });
+    this.send({
+      frame: 'got',
+      ask: session.poll,
+      from: this.ledger.progress.checkpoint,
+      delay: poll,
+      room: this.#room(session),
+    });
   }
 }

@@ -45,7 +45,12 @@ export class Waiting {
   /** @param {Write} write */
   has(write) {
     const ids = this.#ids;
-    return this.#isolated.has(keyOf(write)) || this.#hasGrant || ids.has(write.id) || (ids.size && grants(this.#session, write));
+    return (
+      this.#isolated.has(keyOf(write)) ||
+      this.#hasGrant ||
+      ids.has(write.id) ||
+      (ids.size && grants(this.#session, write))
+    );
   }
 
   /**

@@ -1,5 +1,7 @@
 // Adapts downloads to the link. A script cannot see a WebSocket's message until it is complete.
 const SMALLEST = 2 << 10;
+/** Smaller pages spend more than a tenth of the link on headers and cursors, so only failures lead to them. */
+const EFFICIENT = 8 << 10;
 const FIRST = 16 << 10;
 /** Gateways send no larger pages. */
 const LARGEST = 256 << 10;
@@ -18,7 +20,7 @@ export class Pages {
 
   /** Aims at pages of 1.5 to 3 seconds. One that was not full says nothing about larger ones. @param {number} time @param {unknown} isFull */
   arrived(time, isFull) {
-    if (time > 3000) this.size = Math.max(SMALLEST, this.size / 2);
+    if (time > 3000 && this.size > EFFICIENT) this.size /= 2;
     else if (time < 1500 && isFull) this.size = Math.min(LARGEST, this.size * 2);
   }
 

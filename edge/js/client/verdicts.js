@@ -56,7 +56,10 @@ function judge(machine, session, write, { is, rule, why, errors, place = NOTHING
     }
     const known = ledger.states.get(keyOf(write));
     // A write that the cluster had lost stays in the provisional state that shows it.
-    const isIn = (write.isIn && !!(write.place || isProvisional(known))) || isDenied(known) || covers(known?.seen ?? NOTHING, place);
+    const isIn =
+      (write.isIn && !!(write.place || isProvisional(known))) ||
+      isDenied(known) ||
+      covers(known?.seen ?? NOTHING, place);
     const status = write.status === 'safe' || session.early.has(write) ? 'safe' : 'applied';
     ledger.update(write, { status, isIn, place, rule, why, conflict, tries: 0 });
   }

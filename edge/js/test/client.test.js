@@ -3,12 +3,12 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { newWrite } from '../client/queue.js';
-import { ScriptedDevice } from './scripted-device.js';
 import { EdgeClient } from '../client/index.js';
 import { MemoryStore } from '../client/memory.js';
+import { newWrite } from '../client/queue.js';
 import { Sealing } from '../client/sealed.js';
 import { watchSplices } from '../client/splices.js';
+import { ScriptedDevice } from './scripted-device.js';
 
 /** @param {Options} [options] */
 const open = (options) =>
@@ -262,9 +262,12 @@ test('pending writes show no fragment of a document that is lost or deleted, and
   const device = new ScriptedDevice();
   const { mirror } = device;
   const table = mirror.table('note');
-    /** @param {string} id @param {string} name @param {Json} fields @param {string} seen @param {string} [creation] */
+  /** @param {string} id @param {string} name @param {object} fields @param {string} seen @param {string} [creation] */
   const write = (id, name, fields, seen, creation) => {
-    const made = newWrite({ type: 'note', id, name, seen, version: 1, command: { command: 'patch', fields } }, device.now);
+    const made = newWrite(
+      { type: 'note', id, name, seen, version: 1, command: { command: 'patch', fields } },
+      device.now,
+    );
     const stored = { ...made, seq: mirror.seq + 1, creation };
     mirror.take(mirror.revision + 1, { added: [stored] });
     device.machine.add({ ...stored });
@@ -283,7 +286,10 @@ test('pending writes show no fragment of a document that is lost or deleted, and
   device.machine.settle(refused.seq, true);
   await device.play({ phase: 'idle' });
   table.refresh();
-  assert.deepEqual([...table.rows.values()].map(({ id, value }) => [id, value.fields]), [['new', { title: 'jam' }]]);
+  assert.deepEqual(
+    [...table.rows.values()].map(({ id, value }) => [id, value.fields]),
+    [['new', { title: 'jam' }]],
+  );
   for (const id of ['lost', 'deleted', 'created']) {
     const { value, pending } = mirror.view({ type: 'note', id });
     assert.deepEqual([value.fields, pending], [{}, 1], id);

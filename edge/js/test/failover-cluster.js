@@ -57,7 +57,8 @@ export class FailoverCluster extends ModelCluster {
     if (frame.frame === 'hello') return [this.#hello(frame)];
     const end = this.now() + (frame.delay ?? 0);
     for (let session = this.#session; session?.id === id; session = this.#session) {
-      const frames = frame.frame === 'write' ? this.#write(session, frame) : this.#got(session, frame, this.now() < end);
+      const frames =
+        frame.frame === 'write' ? this.#write(session, frame) : this.#got(session, frame, this.now() < end);
       if (frames) return [{ frame: 'mark', history: tokenOf(session.history) }, ...frames];
       await new Promise((resolve) => {
         const wake = () => resolve(this.#polls.delete(wake));

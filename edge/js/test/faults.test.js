@@ -416,9 +416,17 @@ for (const removed of [false, true])
     const start = world.sent.length;
     Object.assign(link, { loss: 0, latency: 21 });
     await world.pass(45_000);
-    assert.deepEqual(shown(), ids.map((id) => `${cluster.item(id).state.tags}`));
-    assert.deepEqual([tagsOf(client, 'a'), tagsOf(client, 'b').length, fewest], [['a-kept', 'offline'], removed ? 1 : 2, 10]);
-    const named = world.sent.slice(start).flatMap(({ behind = [] }) => behind.flatMap((/** @type {Json} */ it) => it.ids ?? []));
+    assert.deepEqual(
+      shown(),
+      ids.map((id) => `${cluster.item(id).state.tags}`),
+    );
+    assert.deepEqual(
+      [tagsOf(client, 'a'), tagsOf(client, 'b').length, fewest],
+      [['a-kept', 'offline'], removed ? 1 : 2, 10],
+    );
+    const named = world.sent
+      .slice(start)
+      .flatMap(({ behind = [] }) => behind.flatMap((/** @type {Json} */ it) => it.ids ?? []));
     assert.deepEqual(named, ['vanished']);
   });
 

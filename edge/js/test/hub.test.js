@@ -485,7 +485,9 @@ for (const isConfirmed of [true, false])
     const bill = { type: 'profile', id: 'bill', seen: 'AQEGbm9kZS0xAAE', time: 5, isNamed: true };
     await store.open('hub');
     if (isConfirmed)
-      await store.commit({ states: new Map([['profile|bill', { ...bill, state: { fields: { sum: 7 }, deleted: false } }]]) });
+      await store.commit({
+        states: new Map([['profile|bill', { ...bill, state: { fields: { sum: 7 }, deleted: false } }]]),
+      });
     store.close();
     const { client, origin } = await closing(t, startHub(store, OFFLINE));
     const [till, kitchen] = [await closing(t, openTerminal(origin)), await closing(t, openTerminal(origin))];
@@ -494,13 +496,24 @@ for (const isConfirmed of [true, false])
     /** @type {Json[]} */
     const shown = [];
     for (const it of [client, till, kitchen])
-      it.watch({ type: 'profile' }, (/** @type {Json[]} */ rows) => shown.push(...rows.map(({ value }) => value.fields)));
-    await Promise.all([till.document('profile', 'bill').delete(), kitchen.document('profile', 'bill').patch({ state: 'ready' })]);
+      it.watch({ type: 'profile' }, (/** @type {Json[]} */ rows) =>
+        shown.push(...rows.map(({ value }) => value.fields)),
+      );
+    await Promise.all([
+      till.document('profile', 'bill').delete(),
+      kitchen.document('profile', 'bill').patch({ state: 'ready' }),
+    ]);
     for (const it of [client, till, kitchen]) {
       await eventually(() => it.queue().length, isConfirmed ? 2 : 3);
-      assert.deepEqual([it.query({ type: 'profile' }), it.document('profile', 'bill').view().value.deleted], [[], true]);
+      assert.deepEqual(
+        [it.query({ type: 'profile' }), it.document('profile', 'bill').view().value.deleted],
+        [[], true],
+      );
     }
-    assert.deepEqual(shown.filter(({ sum }) => !sum), []);
+    assert.deepEqual(
+      shown.filter(({ sum }) => !sum),
+      [],
+    );
     await kitchen.document('profile', 'bill').patch({ sum: 1 });
     await eventually(() => till.query({ type: 'profile' }).map(({ value }) => value.fields), [{ sum: 1 }]);
   });

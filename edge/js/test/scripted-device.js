@@ -56,7 +56,8 @@ export class ScriptedDevice {
       this.mirror.take(this.mirror.revision + 1, change);
       this.#head.progress = change.progress ?? this.#head.progress;
       for (const [key, state] of change.states ?? []) this.#states.set(key, state);
-      for (const effect of this.machine.effects.splice(0)) if (effect.kind === 'send' && effect.frame) this.said.push(effect.frame);
+      for (const effect of this.machine.effects.splice(0))
+        if (effect.kind === 'send' && effect.frame) this.said.push(effect.frame);
     }
   }
 

@@ -1,6 +1,5 @@
 package dev.converge.node;
 
-import dev.converge.pekko.wire.Forms;
 import static dev.converge.node.TestDevice.patch;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -14,6 +13,7 @@ import dev.converge.edge.protocol.WriteItem;
 import dev.converge.node.TestDevices.Language;
 import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.device.ThinLink;
+import dev.converge.pekko.wire.Forms;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -76,13 +76,15 @@ class DevicesAcrossFailoverTest {
       WriteItem child = plain.patch("task", "k/child", "'job':'k/own'");
       WriteItem[] children =
           RuledDevice.batch(
-              plain.patch("task", "k/a", "'job':'k/old'"), plain.patch("task", "k/b", "'job':'k/own'"));
+              plain.patch("task", "k/a", "'job':'k/old'"),
+              plain.patch("task", "k/b", "'job':'k/own'"));
       WriteItem forbidden = plain.patch("job", "k/foreign", "'team':'other'");
       int javaChild = writeParentAndChild(java, "k/java");
       int scriptChild = writeParentAndChild(script, "k/script");
       batched.write(
           RuledDevice.batch(
-              batched.patch("job", "k/x", "'team':'t'"), batched.patch("job", "k/y", "'team':'t'")));
+              batched.patch("job", "k/x", "'team':'t'"),
+              batched.patch("job", "k/y", "'team':'t'")));
 
       // A parent that a majority has, at the isolated node.
       node.put(RuledNode.OPERATOR, "job/k%2Fshared", "'team':'t'");
@@ -139,8 +141,13 @@ class DevicesAcrossFailoverTest {
   private RuledDevice device(String name, String node) throws Exception {
     RuledDevice device = new RuledDevice(name, route(node), "job");
     device.can =
-        Set.of(Capabilities.BATCHES, Capabilities.GROUPS, Capabilities.HISTORY, Capabilities.PROBLEMS);
-    await().atMost(RuledNode.LIMIT).ignoreExceptions().pollInSameThread().until(() -> device.hello() instanceof Frame.Welcome);
+        Set.of(
+            Capabilities.BATCHES, Capabilities.GROUPS, Capabilities.HISTORY, Capabilities.PROBLEMS);
+    await()
+        .atMost(RuledNode.LIMIT)
+        .ignoreExceptions()
+        .pollInSameThread()
+        .until(() -> device.hello() instanceof Frame.Welcome);
     return device;
   }
 

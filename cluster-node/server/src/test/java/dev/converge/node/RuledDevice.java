@@ -84,7 +84,9 @@ final class RuledDevice {
     session = "";
     suspects = List.of();
     Frame answer =
-        ask(new Frame.Hello(1, 1, name, "r", "", Map.of(), want, new TreeSet<>(), 0, 0, 0, 0, can, history));
+        ask(
+            new Frame.Hello(
+                1, 1, name, "r", "", Map.of(), want, new TreeSet<>(), 0, 0, 0, 0, can, history));
     if (answer instanceof Frame.Welcome welcome) {
       session = welcome.sync();
     }

@@ -368,8 +368,8 @@ class TextIndexTest {
     "10² m², 102, 10 2 m2",
     "①②, 12, 2"
   })
-  void aFractionOrSuperscriptIsNotPartOfTheNumberBesideIt(String stored, String joined, String apart)
-      throws SQLException {
+  void aFractionOrSuperscriptIsNotPartOfTheNumberBesideIt(
+      String stored, String joined, String apart) throws SQLException {
     put("x", stored, "");
     for (Match match : Match.values()) {
       assertThat(find(joined, match)).as("%s", match).isEmpty();

@@ -1,11 +1,5 @@
 package dev.converge.node.device;
 
-import java.nio.charset.StandardCharsets;
-import java.util.concurrent.Future;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ExecutorService;
-import java.util.TreeMap;
-import java.util.Random;
 import static dev.converge.node.device.OneGateway.offline;
 import static dev.converge.node.device.OneGateway.settle;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -18,11 +12,17 @@ import dev.converge.edge.client.Written;
 import dev.converge.edge.client.core.Priority;
 import dev.converge.edge.client.core.Status;
 import java.io.File;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -143,10 +143,16 @@ class DeviceFiguresTest {
       if (client.equals("js")) {
         Process node =
             new ProcessBuilder(
-                    "node", "../../edge/js/test/first-load.js", link.url(), kind, "card-", "" + CARDS)
+                    "node",
+                    "../../edge/js/test/first-load.js",
+                    link.url(),
+                    kind,
+                    "card-",
+                    "" + CARDS)
                 .redirectErrorStream(true)
                 .start();
-        List<Long> times = node.inputReader(StandardCharsets.UTF_8).lines().map(Long::valueOf).toList();
+        List<Long> times =
+            node.inputReader(StandardCharsets.UTF_8).lines().map(Long::valueOf).toList();
         return new Load(times.get(0), times.get(1), link.down.bytes());
       }
       EdgeConfig config = gateway.device(kind + "-" + bitsPerSecond).gateway(link.url());

@@ -140,7 +140,11 @@ final class ViewCache {
   private @Nullable CachedView echoed(EntityName name, CachedView old) {
     DeviceState state = loop.state();
     TrackedEntity known = state.entities().get(name);
-    if (known == null || old.known == null || old.known.isProvisional() || !old.problems.isEmpty() || old.stack.isOutdated()) {
+    if (known == null
+        || old.known == null
+        || old.known.isProvisional()
+        || !old.problems.isEmpty()
+        || old.stack.isOutdated()) {
       return null;
     }
     SessionToken expected = old.known.seen();

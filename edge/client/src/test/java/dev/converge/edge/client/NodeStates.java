@@ -15,7 +15,9 @@ final class NodeStates {
   private NodeStates() {}
 
   static String token(long events) {
-    return events == 0 ? SessionToken.EMPTY.text() : SessionToken.of(VersionVector.of(Map.of(ReplicaId.of("node-1"), events))).text();
+    return events == 0
+        ? SessionToken.EMPTY.text()
+        : SessionToken.of(VersionVector.of(Map.of(ReplicaId.of("node-1"), events))).text();
   }
 
   static EntityState document(String type, String id, long events, Map<String, ?> fields) {

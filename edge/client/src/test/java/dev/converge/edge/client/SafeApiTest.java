@@ -350,7 +350,8 @@ class SafeApiTest {
             List.of(),
             false,
             Map.of(),
-            List.of(), Map.of()),
+            List.of(),
+            Map.of()),
         null);
     try (EdgeClient phone = new EdgeClient(config(), store, gateway, null)) {
       phone.want("note", "7/");

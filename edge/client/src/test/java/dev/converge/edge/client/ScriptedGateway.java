@@ -1,8 +1,8 @@
 package dev.converge.edge.client;
 
-import dev.converge.edge.protocol.Filter;
 import dev.converge.edge.client.shell.Transport;
 import dev.converge.edge.protocol.EntityState;
+import dev.converge.edge.protocol.Filter;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.Limits;
 import dev.converge.edge.protocol.Verdict;

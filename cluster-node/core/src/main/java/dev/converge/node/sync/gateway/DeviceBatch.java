@@ -1,6 +1,5 @@
 package dev.converge.node.sync.gateway;
 
-import dev.converge.node.sync.partition.Refusals;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.converge.edge.protocol.BatchPart;
@@ -11,6 +10,7 @@ import dev.converge.engine.event.OriginId;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.security.access.User;
 import dev.converge.node.sync.partition.Commands;
+import dev.converge.node.sync.partition.Refusals;
 import dev.converge.pekko.RunOptions;
 import dev.converge.pekko.entity.LocalBatch;
 import dev.converge.pekko.partition.PartitionLayout;

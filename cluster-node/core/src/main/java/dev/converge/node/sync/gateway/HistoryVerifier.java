@@ -1,7 +1,5 @@
 package dev.converge.node.sync.gateway;
 
-import java.util.function.BiPredicate;
-import java.util.Objects;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.converge.crdt.clock.ReplicaId;
@@ -29,10 +27,12 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -195,9 +195,11 @@ final class HistoryVerifier {
   }
 
   /** Tests positions in each of their partitions. A closed one fails. */
-  private boolean holdsInAll(VersionVector rows, BiPredicate<GatewayPartition, VersionVector> test) {
+  private boolean holdsInAll(
+      VersionVector rows, BiPredicate<GatewayPartition, VersionVector> test) {
     return LogPositions.byPartition(node.layout(), rows).entrySet().stream()
-        .allMatch(own -> node.find(own.getKey()).filter(it -> test.test(it, own.getValue())).isPresent());
+        .allMatch(
+            own -> node.find(own.getKey()).filter(it -> test.test(it, own.getValue())).isPresent());
   }
 
   /** Returns the response to a frame if the device's history is lost; otherwise empty. */

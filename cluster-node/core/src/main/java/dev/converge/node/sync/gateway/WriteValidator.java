@@ -1,6 +1,5 @@
 package dev.converge.node.sync.gateway;
 
-import dev.converge.node.sync.partition.Refusals;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.fasterxml.jackson.databind.node.NullNode;
@@ -31,6 +30,7 @@ import dev.converge.node.sync.partition.Commands;
 import dev.converge.node.sync.partition.DeviceTypes;
 import dev.converge.node.sync.partition.EntityCommands;
 import dev.converge.node.sync.partition.GatewayNode;
+import dev.converge.node.sync.partition.Refusals;
 import dev.converge.node.sync.session.OpenSession;
 import dev.converge.node.sync.session.ScopedFilters;
 import dev.converge.pekko.CommandRefusedException;
@@ -346,7 +346,8 @@ final class WriteValidator {
                     .command()
                     .run(options.withSeen(passed.seen(), own))
                     .thenApply(
-                        result -> isLagging ? result.map(it -> Refusals.whileLagging(item, it)) : result);
+                        result ->
+                            isLagging ? result.map(it -> Refusals.whileLagging(item, it)) : result);
       }
       return check instanceof WriteCheck.Refused refused
           ? own -> refuse(refused.rule(), refused.why())

@@ -288,7 +288,16 @@ class LostHistoryTest {
     SessionToken token = SessionToken.parse(upTo(7));
     assertThat(SyncCursor.parse("AQIBX4WAgICAgICAQGQGbm9kZS0xAAc"))
         .isEqualTo(new SyncCursor(token, null, 100, 5));
+    String marked = "AQEGbm9kZS0xAAc.+100";
+    List<TimedPositions> stamps = TimedPositions.parse(marked, PartitionLayout.SINGLE);
+    assertThat(
+            TimedPositions.text(
+                stamps.get(0), List.of(), TimedPositions.batchless(marked, PartitionLayout.SINGLE)))
+        .isEqualTo(marked);
+    assertThat(TimedPositions.batchless("AQEGbm9kZS0xAAc.100", PartitionLayout.SINGLE).isEmpty())
+        .isTrue();
     assertThat(TimedPositions.parse("AQEGbm9kZS0xAAc.100", PartitionLayout.SINGLE))
+        .isEqualTo(stamps)
         .containsExactly(new TimedPositions(token.positions(), 100));
     for (SyncCursor.Page page : new SyncCursor.Page[] {null, new SyncCursor.Page(token, "k", "")}) {
       SyncCursor stamped = new SyncCursor(token, page, 1_797_724_800_000L, Integer.MAX_VALUE);

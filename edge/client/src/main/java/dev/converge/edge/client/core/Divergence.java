@@ -19,7 +19,10 @@ final class Divergence {
 
   private Divergence() {}
 
-  /** Makes all confirmed states provisional, requeues the writes that the cluster lost, and reconnects. */
+  /**
+   * Makes all confirmed states provisional, requeues the writes that the cluster lost, and
+   * reconnects.
+   */
   static void reset(SyncStep step, Frame.Reset reset) {
     Frame.Access access = step.facts.access();
     step.facts =
@@ -62,7 +65,8 @@ final class Divergence {
     }
   }
 
-  private static Queued afterReset(SyncStep step, Queued write, SessionToken kept, boolean isOnPurpose) {
+  private static Queued afterReset(
+      SyncStep step, Queued write, SessionToken kept, boolean isOnPurpose) {
     SessionToken place = write.place();
     if (place == null || kept.covers(place)) {
       return write;

@@ -97,6 +97,15 @@ final class Downloads {
             != null;
   }
 
+  /** Returns whether a range would be listed in vain, because cursors skip its changes so far. */
+  static boolean needsHello(SyncStep step) {
+    return step.ranges.findKey((range, isLacking) -> isLacking && !isInHello(step, range)) != null;
+  }
+
+  private static boolean isInHello(SyncStep step, EntityRange range) {
+    return !step.isStale || step.connection.ranges().containsKey(range);
+  }
+
   static boolean isPolling(SyncStep step, Session session) {
     return session.poll() != 0
         && step.now.steady() < session.pollAt() + step.settings.poll() + step.settings.answer();
@@ -206,8 +215,7 @@ final class Downloads {
       SyncStep step, Session session, Frame.Changes changes, boolean mustRequestAgain) {
     List<EntityName> requested = step.transfers.requested();
     boolean isFull = changes.more() || !requested.isEmpty();
-    Window down = step.pacing.down();
-    step.pacing = step.pacing.down(down.responded(step.now, isFull ? down.size() : 0));
+    step.pacing = step.pacing.down(step.pacing.down().received(step.now, isFull));
     boolean isComplete = (!isFull && !mustRequestAgain) || awaitsVerdict(step);
     step.session = session.requesting(0, isComplete && !step.schedule.isInterim());
     if (isFull && !step.schedule.isInterim()) {
@@ -252,10 +260,10 @@ final class Downloads {
             step.publish(new News.Changed(name)); // its state is now final
           }
         });
-    if (step.session != null && changes.ask() == step.session.pendingRequest() && !step.isStale) {
+    if (step.session != null && changes.ask() == step.session.pendingRequest()) {
       step.ranges.forEach(
           (range, isLacking) -> {
-            if (isLacking && !step.health.isUnknown(range.type())) {
+            if (isLacking && isInHello(step, range) && !step.health.isUnknown(range.type())) {
               step.ranges = step.ranges.put(range, false);
             }
           });

@@ -1,6 +1,5 @@
 package dev.converge.edge.client.core;
 
-import dev.converge.pekko.SessionToken;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.edge.client.core.value.ClusterFacts;
 import dev.converge.edge.protocol.BatchPart;
@@ -10,6 +9,7 @@ import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.Parts;
 import dev.converge.edge.protocol.WriteItem;
 import dev.converge.edge.protocol.WriteName;
+import dev.converge.pekko.SessionToken;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -16,6 +16,7 @@ final class Messages {
     step.go(Phase.HANDSHAKE);
     step.expect();
     step.isStale = false;
+    step.connection = step.connection.withRanges(step.ranges);
     SortedSet<EntityName> names = new TreeSet<>();
     step.entities.forEach(
         (name, tracked) -> {

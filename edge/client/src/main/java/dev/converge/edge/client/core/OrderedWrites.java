@@ -1,10 +1,10 @@
 package dev.converge.edge.client.core;
 
-import java.util.Map;
-import java.util.HashMap;
 import dev.converge.edge.protocol.Capabilities;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 

@@ -2,7 +2,6 @@ package dev.converge.edge.client.core;
 
 import dev.converge.edge.client.core.value.TrackedEntity;
 import dev.converge.edge.protocol.Frame;
-import dev.converge.pekko.SessionToken;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;

@@ -178,6 +178,7 @@ final class Requests {
   private static void leaveAll(SyncStep step, EntityRange range) {
     if (step.ranges.get(range) != null) {
       step.ranges = step.ranges.remove(range);
+      step.connection = step.connection.withRanges(step.connection.ranges().remove(range));
       step.isStale = true;
     }
     step.entities.forEach(

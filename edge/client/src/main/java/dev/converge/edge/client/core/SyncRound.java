@@ -82,7 +82,9 @@ final class SyncRound {
   }
 
   private static void afterUploads(SyncStep step, Session session) {
-    if (!session.isComplete() && !isLeftToPoll(step, session)) {
+    if (Downloads.needsHello(step) && session.open().isEmpty()) {
+      Messages.helloAgain(step, session);
+    } else if (!session.isComplete() && !isLeftToPoll(step, session)) {
       Downloads.request(step, false);
       go(step);
     } else if (session.open().isEmpty()) {

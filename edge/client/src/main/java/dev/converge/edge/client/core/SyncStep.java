@@ -1,6 +1,5 @@
 package dev.converge.edge.client.core;
 
-import dev.converge.pekko.SessionToken;
 import dev.converge.crdt.persistent.PersistentMap;
 import dev.converge.edge.client.core.value.ClusterFacts;
 import dev.converge.edge.client.core.value.DeviceIdentity;
@@ -9,6 +8,7 @@ import dev.converge.edge.client.core.value.Tokens;
 import dev.converge.edge.client.core.value.TrackedEntity;
 import dev.converge.edge.protocol.EntityState;
 import dev.converge.edge.protocol.Frame;
+import dev.converge.pekko.SessionToken;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;

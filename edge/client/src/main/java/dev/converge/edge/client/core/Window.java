@@ -12,6 +12,10 @@ import dev.converge.edge.client.core.value.Moment;
  */
 record Window(int size, long sentAt) {
   private static final int SMALLEST = 2 << 10;
+
+  /** Smaller pages spend more than a tenth of the link on headers and cursors. */
+  private static final int EFFICIENT_PAGE = 8 << 10;
+
   private static final int LARGEST = 256 << 10;
   private static final long QUICK = 1_500;
   private static final long SLOW = 3_000;
@@ -30,6 +34,12 @@ record Window(int size, long sentAt) {
       return halved();
     }
     return took < QUICK && used > size / 2 ? new Window(Math.min(LARGEST, size * 2), sentAt) : this;
+  }
+
+  /** Works like {@link #responded} for a page of states. Only failures make those inefficient. */
+  Window received(Moment now, boolean isFull) {
+    Window next = responded(now, isFull ? size : 0);
+    return next.size < size && next.size < EFFICIENT_PAGE ? this : next;
   }
 
   /** Returns whether the link has proved too slow for a command of this size in one message. */

@@ -1,6 +1,5 @@
 package dev.converge.edge.client.store;
 
-import dev.converge.pekko.SessionToken;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.edge.client.core.Batches;
 import dev.converge.edge.client.core.Contents;
@@ -9,6 +8,7 @@ import dev.converge.edge.client.core.EntityName;
 import dev.converge.edge.client.core.Queued;
 import dev.converge.edge.client.core.value.TrackedEntity;
 import dev.converge.edge.protocol.EntityState;
+import dev.converge.pekko.SessionToken;
 import java.io.File;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -1,7 +1,5 @@
 package dev.converge.edge.client.core;
 
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.ParameterizedTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -32,6 +30,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A device under access rules holds only what its user may read. */
 class GroupsTest extends DrivenDevice {
@@ -182,7 +182,8 @@ class GroupsTest extends DrivenDevice {
   @ParameterizedTest
   @CsvSource({"folder, other, 1", "job, n, 1", "job, other, 2", "note, n, 2"})
   void anAppliedWriteIsResentBeforeTheLaterOnesThatItMayPermit(String type, String id, long first) {
-    Set<String> can = Set.of(Capabilities.GROUPS, Capabilities.GRANTS, Capabilities.grants("folder"));
+    Set<String> can =
+        Set.of(Capabilities.GROUPS, Capabilities.GRANTS, Capabilities.grants("folder"));
     take(new Input.Command(new EntityName(type, id), 1, 128));
     hello();
     welcome(can, List.of(), "ann");

@@ -47,7 +47,8 @@ class RuledHistoriesTest extends DrivenDevice {
 
   static LongStream seeds() {
     Long only = Long.getLong("converge.seed");
-    int count = Integer.getInteger("converge.histories", Boolean.getBoolean("tests.quick") ? 6 : 60);
+    int count =
+        Integer.getInteger("converge.histories", Boolean.getBoolean("tests.quick") ? 6 : 60);
     return only != null ? LongStream.of(only) : LongStream.rangeClosed(1, count);
   }
 
@@ -57,7 +58,8 @@ class RuledHistoriesTest extends DrivenDevice {
     random = new Random(seed * 7_919);
     cluster = new RuledModel(seed % 2 == 0);
     cluster.replicate(time);
-    List.of(HOME, GUEST, new EntityName("card", "guest-0/0")).forEach(it -> cluster.add(1, it, null));
+    List.of(HOME, GUEST, new EntityName("card", "guest-0/0"))
+        .forEach(it -> cluster.add(1, it, null));
     List.of("folder", "card").forEach(type -> take(new Input.WantAll(new EntityRange(type, ""))));
     pass(PROMPTLY);
     hasLoaded = true;
@@ -154,7 +156,8 @@ class RuledHistoriesTest extends DrivenDevice {
       }
       if (state.phase() == Phase.CONNECTING) {
         poll = null;
-        take(isOnline ? new Input.Opened(state.link()) : new Input.Lost(state.link(), "offline", 0));
+        take(
+            isOnline ? new Input.Opened(state.link()) : new Input.Lost(state.link(), "offline", 0));
       }
       serve();
       if (!arriving.isEmpty() && random.nextInt(4) > 0) {
@@ -210,7 +213,8 @@ class RuledHistoriesTest extends DrivenDevice {
     }
     assertThat(state.queue().done())
         .as("permitted writes that were refused")
-        .noneMatch(write -> write.status().isLeft() && RuledModel.team(write.entity()).equals("home"));
+        .noneMatch(
+            write -> write.status().isLeft() && RuledModel.team(write.entity()).equals("home"));
   }
 
   private void checkCurrent() {

@@ -153,7 +153,8 @@ final class RuledModel {
       if (!mayWrite) {
         return Verdict.refused(item.name(), Frame.Problem.NOT_ALLOWED, "no");
       }
-      if (write.own(item).stream().anyMatch(own -> !stored.containsKey(own) && !refused.contains(own))) {
+      if (write.own(item).stream()
+          .anyMatch(own -> !stored.containsKey(own) && !refused.contains(own))) {
         return Verdict.again(item.name(), "own", "an earlier write is missing", 0);
       }
       at = add(gateway, entity, item.name());

@@ -77,6 +77,7 @@ class DeviceStoreTest {
         List.of(
             write,
             write,
+            new Input.WantAll(new EntityRange("note", "north/")),
             new Input.Wake(true),
             new Input.Opened(link),
             new Input.Received(link, List.of(welcome)))) {
@@ -93,7 +94,6 @@ class DeviceStoreTest {
     EntityState note =
         EntityState.shown("note", "n1", PLACE, 7, JsonNodeFactory.instance.textNode("tea"));
     EntityState gone = EntityState.erased("note", "n2", PLACE, 7, "asked for");
-    state = step(state, new Input.WantAll(new EntityRange("note", "north/")), command, stores);
     state =
         step(
             state, new Input.Want(java.util.Set.of(new EntityName("note", "n2"))), command, stores);
@@ -105,7 +105,12 @@ class DeviceStoreTest {
                 link, List.of(new Frame.Changes(0, List.of(note, gone), "AQA", 8, true))),
             command,
             stores);
-    step(state, write, command, stores);
+    state = step(state, write, command, stores);
+    step(
+        state,
+        new Input.Received(link, List.of(new Frame.Reset("h", PLACE, false))),
+        command,
+        stores);
   }
 
   private static DeviceState step(

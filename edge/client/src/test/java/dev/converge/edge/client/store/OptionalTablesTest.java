@@ -71,7 +71,8 @@ class OptionalTablesTest {
             List.of(),
             false,
             Map.of(NOTE, ACCESS.groups()),
-            List.of(), Map.of()),
+            List.of(),
+            Map.of()),
         null);
   }
 

@@ -43,7 +43,8 @@ class RemovedStatesTest {
         List.of(),
         false,
         Map.of(NOTE, groups),
-        List.of(), Map.of());
+        List.of(),
+        Map.of());
   }
 
   private boolean hasSecret() throws IOException {
