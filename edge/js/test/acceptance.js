@@ -448,6 +448,14 @@ test('a small write over an open WebSocket costs at most 300 bytes', async (t) =
   assert.ok(Number(costs.sort((a, b) => a - b)[4]) <= 300, `${costs}`);
 });
 
+test('a node returns the empty message with which an idle device tests its socket', async (t) => {
+  const client = await openClient(t, { transport: 'websocket', settings: { answer: 2000 } });
+  /** @type {string[]} */
+  const empty = [];
+  client.on('traffic', ({ direction, frames }) => frames.length || empty.push(direction));
+  await eventually(() => empty.join().includes('up,down'), true);
+});
+
 test('after a copy of its files is put back, devices reload and send what the node has lost', async (t) => {
   const at = `${randomUUID()}/`;
   /** @param {string} action */

@@ -16,8 +16,12 @@ import dev.converge.edge.client.Query;
 import dev.converge.edge.client.WritePolicy;
 import dev.converge.edge.client.Written;
 import dev.converge.edge.client.core.Status;
+import dev.converge.edge.client.shell.HttpTransport;
+import dev.converge.edge.client.shell.Transport;
+import dev.converge.edge.client.shell.WebSocketTransport;
 import dev.converge.edge.protocol.CanonicalJson;
 import dev.converge.edge.protocol.Compression;
+import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.FrameCodec;
 import dev.converge.edge.protocol.Parts;
 import dev.converge.node.json.Json;
@@ -28,6 +32,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -62,6 +68,35 @@ class JavaDeviceTest {
 
   private static List<String> notes(EdgeClient device) {
     return device.query(Query.of("note")).stream().map(Query.Row::id).toList();
+  }
+
+  @Test
+  void a_node_returns_the_empty_message_with_which_a_device_tests_its_socket() {
+    CompletableFuture<List<Frame>> returned = new CompletableFuture<>();
+    try (Transport socket =
+        new WebSocketTransport(new HttpTransport(List.of(gateway.url()), null, 10_000))) {
+      socket.open(
+          1,
+          0,
+          new Transport.Listener() {
+            @Override
+            public void opened(long link) {
+              socket.send(link, List.of());
+            }
+
+            @Override
+            public void received(long link, List<Frame> message) {
+              returned.complete(message);
+            }
+
+            @Override
+            public void lost(long link, String why, long after) {
+              returned.completeExceptionally(new AssertionError(why));
+            }
+          });
+      assertThat(returned.orTimeout(1, TimeUnit.MINUTES).join()).isEmpty();
+      assertThat(socket.keepsOrder(1)).isTrue();
+    }
   }
 
   @Test
