@@ -24,19 +24,26 @@ create() {
   done
 }
 
+# The nodes were stopped during etcd's turn, and answer once they hear each other again.
+warm_up() { # WORKLOAD SECONDS
+  get s1 -o /dev/null --retry 3
+  load "$1" 32 "$2"
+}
+
 in_turns() { # WORKLOAD ETCD_WORKLOAD WARM
   on_etcd load "$2" 32 1
-  load "$1" 32 "$3"
+  warm_up "$1" "$3"
   for _ in 1 2 3; do
     row "$1" '' 32 "$seconds"
     on_etcd row "$2" '' 32 "$seconds"
-    load "$1" 32 1
+    warm_up "$1" 2
   done
 }
 
 # Each of the first nodes gets an equal share of 12 connections.
 one_entity() { # NODES
   local writers=() node
+  for node in $(seq "$1"); do port=$((port + node - 1)) warm_up 'increments of one entity' 2; done
   for node in $(seq "$1"); do
     mkdir -p "$folder/$node"
     folder=$folder/$node port=$((port + node - 1)) row 'increments of one entity' ", at node $node of $1" $((12 / $1)) "$seconds" &
@@ -54,6 +61,6 @@ create
 echo '| | connections | a second | p50 / p99 | CPU µs each, all three |'
 echo '| --- | --- | --- | --- | --- |'
 in_turns compare-and-set 'etcd: compare-and-swap' "$warm"
-in_turns 'linearizable read' 'etcd: linearizable read' $((1 + warm / 6))
+in_turns 'linearizable read' 'etcd: linearizable read' $((2 + warm / 6))
 one_entity 1
 one_entity 3
