@@ -23,7 +23,9 @@ cpu() { cat $(printf '/proc/%s/stat ' "$@") | awk '{ sum += $14 + $15 } END { pr
 load() { # WORKLOAD CONNECTIONS SECONDS
   # wrk leaves responses beyond its timeout out of the latencies, and counts them among the socket errors.
   ROW=$1 wrk -t1 -c"$2" -d"$3" --timeout 30 --latency -s benchmarks/http/rows.lua "http://127.0.0.1:$port" >"$folder/wrk"
-  if grep -E 'Non-2xx|Socket errors|^ *0 requests in' "$folder/wrk" >&2; then
+  local errors='Non-2xx|Socket errors'
+  [ "${competes:-}" ] || errors+='|^ *0 requests in' # a node that competes for one entity may never win
+  if grep -E "$errors" "$folder/wrk" >&2; then
     echo "The row '$1' had errors." >&2
     exit 1
   fi
@@ -35,7 +37,7 @@ row() { # WORKLOAD REMARK CONNECTIONS SECONDS
   load "$1" "$3" "$4"
   awk -v name="$1$2" -v connections="$3" -v cpu=$(($(cpu "${servers[@]}") - before)) '
     $1 == "50%" { p50 = $2 } $1 == "99%" { p99 = $2 } /requests in/ { count = $1 } /Requests\/sec/ { rate = $2 }
-    END { printf "| %s | %d | %d | %s / %s | %d |\n", name, connections, rate, p50, p99, cpu * 10000 / count }' "$folder/wrk"
+    END { printf "| %s | %d | %d | %s / %s | %d |\n", name, connections, rate, p50, p99, count ? cpu * 10000 / count : 0 }' "$folder/wrk"
 }
 
 start_converge() { # NAME OPTIONS...

@@ -42,7 +42,7 @@ in_turns() { # WORKLOAD ETCD_WORKLOAD WARM
 
 # Each of the first nodes gets an equal share of 12 connections.
 one_entity() { # NODES
-  local writers=() node
+  local writers=() node competes=yes
   for node in $(seq "$1"); do port=$((port + node - 1)) warm_up 'increments of one entity' 2; done
   for node in $(seq "$1"); do
     mkdir -p "$folder/$node"
