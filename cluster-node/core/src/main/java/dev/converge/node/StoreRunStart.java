@@ -5,13 +5,11 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import dev.converge.node.security.AtomicFiles;
 import dev.converge.node.storage.Incarnations;
 import dev.converge.pekko.NodeClock;
-import dev.converge.pekko.replication.ClockLimit;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,16 +24,13 @@ final class StoreRunStart {
   /** More sequence numbers than a run uses in one bucket. */
   private static final long LEAST_DISTANCE = 1L << 32;
 
-  private static final Duration POLL = Duration.ofMillis(10);
-  private static final int MAX_POLLS = 500;
+  private static final long MAX_WAIT_SECONDS = 5;
 
   private StoreRunStart() {}
 
   /** Returns the number and records it. Blocks until the clock is compared with the peers'. */
   static long next(Path dataDir, NodeClock clock) {
-    for (int i = 0; i < MAX_POLLS && clock.limit().verdict() == ClockLimit.Verdict.COMPARING; i++) {
-      LockSupport.parkNanos(POLL.toNanos());
-    }
+    clock.compared().completeOnTimeout(false, MAX_WAIT_SECONDS, TimeUnit.SECONDS).join();
     Path file = dataDir.resolve("store-run.txt");
     long byClock = new Incarnations(clock::presentMillis).getAsLong();
     long last = last(file);

@@ -7,6 +7,7 @@ import dev.converge.pekko.replication.HybridClock;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 
@@ -27,6 +28,7 @@ public final class NodeClock implements HybridClock {
       new AtomicReference<>(HybridLogicalClock.START);
 
   private volatile ClockLimit limit = ClockLimit.NONE;
+  private volatile CompletableFuture<Boolean> compared = CompletableFuture.completedFuture(true);
 
   /** The clock whose limit applies. */
   private volatile NodeClock limited = this;
@@ -85,6 +87,16 @@ public final class NodeClock implements HybridClock {
   @Override
   public void limit(ClockLimit next) {
     limit = next;
+    if (next.verdict() != ClockLimit.Verdict.COMPARING) {
+      compared.complete(true);
+    } else if (compared.isDone()) {
+      compared = new CompletableFuture<>();
+    }
+  }
+
+  /** Completes once the wall clock is no longer being compared with those of the peers. */
+  public CompletableFuture<Boolean> compared() {
+    return limited.compared.copy();
   }
 
   /** Trusts the wall clock as far as another clock of this node does. */
