@@ -60,7 +60,7 @@ record NodeWiring(
             : StorageWiring.ofNode(setup, network, layout, telemetry.api(), lifetime);
     TypeWiring types = TypeWiring.start(setup, storage.documents(), storage.partitions(), lifetime);
     ReplicationWiring replication =
-        ReplicationWiring.start(setup, network, storage, types, lifetime);
+        ReplicationWiring.start(setup, network, storage, types, run, lifetime);
     ServiceWiring services = ServiceWiring.start(setup, storage, types, replication, run, lifetime);
     storage
         .system()

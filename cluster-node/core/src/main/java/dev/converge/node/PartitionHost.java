@@ -21,12 +21,15 @@ import dev.converge.pekko.peer.PeerLink;
 import dev.converge.pekko.requests.LinkRequests;
 import dev.converge.pekko.trace.WriteTraces;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
 
 /**
@@ -82,6 +85,7 @@ final class PartitionHost implements Partition {
       // A worker's partitions come and go, and each judges the clock only for itself.
       node.clock().shareLimitOf(clock);
     }
+    parts.add("departure", () -> depart(node.departure().get()));
     WriteTraces traces = replication.link().traces();
     LinkRequests requests = new LinkRequests(replication.link());
     entities =
@@ -116,6 +120,13 @@ final class PartitionHost implements Partition {
     parts.add("housekeeping", housekeeping::close);
     List.of(database.ended(), replication.ended(), housekeeping.ended())
         .forEach(stage -> stage.thenAccept(ended::complete));
+  }
+
+  private void depart(Duration limit)
+      throws InterruptedException, ExecutionException, TimeoutException {
+    if (!limit.isZero()) {
+      StartedParts.await(replicas().depart(limit));
+    }
   }
 
   /** Returns none for files, which are restored together with their directory. */

@@ -41,6 +41,7 @@ record ReplicationWiring(
       NetworkConfig network,
       StorageWiring storage,
       TypeWiring types,
+      RunState run,
       Lifetime lifetime)
       throws StartupException {
     LocalPartitions partitions = storage.partitions();
@@ -70,6 +71,8 @@ record ReplicationWiring(
             types.all(),
             storage.documents(),
             clock,
+            // A worker's partitions only move to another worker.
+            () -> setup.region().isEmpty() && run.isLeaving ? run.departureLeft() : Duration.ZERO,
             (key, position) -> readings.map(it -> it.release(key, position)).orElse(true)));
     if (setup.config().database().kind() == DatabaseConfig.Kind.POSTGRESQL) {
       // A thread of its own, because a shared directory can stall.

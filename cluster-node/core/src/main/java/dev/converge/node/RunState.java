@@ -1,10 +1,15 @@
 package dev.converge.node;
 
 import dev.converge.node.health.Cause;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** Whether a node is starting, running or draining. Only {@link ConvergeNode} changes it. */
 final class RunState {
+  private static final Duration DEPARTURE = Duration.ofSeconds(4);
+
   /** From the end of the start until the node stops or fails. */
   volatile boolean isRunning;
 
@@ -13,6 +18,15 @@ final class RunState {
 
   /** An operator may ask for a drain while the node is still starting. */
   volatile boolean isLeaveRequested;
+
+  private @Nullable Instant departureEnd;
+
+  /** Returns what is left of the time that all partitions share to announce the stop. */
+  synchronized Duration departureLeft() {
+    Instant now = Instant.now();
+    departureEnd = departureEnd == null ? now.plus(DEPARTURE) : departureEnd;
+    return now.isBefore(departureEnd) ? Duration.between(now, departureEnd) : Duration.ZERO;
+  }
 
   /** Returns the cause to report while the node starts or drains. */
   Optional<Cause> transition() {

@@ -54,6 +54,12 @@ final class StoreMembers {
     return now.names();
   }
 
+  /** Returns whether a node is suspended in every open partition. */
+  boolean isSuspended(String node) {
+    List<Partition> all = open.get();
+    return !all.isEmpty() && all.stream().allMatch(it -> it.isSuspended(node));
+  }
+
   /** Returns whether a node was retired, and is a member of no open partition. */
   boolean isRetired(String node) {
     return open.get().stream()

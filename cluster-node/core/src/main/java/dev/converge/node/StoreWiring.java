@@ -72,6 +72,7 @@ final class StoreWiring {
             NodeStorage.expiry(config));
     lifetime.add("store", store::close);
     store.retiredWhere(members::isRetired);
+    store.suspendedWhere(members::isSuspended);
     if (config.database().kind() == DatabaseConfig.Kind.POSTGRESQL && database != null) {
       store
           .condition()

@@ -10,10 +10,12 @@ import dev.converge.pekko.Effect;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.ReactionContext;
 import dev.converge.pekko.ReplicatedEntity;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 
 /** Orders whose reactions count them in the entity {@code total} with an internal command. */
 final class ReactingShop {
@@ -46,15 +48,24 @@ final class ReactingShop {
   /** The ids of the orders that a majority has stored. */
   final Set<String> stored = ConcurrentHashMap.newKeySet();
 
+  /** Each call of a reaction, with its order. */
+  final Queue<String> calls = new ConcurrentLinkedQueue<>();
+
   /** The ids of the orders whose confirmation fails after it has sent its command. */
   final Set<String> failing = ConcurrentHashMap.newKeySet();
 
   final EntityType<Step, Step, Integer> type =
       OPEN.internal(Confirm.class)
           .onFinal("confirm", Place.class, (place, at) -> confirm(at))
-          .onStored("receipt", Place.class, (place, at) -> completedFuture(stored.add(at.id())));
+          .onStored("receipt", Place.class, (place, at) -> receipt(at));
+
+  private CompletionStage<?> receipt(ReactionContext<Integer> at) {
+    calls.add("receipt " + at.id());
+    return completedFuture(stored.add(at.id()));
+  }
 
   private CompletionStage<?> confirm(ReactionContext<Integer> at) {
+    calls.add("confirm " + at.id());
     CompletionStage<Integer> total = at.run(OPEN, "total", new Confirm());
     if (!failing.contains(at.id())) {
       return total;

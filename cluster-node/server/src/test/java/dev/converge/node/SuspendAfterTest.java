@@ -14,6 +14,7 @@ import dev.converge.node.region.TestPostgres;
 import dev.converge.node.testing.Requests.Response;
 import dev.converge.pekko.Effect;
 import dev.converge.pekko.membership.Handover;
+import dev.converge.pekko.wire.Forms;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.persistence.typed.PersistenceId;
 import org.apache.pekko.persistence.typed.javadsl.CommandHandler;
@@ -135,6 +137,69 @@ class SuspendAfterTest {
     assertThat(Handover.journalIdOf(cluster.node(2).partitions().get(0).database()))
         .isEqualTo(journal);
     awaitConfirmations(2, 2 * ORDERS);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 4})
+  void orderlyRestartsAddNoLogAndFinalityDoesNotWaitForThem(int partitions) {
+    start(partitions, () -> DatabaseConfig.DEFAULT);
+    for (int node : cluster.running()) {
+      await("the format")
+          .until(
+              () ->
+                  cluster.get(node, "/v1/replicas").body().at("/forms/written").asInt()
+                      == Forms.REOPENING);
+    }
+    int rounds = Integer.getInteger("converge.restarts", 3);
+    for (int round = 0; round < rounds; round++) {
+      int node = round % 3;
+      int other = (round + 1) % 3;
+      ReplicaId before = cluster.node(node).partitions().get(0).database().self();
+      String failing = "stuck" + round + "-";
+      IntStream.range(0, ORDERS).forEach(i -> shop.failing.add(failing + i));
+      place(node, failing);
+      await("the failures")
+          .until(
+              () ->
+                  shop.calls.stream().filter(it -> it.startsWith("confirm " + failing)).count()
+                      >= ORDERS);
+      cluster.stop(node);
+
+      // Well before the 15 seconds that a silent node would take.
+      cluster
+          .write(other, "counter/c?write=final&timeout=8s", json("{'command':'increment'}"))
+          .expect(200);
+      shop.calls.clear();
+      shop.failing.clear();
+      await("the calls at another node")
+          .until(
+              () ->
+                  shop.calls.stream()
+                          .filter(it -> it.startsWith("confirm " + failing))
+                          .distinct()
+                          .count()
+                      == ORDERS);
+      shop.calls.clear();
+      cluster.start(deployment, node);
+      awaitActive(0, 1, 2);
+      place(node, "later" + round + "-");
+      awaitConfirmations(other, 2 * ORDERS * (round + 1));
+      assertThat(shop.calls).as("calls after the return").noneMatch(it -> it.contains(failing));
+      assertThat(cluster.node(node).partitions().get(0).database().self()).isEqualTo(before);
+    }
+  }
+
+  @Test
+  void keysExpireWhileANodeIsSuspended() {
+    cluster = new ClockedCluster(folder, 3, clock, () -> DatabaseConfig.DEFAULT);
+    cluster.expireKeys("login.", Duration.ofSeconds(2));
+    cluster.start(shop.deployment("converge.replicas.suspend-after = 10s"), 0, 1, 2);
+    awaitActive(0, 1, 2);
+    cluster.stop(2);
+    cluster
+        .post(0, "/v1/data/login.ada", json("{'type':'gcounter','op':'increment','by':1}"), "")
+        .expect(200);
+    await("the expiry").untilAsserted(() -> cluster.get(0, "/v1/data/login.ada").expect(404));
   }
 
   private Response stock(int node, String operation) {

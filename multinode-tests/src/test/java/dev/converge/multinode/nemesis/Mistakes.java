@@ -50,6 +50,7 @@ final class Mistakes {
   /** The acknowledged items, except those whose last copy the operator has destroyed. */
   private final Set<String> acknowledged = new TreeSet<>();
 
+  private final Set<String> earlierAlarms = new TreeSet<>();
   private int count;
 
   Mistakes(MultiNode group, Random random, Path scratch) {
@@ -181,7 +182,8 @@ final class Mistakes {
     missing.removeAll(items(group.names().get(0)));
     List<String> alarms = group.names().stream().flatMap(it -> alarms(it).stream()).toList();
     System.out.println(acknowledged.size() + " writes, missing " + missing + ", alarms " + alarms);
-    assertThat(missing.isEmpty() || !alarms.isEmpty()).as("lost in silence: %s", missing).isTrue();
+    boolean hasNewAlarm = earlierAlarms.addAll(alarms);
+    assertThat(missing.isEmpty() || hasNewAlarm).as("lost in silence: %s", missing).isTrue();
     acknowledged.removeAll(missing);
   }
 

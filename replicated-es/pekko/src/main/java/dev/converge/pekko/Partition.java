@@ -28,6 +28,11 @@ public interface Partition {
    */
   void onClose(Runnable action);
 
+  /** Returns whether the node or region of this name is suspended in this partition. */
+  default boolean isSuspended(String node) {
+    return replicas().suspended().stream().anyMatch(it -> id().nodeName(it.name()).equals(node));
+  }
+
   /**
    * Returns the time up to which this partition has every write that any node has accepted, in
    * milliseconds. That is the final time, but 0 while the writes of a suspended member may still

@@ -81,11 +81,17 @@ public final class RetirementSettings {
 
   /** Checks the section, and returns whether finality resumes without an operator. */
   static boolean read(Section section) {
-    Duration sum = read(section, RETIRE).plus(read(section, SUSPEND));
+    Duration retire = read(section, RETIRE);
+    Duration suspend = read(section, SUSPEND);
+    if (!retire.isZero() && retire.compareTo(suspend) < 0) {
+      section.warning(
+          RETIRE,
+          "is below suspend-after, so a silent member is retired instead of being suspended; raise it");
+    }
     read(section, LEAD);
     section.flag(MEMBERSHIP);
     section.finish();
-    return !sum.isZero();
+    return !retire.plus(suspend).isZero();
   }
 
   private static Duration read(Section section, String key) {

@@ -238,6 +238,11 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
     local.peerTracker().membership(isRetired, this::otherMembers);
   }
 
+  /** Sets the predicate that identifies suspended nodes, for which expiry does not wait. */
+  public void suspendedWhere(Predicate<String> isSuspended) {
+    local.peerTracker().suspended(isSuspended);
+  }
+
   /** Sets the supplier of the members whose release would ignore a takeover of rights. */
   public void olderMembersFrom(Supplier<List<String>> members) {
     this.olderMembers = members;

@@ -46,6 +46,14 @@ class WebhookSettingsTest {
   }
 
   @Test
+  void aRetirementBeforeTheSuspensionCausesAWarning() throws Exception {
+    load("converge.replicas { suspend-after = 1m, retire-after = 1d }");
+    assertThat(warnings).isEmpty();
+    load("converge.replicas { suspend-after = 1m, retire-after = 30s }");
+    assertThat(warnings).singleElement().asString().contains("retire-after", "below suspend-after");
+  }
+
+  @Test
   void finalWebhooksOfAClusterSuggestSuspendAfter() throws Exception {
     String peer =
         "converge.peers = [{name = node-2, http {host = h2, port = 8552}, remote {host = h2, port = 25552}}]\n";

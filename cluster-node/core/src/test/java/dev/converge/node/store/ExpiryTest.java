@@ -258,6 +258,24 @@ class ExpiryTest {
   }
 
   @Test
+  void a_suspended_node_is_not_waited_for_and_its_refresh_survives() {
+    cluster(3);
+    nodes.get(0).add("s/a", "x");
+    nodes.get(0).add("s/b", "x");
+    pass(Duration.ofSeconds(2));
+    cut.add("n3");
+    nodes.get(2).add("s/b", "y");
+    nodes.forEach(one -> one.store.peerTracker().suspended("n3"::equals));
+    pass(Duration.ofSeconds(80));
+    assertThat(nodes).extracting(one -> one.store.size()).containsExactly(0, 0, 2);
+
+    cut.clear();
+    pass(Duration.ofSeconds(5));
+    assertThat(nodes).extracting(one -> one.store.size()).containsOnly(1);
+    assertThat(nodes.get(0).elements("s/b")).isPresent();
+  }
+
+  @Test
   void the_members_of_the_replica_set_are_waited_for_whatever_is_configured() {
     cluster(2);
     Set<String> members = new HashSet<>(Set.of("n2", "joined-later"));

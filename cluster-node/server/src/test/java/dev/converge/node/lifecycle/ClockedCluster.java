@@ -75,6 +75,7 @@ public final class ClockedCluster implements AutoCloseable {
   private Optional<SecondWorkers> regions = Optional.empty();
   private SessionToken acknowledged = SessionToken.EMPTY;
   private boolean restartsNodes;
+  private List<NodeConfig.Expiry> expiry = List.of();
   private final Set<Integer> withoutPeers = ConcurrentHashMap.newKeySet();
   private Config settings = ConfigFactory.empty();
 
@@ -119,6 +120,11 @@ public final class ClockedCluster implements AutoCloseable {
   /** Adds settings in HOCON, for later starts. */
   void settings(String hocon) {
     settings = ConfigFactory.parseString(hocon).withFallback(settings);
+  }
+
+  /** Lets the store's keys with a prefix expire, for later starts. */
+  public void expireKeys(String prefix, Duration after) {
+    expiry = List.of(new NodeConfig.Expiry(prefix, after));
   }
 
   /** Chooses the nodes whose configuration names no peers, for later starts. */
@@ -169,6 +175,7 @@ public final class ClockedCluster implements AutoCloseable {
         .database(own.database())
         .peers(withoutPeers.contains(node) ? List.of() : peers)
         .documents(documents)
+        .storeExpiry(expiry)
         .access(accounts.map(Accounts::config).orElse(AccessConfig.DEFAULT))
         .build();
   }

@@ -352,7 +352,7 @@ final class Lifecycle implements AutoCloseable {
           .until(
               () ->
                   cluster.get(node, "/v1/replicas").body().at("/forms/written").asInt()
-                      == Forms.RETURNS);
+                      == Forms.REOPENING);
     }
     cluster.stop(2);
     traffic();

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  *   <tr><td>active</td><td>retire(cut-off), log received</td><td>retired</td></tr>
  *   <tr><td>active</td><td>retire(cut-off), log not yet received</td><td>leaving</td></tr>
  *   <tr><td>leaving</td><td>received up to the cut-off</td><td>retired</td></tr>
- *   <tr><td>retired</td><td>any</td><td>retired; an incarnation never returns</td></tr>
+ *   <tr><td>leaving, retired</td><td>reopen</td><td>active</td></tr>
  * </table>
  *
  * <p>Invariant: {@link #time} never decreases.
@@ -168,6 +168,16 @@ public final class FinalFrontier {
     }
     member.cutOff = cutOff;
     advance();
+  }
+
+  /**
+   * Counts a retired member again, because its log continues beyond the cut-off. Its next events
+   * must be later than the final time of every node, as those of a joiner are.
+   *
+   * @throws IllegalArgumentException if the replica is unknown
+   */
+  public void reopen(ReplicaId replica) {
+    member(replica).cutOff = STAYS;
   }
 
   private Member member(ReplicaId replica) {

@@ -41,6 +41,11 @@ public record Change(
     return new Change(new Admission(joiner, sponsor), Sets.NONE, false);
   }
 
+  /** Returns a change that reopens the log of a suspended member, which must have no tail. */
+  public static Change reopen(ReplicaId member, ReplicaId sponsor) {
+    return admit(member, sponsor);
+  }
+
   /**
    * Returns a change that replaces a replica: the same machine with a new database, after its disk
    * was lost or restored, or after it was retired by mistake.

@@ -33,7 +33,8 @@ import java.util.TreeSet;
  *
  * <p>A {@linkplain Roster suspended} member is gone for finality, and its confirmations count
  * towards no majority. It still counts for stability, and its successor takes that place without a
- * gap. Nothing is final or stable at a successor that is not admitted yet.
+ * gap. Nothing is final or stable at a suspended member, or at a successor that is not admitted
+ * yet.
  *
  * <table>
  * <caption>Transitions</caption>
@@ -43,7 +44,8 @@ import java.util.TreeSet;
  * <tr><td>counted</td><td>began, retires it, log is there up to the cut-off</td><td>gone</td></tr>
  * <tr><td>counted</td><td>began, retires it, log is not there</td><td>leaving</td></tr>
  * <tr><td>leaving</td><td>received, up to the cut-off</td><td>gone</td></tr>
- * <tr><td>this one</td><td>began, closes its log</td><td>over: nothing more becomes final or stable
+ * <tr><td>leaving, gone</td><td>began or reopened, reopens its log</td><td>counted</td></tr>
+ * <tr><td>this one</td><td>began, retires it</td><td>over: nothing more becomes final or stable
  *   here, as what lies past the cut-off would seem to</td></tr>
  * </table>
  *
@@ -64,6 +66,10 @@ public final class MemberFrontiers {
   private final Map<ReplicaId, Early> early = new TreeMap<>();
 
   private final NavigableSet<ReplicaId> known;
+
+  /** The epoch of each member's last reopening, whose record may arrive before earlier changes. */
+  private final Map<ReplicaId, Long> reopened = new TreeMap<>();
+
   private NavigableSet<ReplicaId> fenced = Sets.NONE;
   private Roster roster;
   private boolean isOver;
@@ -109,6 +115,20 @@ public final class MemberFrontiers {
         finals.retire(record.joiner(), cutOff);
       }
       settle();
+    }
+  }
+
+  /** Handles the record of a reopened log from its sponsor's log. Idempotent. */
+  public void reopened(JoinRecord record) {
+    ReplicaId member = record.joiner();
+    boolean isRetired = !roster.set().contains(member) && roster.cutOffs().containsKey(member);
+    // Otherwise began() has done this already.
+    if (record.change().epoch() > roster.set().epoch()
+        && isKnown(member)
+        && !isRetired
+        && !isOver) {
+      reopened.merge(member, record.change().epoch(), Math::max);
+      finals.reopen(member);
     }
   }
 
@@ -169,7 +189,7 @@ public final class MemberFrontiers {
       return;
     }
     Roster after = roster.after(change);
-    if (after.cutOffs().containsKey(self)) {
+    if (after.cutOffs().containsKey(self) && !after.set().contains(self)) {
       // Nobody waits for what is here past the cut-off, so the others' promises would cover it.
       isOver = true;
       return;
@@ -185,14 +205,22 @@ public final class MemberFrontiers {
       stables.join(admission.joiner(), stables.vector());
     }
     for (ReplicaId member : roster.active().members()) {
-      if (!after.isActive(member) && isKnown(member)) {
+      if (!after.isActive(member)
+          && isKnown(member)
+          && reopened.getOrDefault(member, 0L) < change.epoch()) {
         finals.retire(member, change.base().get(member));
       }
+    }
+    ReplicaId returning = roster.reopenedBy(change);
+    if (returning != null && isKnown(returning)) {
+      finals.reopen(returning);
     }
     roster = after;
     fenced = Sets.NONE;
     confirmed.clear();
-    safe = safe.merge(change.base());
+    if (!roster.suspended().contains(self)) {
+      safe = safe.merge(change.base());
+    }
     settle();
   }
 
@@ -294,6 +322,7 @@ public final class MemberFrontiers {
         + fenced
         + ", confirmed "
         + confirmed
+        + (reopened.isEmpty() ? "" : ", reopened " + reopened)
         + ", early "
         + early;
   }

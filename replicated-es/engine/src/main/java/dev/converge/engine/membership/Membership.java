@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  * is retired together with the others, as long as those who stay are a {@linkplain Quorum quorum}.
  *
  * <p>A {@linkplain Roster suspension} closes a log in the same way. A suspended member proposes
- * nothing and adds nothing to a base, but it votes. Its replacement closes no log, so any quorum
- * decides it.
+ * nothing and adds nothing to a base, but it votes. Neither its replacement nor the reopening of
+ * its log closes one, so any quorum decides these.
  *
  * <table>
  * <caption>Transitions, in epoch e. A message of an epoch before e is answered with what was
@@ -215,23 +215,49 @@ public final class Membership {
 
   /** Returns the replica that must write a joiner's record; null if it was never admitted. */
   public @Nullable ReplicaId sponsorOf(ReplicaId joiner) {
+    EpochChange change = admissionOf(joiner);
+    Admission admission = change == null ? null : change.admission();
+    return admission == null ? null : admission.sponsor();
+  }
+
+  /** Returns the last change that has admitted a replica; null if there is none. O(changes). */
+  public @Nullable EpochChange admissionOf(ReplicaId joiner) {
     for (int i = durable.changes.size() - 1; i >= 0; i--) {
       Admission admission = durable.changes.get(i).admission();
       if (admission != null && admission.joiner().equals(joiner)) {
-        return admission.sponsor();
+        return durable.changes.get(i);
       }
     }
     return null;
   }
 
   /**
-   * Returns whether the log of a joiner's sponsor is closed, and complete in {@code held}. A join
-   * record that is missing then never arrives.
+   * Returns where the log of a joiner's sponsor was first closed after the admission; null if it
+   * has stayed open. The record is before that position or nowhere, even if the log is reopened.
+   */
+  public @Nullable Long sponsorEndOf(ReplicaId joiner) {
+    EpochChange admission = admissionOf(joiner);
+    ReplicaId sponsor = sponsorOf(joiner);
+    if (admission == null || sponsor == null) {
+      return null;
+    }
+    for (EpochChange later :
+        durable.changes.subList((int) admission.epoch() - 1, durable.changes.size())) {
+      if (later.retired().contains(sponsor) || Roster.suspends(later, sponsor)) {
+        return later.base().get(sponsor);
+      }
+    }
+    return null;
+  }
+
+  /**
+   * Returns whether the log of a joiner's sponsor was closed, and {@code held} has it up to there.
+   * A join record that is missing then never arrives.
    */
   public boolean hasLostSponsor(ReplicaId joiner, VersionVector held) {
     ReplicaId sponsor = sponsorOf(joiner);
-    return sponsor != null
-        && held.get(sponsor) >= roster.cutOffs().getOrDefault(sponsor, Long.MAX_VALUE);
+    Long end = sponsorEndOf(joiner);
+    return sponsor != null && end != null && held.get(sponsor) >= end;
   }
 
   /** Returns the quorum that can decide the next epoch. */

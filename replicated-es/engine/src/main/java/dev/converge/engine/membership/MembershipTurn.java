@@ -121,6 +121,8 @@ final class MembershipTurn {
     }
     if (admission != null
         && !needsSponsor(admission.joiner())
+        && !(roster.suspended().contains(admission.joiner())
+            && change.equals(Change.reopen(admission.joiner(), admission.sponsor())))
         && (set.contains(admission.joiner()) || before.retirementOf(admission.joiner()) != null)) {
       return admission.joiner() + " is or was a member; a replica must join with a new incarnation";
     }

@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A replica set with its suspended members, and the ends of all closed logs. A suspended member
  * keeps its vote and counts in the size of a majority, but its log is closed like that of a retired
- * replica. Immutable and thread-safe.
+ * replica, until a change admits it again and so <em>reopens</em> the log. Immutable and
+ * thread-safe.
  */
 public final class Roster {
   /**
@@ -26,7 +27,15 @@ public final class Roster {
   private final NavigableSet<ReplicaId> suspended;
   private final Map<ReplicaId, Long> cutOffs;
 
-  private Roster(ReplicaSet set, NavigableSet<ReplicaId> suspended, Map<ReplicaId, Long> cutOffs) {
+  /** The epoch in which each member's log was last reopened. */
+  private final Map<ReplicaId, Long> reopened;
+
+  private Roster(
+      ReplicaSet set,
+      NavigableSet<ReplicaId> suspended,
+      Map<ReplicaId, Long> cutOffs,
+      Map<ReplicaId, Long> reopened) {
+    this.reopened = reopened;
     this.set = set;
     this.suspended = suspended;
     this.cutOffs = cutOffs;
@@ -34,7 +43,7 @@ public final class Roster {
 
   /** Returns the roster of the configured set. */
   public static Roster of(ReplicaSet first) {
-    return new Roster(first, Sets.NONE, Map.of());
+    return new Roster(first, Sets.NONE, Map.of(), Map.of());
   }
 
   /** Returns the decision that carries out a requested change. */
@@ -60,7 +69,26 @@ public final class Roster {
       absent.add(closed);
     }
     absent.retainAll(next.members());
-    return new Roster(next, Sets.of(absent), Collections.unmodifiableMap(ends));
+    Map<ReplicaId, Long> epochs = new TreeMap<>(reopened);
+    ReplicaId returning = reopenedBy(change);
+    if (returning != null) {
+      absent.remove(returning);
+      ends.remove(returning);
+      epochs.put(returning, change.epoch());
+    }
+    epochs.keySet().retainAll(next.members());
+    return new Roster(next, Sets.of(absent), Collections.unmodifiableMap(ends), epochs);
+  }
+
+  /** Returns the suspended member that the next change admits again; null if there is none. */
+  public @Nullable ReplicaId reopenedBy(EpochChange change) {
+    Admission admission = change.admission();
+    return admission != null && suspended.contains(admission.joiner()) ? admission.joiner() : null;
+  }
+
+  /** Returns the epoch in which a member's log was last reopened; 0 if it never was. */
+  public long reopenedIn(ReplicaId member) {
+    return reopened.getOrDefault(member, 0L);
   }
 
   /** Returns whether a change has suspended this replica. */

@@ -217,6 +217,11 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
 
   /** Returns this replica's id, which lives as long as the database. */
   @Override
+  public void seal(boolean isSealed) {
+    commits.sql().seal(isSealed);
+  }
+
+  @Override
   public long wallMillis() {
     return wallMillis.getAsLong();
   }

@@ -87,6 +87,7 @@ final class LogTransaction {
   private long replicated = -1;
 
   private boolean lostCommits;
+  private volatile boolean isSealed;
 
   /** See {@link ReplicaLog#timeline}. */
   private volatile @Nullable String timeline;
@@ -329,6 +330,18 @@ final class LogTransaction {
     return isUnconfirmed;
   }
 
+  /** See {@link ReplicaLog#seal}. Thread-safe. */
+  void seal(boolean yes) {
+    isSealed = yes;
+  }
+
+  private static boolean appendsLocalRows(Job job) {
+    return job instanceof Job.Append
+        || job instanceof BatchWrite
+        || (job instanceof Write write
+            && write.rows().stream().anyMatch(row -> row.event() != null));
+  }
+
   /**
    * Decides what the jobs write. A plan that is not committed leaves no trace.
    *
@@ -356,6 +369,10 @@ final class LogTransaction {
         }
         if (lostCommits && !(job instanceof Job.Put)) {
           throw new JournalException(WENT_BACK, null);
+        }
+        if (isSealed && appendsLocalRows(job)) {
+          throw new FencedException(
+              "this node is stopping, or returning after a suspension; retry the command");
         }
         done.add(job.plan(batch));
       } catch (RuntimeException e) {

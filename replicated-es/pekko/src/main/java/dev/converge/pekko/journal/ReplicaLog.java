@@ -47,9 +47,12 @@ public interface ReplicaLog {
     return true;
   }
 
-  /** Returns the time by which this log dates its snapshots, in milliseconds since 1970. */
+  /**
+   * Returns the time by which this log dates its snapshots, in milliseconds since 1970; the latest
+   * possible one for a log without a clock.
+   */
   default long wallMillis() {
-    return System.currentTimeMillis();
+    return Long.MAX_VALUE;
   }
 
   /**
@@ -59,6 +62,12 @@ public interface ReplicaLog {
   default CompletionStage<Void> verifyOwner() {
     return CompletableFuture.allOf();
   }
+
+  /**
+   * Refuses, or accepts again, new rows of the local log. A write that is not refused commits
+   * before any that is submitted after this call.
+   */
+  default void seal(boolean isSealed) {}
 
   /** Returns why this log may lack data that its replica should have; null if it does not. */
   default @Nullable MissingData missingData() {

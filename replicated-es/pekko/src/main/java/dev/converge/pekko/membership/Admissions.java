@@ -2,7 +2,6 @@ package dev.converge.pekko.membership;
 
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
-import dev.converge.engine.membership.Admission;
 import dev.converge.engine.membership.Change;
 import dev.converge.engine.membership.EpochChange;
 import dev.converge.engine.membership.JoinRecord;
@@ -22,6 +21,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,7 +38,9 @@ final class Admissions {
   private final Proposals proposals;
   private final LogSummary summary;
   private final Predicate<ReplicaId> isAlive;
-  private final Set<ReplicaId> writing = new HashSet<>();
+
+  /** The epochs whose records this replica has written, or is writing. */
+  private final Set<Long> writing = new HashSet<>();
 
   /**
    * Creates the handler of joins.
@@ -119,39 +121,74 @@ final class Admissions {
     }
   }
 
+  /** Handles the request of a member that has no tail in {@code epoch} to reopen its log. */
+  void reopen(ReplicaId member, long epoch, VersionVector applied) {
+    Membership membership = epochs.membership();
+    boolean hasJoined =
+        summary.recordOf(member) != null || membership.durable().first().contains(member);
+    boolean lacksSponsor =
+        epochs.roster().isActive(member)
+            && summary.lacksReopening(member, epochs.roster())
+            && membership.hasLostSponsor(member, applied);
+    if (epoch == epochs.set().epoch()
+        && applied.covers(epochs.base())
+        && hasJoined
+        && (epochs.roster().suspended().contains(member) || lacksSponsor)) {
+      proposals.resume(Change.reopen(member, context.self()));
+    }
+  }
+
   /** Writes the join records that this replica owes, also after a crash. */
   void sponsor() {
-    for (EpochChange change : epochs.membership().durable().changes()) {
-      Admission admission = change.admission();
-      if (admission != null
-          && admission.sponsor().equals(context.self())
+    Membership membership = epochs.membership();
+    for (ReplicaId joiner : epochs.set().members()) {
+      boolean reopens = epochs.roster().reopenedIn(joiner) > 0;
+      boolean lacksRecord =
+          reopens
+              ? summary.lacksReopening(joiner, epochs.roster())
+              : summary.recordOf(joiner) == null && !membership.durable().first().contains(joiner);
+      EpochChange change = lacksRecord ? membership.admissionOf(joiner) : null;
+      if (change != null
+          && context.self().equals(membership.sponsorOf(joiner))
           && epochs.isActive()
+          && membership.sponsorEndOf(joiner) == null
           && Roster.selfSponsored(change) == null
-          && summary.recordOf(admission.joiner()) == null
-          && writing.add(admission.joiner())) {
-        write(change, admission.joiner());
+          && writing.add(change.epoch())) {
+        write(change, joiner, reopens);
       }
     }
   }
 
-  private void write(EpochChange change, ReplicaId joiner) {
+  private void write(EpochChange change, ReplicaId joiner, boolean reopens) {
     context.then(
-        writeRecord(context, change),
-        row -> LOG.info("{} is joining; its join record is row {} of this log", joiner, row.lsn()),
+        writeRecord(
+            context,
+            change,
+            reopens ? MembershipCodec::reopeningRecord : MembershipCodec::joinRecord),
+        row ->
+            LOG.info(
+                "{} is {}; its join record is row {} of this log",
+                joiner,
+                reopens ? "returning" : "joining",
+                row.lsn()),
         error -> {
           LOG.warn("cannot write the join record for {} yet: {}", joiner, error.toString());
-          context.later(context.settings.patience(), () -> writing.remove(joiner));
+          context.later(context.settings.patience(), () -> writing.remove(change.epoch()));
         });
   }
 
   /** Appends the join record of a change to the local log. */
   static CompletionStage<LogRow> writeRecord(MembershipContext context, EpochChange change) {
+    return writeRecord(context, change, MembershipCodec::joinRecord);
+  }
+
+  private static CompletionStage<LogRow> writeRecord(
+      MembershipContext context, EpochChange change, Function<JoinRecord, byte[]> encode) {
     return context.log.append(
         (promise, held) -> {
           context.clock.observe(promise.time());
           return new LogEntry.Join(
-              MembershipCodec.joinRecord(
-                  JoinRecord.write(change, promise, context.clock.now(), held)));
+              encode.apply(JoinRecord.write(change, promise, context.clock.now(), held)));
         });
   }
 

@@ -62,6 +62,10 @@ final class AutoRetirement {
   private final BooleanSupplier isAllowed;
   private final SilenceWatch watch;
   private final StallWatch stalls;
+
+  /** The members that have announced their stop, and need no silence to be overdue. */
+  private final Set<ReplicaId> leaving = new TreeSet<>();
+
   private boolean isProposing;
   private long quietUntil;
 
@@ -95,7 +99,11 @@ final class AutoRetirement {
     ReplicaSet set = epochs.set();
     Set<ReplicaId> alive = new TreeSet<>();
     Set<ReplicaId> silent = new TreeSet<>();
+    leaving.removeIf(member -> !epochs.roster().isActive(member));
     for (ReplicaId voter : set.voters()) {
+      if (leaving.contains(voter)) {
+        continue;
+      }
       if (!epochs.roster().isActive(voter)) {
         if (action == Action.RETIRE && !peers.isSeatTaken(voter, epochs.roster())) {
           silent.add(voter);
@@ -111,12 +119,36 @@ final class AutoRetirement {
     Set<ReplicaId> overdue = watch.observe(mayJudge ? silent : Set.of(), context.nanos());
     Set<ReplicaId> stalled = stalledAmong(mayJudge && action == Action.SUSPEND ? alive : Set.of());
     alive.removeAll(stalled);
-    // All who remain must vote. A replica that finds a majority stalled has stalled itself.
-    if (overdue.size() < silent.size() || !set.isMajority(alive)) {
+    if (!mayJudge || overdue.size() < silent.size()) {
       return Set.of();
     }
-    overdue.addAll(stalled);
+    // All who remain must vote. Otherwise this replica may have stalled itself, or the stalled one
+    // waits for the join record of a silent one, and only that one's suspension helps.
+    if (set.isMajority(alive)) {
+      overdue.addAll(stalled);
+    }
+    overdue.addAll(leaving);
     return overdue;
+  }
+
+  /** Records that a member is stopping, and starts its suspension. */
+  void leaves(ReplicaId member) {
+    leaving.add(member);
+    quietUntil = context.nanos(); // the others may have heard of it only now
+    tick();
+  }
+
+  /** Records a handshake with a member, which may have restarted. */
+  void stays(ReplicaId member) {
+    leaving.remove(member);
+  }
+
+  /** Returns whether all other active members are present, and a majority without this one. */
+  boolean leavesMajority() {
+    Set<ReplicaId> others = new TreeSet<>(epochs.roster().active().voters());
+    others.remove(context.self());
+    others.removeAll(leaving);
+    return others.stream().allMatch(this::isPresent) && epochs.set().isMajority(others);
   }
 
   private Set<ReplicaId> stalledAmong(Set<ReplicaId> members) {
@@ -175,13 +207,17 @@ final class AutoRetirement {
     if (isProposing || !asked.equals(epochs.set()) || !silent.equals(overdue())) {
       return;
     }
-    LOG.warn(
-        "{} {}: {} for {} s (converge.replicas.{}-after)",
-        action == Action.RETIRE ? "retiring" : "suspending",
-        silent,
-        stalls.stalledFor(limit).isEmpty() ? "unreachable" : "holding finality back",
-        limit.toSeconds(),
-        action.verb);
+    if (leaving.containsAll(silent)) {
+      LOG.info("suspending {}, which is stopping", silent);
+    } else {
+      LOG.warn(
+          "{} {}: {} for {} s (converge.replicas.{}-after)",
+          action == Action.RETIRE ? "retiring" : "suspending",
+          silent,
+          stalls.stalledFor(limit).isEmpty() ? "unreachable" : "holding finality back",
+          limit.toSeconds(),
+          action.verb);
+    }
     isProposing = true;
     context.then(
         action == Action.RETIRE

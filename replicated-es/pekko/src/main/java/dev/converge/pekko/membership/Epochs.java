@@ -57,6 +57,9 @@ final class Epochs {
 
     /** Returns whether this replica may take part in decisions. */
     boolean votes();
+
+    /** Returns whether this suspended member is about to reopen its log. */
+    boolean isReopening();
   }
 
   private final MembershipContext context;
@@ -282,12 +285,12 @@ final class Epochs {
   }
 
   /**
-   * Of the replicas outside the active set, only a successor without a tail stores rows. It takes
-   * no part in fences, so no row may be in flight when it learns of a cut-off.
+   * Of the replicas outside the active set, only one that returns without a tail stores rows. It
+   * takes no part in fences, so no row may be in flight when it learns of a cut-off.
    */
   private boolean isCatchingUp() {
     return !busy
-        && !roster().cutOffs().containsKey(context.self())
+        && (!roster().cutOffs().containsKey(context.self()) || listener.isReopening())
         && !roster().hasTail(context.log.held());
   }
 

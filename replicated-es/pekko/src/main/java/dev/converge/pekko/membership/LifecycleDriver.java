@@ -2,6 +2,7 @@ package dev.converge.pekko.membership;
 
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.engine.membership.Admission;
 import dev.converge.engine.membership.EpochChange;
 import dev.converge.engine.membership.LifecycleEffect;
 import dev.converge.engine.membership.LifecycleInput;
@@ -120,6 +121,10 @@ final class LifecycleDriver {
   /** Stops waiting for retired replicas and records where closed logs end. */
   void gone(EpochChange change, Roster roster) {
     roster.cutOffs().forEach(losses::closed);
+    Admission admission = change.admission();
+    if (admission != null && roster.reopenedIn(admission.joiner()) == change.epoch()) {
+      losses.reopened(admission.joiner());
+    }
     TreeSet<ReplicaId> awaited = new TreeSet<>(lifecycle.awaited());
     if (awaited.removeAll(change.retired())
         || lifecycle.phase() == ReplicaLifecycle.Phase.FETCHING) {

@@ -25,6 +25,11 @@ final class LossBounds {
     ends.merge(origin, end, Math::min);
   }
 
+  /** Forgets the end of a log that continues. */
+  void reopened(ReplicaId origin) {
+    ends.remove(origin);
+  }
+
   /**
    * Records that a row cannot be stored until its dependencies arrive.
    *

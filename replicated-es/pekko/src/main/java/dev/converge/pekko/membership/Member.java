@@ -37,6 +37,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /** A member of a replica set. It connects the components that drive the engine's state machines. */
 final class Member
@@ -81,6 +82,8 @@ final class Member
   private final AutoRetirement autoRetirement;
   private final AutoRetirement autoSuspension;
   private final Resumption resumption;
+  private final Reopening reopening;
+  private final SuspensionConsent consent;
   private final WriteHold hold;
   private final LogSummary summary;
   private final ReplicaId journalId;
@@ -118,6 +121,9 @@ final class Member
 
   /** The members that an operator has told this replica not to wait for. */
   private Set<ReplicaId> abandoned = Set.of();
+
+  /** True once a peer has had more of the own log than this database. */
+  private boolean wasBehind;
 
   private final DiskCheck.Finding disk;
 
@@ -192,7 +198,9 @@ final class Member
             peers,
             this,
             () -> consent.isGiven(epochs.roster()));
-    this.resumption = new Resumption(context, epochs, summary, peers, this);
+    this.consent = consent;
+    this.reopening = new Reopening(context, epochs, summary, this::reopeningChanged);
+    this.resumption = new Resumption(context, epochs, summary, peers, reopening, this);
     this.hold =
         new WriteHold(context, epochs, !isResuming && consent.mayHaveSuspended(epochs.roster()));
     this.tails = PendingTails.of(epochs.membership(), summary);
@@ -231,7 +239,8 @@ final class Member
 
   /** Runs the periodic work. */
   void tick() {
-    if (!epochs.isActive() || isResuming) {
+    reopening.advance();
+    if (!epochs.isActive() || isResuming || (reopening.isAdmitted() && !isUnsure)) {
       succession.withdraw();
       resume();
     } else if (!over && isSucceeded()) {
@@ -241,7 +250,7 @@ final class Member
       proposals.tick();
     }
     if (accepts) {
-      admissions.sponsor();
+      sponsor();
     }
     autoSuspension.tick();
     autoRetirement.tick();
@@ -264,7 +273,7 @@ final class Member
   /** An admitted successor must be able to suspend a sponsor that fails before its record. */
   @Override
   public boolean proposes() {
-    return epochs.isActive() && (accepts || (isResuming && !over));
+    return epochs.isActive() && !reopening.isLeaving() && (accepts || (isResuming && !over));
   }
 
   @Override
@@ -283,7 +292,7 @@ final class Member
   private void resume() {
     ReplicaId self = context.self();
     JoinRecord record = summary.recordOf(self);
-    if (over) {
+    if (over || reopening.isLeaving()) {
       return;
     }
     if (epochs.roster().seatOf(self) == null
@@ -327,9 +336,56 @@ final class Member
     return unconfirmed.areBefore(epochs.roster().cutOffs().getOrDefault(context.self(), 0L));
   }
 
+  @Override
+  public boolean mayReopen() {
+    return consent.allowsReopening(epochs.roster())
+        && disk == DiskCheck.Finding.SURE
+        && accepts
+        && !wasBehind
+        && !reopening.isLeaving()
+        && recovery.isDone()
+        && context.log.held().get(context.self())
+            == epochs.roster().cutOffs().getOrDefault(context.self(), -1L);
+  }
+
+  @Override
+  public boolean isReopening() {
+    return reopening.isPreparing();
+  }
+
+  private void reopeningChanged() {
+    if (!reopening.holdsWrites() && epochs.isActive()) {
+      hold.end();
+    }
+    if (reopening.isRequested()) {
+      context.run(this::resume);
+    }
+    settle();
+    listener.changed();
+  }
+
+  /**
+   * Returns whether the others could suspend this member now, and it could reopen its log later.
+   */
+  boolean mayLeave() {
+    return takesPart()
+        && consent.isGiven(epochs.roster())
+        && consent.allowsReopening(epochs.roster())
+        && autoSuspension.leavesMajority();
+  }
+
+  /** Handles a member's announcement that it is stopping. */
+  void leaves(ReplicaId member) {
+    autoSuspension.leaves(member);
+  }
+
+  Reopening reopening() {
+    return reopening;
+  }
+
   /** Recovers the tails of former incarnations, and then tells the members. */
   private void recover() {
-    if (accepts && !hold.isInEffect()) {
+    if (accepts && !hold.isInEffect() && !reopening.holdsWrites()) {
       recovery.start();
       if (recovery.isDone() && epochs.isActive() && tails.areOwedBy(context.self())) {
         floors.declareRecovered();
@@ -418,11 +474,23 @@ final class Member
     if (accepts
         && Math.abs(now - agedMillis) >= context.settings.floorInterval().toMillis()
         && epochs.isActive()
-        && refusesWrites() == null) {
+        && refusesWrites() == null
+        && reachesMajority()) {
       agedMillis = now;
       floors.tick(frontiers.now().stable());
       frontiers.tick(context.clock.now(), context.clock.trustedMillis(), applied);
     }
+  }
+
+  /** Without a majority, a floor row would be a tail although nobody has written. */
+  private boolean reachesMajority() {
+    ReplicaId self = context.self();
+    return context.settings.suspendAfter().isZero()
+        || set()
+            .isMajority(
+                set().voters().stream()
+                    .filter(it -> it.equals(self) || peers.isAlive(it))
+                    .toList());
   }
 
   /**
@@ -463,8 +531,10 @@ final class Member
   public void began(ReplicaSet set, EpochChange change) {
     LOG.info("epoch {} begins with members {}", set.epoch(), set.members());
     if (Roster.suspends(change, context.self())) {
-      LOG.warn("{} was suspended, and will return as a new incarnation", context.self());
+      LOG.atLevel(reopening.isLeaving() ? Level.INFO : Level.WARN)
+          .log("{} is suspended, and returns once it reaches a majority", context.self());
       hold.suspended();
+      resumption.reset();
     } else if (change.retired().contains(context.self())) {
       LOG.warn(
           "{} was retired: the rows of its own log after {} will be recovered under"
@@ -483,6 +553,7 @@ final class Member
               }
             });
     frontiers.began(set, change, applied);
+    reopening.advance();
     proposals.began();
     lifecycle.gone(change, epochs.roster());
     lifecycle.shareResponses(set);
@@ -496,7 +567,13 @@ final class Member
 
   @Override
   public void sponsors(EpochChange change) {
-    admissions.sponsor();
+    sponsor();
+  }
+
+  private void sponsor() {
+    if (!reopening.holdsWrites()) {
+      admissions.sponsor();
+    }
   }
 
   @Override
@@ -543,13 +620,14 @@ final class Member
   @Override
   public void acceptsWrites(boolean isActive) {
     boolean yes = isActive && !needsSuccessor;
+    wasBehind |= accepts && !yes;
     accepts = yes;
     watermarks.setActive(yes);
     if (yes) {
       isUnsure = false;
       succession.cancel();
       recover();
-      admissions.sponsor();
+      sponsor();
     }
     listener.changed();
   }
@@ -602,6 +680,7 @@ final class Member
     }
     if (marked) {
       tails = PendingTails.of(epochs.membership(), summary);
+      reopening.advance();
     }
     lifecycle.stored();
     settle();
@@ -650,6 +729,7 @@ final class Member
     if (isOther || over) {
       return;
     }
+    autoSuspension.stays(replica);
     if (isResuming && ownLsn > 0) {
       LOG.warn("{} has already run; this database is an outdated copy", context.self());
       over(LostEventRecovery.AS_RETIRED);
@@ -811,6 +891,13 @@ final class Member
     }
   }
 
+  /** Handles a member's request to reopen its log. */
+  void askedToReopen(ReplicaId member, long epoch) {
+    if (accepts && !reopening.isLeaving()) {
+      admissions.reopen(member, epoch, applied);
+    }
+  }
+
   PendingTails tails() {
     return tails;
   }
@@ -819,6 +906,9 @@ final class Member
   String phase() {
     if (resumption.isCopying()) {
       return "copying";
+    }
+    if (reopening.holdsWrites() && !reopening.isLeaving()) {
+      return "returning";
     }
     if (epochs.roster().suspended().contains(context.self())) {
       return "suspended";
@@ -851,7 +941,7 @@ final class Member
   List<String> notes() {
     List<String> all = new ArrayList<>(notes);
     all.addAll(recovery.alarms());
-    if (!epochs.isActive() && !isResuming) {
+    if (!epochs.isActive() && !isResuming && !reopening.holdsWrites()) {
       all.add(
           "this replica is "
               + (set().contains(context.self()) ? "suspended" : "retired")
@@ -868,7 +958,10 @@ final class Member
 
   /** Returns the reason why writes are refused; null if they are accepted. */
   @Nullable String refusesWrites() {
-    if (isResuming) {
+    if (reopening.isLeaving()) {
+      return "this node is stopping; use another node";
+    }
+    if (isResuming || reopening.holdsWrites()) {
       return "this replica is returning after a suspension: " + resumption.status();
     }
     if (accepts && hold.isInEffect()) {

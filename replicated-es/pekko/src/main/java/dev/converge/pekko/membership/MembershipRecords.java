@@ -53,7 +53,11 @@ final class MembershipRecords {
         epochs.offer(
             new MembershipInput.Came(
                 row.origin(), new MembershipMessage.Decided(List.of(join.change()))));
-        frontiers.joined(join);
+        if (join.equals(summary.reopeningOf(join.joiner()))) {
+          frontiers.reopened(join);
+        } else {
+          frontiers.joined(join);
+        }
       } else if (row.entry() instanceof LogEntry.Floor floor) {
         frontiers.floor(row.origin(), floor.seen());
       }

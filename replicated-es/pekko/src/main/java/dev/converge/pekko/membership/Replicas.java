@@ -106,6 +106,26 @@ public final class Replicas implements ReplicaState {
     return incarnation.isCheckingForLostCommits();
   }
 
+  /**
+   * Has the other members suspend this one, if they can. Call it after all writers have stopped.
+   *
+   * @return completes when that is decided or impossible, and at the latest after the limit
+   */
+  public CompletionStage<Void> depart(Duration limit) {
+    CompletableFuture<Void> done = new CompletableFuture<>();
+    context.runOrFail(
+        done,
+        () -> {
+          Member member = incarnation.member();
+          if (member == null) {
+            done.complete(null);
+          } else {
+            new Departure(context, member, incarnation.confirmations(), done).start(limit);
+          }
+        });
+    return done.exceptionally(ended -> null);
+  }
+
   /** Records a clean shutdown and stops. Call it after all writers have stopped. */
   public CompletionStage<Void> close() {
     CompletableFuture<Void> closed = new CompletableFuture<>();
@@ -250,6 +270,12 @@ public final class Replicas implements ReplicaState {
   public @Nullable ReplicaSet activeSet() {
     Roster roster = incarnation.roster();
     return roster == null ? null : roster.active();
+  }
+
+  @Override
+  public long reopenedIn() {
+    Roster roster = incarnation.roster();
+    return roster == null ? 0 : roster.reopenedIn(context.self());
   }
 
   /** Returns the members whose logs are closed until they return. */

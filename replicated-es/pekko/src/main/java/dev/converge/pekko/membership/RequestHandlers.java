@@ -8,6 +8,7 @@ import dev.converge.pekko.wire.WireException;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -41,7 +42,13 @@ final class RequestHandlers {
     for (AutoRetirement.Action action : AutoRetirement.Action.values()) {
       context.link.onAsk(action.topic, (from, body) -> overdue(action));
     }
-    context.link.onAsk(Resumption.TOPIC, (from, body) -> ifActive(now -> resume(now, from, body)));
+    context.link.onAsk(
+        Resumption.TOPIC,
+        (from, body) -> tell(now -> now.askedToResume(from, Resumption.epochOf(body))));
+    context.link.onAsk(
+        Reopening.TOPIC,
+        (from, body) -> tell(now -> now.askedToReopen(from, Resumption.epochOf(body))));
+    context.link.onAsk(Departure.TOPIC, (from, body) -> tell(now -> now.leaves(from)));
     context.link.onAsk(JoinCodec.JOIN, this::join);
     context.link.onAsk(
         JoinCodec.EXPORT, (from, body) -> ifActive(now -> now.admissions().export(from, body)));
@@ -76,9 +83,12 @@ final class RequestHandlers {
         AutoRetirement.encode(now == null || context.isOver() ? Set.of() : now.overdue(action)));
   }
 
-  private static CompletionStage<byte[]> resume(Member member, ReplicaId from, byte[] request) {
-    member.askedToResume(from, Resumption.epochOf(request));
-    return CompletableFuture.completedFuture(new byte[0]);
+  private CompletionStage<byte[]> tell(Consumer<Member> action) {
+    return ifActive(
+        now -> {
+          action.accept(now);
+          return CompletableFuture.completedFuture(new byte[0]);
+        });
   }
 
   private static CompletionStage<byte[]> requestWatermark(

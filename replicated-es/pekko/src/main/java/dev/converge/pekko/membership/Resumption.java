@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,7 +27,8 @@ import org.slf4j.LoggerFactory;
  * <caption>Steps, once a quorum responds</caption>
  * <tr><th>The replica is</th><th>Step</th></tr>
  * <tr><td>retired</td><td>ends, and joins with an empty journal</td></tr>
- * <tr><td>suspended, without a tail</td><td>hands its journal to a successor</td></tr>
+ * <tr><td>suspended, without a tail</td><td>catches up, and asks for its {@link Reopening}; if its
+ *     database is in doubt, hands its journal to a successor</td></tr>
  * <tr><td>suspended or a successor, with a tail</td><td>copies a member's journal for a
  *     successor</td></tr>
  * <tr><td>a successor without a tail</td><td>catches up, and asks to be admitted</td></tr>
@@ -57,11 +59,15 @@ final class Resumption {
 
     /** Returns whether rows up to the own cut-off may differ from the members', like a tail. */
     boolean mayHaveForked();
+
+    /** Returns whether the members can reopen logs, and this one is known to end at its cut-off. */
+    boolean mayReopen();
   }
 
   private final MembershipContext context;
   private final Epochs epochs;
   private final LogSummary summary;
+  private final Reopening reopening;
   private final Listener listener;
   private final QuorumProbe probe;
 
@@ -82,13 +88,22 @@ final class Resumption {
       Epochs epochs,
       LogSummary summary,
       Peers peers,
+      Reopening reopening,
       Listener listener) {
+    this.reopening = reopening;
     this.context = context;
     this.epochs = epochs;
     this.summary = summary;
     this.listener = listener;
     this.probe = new QuorumProbe(context, epochs, peers);
     this.nextRequestAt = context.nanos();
+  }
+
+  /** Forgets a return that has ended, because a reopened log can be closed again. */
+  void reset() {
+    returnsAt = null;
+    goal = null;
+    rounds = 0;
   }
 
   /** Takes the next step; call it periodically until the replica is active and has its record. */
@@ -101,18 +116,27 @@ final class Resumption {
     Roster roster = epochs.roster();
     ReplicaId self = context.self();
     boolean hasTail = roster.hasTail(context.log.held()) || listener.mayHaveForked();
+    boolean reopens =
+        roster.suspended().contains(self)
+            && !hasTail
+            && (reopening.isRequested()
+                || (probe.hasQuorum() && listener.mayReopen() && !isDelayed()));
+    reopening.prepare(reopens);
     if (epochs.isActive()) {
       status = "waiting for its join record from " + epochs.membership().sponsorOf(self);
-      if (summary.recordOf(self) == null
+      boolean isReopened = roster.reopenedIn(self) > 0;
+      if ((isReopened ? summary.lacksReopening(self, roster) : summary.recordOf(self) == null)
           && epochs.membership().hasLostSponsor(self, context.log.held())) {
-        requestAdmission();
+        requestAdmission(isReopened ? Reopening.TOPIC : TOPIC);
       }
     } else if (!probe.hasQuorum()) {
       status = "waiting for a majority of the members";
     } else if (roster.seatOf(self) == null) {
       listener.rejoin();
-    } else if (!roster.suspended().contains(self) && !hasTail) {
+    } else if (reopens || (!roster.suspended().contains(self) && !hasTail)) {
       catchUp();
+    } else if (reopening.isRequested()) {
+      status = "withdrawing its request to reopen its log";
     } else if (!listener.mayHandOver()) {
       status = "waiting for all members to report on the commits that it may have lost";
     } else if (!isDelayed()) {
@@ -129,9 +153,12 @@ final class Resumption {
   private boolean isDelayed() {
     if (returnsAt == null) {
       List<Long> joins =
-          summary.joins().stream()
-              .filter(join -> join.joiner().name().equals(context.self().name()))
-              .map(join -> join.time().millis())
+          Stream.concat(
+                  summary.joins().stream()
+                      .filter(join -> join.joiner().name().equals(context.self().name()))
+                      .map(join -> join.time().millis()),
+                  reopening.times().stream())
+              .sorted()
               .toList();
       Duration delay =
           ReturnDelay.after(joins, context.clock.now().millis(), context.settings.suspendAfter());
@@ -206,7 +233,11 @@ final class Resumption {
     }
     if (rounds >= MAX_CATCH_UP_ROUNDS) {
       status = "waiting for its admission";
-      requestAdmission();
+      if (!reopening.isPreparing()) {
+        requestAdmission(TOPIC);
+      } else if (reopening.request()) {
+        requestAdmission(Reopening.TOPIC);
+      }
     } else {
       long missing =
           theirs.entries().entrySet().stream()
@@ -216,14 +247,14 @@ final class Resumption {
     }
   }
 
-  private void requestAdmission() {
+  private void requestAdmission(String topic) {
     Set<ReplicaId> sponsors = probe.responding().keySet();
     if (!sponsors.isEmpty() && epochs.isIdle() && context.nanos() - nextRequestAt >= 0) {
       nextRequestAt = context.nanos() + context.settings.retryInterval().toNanos() * 2;
       byte[] request =
           VersionedWriter.write(FORMAT_VERSION, out -> out.number(epochs.set().epoch()));
       // The decision arrives over the link.
-      context.link.ask(anyOf(sponsors).name(), TOPIC, request, context.settings.patience());
+      context.link.ask(anyOf(sponsors).name(), topic, request, context.settings.patience());
     }
   }
 

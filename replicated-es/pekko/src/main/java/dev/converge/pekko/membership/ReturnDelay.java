@@ -4,8 +4,9 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * The delay before a member that is suspended repeatedly may return. Each return adds an entry to
- * all version vectors, so flapping must slow down. Pure.
+ * The delay before a member that is suspended repeatedly may return. Each suspension has stopped
+ * finality, and a return with a tail lengthens all version vectors, so flapping must slow down.
+ * Pure.
  */
 final class ReturnDelay {
   private static final long MAX_MILLIS = Duration.ofMinutes(10).toMillis();

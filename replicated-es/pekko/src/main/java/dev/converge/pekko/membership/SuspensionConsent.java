@@ -77,6 +77,8 @@ final class SuspensionConsent {
     }
     if (!hasFormat() && missing(roster).isEmpty()) {
       formatVersion.reach(Forms.RETURNS, roster.set().members(), new CompletableFuture<>());
+    } else if (hasFormat() && formatVersion.own().written() < Forms.REOPENING) {
+      formatVersion.reach(Forms.REOPENING, roster.set().members(), new CompletableFuture<>());
     }
   }
 
@@ -124,6 +126,12 @@ final class SuspensionConsent {
   /** Returns whether a silent member may be suspended. */
   boolean isGiven(Roster roster) {
     return applies(roster) && hasFormat() && missing(roster).isEmpty() && returnsLeft(roster) > 0;
+  }
+
+  /** Returns whether a suspended member without a tail may keep its incarnation. */
+  boolean allowsReopening(Roster roster) {
+    return formatVersion.own().written() >= Forms.REOPENING
+        && roster.set().epoch() < Reopening.MAX_EPOCH;
   }
 
   private int returnsLeft(Roster roster) {

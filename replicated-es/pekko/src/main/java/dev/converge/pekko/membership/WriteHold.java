@@ -41,6 +41,11 @@ final class WriteHold {
     until = context.nanos() + context.settings.grace().toNanos();
   }
 
+  /** Ends the hold of a replica that has reopened its log. */
+  void end() {
+    until = context.nanos();
+  }
+
   boolean isInEffect() {
     return context.nanos() - until < 0 && !epochs.roster().hasTail(context.log.held());
   }

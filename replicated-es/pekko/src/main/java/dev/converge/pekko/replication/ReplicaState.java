@@ -91,6 +91,13 @@ public interface ReplicaState {
   }
 
   /**
+   * Returns the epoch in which this replica last reopened its log after a suspension; 0 if never.
+   */
+  default long reopenedIn() {
+    return 0;
+  }
+
+  /**
    * Returns whether some of these rows, {origin → LSN}, are writes of a suspended member that have
    * not returned yet. Call it after {@link #reachable}, which omits them.
    */

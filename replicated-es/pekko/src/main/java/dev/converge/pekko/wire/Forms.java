@@ -20,6 +20,9 @@ public record Forms(int written, int read) {
    */
   public static final int RETURNS = 4;
 
+  /** The version in which a suspended member can reopen its log. */
+  public static final int REOPENING = 5;
+
   /** The version with manual decisions on events that were set aside. */
   public static final int RULINGS = 5;
 

@@ -222,6 +222,8 @@ class AutoRetirementTest {
         process.pause(random.nextInt(4_000));
       } else if (dice < 8) {
         stormy.heal();
+      } else if (dice < 12) {
+        node.stop();
       } else if (dice < 50) {
         String request = "request-" + millis;
         process.execute(() -> process.write("note", request));

@@ -43,6 +43,7 @@ final class SimBooks {
   int comebacks;
   int carried;
   int copies;
+  int reopenings;
   int powerLosses;
   HybridTimestamp latestEvent = HybridTimestamp.ZERO;
 
@@ -87,8 +88,19 @@ final class SimBooks {
         world.send("decided: " + change);
         retirements += change.retired().size();
         joins += change.admission() == null ? 0 : 1;
+        ReplicaSet before = setOf(change.epoch() - 1);
+        reopenings +=
+            change.admission() != null && before.contains(change.admission().joiner()) ? 1 : 0;
       }
     }
+  }
+
+  private ReplicaSet setOf(long epoch) {
+    ReplicaSet set = first;
+    for (long next = 1; next <= epoch; next++) {
+      set = set.after(changes.get(next));
+    }
+    return set;
   }
 
   /** Returns the newest set that anybody has stored. */

@@ -39,6 +39,7 @@ final class SimLog implements ReplicaLog {
   private final List<LogRow> underWay = new ArrayList<>();
   private boolean running;
   private boolean ended;
+  private boolean isSealed;
 
   /** The positions held before a failover, until it is noticed. */
   private @Nullable VersionVector before;
@@ -204,7 +205,15 @@ final class SimLog implements ReplicaLog {
         });
   }
 
+  @Override
+  public void seal(boolean yes) {
+    isSealed = yes;
+  }
+
   private LogRow own(LogEntry entry) {
+    if (isSealed) {
+      throw new JournalException("sealed", null);
+    }
     VersionVector[] after = {VersionVector.empty()};
     disk.held.forEach(
         (origin, lsn) -> {

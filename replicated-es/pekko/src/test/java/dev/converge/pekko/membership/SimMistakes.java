@@ -79,8 +79,11 @@ final class SimMistakes {
     int dice = world.random().nextInt(100);
     if (dice < 75 && node.process() != null) {
       node.process().write("note-" + world.random().nextInt(3), "request-" + requests++);
-    } else if (dice < 77) {
+    } else if (dice < 76) {
       restart(node);
+    } else if (dice < 77) {
+      node.stop();
+      world.later(1_000 + world.random().nextInt(500), node::start);
     } else if (dice < 82) {
       world.cut(node, any());
     } else if (dice < 85) {

@@ -122,6 +122,22 @@ final class SimNode {
     }
   }
 
+  /** Stops the process in good order. */
+  void stop() {
+    SimProcess running = process;
+    if (running != null) {
+      running
+          .replicas()
+          .depart(Duration.ofSeconds(1))
+          .thenRun(
+              () -> {
+                if (process == running) {
+                  crash();
+                }
+              });
+    }
+  }
+
   /** Crashes the node, and ignores attempts to start it for a while. */
   void stayDown(long millis) {
     crash();

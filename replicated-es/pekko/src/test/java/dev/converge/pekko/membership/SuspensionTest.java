@@ -58,6 +58,7 @@ class SuspensionTest extends SimScript {
         });
     SimRun.converge(world, faults);
     assertThat(world.books().copies + world.books().comebacks).as("%s", world.trace()).isZero();
+    assertThat(world.books().predecessors).as("new logs").isEmpty();
   }
 
   @Test
@@ -213,6 +214,7 @@ class SuspensionTest extends SimScript {
     world.partitions = 64;
     for (int i = 0; i < 6; i++) {
       isolate("n3");
+      write("n3");
       world.heal();
       await("return " + i, () -> isBack("n3"));
     }
@@ -320,7 +322,7 @@ class SuspensionTest extends SimScript {
         throw new AssertionError(
             "with -Dconverge.seed=" + seed + ": " + e + "\n" + String.join("\n", world.trace()), e);
       }
-      returns += world.books().copies + world.books().predecessors.size();
+      returns += world.books().copies + world.books().reopenings;
     }
     assertThat(returns).isPositive();
   }

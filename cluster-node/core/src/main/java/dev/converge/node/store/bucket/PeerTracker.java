@@ -15,7 +15,9 @@ import java.util.stream.Stream;
 /**
  * Tracks whether this node is up to date with all peers. It is up to date in a bucket if it has
  * been in continuous contact with each peer since their two copies were last equal. The peers are
- * the other members of the replica set, and the configured nodes that are not retired. Thread-safe.
+ * the other members of the replica set, and the configured nodes that are not retired. What a
+ * suspended one writes is concurrent with everything else, so it need not be in contact.
+ * Thread-safe.
  */
 public final class PeerTracker {
   /** Nodes compare twice a second, so a peer that is silent for longer is unreachable. */
@@ -40,6 +42,7 @@ public final class PeerTracker {
 
   private volatile Predicate<String> isRetired = name -> false;
   private volatile Supplier<Optional<Set<String>>> otherMembers = Optional::empty;
+  private volatile Predicate<String> isSuspended = name -> false;
 
   /** Creates a tracker for which all peers are absent. */
   public PeerTracker(Set<String> configured) {
@@ -55,6 +58,11 @@ public final class PeerTracker {
       Predicate<String> isRetired, Supplier<Optional<Set<String>>> otherMembers) {
     this.isRetired = isRetired;
     this.otherMembers = otherMembers;
+  }
+
+  /** Sets the peers with which this node need not be in contact to be up to date. */
+  public void suspended(Predicate<String> isSuspended) {
+    this.isSuspended = isSuspended;
   }
 
   /** Returns the other members of the replica set; empty while there is no set. */
@@ -78,7 +86,7 @@ public final class PeerTracker {
   }
 
   private Stream<Peer> active() {
-    return awaited().stream().map(this::peer);
+    return awaited().stream().filter(isSuspended.negate()).map(this::peer);
   }
 
   private Peer peer(String name) {

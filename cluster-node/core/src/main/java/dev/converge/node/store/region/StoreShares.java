@@ -95,6 +95,7 @@ final class StoreShares implements AutoCloseable {
 
   private void serve(StoreShare share, Partition partition, RegionStore.Peers peers) {
     share.store().retiredWhere(peers.isRetired());
+    share.store().suspendedWhere(partition::isSuspended);
     share.store().condition().withholdQuorumsWhile(partition.replicas()::isSplit);
     share.store().connect(new ShareTransport(peers.transport(), partition), peers.members());
     open.put(share.number(), share);

@@ -53,7 +53,7 @@ final class Hooks {
   private final HookLedger ledger;
   private final HookCalls calls;
   private final TurnNotices notices;
-  private final OriginHooks own;
+  private volatile OriginHooks own;
   private final Map<ReplicaId, OriginHooks> logs = new ConcurrentHashMap<>();
   private final AtomicBoolean exchanging = new AtomicBoolean();
   private volatile @Nullable Report stored;
@@ -251,14 +251,34 @@ final class Hooks {
     turn();
     logs().forEach(OriginHooks::saveIfIdle);
     ReplicaSet set = runtime.parts().replicas().activeSet();
-    if ((++ticks % TICKS_PER_EXCHANGE == 0 || !Objects.equals(set, lastSet))
+    if ((++ticks % TICKS_PER_EXCHANGE == 0 || !Objects.equals(set, lastSet) || own.isOutdated())
         && exchanging.compareAndSet(false, true)) {
       lastSet = set;
+      CompletionStage<Void> report = own.isOutdated() ? takeBack() : exchange(LIMIT);
       var unused =
-          exchange(LIMIT)
+          report
               .thenRunAsync(this::takeOver, runtime.blocking())
               .whenComplete((done, error) -> exchanged(error));
     }
+  }
+
+  /** Continues the own log where the node that ran it during a suspension has stopped. */
+  private CompletionStage<Void> takeBack() {
+    if (runtime.parts().replicas().refusesWrites() != null) {
+      return CompletableFuture.allOf(); // the others may not know of the return yet
+    }
+    return own.stop()
+        .thenCompose(drained -> exchange(LIMIT))
+        .thenRunAsync(
+            () -> {
+              synchronized (this) {
+                if (!stopped) {
+                  own = new OriginHooks(runtime, runtime.self(), calls, ledger, notices);
+                  logs.put(runtime.self(), own);
+                }
+              }
+            },
+            runtime.blocking());
   }
 
   private void exchanged(@Nullable Throwable error) {

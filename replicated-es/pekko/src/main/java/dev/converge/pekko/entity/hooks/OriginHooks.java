@@ -51,6 +51,7 @@ final class OriginHooks {
   private boolean stopped;
 
   private volatile long savedMark;
+  private final long reopenedIn;
 
   /** Resumes from the ledger's progress. Blocks on the database. */
   OriginHooks(
@@ -60,6 +61,7 @@ final class OriginHooks {
       HookLedger ledger,
       TurnNotices notices) {
     this.notices = notices;
+    this.reopenedIn = runtime.parts().replicas().reopenedIn();
     this.runtime = runtime;
     this.origin = origin;
     this.calls = calls;
@@ -75,6 +77,11 @@ final class OriginHooks {
     // Differs from any real progress, so that the first save writes.
     this.written = new HookProgress(progress.sequence(), -1, List.of(), List.of());
     this.savedMark = queue.mark();
+  }
+
+  /** Returns whether another node has run this node's own log since this runner began. */
+  boolean isOutdated() {
+    return origin.equals(runtime.self()) && reopenedIn != runtime.parts().replicas().reopenedIn();
   }
 
   /** Returns the stored {@linkplain HookQueue#mark mark}. */
@@ -114,7 +121,10 @@ final class OriginHooks {
     synchronized (this) {
       // After a pause, another process may own the journal and call the same hooks.
       // While data is missing, every call would fail and be delayed.
-      if (stopped || !runtime.log().isConfirmed() || runtime.log().missingData() != null) {
+      if (stopped
+          || isOutdated()
+          || !runtime.log().isConfirmed()
+          || runtime.log().missingData() != null) {
         return;
       }
       long held = runtime.log().held().get(origin);

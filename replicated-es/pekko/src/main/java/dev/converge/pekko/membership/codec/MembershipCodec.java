@@ -26,6 +26,11 @@ import org.jspecify.annotations.Nullable;
 public final class MembershipCodec {
   private static final int FORMAT_VERSION = 1;
 
+  /**
+   * The version of join records that reopen a log, which older releases must not take for joins.
+   */
+  private static final int REOPENING = 2;
+
   private MembershipCodec() {}
 
   // What is stored
@@ -66,8 +71,19 @@ public final class MembershipCodec {
     return VersionedWriter.write(FORMAT_VERSION, out -> writeJoin(out, record));
   }
 
+  public static byte[] reopeningRecord(JoinRecord record) {
+    return VersionedWriter.write(REOPENING, out -> writeJoin(out, record));
+  }
+
+  /** Returns whether a join record reopens the log of a member. */
+  public static boolean isReopening(byte[] bytes) {
+    return VersionedReader.hasVersion(bytes, REOPENING);
+  }
+
+  /** Reads either kind of join record. */
   public static JoinRecord joinRecord(byte[] bytes) {
-    return VersionedReader.read("a join record", FORMAT_VERSION, bytes, MembershipCodec::readJoin);
+    int version = isReopening(bytes) ? REOPENING : FORMAT_VERSION;
+    return VersionedReader.read("a join record", version, bytes, MembershipCodec::readJoin);
   }
 
   public static void writeJoin(VersionedWriter out, JoinRecord record) {

@@ -62,6 +62,11 @@ public final class VersionedReader {
     }
   }
 
+  /** Returns whether a value has a format version, which must be below 24. */
+  public static boolean hasVersion(byte[] bytes, int format) {
+    return bytes.length > 1 && bytes[1] == format;
+  }
+
   private JsonToken next() {
     try {
       JsonToken token = p.nextToken();

@@ -42,6 +42,7 @@ public final class Frontiers {
       began(set, change);
     }
     summary.joins().forEach(this::joined);
+    summary.reopenings().forEach(members::reopened);
     summary.floors().forEach(floors::confirmed);
     received(held);
     addWatermark(durable.self(), own);
@@ -57,6 +58,10 @@ public final class Frontiers {
       LOG.error(
           "{} joined too late, so final events may change: {}", record.joiner(), e.toString());
     }
+  }
+
+  public void reopened(JoinRecord record) {
+    members.reopened(record);
   }
 
   public void floor(ReplicaId origin, VersionVector seen) {

@@ -4,6 +4,7 @@ import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.membership.Admission;
 import dev.converge.engine.membership.JoinRecord;
+import dev.converge.engine.membership.Roster;
 import dev.converge.pekko.journal.ReplicaLog;
 import dev.converge.pekko.membership.codec.MembershipCodec;
 import dev.converge.pekko.membership.codec.VersionedReader;
@@ -11,21 +12,24 @@ import dev.converge.pekko.membership.codec.VersionedWriter;
 import dev.converge.pekko.wire.LogEntry;
 import dev.converge.pekko.wire.LogRow;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A summary of the non-event rows so far: the joins and each replica's newest floor.
+ * A summary of the non-event rows so far: the joins, and each replica's newest reopening and floor.
  * Single-threaded, mutable. Stored now and then, so that a start reads few rows.
  */
 public final class LogSummary {
   private static final int FORMAT_VERSION = 1;
+  private static final int WITH_REOPENINGS = 2;
   private static final int PAGE = 1_000;
 
   private long position;
   private final List<JoinRecord> joins = new ArrayList<>();
+  private final Map<ReplicaId, JoinRecord> reopenings = new TreeMap<>();
   private final Map<ReplicaId, VersionVector> floors = new TreeMap<>();
 
   /** Reads the rows after {@link #position}; blocks on the database. */
@@ -49,7 +53,13 @@ public final class LogSummary {
       floors.merge(row.origin(), floor.seen(), VersionVector::merge);
     } else if (row.entry() instanceof LogEntry.Join join) {
       JoinRecord record = MembershipCodec.joinRecord(join.encoded());
-      if (recordOf(record.joiner()) == null) {
+      if (MembershipCodec.isReopening(join.encoded())) {
+        JoinRecord known = reopenings.get(record.joiner());
+        if (known == null || known.change().epoch() < record.change().epoch()) {
+          reopenings.put(record.joiner(), record);
+          return record;
+        }
+      } else if (recordOf(record.joiner()) == null) {
         joins.add(record);
         return record;
       }
@@ -65,6 +75,22 @@ public final class LogSummary {
       }
     }
     return null;
+  }
+
+  /** Returns the newest record that reopens a replica's log; null if none has arrived. */
+  public @Nullable JoinRecord reopeningOf(ReplicaId member) {
+    return reopenings.get(member);
+  }
+
+  /** Returns whether a member's log is reopened, and the record of that has not arrived. */
+  public boolean lacksReopening(ReplicaId member, Roster roster) {
+    JoinRecord record = reopenings.get(member);
+    return roster.reopenedIn(member) > (record == null ? 0 : record.change().epoch());
+  }
+
+  /** Returns each replica's newest {@link #reopeningOf}. */
+  public Collection<JoinRecord> reopenings() {
+    return reopenings.values();
   }
 
   /** Returns the join records in arrival order. */
@@ -97,17 +123,22 @@ public final class LogSummary {
 
   public byte[] encode() {
     return VersionedWriter.write(
-        FORMAT_VERSION,
-        out ->
-            out.number(position)
-                .list(joins, MembershipCodec::writeJoin)
-                .list(floors.entrySet(), (o, e) -> o.replica(e.getKey()).vector(e.getValue())));
+        reopenings.isEmpty() ? FORMAT_VERSION : WITH_REOPENINGS,
+        out -> {
+          out.number(position)
+              .list(joins, MembershipCodec::writeJoin)
+              .list(floors.entrySet(), (o, e) -> o.replica(e.getKey()).vector(e.getValue()));
+          if (!reopenings.isEmpty()) {
+            out.list(reopenings.values(), MembershipCodec::writeJoin);
+          }
+        });
   }
 
   public static LogSummary decode(byte[] bytes) {
+    boolean hasReopenings = VersionedReader.hasVersion(bytes, WITH_REOPENINGS);
     return VersionedReader.read(
         "the join and floor records",
-        FORMAT_VERSION,
+        hasReopenings ? WITH_REOPENINGS : FORMAT_VERSION,
         bytes,
         in -> {
           LogSummary summary = new LogSummary();
@@ -115,6 +146,10 @@ public final class LogSummary {
           summary.joins.addAll(in.list(MembershipCodec::readJoin));
           for (var e : in.list(i -> Map.entry(i.replica(), i.vector()))) {
             summary.floors.put(e.getKey(), e.getValue());
+          }
+          if (hasReopenings) {
+            in.list(MembershipCodec::readJoin)
+                .forEach(it -> summary.reopenings.put(it.joiner(), it));
           }
           return summary;
         });

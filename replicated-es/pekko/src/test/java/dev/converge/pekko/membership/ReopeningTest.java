@@ -1,0 +1,195 @@
+package dev.converge.pekko.membership;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.converge.crdt.clock.HybridTimestamp;
+import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.crdt.clock.VersionVector;
+import dev.converge.engine.membership.Admission;
+import dev.converge.engine.membership.EpochChange;
+import dev.converge.engine.membership.JoinRecord;
+import dev.converge.pekko.membership.codec.MembershipCodec;
+import dev.converge.pekko.membership.frontier.LogSummary;
+import dev.converge.pekko.wire.LogEntry;
+import dev.converge.pekko.wire.LogRow;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Orderly stops, and returns without a new log, in the membership simulation. */
+class ReopeningTest extends SimScript {
+  private static final Duration AFTER = Duration.ofSeconds(3);
+
+  private void form(int size) {
+    form(
+        new SimWorld(1, SimFault.NONE),
+        size,
+        node -> {
+          node.upgrade();
+          node.suspendAfter(AFTER);
+        });
+    SimRun.converge(world, faults);
+  }
+
+  private void stop(String name) {
+    world.node(name).stop();
+    await("the stop", () -> world.node(name).process() == null);
+  }
+
+  /** Writes at every node that accepts it, without waiting. */
+  private void load() {
+    for (SimNode node : faults.inUse()) {
+      if (node.process() != null) {
+        node.process().write("note", "load " + writes++);
+      }
+    }
+  }
+
+  private Set<ReplicaId> logs() {
+    return world.node("n1").disk().held.entries().keySet();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {3, 5})
+  void slowRestartsUnderLoadAddNoLogAndDoNotStopFinality(int size) {
+    form(size);
+    for (int round = 0; round < 6; round++) {
+      SimNode node = faults.inUse().get(round % size);
+      SimNode other = faults.inUse().get((round + 1) % size);
+      node.stop();
+      world.later(4_000, node::start);
+      for (long end = now() + 5_500; now() < end; pass(100)) {
+        load();
+        assertThat(other.wallMillis() - replicas(other.name()).frontier().finalTime().millis())
+            .as(() -> "the age of the final time\n" + String.join("\n", world.trace()))
+            .matches(age -> age < 600 || writes < 10 * size);
+      }
+    }
+    SimRun.converge(world, faults);
+    assertThat(world.books().reopenings).isEqualTo(6);
+    assertThat(logs()).hasSize(size);
+  }
+
+  @Test
+  void aNodeThatTheMajorityNeedsStopsAtOnceAndIsNotSuspended() {
+    form(3);
+    stop("n3");
+    long before = now();
+    stop("n2");
+    assertThat(now() - before).isLessThan(50);
+    assertThat(world.books().suspended()).containsExactly("n3");
+    SimRun.converge(world, faults);
+    assertThat(world.books().predecessors).isEmpty();
+  }
+
+  @Test
+  void allNodesMayStopTogether() {
+    form(3);
+    faults.inUse().forEach(SimNode::stop);
+    await("the stop", () -> faults.inUse().stream().allMatch(it -> it.process() == null));
+    SimRun.converge(world, faults);
+    assertThat(finalizes("n1")).isTrue();
+    assertThat(world.books().predecessors).isEmpty();
+  }
+
+  @Test
+  void idleTimeInANetworkPartitionMakesNoTail() {
+    form(3);
+    assertThat(finalizes("n3")).isTrue();
+    world.node("n3").crash();
+    cutOff("n3");
+    world.node("n3").start();
+    pass(8_000);
+    world.heal();
+    SimRun.converge(world, faults);
+    assertThat(world.books().reopenings).isOne();
+  }
+
+  @Test
+  void aNodeThatHasLostPowerReturnsAsANewIncarnation() {
+    form(3);
+    assertThat(finalizes("n3")).isTrue();
+    world.node("n3").losePower(0);
+    await("the suspension", () -> world.books().suspended().contains("n3"));
+    SimRun.converge(world, faults);
+    assertThat(world.books().predecessors).hasSize(1);
+  }
+
+  /** The clock of the returning node is behind, so a write before its record would be too early. */
+  @ParameterizedTest
+  @Tag("integration")
+  @CsvSource({
+    "3, n3, false",
+    "3, n3, true",
+    "3, n1, false",
+    "3, n2, false",
+    "5, n3, true",
+    "5, n1, false"
+  })
+  void aNodeMayDieAtEveryPointOfAStopAndAReturn(int size, String victim, boolean isCutOff) {
+    boolean isAfterTheReturn = false;
+    for (int commits = 0; !isAfterTheReturn; commits++) {
+      form(size);
+      write("n3");
+      long last = world.commits + commits;
+      world.node("n3").stop();
+      world.later(
+          1_000,
+          () ->
+              Optional.ofNullable(world.node("n1").process())
+                  .ifPresent(it -> it.write("note", "meanwhile")));
+      world.later(1_200, world.node("n3")::start);
+      for (long end = now() + 2_500; world.commits < last && now() < end; ) {
+        world.step();
+      }
+      isAfterTheReturn = world.commits < last;
+      world.node(victim).crash();
+      if (isCutOff) {
+        cutOff(victim);
+        world.node(victim).setClock(Duration.ofMinutes(-1));
+        world.node(victim).start();
+      }
+      for (int i = 0; i < 10; i++) {
+        load();
+        pass(150);
+      }
+      if (isCutOff && world.books().reopenings == 1 && replicas("n3").reopenedIn() == 0) {
+        SimDisk disk = world.node("n3").disk();
+        assertThat(disk.held.get(disk.id)).as("rows of a log that waits for its record").isOne();
+      }
+      world.heal();
+      SimRun.converge(world, faults);
+      assertThat(world.books().comebacks).as("returns without the vote").isZero();
+    }
+  }
+
+  @Test
+  void storedValuesKeepTheirFormats() {
+    assertThat(Reopening.Request.decode(HexFormat.of().parseHex("9f01070109ff")))
+        .isEqualTo(new Reopening.Request(7, List.of(9L)));
+    ReplicaId member = new ReplicaId("b", 1);
+    Admission admission = new Admission(member, new ReplicaId("a", 1));
+    VersionVector none = VersionVector.empty();
+    JoinRecord record =
+        new JoinRecord(
+            new EpochChange(2, admission, new TreeSet<>(), none),
+            HybridTimestamp.ofPacked(5),
+            none);
+    byte[] bytes = MembershipCodec.reopeningRecord(record);
+    assertThat(HexFormat.of().formatHex(bytes)).isEqualTo("9f0202f561620161610100000500ff");
+    LogSummary summary = new LogSummary();
+    summary.take(new LogRow(admission.sponsor(), 1, none, new LogEntry.Join(bytes), 1));
+    assertThat(HexFormat.of().formatHex(summary.encode()))
+        .isEqualTo("9f020100000102f561620161610100000500ff");
+    assertThat(LogSummary.decode(summary.encode()).reopeningOf(member)).isEqualTo(record);
+    assertThat(summary.recordOf(member)).isNull();
+  }
+}
