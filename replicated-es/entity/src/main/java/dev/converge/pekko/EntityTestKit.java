@@ -33,9 +33,16 @@ public final class EntityTestKit {
    * with the type's {@linkplain EntityType#timer timers} and revision. Events and states also pass
    * through the type's codecs, so a command fails if a node would refuse its event or could not
    * store its state.
+   *
+   * @throws IllegalArgumentException for a linearizable type on several replicas
    */
   public static <C, E, S> ReplicatedEntityTestKit<S, E, C> of(
       EntityType<C, E, S> type, String... replicas) {
+    if (type.isLinearizable() && replicas.length > 1) {
+      throw new IllegalArgumentException(
+          ("entity type '" + type.name() + "' is linearizable, but the replicas of EntityTestKit")
+              + " accept concurrent commands; test it with ClusterTestKit, or on one replica");
+    }
     ReplicatedEntity<C, E, S> entity = type.factory().apply("example");
     StateCodec<S> states = type.states();
     ReplicatedEntityTestKit<S, E, C> kit =

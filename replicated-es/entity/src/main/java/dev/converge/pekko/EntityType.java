@@ -401,7 +401,8 @@ public record EntityType<C, E, S>(
    * <p>The option applies to the events that are written with it, so setting or removing it needs
    * no new {@linkplain #revision(int) revision}. The guarantee requires it on all nodes.
    *
-   * @throws IllegalArgumentException if the entity has a resolver, commutes, or ignores contexts
+   * @throws IllegalArgumentException if the entity has a resolver, commutes, or ignores contexts,
+   *     or if the type declares {@link #concurrentWriters}
    */
   public EntityType<C, E, S> linearizable() {
     ReplicatedEntity<C, E, S> entity = factory.apply("example");
@@ -417,7 +418,7 @@ public record EntityType<C, E, S>(
           ("entity type '" + name + "' cannot be linearizable, because it overrides " + override)
               + ", which is for concurrent events; remove that method or the option");
     }
-    return with(Revision.of(factory).withBehavior(behavior().with(Revision.Writers.LINEARIZABLE)));
+    return with(Revision.Writers.LINEARIZABLE);
   }
 
   /** Returns whether the type is {@linkplain #linearizable linearizable}. */
@@ -430,13 +431,25 @@ public record EntityType<C, E, S>(
    * Returns a copy in which every node accepts commands by itself, so that the event handler must
    * accept every event in every state. This is the default. Declaring it ends the warning for a
    * class that extends the single-writer {@code EventSourcedBehavior}.
+   *
+   * @throws IllegalArgumentException if the type is {@linkplain #linearizable linearizable}
    */
   public EntityType<C, E, S> concurrentWriters() {
-    return with(Revision.of(factory).withBehavior(behavior().with(Revision.Writers.CONCURRENT)));
+    return with(Revision.Writers.CONCURRENT);
   }
 
   private Revision.Behavior<E, S> behavior() {
     return Revision.of(factory).behavior();
+  }
+
+  private EntityType<C, E, S> with(Revision.Writers writers) {
+    Revision.Writers declared = behavior().writers();
+    if (declared != Revision.Writers.UNDECLARED && declared != writers) {
+      throw new IllegalArgumentException(
+          ("entity type '" + name + "' declares both linearizable() and concurrentWriters(),")
+              + " which exclude each other; remove one of them");
+    }
+    return with(Revision.of(factory).withBehavior(behavior().with(writers)));
   }
 
   private EntityType<C, E, S> with(Revision<C, E, S> revision) {

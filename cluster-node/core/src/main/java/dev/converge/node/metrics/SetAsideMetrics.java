@@ -2,6 +2,7 @@ package dev.converge.node.metrics;
 
 import dev.converge.pekko.EntityKey;
 import dev.converge.pekko.entity.SetAsideAlarm;
+import dev.converge.pekko.wire.Keys;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.util.List;
@@ -28,7 +29,7 @@ final class SetAsideMetrics {
             one ->
                 new StuckWork.Alarm(
                     "set-aside",
-                    EntityKey.of(one.getKey()),
+                    new EntityKey(Keys.typeOf(one.getKey()), Keys.idOf(one.getKey())),
                     SetAsideAlarm.describe(one.getValue())))
         .toList();
   }

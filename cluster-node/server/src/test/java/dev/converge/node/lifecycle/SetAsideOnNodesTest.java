@@ -327,7 +327,8 @@ class SetAsideOnNodesTest {
 
       // Nothing has asked the third node for the entity.
       await("the alarm").untilAsserted(() -> assertThat(alarms(cluster, 2)).hasSize(1));
-      assertThat(alarms(cluster, 2).get(0)).contains("account", "2 events", "linearizable()");
+      assertThat(alarms(cluster, 2).get(0))
+          .contains("\"type\":\"account\",\"id\":\"x\"", "2 events", "linearizable()");
       assertThat(cluster.read(2, "account/x").expect(200).body().at("/state/balance").asLong())
           .isZero();
       assertThat(cluster.get(2, "/v1/entities/account/x/history").body().at("/events/2").toString())

@@ -12,6 +12,10 @@ import org.jspecify.annotations.Nullable;
 public final class FoldException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
+  private static final String MUST_ACCEPT =
+      ". Handlers and resolvers must accept every event in every state";
+  private static final String REMEDY = "; fix the code and replay the entity.";
+
   private final transient Dot dot;
   private boolean dependsOnState;
 
@@ -24,7 +28,7 @@ public final class FoldException extends RuntimeException {
             + (options.entity().isEmpty() ? "" : " of " + options.entity())
             + ": "
             + detail
-            + "; fix the code and replay the entity.",
+            + REMEDY,
         cause);
     this.dot = dot;
   }
@@ -44,12 +48,7 @@ public final class FoldException extends RuntimeException {
   }
 
   static FoldException threw(FoldOptions options, Dot dot, String who, Throwable cause) {
-    return new FoldException(
-        options,
-        dot,
-        who + " threw",
-        cause + ". Handlers and resolvers must accept every event in every state",
-        cause);
+    return new FoldException(options, dot, who + " threw", cause + MUST_ACCEPT, cause);
   }
 
   /**
@@ -79,6 +78,12 @@ public final class FoldException extends RuntimeException {
             && !Base.hasFailedIn(thrown)
             && !IndexedConflict.STATE_NOT_READ.equals(thrown.getMessage());
     return this;
+  }
+
+  /** Returns a copy of an exception from {@link #threw} with other advice. */
+  FoldException withAdvice(String advice) {
+    String message = String.valueOf(getMessage()).replace(MUST_ACCEPT + REMEDY, ". " + advice);
+    return new FoldException(message, dot, getCause());
   }
 
   /** Returns whether the event might have been folded after other events. */

@@ -32,6 +32,14 @@ public final class SetAside {
     return isReason(conflict.reason(), conflict.applied());
   }
 
+  /** Returns the failure of a test kit that did not expect an event to be set aside. */
+  public static FoldException unexpected(FoldException misfit) {
+    return misfit.withAdvice(
+        "A node would set this event aside, because its author had missed an earlier one. Let the"
+            + " handler accept it, or call expectSetAside() if that is intended. Test a"
+            + " linearizable type with ClusterTestKit.");
+  }
+
   private static boolean isReason(String reason, boolean applied) {
     return !applied && reason.startsWith(REASON);
   }

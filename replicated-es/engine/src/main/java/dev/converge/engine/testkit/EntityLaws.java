@@ -246,7 +246,7 @@ public final class EntityLaws<S, E> {
             first -> {
               IndexedFold<S, E> fold = new IndexedFold<>(model);
               fold.insert(events);
-              return fold.misfit(first.dot());
+              return fold.misfit(first.dot()).map(SetAside::unexpected);
             });
   }
 

@@ -19,6 +19,7 @@ import dev.converge.engine.fold.FoldOptions;
 import dev.converge.engine.fold.FoldRules;
 import dev.converge.engine.fold.Folded;
 import dev.converge.engine.fold.Judged;
+import dev.converge.engine.fold.SetAside;
 import dev.converge.engine.replica.EntityFrontier;
 import dev.converge.engine.replica.EntityReplica;
 import dev.converge.engine.sync.AdmitResult;
@@ -196,6 +197,7 @@ public final class TestReplica<S, E, C> {
             .map(event -> replica.fold().misfit(event.dot()).orElse(null))
             .filter(Objects::nonNull)
             .findFirst()
+            .map(SetAside::unexpected)
             .orElse(null);
     if (replica.fold().isOpaque()) {
       CopyingModel.requireCopyable(model, replica.state());

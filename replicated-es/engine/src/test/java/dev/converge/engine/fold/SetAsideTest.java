@@ -238,7 +238,8 @@ class SetAsideTest {
     kit.deliverAll();
     assertThatThrownBy(kit::assertConverged)
         .isInstanceOf(FoldException.class)
-        .hasMessageContaining("overdrawn");
+        .hasMessageContainingAll("overdrawn", "expectSetAside()")
+        .hasMessageNotContaining("replay");
     kit.expectSetAside().assertConverged();
     assertThat(kit.at("b").conflicts()).hasSize(1);
 
@@ -248,7 +249,7 @@ class SetAsideTest {
             .events(random -> amount(random.nextInt(100)));
     assertThatThrownBy(laws::check)
         .isInstanceOf(LawViolation.class)
-        .hasMessageContaining("does not fit");
+        .hasMessageContainingAll("does not fit", "expectSetAside()", "ClusterTestKit");
     laws.expectSetAside().check();
   }
 }

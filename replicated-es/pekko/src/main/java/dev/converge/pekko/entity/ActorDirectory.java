@@ -306,6 +306,11 @@ final class ActorDirectory {
     }
 
     @Override
+    public boolean isClosing() {
+      return runtime.isStopping();
+    }
+
+    @Override
     public void detach() {
       RuntimeException failure = null;
       synchronized (ActorDirectory.this) {

@@ -103,6 +103,11 @@ public interface ActorLink {
   /** Returns the names of all replicas. */
   Set<String> replicas();
 
+  /** Returns whether the entity's partition is closing or closed, as when the node stops. */
+  default boolean isClosing() {
+    return false;
+  }
+
   /** Ends the link. Another actor gets the requests that are not completed. */
   void detach();
 }

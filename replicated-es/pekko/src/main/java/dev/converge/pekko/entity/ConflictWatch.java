@@ -71,6 +71,7 @@ final class ConflictWatch {
   private final boolean watches;
 
   private VersionVector saved = VersionVector.empty();
+  private List<String> savedNotLoaded = List.of();
   private boolean busy;
   private boolean changed;
   private long ticks;
@@ -87,6 +88,8 @@ final class ConflictWatch {
               try {
                 Conflicts stored = CborRecords.readPartial(bytes, Conflicts.class);
                 scanned = CborRecords.vector(stored.scanned());
+                saved = scanned;
+                savedNotLoaded = stored.notLoaded();
                 stored.keys().stream()
                     .filter(key -> !runtime.isErased(key))
                     .forEach(key -> conflicted.add(key));
@@ -278,6 +281,27 @@ final class ConflictWatch {
       changed = false;
       notLoaded = toCheck.failed();
     }
+    save(upTo, notLoaded);
+  }
+
+  /**
+   * Saves what was found since the last save, when the node stops. The scan position stays, because
+   * queued entities have not been checked.
+   */
+  void saveList() {
+    VersionVector upTo;
+    List<String> notLoaded;
+    synchronized (this) {
+      if (!changed || setAside.isEmpty()) {
+        return;
+      }
+      upTo = saved;
+      notLoaded = savedNotLoaded;
+    }
+    save(upTo, notLoaded);
+  }
+
+  private void save(VersionVector upTo, List<String> notLoaded) {
     List<String> names = List.copyOf(conflicted);
     runtime
         .log()
@@ -290,6 +314,7 @@ final class ConflictWatch {
               synchronized (this) {
                 changed |= error != null;
                 saved = error == null ? upTo : saved;
+                savedNotLoaded = error == null ? notLoaded : savedNotLoaded;
               }
             });
   }

@@ -103,6 +103,9 @@ final class EntityAlarms {
   }
 
   private static String origin(Throwable thrown) {
+    if (MissingCase.is(thrown)) {
+      return thrown.toString();
+    }
     return thrown.getClass().getName()
         + Arrays.stream(thrown.getStackTrace()).findFirst().map(at -> " at " + at).orElse("");
   }

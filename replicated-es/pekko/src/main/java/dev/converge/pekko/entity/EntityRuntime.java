@@ -105,6 +105,7 @@ public final class EntityRuntime implements EntityHost {
   private final AtomicBoolean isFrontierNotified = new AtomicBoolean();
 
   private final ConflictWatch conflicts;
+  private volatile boolean isStopping;
   private final Preloader preloader;
   private final ReaderStates readerStates;
   private final OldEvents oldEvents;
@@ -394,6 +395,10 @@ public final class EntityRuntime implements EntityHost {
     return actors;
   }
 
+  boolean isStopping() {
+    return isStopping;
+  }
+
   Sequencer sequencer() {
     return sequencer;
   }
@@ -555,7 +560,9 @@ public final class EntityRuntime implements EntityHost {
    * registry, the timers and this runtime's part of the shared resources.
    */
   public CompletableFuture<Done> stop() {
+    isStopping = true;
     finalTimeWaits.stop();
+    conflicts.saveList();
     CompletionStage<Void> first =
         hooks == null ? CompletableFuture.completedFuture(null) : hooks.stop();
     first.thenRun(() -> tell(new Registry.StopAll()));

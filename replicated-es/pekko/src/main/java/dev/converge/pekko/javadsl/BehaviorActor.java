@@ -316,7 +316,12 @@ final class BehaviorActor extends ExtensibleBehavior<Object> {
   }
 
   private void stop(Throwable error) {
-    LOG.error("stopping the actor of {}: {}", session.id.id(), error.getMessage(), error);
+    ActorLink last = instance == null ? null : instance.replication.link;
+    if (error instanceof EntityUnavailableException && last != null && last.isClosing()) {
+      LOG.info("stopping the actor of {}: {}", session.id.id(), error.getMessage());
+    } else {
+      LOG.error("stopping the actor of {}: {}", session.id.id(), error.getMessage(), error);
+    }
     session.shed(0, error);
     isStopped = true;
   }

@@ -1,6 +1,7 @@
 package dev.converge.pekko.javadsl;
 
 import dev.converge.engine.fold.EventContext;
+import dev.converge.pekko.entity.MissingCase;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiFunction;
@@ -83,8 +84,9 @@ public final class EventHandlerBuilderByState<T extends S, S, E> {
   }
 
   /**
-   * Returns the handler of this group. It throws for an event that matches no case, which makes the
-   * entity unreadable until the code is corrected. A concurrent event can meet any state.
+   * Returns the handler of this group. It throws for an event that matches no case, which fails its
+   * command. Unless the type is linearizable, a concurrent event can meet any state, and is set
+   * aside if it has no case there.
    */
   public EventHandler<S, E> build() {
     List<Case<S, E>> all = List.copyOf(cases);
@@ -94,10 +96,7 @@ public final class EventHandlerBuilderByState<T extends S, S, E> {
           return one.handler().apply(state, event, context);
         }
       }
-      throw new IllegalStateException(
-          "the event handler has no case for %s in the state %s; add one, because a concurrent event can meet any state"
-              .formatted(
-                  event.getClass().getName(), state == null ? "null" : state.getClass().getName()));
+      throw MissingCase.of(event, state);
     };
   }
 }

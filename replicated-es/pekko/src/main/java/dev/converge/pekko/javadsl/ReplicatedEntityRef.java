@@ -1,6 +1,7 @@
 package dev.converge.pekko.javadsl;
 
 import dev.converge.pekko.EntityRef;
+import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.entity.command.OrderedRef;
 import dev.converge.pekko.threads.Failures;
 import java.time.Duration;
@@ -10,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
 import org.apache.pekko.Done;
+import org.apache.pekko.actor.SchedulerException;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
@@ -74,6 +76,19 @@ public final class ReplicatedEntityRef<C> {
    *     entity's thread, which must not be blocked
    */
   public <R> CompletionStage<R> ask(Function<ActorRef<R>, C> command, Duration timeout) {
+    try {
+      return start(command, timeout);
+    } catch (IllegalStateException e) {
+      // Pekko schedules the timeout before it creates the command.
+      if (e.getCause() instanceof SchedulerException) {
+        return CompletableFuture.failedFuture(
+            new EntityUnavailableException("the node is stopping; retry, or use another node", e));
+      }
+      throw e;
+    }
+  }
+
+  private <R> CompletionStage<R> start(Function<ActorRef<R>, C> command, Duration timeout) {
     CompletableFuture<R> result = new CompletableFuture<>();
     // Pekko creates the temporary reference; the command bypasses a mailbox.
     AskPattern.<Done, R>ask(
