@@ -165,7 +165,7 @@ class ConfigLoaderTest {
             at(7) + "converge.node.stop-timeout must be a duration from 1s to 10m, not \"0s\"",
             at(8)
                 + "converge.documents.note.resolver must be one of last-writer-wins, field-merge,"
-                + " manual, last-edit-wins, not \"newest\"",
+                + " manual, last-edit-wins, linearizable, not \"newest\"",
             at(9) + "converge.htpp is not a known key; did you mean converge.http?");
   }
 
