@@ -1,6 +1,7 @@
 package dev.converge.pekko;
 
 import dev.converge.engine.conflict.Resolvers;
+import dev.converge.engine.fold.UserCode;
 import java.util.Optional;
 
 /** An entity whose class was written for one writer. Not part of the API. */
@@ -16,15 +17,19 @@ public interface SingleWriter {
     if (Revision.of(type.factory()).behavior().writers() != Revision.Writers.UNDECLARED) {
       return Optional.empty();
     }
-    ReplicatedEntity<C, E, S> entity;
+    boolean assumesOneWriter;
     try {
-      entity = type.factory().apply("example");
-    } catch (RuntimeException e) {
-      return Optional.empty(); // a factory may accept only certain ids
+      ReplicatedEntity<C, E, S> entity = type.factory().apply("example");
+      assumesOneWriter =
+          (entity instanceof Wrapper wrapper ? wrapper.wrapped() : entity) instanceof SingleWriter
+              && entity.conflicts() == Resolvers.<S, E>none()
+              && !entity.commutes();
+    } catch (Throwable e) {
+      UserCode.rethrowIfFatal(e);
+      // A factory may accept only certain ids, and one broken type must not stop the node.
+      return Optional.empty();
     }
-    return (entity instanceof Wrapper wrapper ? wrapper.wrapped() : entity) instanceof SingleWriter
-            && entity.conflicts() == Resolvers.<S, E>none()
-            && !entity.commutes()
+    return assumesOneWriter
         ? Optional.of(
             ("entity type '" + type.name() + "' extends EventSourcedBehavior, which assumes one")
                 + " writer, but two nodes can accept commands that exclude each other; add"

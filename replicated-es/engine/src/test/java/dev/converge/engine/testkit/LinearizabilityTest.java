@@ -99,6 +99,19 @@ class LinearizabilityTest {
     return left.stream().allMatch(it -> it.output() == null);
   }
 
+  private static void checkDoubleSale() {
+    Linearizability.check(
+        "",
+        (String holder, String buyer) ->
+            holder.isEmpty() ? new Step<>(buyer, "sold") : new Step<>(holder, "refused"),
+        List.of(new Operation<>("ada", "sold", 1, 2), new Operation<>("bob", "sold", 3, 4)));
+  }
+
+  @Test
+  void aSeatThatIsSoldTwiceIsRejected() {
+    assertThatThrownBy(LinearizabilityTest::checkDoubleSale).hasMessageContaining("input=bob");
+  }
+
   @Test
   void aFailureAtTheEndOfALongHistoryNamesTheOperation() {
     List<Operation<String, String>> history = new ArrayList<>();

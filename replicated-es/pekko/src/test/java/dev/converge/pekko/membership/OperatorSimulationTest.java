@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
  * alarm names the loss; and if no node has an alarm, all nodes converge. The exceptions are the
  * writes whose last copy the operator has destroyed, which no node can know of.
  */
+@Tag("integration")
 class OperatorSimulationTest {
   private static final List<Kind> KINDS = List.of(Kind.values());
   private static final long MISTAKES_MS = 9_000;
@@ -30,7 +31,6 @@ class OperatorSimulationTest {
   private SimMistakes mistakes;
 
   @Test
-  @Tag("integration")
   void noMistakeLosesAWriteOrSplitsTheClusterInSilence() {
     Map<Kind, Integer> made = new EnumMap<>(Kind.class);
     Map<String, Integer> ends = new TreeMap<>();
