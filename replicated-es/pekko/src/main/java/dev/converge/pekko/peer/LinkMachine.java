@@ -580,6 +580,7 @@ final class LinkMachine {
             peer.name,
             replica,
             ownLsn);
+    peer.hasOtherVersion = !isSame;
     if (isSame) {
       peer.sender.start(ownLsn);
     }

@@ -53,7 +53,8 @@ final class LogServer {
       ReplicaId origin = wanted.getKey();
       long after = wanted.getValue().after();
       long upTo = Math.min(wanted.getValue().upTo(), log.held().get(origin));
-      if (upTo <= after) {
+      // Rows of a forked log would continue the peer's version of it, and damage its entities.
+      if (upTo <= after || (peer.hasOtherVersion && origin.equals(log.self()))) {
         continue;
       }
       List<LogRow> rows = recent.from(origin, after + 1, upTo, limits.pageRows(), left);

@@ -31,6 +31,9 @@ final class Peer {
   /** The number of the current log comparison. */
   long comparison;
 
+  /** Whether the last handshake found other rows in its copy of the local log. */
+  boolean hasOtherVersion;
+
   boolean isRemoved;
 
   /** Rows that came from it. */

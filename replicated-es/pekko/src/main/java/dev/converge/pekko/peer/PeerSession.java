@@ -209,6 +209,7 @@ final class PeerSession {
       return false;
     }
     state = State.DOWN;
+    ended.clear(); // the silent session may be an earlier one, whose Hello arrived last
     answered = false;
     nextHello = now;
     return true;

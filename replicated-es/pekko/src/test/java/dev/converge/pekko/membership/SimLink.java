@@ -92,6 +92,7 @@ final class SimLink implements LinkSide {
       Peer peer = e.getValue();
       if (world.now() - peer.heard > 1_000 * SimWorld.MS && !peer.lost) {
         peer.lost = true;
+        peer.ended.clear();
         peer.up = false;
         side().lost(e.getKey());
       }

@@ -220,6 +220,28 @@ class PeerLinkTest {
     assertThat(a.link.reports().get(0).kind()).isEqualTo(LinkReport.Kind.CONTRADICTION);
   }
 
+  @Test
+  void aForkedLogIsNotServedToAPeerThatHasTheOtherVersion() {
+    FakeLog original = log("a");
+    List.of("one", "two", "three").forEach(original::write);
+    FakeLog peer = log("b");
+    peer.copyFrom(original, A, 3);
+    FakeLog restored = log("a");
+    restored.copyFrom(original, A, 2);
+    List.of("other three", "four").forEach(restored::write);
+    FakeLog third = log("c");
+    third.write("served after the rows of a");
+    restored.copyFrom(third, third.self(), 1);
+    Node a = new Node(restored, 0, "b");
+    Node b = new Node(peer, 0, "a");
+    await().atMost(LIMIT).until(() -> a.isUp("b") && b.isUp("a"));
+
+    b.loop.execute(() -> b.link.fetch("a", restored.held()));
+
+    await().atMost(LIMIT).until(() -> peer.held().get(third.self()) == 1);
+    assertThat(peer.held().get(A)).isEqualTo(3);
+  }
+
   /** Starts a node with two of its three rows, whose log grows while it reads the second. */
   private Node meetWhileTheLastRowIsAdded(BiConsumer<FakeLog, FakeLog> addRow) {
     FakeLog original = log("a");
@@ -375,7 +397,8 @@ class PeerLinkTest {
             report -> {
               assertThat(report.kind()).isEqualTo(LinkReport.Kind.INCOMPATIBLE);
               assertThat(report.detail())
-                  .contains("b supports peer protocol versions 7 to 9", "this node 1 to 4");
+                  .contains(
+                      "b supports peer protocol versions 7 to 9", "this node 1 to " + Forms.NEWEST);
             });
   }
 

@@ -40,6 +40,16 @@ class PeerSessionTest {
   }
 
   @Test
+  void aLateHelloOfAnEarlierProcessDoesNotLockTheRunningOneOut() {
+    up(0);
+    assertThat(peering.hello(A, 2, hello(0), MINE, 1)).as("the earlier process").isTrue();
+    assertThat(peering.hello(A, 1, hello(0), MINE, 2)).isFalse();
+    long later = 1 + LinkSettings.DEFAULT.timing().lostAfter();
+    assertThat(peering.isLost(later)).isTrue();
+    assertThat(peering.hello(A, 1, hello(0), MINE, later)).isTrue();
+  }
+
+  @Test
   void the_states_follow_the_table() {
     assertThat(peering.state()).isEqualTo(State.DOWN);
     assertThat(peering.isReachable(0)).isFalse();
