@@ -1,6 +1,5 @@
 package dev.converge.pekko.membership;
 
-import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.engine.frontier.Promise;
 import dev.converge.engine.membership.ReplicaSet;
@@ -37,18 +36,6 @@ final class AutoRetirement {
     }
   }
 
-  /** What this replica knows of the members. */
-  interface View {
-    /** Returns whether this replica may propose the change. */
-    boolean proposes();
-
-    /** Returns the end of a member's log here, and the time of its watermark within that. */
-    Promise progressOf(ReplicaId member);
-
-    /** Returns the latest time that a stored event has, or that a caller waits for. */
-    HybridTimestamp needed();
-  }
-
   private static final int FORMAT_VERSION = 1;
   private static final Logger LOG = LoggerFactory.getLogger(AutoRetirement.class);
 
@@ -58,7 +45,7 @@ final class AutoRetirement {
   private final Epochs epochs;
   private final Proposals proposals;
   private final Peers peers;
-  private final View view;
+  private final LogProgress logs;
   private final BooleanSupplier isAllowed;
   private final SilenceWatch watch;
   private final StallWatch stalls;
@@ -75,7 +62,7 @@ final class AutoRetirement {
       Epochs epochs,
       Proposals proposals,
       Peers peers,
-      View view,
+      LogProgress logs,
       BooleanSupplier isAllowed) {
     this.action = action;
     this.limit =
@@ -84,7 +71,7 @@ final class AutoRetirement {
     this.epochs = epochs;
     this.proposals = proposals;
     this.peers = peers;
-    this.view = view;
+    this.logs = logs;
     this.isAllowed = isAllowed;
     this.stalls = new StallWatch(context.settings.patience());
     this.watch = new SilenceWatch(limit, context.settings.patience());
@@ -115,7 +102,7 @@ final class AutoRetirement {
       }
     }
     // Time in a minority does not count, or the last node to reconnect after an outage would go.
-    boolean mayJudge = view.proposes() && isAllowed.getAsBoolean() && set.isMajority(alive);
+    boolean mayJudge = isAllowed.getAsBoolean() && set.isMajority(alive);
     Set<ReplicaId> overdue = watch.observe(mayJudge ? silent : Set.of(), context.nanos());
     Set<ReplicaId> stalled = stalledAmong(mayJudge && action == Action.SUSPEND ? alive : Set.of());
     alive.removeAll(stalled);
@@ -153,9 +140,9 @@ final class AutoRetirement {
 
   private Set<ReplicaId> stalledAmong(Set<ReplicaId> members) {
     Map<ReplicaId, Promise> progress = new TreeMap<>();
-    members.forEach(member -> progress.put(member, view.progressOf(member)));
+    members.forEach(member -> progress.put(member, logs.progressOf(member)));
     progress.remove(context.self());
-    stalls.observe(progress, view.needed(), context.nanos());
+    stalls.observe(progress, logs.needed(), context.nanos());
     return stalls.stalledFor(limit);
   }
 
@@ -169,7 +156,7 @@ final class AutoRetirement {
     Set<ReplicaId> silent = overdue();
     // A member that is still storing older events does not know that a watermark is due.
     for (ReplicaId member : stalls.stalledFor(limit.dividedBy(4))) {
-      FinalityRequests.ask(context, member, view.needed());
+      FinalityRequests.ask(context, member, logs.needed());
     }
     if (silent.isEmpty() || isProposing || context.nanos() - quietUntil < 0) {
       return;

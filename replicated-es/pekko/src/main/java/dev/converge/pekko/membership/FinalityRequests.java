@@ -57,7 +57,7 @@ final class FinalityRequests {
     }
     HybridTimestamp now = context.clock.now();
     asked = now;
-    self.watermarkWanted(now, isUrgent ? context.self().name() : null);
+    self.progress().watermarkWanted(now, isUrgent ? context.self().name() : null);
     if (isUrgent) {
       context.link.hurry();
     }

@@ -486,7 +486,7 @@ final class Incarnation {
 
   /** Tells the host that this incarnation stays, unless a proposal can still end it. */
   private void staysUnlessSucceeded() {
-    if (!over && (member == null || !member.hasPendingSuccessor())) {
+    if (!over && (member == null || !member.lossCheck().hasPendingSuccessor())) {
       succeeded.complete(false);
     }
   }

@@ -56,7 +56,7 @@ record LinkAdapter(MembershipContext context, Incarnation incarnation) implement
   @Override
   public Map<ReplicaId, Promise> promises() {
     Member member = incarnation.member();
-    return member == null ? Map.of() : member.relayableWatermarks();
+    return member == null ? Map.of() : member.progress().relayableWatermarks();
   }
 
   @Override

@@ -91,7 +91,7 @@ final class OperatorView {
                     name
                         + " continued as a new incarnation after a crash or a failover; its former log is closed"
                         + " when all members are reachable or retired"));
-    HybridTimestamp oldest = member.openEvents().oldest(finalTime);
+    HybridTimestamp oldest = member.progress().openEvents().oldest(finalTime);
     List<ReplicasStatus.Member> members = members(member);
     return new ReplicasStatus(
         context.self(),
@@ -142,7 +142,7 @@ final class OperatorView {
       known = known.merge(held);
     }
     long now = context.clock.now().millis();
-    Map<ReplicaId, Promise> promises = member.newestWatermarks();
+    Map<ReplicaId, Promise> promises = member.progress().newestWatermarks();
     List<ReplicasStatus.Member> members = new ArrayList<>();
     for (Map.Entry<ReplicaId, VersionVector> row : rows.entrySet()) {
       ReplicaId replica = row.getKey();

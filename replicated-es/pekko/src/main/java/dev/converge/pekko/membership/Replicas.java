@@ -468,7 +468,7 @@ public final class Replicas implements ReplicaState {
             }
             TreeSet<ReplicaId> members = new TreeSet<>(OperatorView.resolve(names, now.set()));
             if (force && !members.contains(context.self())) {
-              now.abandon(members);
+              now.lossCheck().abandon(members);
             }
             if (!now.lifecycle().isActive()) {
               throw new MembershipException(

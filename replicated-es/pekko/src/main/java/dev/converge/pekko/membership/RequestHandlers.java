@@ -71,7 +71,7 @@ final class RequestHandlers {
 
   /** A replica that is about to hand over might never write the join record. */
   private CompletionStage<byte[]> sponsor(Member now) {
-    return now.awaitsSuccessor()
+    return now.lossCheck().awaitsSuccessor()
         ? CompletableFuture.failedFuture(
             new MembershipException(context.self() + " needs a successor itself"))
         : held();
@@ -93,13 +93,13 @@ final class RequestHandlers {
 
   private static CompletionStage<byte[]> requestWatermark(
       Member member, byte[] request, @Nullable String waiting) {
-    member.watermarkWanted(FinalityRequests.decode(request), waiting);
+    member.progress().watermarkWanted(FinalityRequests.decode(request), waiting);
     return CompletableFuture.completedFuture(new byte[0]);
   }
 
   private CompletionStage<byte[]> join(ReplicaId from, byte[] body) {
     Member now = member.get();
-    if (context.isOver() || now == null || !now.takesPart() || now.awaitsSuccessor()) {
+    if (context.isOver() || now == null || !now.takesPart() || now.lossCheck().awaitsSuccessor()) {
       Response wait =
           new Response.Wait(
               "this node cannot admit new members now",

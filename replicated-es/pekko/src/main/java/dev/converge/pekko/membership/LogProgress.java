@@ -1,0 +1,166 @@
+package dev.converge.pekko.membership;
+
+import dev.converge.crdt.clock.HybridTimestamp;
+import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.crdt.clock.VersionVector;
+import dev.converge.engine.frontier.Promise;
+import dev.converge.pekko.membership.frontier.Frontiers;
+import dev.converge.pekko.membership.frontier.LogSummary;
+import dev.converge.pekko.membership.frontier.OpenEvents;
+import dev.converge.pekko.membership.frontier.RelayedWatermarks;
+import dev.converge.pekko.wire.LogEntry;
+import dev.converge.pekko.wire.LogRow;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** Feeds the frontiers and floors with a member's rows and all watermarks. Runs on the loop. */
+final class LogProgress {
+  private final MembershipContext context;
+  private final Frontiers frontiers;
+  private final Floors floors;
+  private final MembershipRecords markRows;
+  private final Member.Listener listener;
+  private final WatermarkPublisher watermarks;
+  private final RelayedWatermarks relayed = new RelayedWatermarks();
+  private final OpenEvents openEvents = new OpenEvents();
+  private VersionVector applied;
+  private HybridTimestamp latest = HybridTimestamp.ZERO;
+  private HybridTimestamp wanted = HybridTimestamp.ZERO;
+  private Promise ownWatermark;
+
+  LogProgress(
+      MembershipContext context,
+      Epochs epochs,
+      LogSummary summary,
+      Floors floors,
+      Member.Listener listener) {
+    this.context = context;
+    this.floors = floors;
+    this.listener = listener;
+    this.applied = context.log.held();
+    this.ownWatermark = context.log.promise();
+    this.frontiers = new Frontiers(epochs.membership(), summary, applied, ownWatermark);
+    this.markRows = new MembershipRecords(context, summary, epochs, frontiers);
+    this.watermarks = new WatermarkPublisher(context, this::refreshWatermark);
+  }
+
+  void start() {
+    // The journal may have events later than the newest watermark; one new watermark covers them.
+    watermarks.stored(context.clock.now());
+  }
+
+  /** Starts or stops publishing watermarks. */
+  void setActive(boolean isActive) {
+    watermarks.setActive(isActive);
+  }
+
+  /** Applies committed rows; returns whether a join or floor row is among them. */
+  boolean stored(List<LogRow> rows) {
+    HybridTimestamp newest = HybridTimestamp.ZERO;
+    HybridTimestamp oldest = null;
+    boolean marked = false;
+    for (LogRow row : rows) {
+      applied = applied.with(row.origin(), row.lsn());
+      if (row.entry() instanceof LogEntry.Event event) {
+        HybridTimestamp time = MembershipRecords.timeOf(row, event);
+        newest = newest.max(time);
+        // A damaged row has no time.
+        if (time.millis() > 0 && (oldest == null || time.compareTo(oldest) < 0)) {
+          oldest = time;
+        }
+        floors.stored(row.origin(), row.lsn());
+      } else {
+        marked = true;
+        markRows.take(row);
+      }
+    }
+    frontiers.received(applied);
+    relayed.stored(applied);
+    if (oldest != null) {
+      openEvents.stored(oldest, newest, listener.finalTime());
+    }
+    if (newest.compareTo(latest) > 0) {
+      latest = newest;
+      context.clock.observe(newest);
+      watermarks.stored(newest);
+    }
+    return marked;
+  }
+
+  void storeSummary() {
+    markRows.store();
+  }
+
+  /** Applies a peer's log positions, and the watermarks that it relays. */
+  void reported(
+      ReplicaId from, long epoch, VersionVector held, Map<ReplicaId, Promise> peerWatermarks) {
+    frontiers.confirmed(from, epoch, held);
+    peerWatermarks.forEach(
+        (replica, promise) -> {
+          if (!replica.equals(context.self())) {
+            relayed.add(replica, promise, applied);
+            frontiers.addWatermark(replica, promise);
+          }
+        });
+  }
+
+  /** Returns the rows whose meaning is known here, {origin → LSN}; the journal may be ahead. */
+  VersionVector applied() {
+    return applied;
+  }
+
+  Frontiers frontiers() {
+    return frontiers;
+  }
+
+  /** Returns the end of a member's log here, and the time of its watermark within that. */
+  Promise progressOf(ReplicaId member) {
+    Promise watermark = relayed.relayable().get(member);
+    return new Promise(
+        applied.get(member), watermark == null ? HybridTimestamp.ZERO : watermark.time());
+  }
+
+  /** Returns the latest time that a stored event has, or that a caller waits for. */
+  HybridTimestamp needed() {
+    return latest.max(wanted);
+  }
+
+  /**
+   * Schedules a watermark of this time, also where the local clock is behind it.
+   *
+   * @param waiting the node that needs it at once, or null
+   */
+  void watermarkWanted(HybridTimestamp time, @Nullable String waiting) {
+    context.clock.observe(time);
+    wanted = wanted.max(time);
+    watermarks.wanted(time, waiting);
+  }
+
+  /** Applies the newest local watermark, whichever component stored it. */
+  void refreshWatermark() {
+    Promise newest = context.log.promise();
+    if (newest.time().compareTo(ownWatermark.time()) > 0) {
+      ownWatermark = newest;
+      frontiers.addWatermark(context.self(), newest);
+      context.link.changed();
+      listener.settle();
+    }
+  }
+
+  Map<ReplicaId, Promise> relayableWatermarks() {
+    Map<ReplicaId, Promise> all = new TreeMap<>(relayed.relayable());
+    all.put(context.self(), context.log.promise());
+    return all;
+  }
+
+  Map<ReplicaId, Promise> newestWatermarks() {
+    return relayed.newest();
+  }
+
+  /** Returns the events that were stored since the start, and may not be final. */
+  OpenEvents openEvents() {
+    return openEvents;
+  }
+}
