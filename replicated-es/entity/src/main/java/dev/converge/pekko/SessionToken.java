@@ -25,6 +25,9 @@ import org.jspecify.annotations.Nullable;
  * ({@link #merge}) can therefore carry a session across entities. To detect conflicts with later
  * changes, pass the token of the exact response that the user saw as {@code RunOptions.seen}.
  *
+ * <p>A position in the log of a replica that has joined also stands for the rows with which that
+ * replica began. Tokens from the HTTP API omit the retired logs that are implied in this way.
+ *
  * <p>With several partitions, each has its own replicas and causal order. A request waits only for
  * the entries of the partition that it uses.
  *
@@ -40,7 +43,7 @@ public final class SessionToken {
       of(VersionVector.empty().with(ReplicaId.of("_"), Long.MAX_VALUE));
 
   /** The most replicas in a token that is read: far more than a cluster ever had. */
-  private static final int MAX_ENTRIES = 1_000;
+  private static final int MAX_ENTRIES = 100_000;
 
   private static final int FORM = 1;
 

@@ -3,6 +3,7 @@ package dev.converge.pekko;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.engine.membership.Lineage;
 import dev.converge.pekko.FeedPageBuilder.Known;
 import dev.converge.pekko.FeedPageBuilder.Lookup;
 import dev.converge.pekko.TypesStatus.Difference;
@@ -17,6 +18,7 @@ import dev.converge.pekko.feed.FeedScope;
 import dev.converge.pekko.feed.FinalRows;
 import dev.converge.pekko.feed.LowestFinalTime;
 import dev.converge.pekko.feed.MergedRows;
+import dev.converge.pekko.feed.ShortCursors;
 import dev.converge.pekko.replication.ReplicaState.Frontier;
 import dev.converge.pekko.wire.Keys;
 import java.util.List;
@@ -113,11 +115,24 @@ final class ReplicaFeed implements FeedSource, FeedReplica, LowestFinalTime.Memb
           FinalRows.Page page =
               MergedRows.hasIssued(from)
                   ? counted.page(view(frontier), from, limit)
-                  : rows.page(from, frontier.finalTime(), frontier.floor(), limit);
+                  : page(from, frontier, limit);
           requireConfirmed();
           return new Batch(page, id -> this);
         },
         blocking);
+  }
+
+  private FinalRows.Page page(FeedCursor from, Frontier frontier, int limit) {
+    Lineage lineage = parts.log().lineage();
+    FeedCursor whole =
+        ShortCursors.expand(from, lineage)
+            .orElseThrow(
+                () ->
+                    new EntityUnavailableException(
+                        "the feed cursor names a replica that this node does not know yet; retry, or use another node",
+                        null));
+    return rows.page(whole, frontier.finalTime(), frontier.floor(), limit)
+        .withCursors(cursor -> ShortCursors.shorten(cursor, lineage));
   }
 
   @Override
@@ -125,7 +140,7 @@ final class ReplicaFeed implements FeedSource, FeedReplica, LowestFinalTime.Memb
     HybridTimestamp finalTime = frontier().finalTime();
     return CompletableFuture.supplyAsync(
         () -> {
-          FeedCursor end = rows.end(finalTime);
+          FeedCursor end = ShortCursors.shorten(rows.end(finalTime), parts.log().lineage());
           requireConfirmed();
           return end;
         },

@@ -117,8 +117,9 @@ final class PassedLinks {
   private boolean hasLeftPresentState(EntityType<?, ?, ?> type, String key, LogRow row) {
     ReadLevel stored = ReadLevel.session(SessionToken.of(partition.database().held()));
     var present = partition.entities().get(type, Keys.idOf(key)).get(stored, null);
-    return row.after()
-        .with(row.origin(), row.lsn())
+    return partition
+        .database()
+        .heldAt(row)
         .covers(present.toCompletableFuture().join().token().positions());
   }
 

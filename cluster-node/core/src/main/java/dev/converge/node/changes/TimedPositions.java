@@ -1,6 +1,7 @@
 package dev.converge.node.changes;
 
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.engine.membership.Lineage;
 import dev.converge.pekko.SessionToken;
 import dev.converge.pekko.partition.PartitionLayout;
 import java.util.ArrayList;
@@ -46,6 +47,18 @@ public record TimedPositions(VersionVector rows, long time) {
     known.appendTo(text, batchless);
     pending.forEach(stamp -> stamp.appendTo(text, batchless));
     return text.toString();
+  }
+
+  /**
+   * Shortens the stamps in a text. They need no expansion: a node with a row has all that it
+   * implies.
+   */
+  public static String shortened(String text, Lineage lineage) {
+    String[] parts = text.split("\\.", -1);
+    for (int i = 0; i + 1 < parts.length; i += 2) {
+      parts[i] = SessionToken.of(lineage.shorten(SessionToken.parse(parts[i]).positions())).text();
+    }
+    return String.join(".", parts);
   }
 
   /** Returns the positions of the marked stamps in a text; none if it cannot be read. */

@@ -50,10 +50,6 @@ public record ClientContext(SessionToken entities, StoreSession store) {
     }
   }
 
-  ClientContext with(SessionToken token) {
-    return new ClientContext(entities.merge(token), store);
-  }
-
   /** Returns the header value for the next request. */
   String text() {
     if (store.isEmpty()) {

@@ -10,6 +10,7 @@ import dev.converge.node.store.StoreSession;
 import dev.converge.pekko.Erasure;
 import dev.converge.pekko.SessionToken;
 import java.time.Instant;
+import java.util.function.UnaryOperator;
 
 /** Builds successful responses; errors are {@link Problem}s. */
 public final class Responses {
@@ -40,10 +41,16 @@ public final class Responses {
    * Adds the entity's context token and, if the client sent one, the merged token for its next
    * request about any entity.
    */
-  public static HttpResponse seen(Call call, HttpResponse response, SessionToken token) {
-    HttpResponse withContext = response.addHeader(context(token));
+  public static HttpResponse seen(
+      Call call, HttpResponse response, SessionToken token, UnaryOperator<SessionToken> shorten) {
+    HttpResponse withContext = response.addHeader(context(shorten.apply(token)));
     return ClientContext.of(call)
-        .map(before -> joined(withContext, before.with(token)))
+        .map(
+            before ->
+                joined(
+                    withContext,
+                    new ClientContext(
+                        shorten.apply(before.entities().merge(token)), before.store())))
         .orElse(withContext);
   }
 

@@ -108,7 +108,7 @@ public final class ClockedCluster implements AutoCloseable {
   }
 
   /** Makes each node a region; call it before the first start. */
-  void useRegions() {
+  public void useRegions() {
     regions = Optional.of(new SecondWorkers());
   }
 

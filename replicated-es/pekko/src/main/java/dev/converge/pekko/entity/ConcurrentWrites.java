@@ -1,6 +1,7 @@
 package dev.converge.pekko.entity;
 
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.engine.membership.Lineage;
 import dev.converge.pekko.wire.LogRow;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -39,10 +40,13 @@ final class ConcurrentWrites {
    *
    * @param seen the number of events in its context
    */
-  boolean add(String key, LogRow row, long seen) {
+  boolean add(String key, LogRow row, long seen, Lineage lineage) {
     Known earlier = Objects.requireNonNullElse(recent.remove(key), new Known(forgotten, 0));
     VersionVector own = VersionVector.empty().with(row.origin(), row.lsn());
-    boolean isSuspect = seen < earlier.events() || !row.after().merge(own).covers(earlier.rows());
+    VersionVector held = row.after().merge(own);
+    boolean isSuspect =
+        seen < earlier.events()
+            || !(held.covers(earlier.rows()) || lineage.expand(held).covers(earlier.rows()));
     recent.put(
         key,
         new Known(

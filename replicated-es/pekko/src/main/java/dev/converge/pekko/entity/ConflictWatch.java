@@ -160,7 +160,8 @@ final class ConflictWatch {
   private boolean mayChangeConflicts(LogRow row, LogEntry.Event event) {
     try {
       long seen = event.record().context().size();
-      return writes.add(event.key(), row, seen) || conflicted.contains(event.key());
+      return writes.add(event.key(), row, seen, runtime.log().lineage())
+          || conflicted.contains(event.key());
     } catch (WireException e) {
       return false; // the entity reports the damage when it is loaded
     }

@@ -147,7 +147,7 @@ public final class FinalStates {
       EntityMemory<S, ?> memory = null;
       for (LogRow row : rows) {
         if (row.origin().equals(origin)) {
-          VersionVector held = row.after().with(origin, row.lsn());
+          VersionVector held = runtime.log().heldAt(row);
           if (memory == null || !advance(memory, rows, held)) {
             memory = load(type, key, prefix(key, Bound.of(held)));
           }

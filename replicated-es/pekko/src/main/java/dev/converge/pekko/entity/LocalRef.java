@@ -230,13 +230,13 @@ public final class LocalRef<C, E, S>
           message) {
     Deadline deadline = new Deadline(options.limit());
     SessionToken token = options.seen();
-    VersionVector sent =
-        token == null ? null : partition.own(token.positions(), runtime.log().held());
+    VersionVector sent = token == null ? null : SessionWait.rowsOf(runtime, partition, token);
     if (sent != null && runtime.parts().replicas().isGivenUp(sent)) {
       return CompletableFuture.failedFuture(new HistoryGivenUpException());
     }
     // The part of the client's token that some node can still have.
-    VersionVector seen = sent == null ? null : runtime.parts().replicas().reachable(sent);
+    VersionVector seen =
+        sent == null ? VersionVector.empty() : runtime.parts().replicas().reachable(sent);
     CompletionStage<EntityAnswer<S>> written =
         (sent == null
                 ? write(options, null, span, deadline, message)
@@ -246,7 +246,15 @@ public final class LocalRef<C, E, S>
                         "the history that the client has seen",
                         deadline.left(),
                         deadline.limit)
-                    .thenCompose(here -> write(options, seen, span, deadline, message)))
+                    // The wait may have brought the join record of a replica that the token names.
+                    .thenCompose(
+                        here ->
+                            write(
+                                options,
+                                runtime.log().lineage().expand(seen),
+                                span,
+                                deadline,
+                                message)))
             .thenApply(this::requireStillWritable);
     return options.level() instanceof WriteLevel.Local
         ? written

@@ -18,6 +18,13 @@ public final class SessionWait {
 
   private SessionWait() {}
 
+  /** Returns a partition's share of a token, with the rows that it is known to imply. */
+  static VersionVector rowsOf(EntityRuntime runtime, PartitionId partition, SessionToken token) {
+    VersionVector listed = partition.own(token.positions(), runtime.log().held());
+    VersionVector all = runtime.log().lineage().expand(listed);
+    return all == listed ? listed : listed.merge(runtime.parts().replicas().reachable(all));
+  }
+
   /**
    * Completes once the partition has its share of what a session has seen.
    *
@@ -25,7 +32,7 @@ public final class SessionWait {
    */
   public static CompletionStage<Void> reach(
       EntityRuntime runtime, PartitionId partition, SessionToken token, @Nullable Duration limit) {
-    VersionVector seen = partition.own(token.positions(), runtime.log().held());
+    VersionVector seen = rowsOf(runtime, partition, token);
     if (runtime.parts().replicas().isGivenUp(seen)) {
       return CompletableFuture.failedFuture(new HistoryGivenUpException());
     }

@@ -2,8 +2,6 @@ package dev.converge.pekko.feed;
 
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
-import dev.converge.pekko.feed.FinalRows.FinalRow;
-import java.util.List;
 
 /**
  * The feed that a cursor belongs to. A partitioned node records it in its cursors, under reserved
@@ -61,12 +59,7 @@ public record FeedScope(long partitions, long partition) {
 
   /** Returns the page with this scope recorded in all of its cursors. */
   public FinalRows.Page stamp(FinalRows.Page page) {
-    List<FinalRow> rows =
-        page.rows().stream()
-            .map(row -> new FinalRow(row.place(), row.row(), stamp(row.cursor())))
-            .toList();
-    return new FinalRows.Page(
-        rows, stamp(page.next()), page.atEnd(), page.truncated(), page.accepted());
+    return page.withCursors(this::stamp);
   }
 
   @Override

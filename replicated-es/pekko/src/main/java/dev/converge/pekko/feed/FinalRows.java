@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,6 +58,15 @@ public final class FinalRows {
       boolean atEnd,
       boolean truncated,
       VersionVector accepted) {
+    /** Returns a copy in which a function has replaced every cursor. */
+    public Page withCursors(UnaryOperator<FeedCursor> change) {
+      List<FinalRow> changed =
+          rows.stream()
+              .map(row -> new FinalRow(row.place(), row.row(), change.apply(row.cursor())))
+              .toList();
+      return new Page(changed, change.apply(next), atEnd, truncated, accepted);
+    }
+
     /** Returns whether the reader accepts that this row's event is lost to compaction. */
     public boolean accepts(FinalRow row) {
       return row.place().lsn() <= accepted.get(row.place().origin());

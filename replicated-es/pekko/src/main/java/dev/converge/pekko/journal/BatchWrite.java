@@ -36,7 +36,7 @@ record BatchWrite(List<Write> parts, CompletableFuture<Void> done) implements Jo
       if (batch.isErased(part.persistenceId())) {
         throw new ErasedException(part.persistenceId());
       }
-      LogHead.Step step = part.appendTo(head);
+      LogHead.Step step = part.appendTo(head, batch.after());
       head = step.head();
       rows.addAll(step.rows());
     }

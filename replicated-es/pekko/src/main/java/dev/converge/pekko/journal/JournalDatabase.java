@@ -7,6 +7,7 @@ import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.frontier.Promise;
 import dev.converge.engine.frontier.Retention;
+import dev.converge.engine.membership.Lineage;
 import dev.converge.pekko.journal.database.Backend;
 import dev.converge.pekko.journal.database.FileScrubber;
 import dev.converge.pekko.journal.database.SpaceReclaimer;
@@ -219,6 +220,16 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
   @Override
   public void seal(boolean isSealed) {
     commits.sql().seal(isSealed);
+  }
+
+  @Override
+  public Lineage lineage() {
+    return commits.sql().lineage;
+  }
+
+  @Override
+  public void setLineage(Lineage lineage) {
+    commits.sql().lineage = lineage;
   }
 
   @Override

@@ -1,6 +1,7 @@
 package dev.converge.pekko.journal;
 
 import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.engine.membership.Lineage;
 import dev.converge.pekko.journal.database.Rollback;
 import dev.converge.pekko.journal.database.Statements;
 import dev.converge.pekko.journal.database.Timeline;
@@ -88,6 +89,9 @@ final class LogTransaction {
 
   private boolean lostCommits;
   private volatile boolean isSealed;
+
+  /** Set by any thread. */
+  volatile Lineage lineage = Lineage.NONE;
 
   /** See {@link ReplicaLog#timeline}. */
   private volatile @Nullable String timeline;
@@ -358,7 +362,7 @@ final class LogTransaction {
     }
     Map<Job, RuntimeException> refused = new LinkedHashMap<>();
     List<Runnable> done = new ArrayList<>();
-    Batch batch = new Batch(known, erased);
+    Batch batch = new Batch(known, erased, lineage);
     for (Job job : jobs) {
       try {
         if (isClosed) {

@@ -4,6 +4,7 @@ import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.frontier.Promise;
+import dev.converge.engine.membership.Lineage;
 import dev.converge.pekko.wire.EventRecord;
 import dev.converge.pekko.wire.LogEntry;
 import dev.converge.pekko.wire.LogRow;
@@ -68,6 +69,22 @@ public interface ReplicaLog {
    * before any that is submitted after this call.
    */
   default void seal(boolean isSealed) {}
+
+  /**
+   * Returns what positions in these logs imply. It knows every replica with a stored row. From
+   * memory.
+   */
+  default Lineage lineage() {
+    return Lineage.NONE;
+  }
+
+  /** Replaces the {@link #lineage}, which also shortens the dependencies of later local rows. */
+  default void setLineage(Lineage lineage) {}
+
+  /** Returns all rows that a row's origin held once it had written it. */
+  default VersionVector heldAt(LogRow row) {
+    return lineage().expand(row.after().with(row.origin(), row.lsn()));
+  }
 
   /** Returns why this log may lack data that its replica should have; null if it does not. */
   default @Nullable MissingData missingData() {

@@ -1,6 +1,7 @@
 package dev.converge.pekko.journal;
 
 import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.crdt.clock.VersionVector;
 import dev.converge.pekko.journal.row.PositionedRow;
 import dev.converge.pekko.journal.row.Row;
 import dev.converge.pekko.journal.write.Batch;
@@ -51,7 +52,7 @@ public record Write(String persistenceId, List<Row> rows, CompletableFuture<Void
     if (batch.isErased(persistenceId)) {
       throw new ErasedException(persistenceId);
     }
-    batch.take(appendTo(batch.head()));
+    batch.take(appendTo(batch.head(), batch.after()));
     return () -> done.complete(null);
   }
 
@@ -62,7 +63,7 @@ public record Write(String persistenceId, List<Row> rows, CompletableFuture<Void
    * @throws FencedException if an event is not later than the watermark
    * @throws IllegalArgumentException if an event belongs to another replica
    */
-  LogHead.Step appendTo(LogHead head) {
+  LogHead.Step appendTo(LogHead head, VersionVector after) {
     long position = head.nextPosition();
     long lsn = head.nextLsn();
     ReplicaId self = head.self();
@@ -84,7 +85,7 @@ public record Write(String persistenceId, List<Row> rows, CompletableFuture<Void
                 + " is older than this replica's watermark; retry the command");
       } else {
         LogEntry entry = new LogEntry.Event(persistenceId, row.payload(), event);
-        LogRow listed = new LogRow(self, lsn++, head.others(), entry, position++);
+        LogRow listed = new LogRow(self, lsn++, after, entry, position++);
         positioned.add(PositionedRow.of(listed, event.time()));
       }
     }

@@ -83,7 +83,7 @@ final class Floors {
     }
     VersionVector next =
         own.merge(summary.floorOf(context.self()))
-            .merge(history.beyondHorizon(context.clock.trustedMillis()));
+            .merge(summary.lineage().expand(history.beyondHorizon(context.clock.trustedMillis())));
     if (!busy && isNew(next)) {
       own = next;
       announce(next);
@@ -99,7 +99,7 @@ final class Floors {
 
   /** Returns the history for another member. */
   byte[] history() {
-    return history.encode();
+    return history.encode(context.log.lineage());
   }
 
   /**
@@ -125,7 +125,7 @@ final class Floors {
 
   private void store() {
     context.then(
-        context.log.putState(STATE, history.encode()),
+        context.log.putState(STATE, history()),
         stored -> {},
         error ->
             LOG.debug("cannot store the stable history; retrying with the next sample", error));
@@ -133,13 +133,14 @@ final class Floors {
 
   private void announce(VersionVector next) {
     busy = true;
+    VersionVector row = context.log.lineage().shorten(next);
     HybridTimestamp time = context.clock.now();
     context.then(
         context
             .log
             .promise(time)
-            .thenCompose(promise -> context.log.append((newest, held) -> new LogEntry.Floor(next))),
-        row -> {
+            .thenCompose(promise -> context.log.append((newest, held) -> new LogEntry.Floor(row))),
+        written -> {
           announced = next;
           busy = false;
         },

@@ -66,6 +66,7 @@ final class Incarnation {
   private final LogAudit audit;
   private final FormatVersionTracker formatVersion;
   private final SuspensionConsent consent;
+  private final LineageTracker lineage;
   private final List<Runnable> frontierListeners = new CopyOnWriteArrayList<>();
   private LogSummary summary = new LogSummary();
   private @Nullable BootstrapDriver unformed;
@@ -106,6 +107,7 @@ final class Incarnation {
     this.audit = new LogAudit(context, peers, this::roster);
     this.formatVersion = new FormatVersionTracker(context);
     this.consent = new SuspensionConsent(context, formatVersion);
+    this.lineage = new LineageTracker(context, formatVersion, lostTails);
   }
 
   /**
@@ -130,6 +132,7 @@ final class Incarnation {
     }
     summary = log.state(MARKS).map(LogSummary::decode).orElseGet(LogSummary::new);
     summary.load(log);
+    lineage.joined(summary);
     peers.load();
     move.load(formerLogs);
     formatVersion.load();
@@ -190,6 +193,7 @@ final class Incarnation {
     if (member != null) {
       consent.tick(member.epochs().roster());
       member.tick();
+      lineage.tick(member.epochs().roster(), this::isRecovered);
     }
     if (refusal == null || !context.maySucceed) {
       staysUnlessSucceeded();
@@ -279,6 +283,7 @@ final class Incarnation {
                   JoinRecord record, Membership.Durable durable, LogSummary imported) {
                 joining = null;
                 summary = imported;
+                lineage.joined(summary);
                 losses.imported();
                 lostTails.imported();
                 audit.imported();
@@ -386,6 +391,7 @@ final class Incarnation {
     peers.sets().belongsTo(SetName.of(durable));
     now.start();
     publish();
+    lineage.tick(now.epochs().roster(), this::isRecovered);
   }
 
   /**
@@ -454,6 +460,7 @@ final class Incarnation {
 
   /** Publishes the current state to other threads. */
   void publish() {
+    lineage.joined(summary);
     Member now = member;
     if (over) {
       return;
@@ -615,6 +622,13 @@ final class Incarnation {
   boolean isLost(VersionVector rows) {
     Membership now = membership;
     return now != null && !reachable(rows).covers(rows) && lostTails.includeAny(rows, now);
+  }
+
+  private boolean isRecovered(VersionVector rows) {
+    return !over
+        && !tails.includeAny(rows, VersionVector.empty())
+        && !isGivenUp(rows)
+        && !isLost(rows);
   }
 
   boolean isRolledBack() {

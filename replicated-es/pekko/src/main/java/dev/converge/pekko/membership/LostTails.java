@@ -68,6 +68,11 @@ final class LostTails {
     }
   }
 
+  /** Returns the ends of the former logs that later incarnations have announced. */
+  VersionVector ends() {
+    return inherited.values().stream().reduce(VersionVector.empty(), VersionVector::merge);
+  }
+
   /** See {@link SharedValue#imported}. */
   void imported() {
     shared.imported();

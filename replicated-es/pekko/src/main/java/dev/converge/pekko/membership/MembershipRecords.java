@@ -59,7 +59,7 @@ final class MembershipRecords {
           frontiers.joined(join);
         }
       } else if (row.entry() instanceof LogEntry.Floor floor) {
-        frontiers.floor(row.origin(), floor.seen());
+        frontiers.floor(row.origin(), summary.lineage().expand(floor.seen()));
       }
     } catch (WireException e) {
       LOG.error("row {} of {} is damaged: {}", row.lsn(), row.origin(), e.getMessage());
@@ -69,7 +69,7 @@ final class MembershipRecords {
   /** Stores the summary of the handled rows. */
   void store() {
     context.then(
-        context.log.putState(Incarnation.MARKS, summary.encode()),
+        context.log.putState(Incarnation.MARKS, summary.encode(context.log.lineage())),
         stored -> {},
         error ->
             LOG.debug(

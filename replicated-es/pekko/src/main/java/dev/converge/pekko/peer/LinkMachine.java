@@ -309,7 +309,7 @@ final class LinkMachine {
       if (message instanceof Rows rows && exchangesRows(peer)) {
         rows(peer, rows, now);
       } else if (message instanceof Progress progress) {
-        onProgress(peer, from, progress, now);
+        onProgress(peer, from, progress.expanded(log.lineage(), log.held()), now);
       } else if (message instanceof PeerMessage.Fetch fetch && exchangesRows(peer)) {
         server.serve(peer, fetch);
       }
@@ -546,7 +546,7 @@ final class LinkMachine {
     peer.tellNextTick = false;
     if (peer.peering.isUp()) {
       peer.peering.progressSent(now);
-      effects.send(peer.name, state(peer));
+      effects.send(peer.name, state(peer).shortened(log.lineage(), peer.peering.held()));
     }
   }
 

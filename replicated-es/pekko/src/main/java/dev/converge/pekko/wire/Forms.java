@@ -23,6 +23,9 @@ public record Forms(int written, int read) {
   /** The version in which a suspended member can reopen its log. */
   public static final int REOPENING = 5;
 
+  /** The version in which positions omit the retired logs that they imply. */
+  public static final int SHORT_POSITIONS = 5;
+
   /** The version with manual decisions on events that were set aside. */
   public static final int RULINGS = 5;
 

@@ -3,6 +3,8 @@ package dev.converge.pekko.wire;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.frontier.Promise;
+import dev.converge.engine.membership.Lineage;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -78,6 +80,22 @@ public sealed interface PeerMessage {
     /** Returns the positions that the receiver may treat as confirmed. */
     public VersionVector confirmed() {
       return confirms ? held : VersionVector.empty();
+    }
+
+    /** Returns a copy without retired logs, for a receiver that holds {@code known}. */
+    public Progress shortened(Lineage lineage, VersionVector known) {
+      if (lineage.retired().isEmpty()) {
+        return this;
+      }
+      Map<ReplicaId, Promise> open = new HashMap<>(promises);
+      open.keySet().removeAll(lineage.retired());
+      return new Progress(number, epoch, lineage.shorten(held, known), confirms, open, wallMillis);
+    }
+
+    /** Restores the positions that {@link #shortened} has omitted. */
+    public Progress expanded(Lineage lineage, VersionVector known) {
+      return new Progress(
+          number, epoch, lineage.expand(held, known), confirms, promises, wallMillis);
     }
   }
 

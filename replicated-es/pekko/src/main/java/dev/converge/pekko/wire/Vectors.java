@@ -10,8 +10,8 @@ import java.util.TreeMap;
 
 /** Replica ids and version vectors in the binary forms of this package. */
 final class Vectors {
-  /** The most replicas in a vector on the wire: far more than ever live at once. */
-  static final int MAX_REPLICAS = 1_024;
+  /** The most replicas in a vector on the wire: far more than a partition ever has. */
+  static final int MAX_REPLICAS = 100_000;
 
   private Vectors() {}
 

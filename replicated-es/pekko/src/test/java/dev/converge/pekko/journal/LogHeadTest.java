@@ -42,7 +42,8 @@ class LogHeadTest {
   @Test
   void own_events_get_the_next_places_and_say_what_was_held_then() {
     LogHead.Step step =
-        write("a", message(1, event(SELF, 1, 10)), message(2, event(SELF, 2, 11))).appendTo(HEAD);
+        write("a", message(1, event(SELF, 1, 10)), message(2, event(SELF, 2, 11)))
+            .appendTo(HEAD, HEAD.others());
     assertThat(lsns(step)).containsExactly(7L, 8L);
     assertThat(positions(step)).containsExactly(100L, 101L);
     assertThat(step.rows()).allMatch(row -> row.after().equals(VersionVector.of(Map.of(TWO, 4L))));
@@ -54,7 +55,7 @@ class LogHeadTest {
   @Test
   void ordinary_messages_keep_their_numbers_and_take_no_place() {
     Row plain = new Row(17, null, 1, "", new byte[1], "", "w", 0);
-    LogHead.Step step = write("a", plain).appendTo(HEAD);
+    LogHead.Step step = write("a", plain).appendTo(HEAD, HEAD.others());
     assertThat(positions(step)).containsExactly(17L);
     assertThat(step.head()).isEqualTo(HEAD);
   }
@@ -63,10 +64,14 @@ class LogHeadTest {
   void a_write_with_an_own_event_at_the_promise_is_fenced_whole() {
     LogHead promised = HEAD.withWatermark(time(100));
     Write late = write("a", message(1, event(SELF, 1, 101)), message(2, event(SELF, 2, 100)));
-    assertThatThrownBy(() -> late.appendTo(promised))
+    assertThatThrownBy(() -> late.appendTo(promised, promised.others()))
         .isInstanceOf(FencedException.class)
         .hasMessageContaining("of a is older than this replica's watermark");
-    assertThat(write("b", message(1, event(SELF, 1, 101))).appendTo(promised).rows()).hasSize(1);
+    assertThat(
+            write("b", message(1, event(SELF, 1, 101)))
+                .appendTo(promised, promised.others())
+                .rows())
+        .hasSize(1);
   }
 
   @Test
@@ -139,7 +144,8 @@ class LogHeadTest {
 
   @Test
   void an_event_of_another_replica_is_not_written_by_an_entity() {
-    assertThatThrownBy(() -> write("a", message(1, event(TWO, 5, 10))).appendTo(HEAD))
+    assertThatThrownBy(
+            () -> write("a", message(1, event(TWO, 5, 10))).appendTo(HEAD, HEAD.others()))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessage(
             "an event of node-2~1 must be replicated through its log, and cannot be written by a");
@@ -154,11 +160,15 @@ class LogHeadTest {
               assertThat(promise).isEqualTo(promised.asPromise());
               assertThat(held).isEqualTo(promised.held());
               return new LogEntry.Floor(held);
-            });
+            },
+            promised.others());
     assertThat(lsns(step)).containsExactly(7L);
     assertThat(EntryColumns.of(new LogEntry.Floor(HEAD.held())).entry())
         .isEqualTo(new LogEntry.Floor(HEAD.held()));
-    assertThatThrownBy(() -> HEAD.append((promise, held) -> Samples.entry("a", event(SELF, 1, 1))))
+    assertThatThrownBy(
+            () ->
+                HEAD.append(
+                    (promise, held) -> Samples.entry("a", event(SELF, 1, 1)), HEAD.others()))
         .hasMessageContaining("written by its entity");
   }
 

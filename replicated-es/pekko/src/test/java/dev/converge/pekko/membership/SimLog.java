@@ -4,6 +4,7 @@ import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.frontier.Promise;
+import dev.converge.engine.membership.Lineage;
 import dev.converge.pekko.journal.JournalException;
 import dev.converge.pekko.journal.ReplicaLog;
 import dev.converge.pekko.journal.RowListener;
@@ -40,6 +41,7 @@ final class SimLog implements ReplicaLog {
   private boolean running;
   private boolean ended;
   private boolean isSealed;
+  private Lineage lineage = Lineage.NONE;
 
   /** The positions held before a failover, until it is noticed. */
   private @Nullable VersionVector before;
@@ -139,6 +141,9 @@ final class SimLog implements ReplicaLog {
     List<LogRow> placed = new ArrayList<>();
     rows.forEach(row -> placed.add(disk.store(row)));
     placed.forEach(row -> world.books().stored(disk, row));
+    SimBooks.require(
+        disk.held.covers(lineage.expand(disk.held)),
+        "a row is stored before those that it implies");
     if (!ended) {
       listeners.forEach(listener -> listener.committed(placed));
     }
@@ -210,18 +215,34 @@ final class SimLog implements ReplicaLog {
     isSealed = yes;
   }
 
+  @Override
+  public Lineage lineage() {
+    return lineage;
+  }
+
+  @Override
+  public void setLineage(Lineage next) {
+    lineage = next;
+  }
+
   private LogRow own(LogEntry entry) {
     if (isSealed) {
       throw new JournalException("sealed", null);
     }
     VersionVector[] after = {VersionVector.empty()};
-    disk.held.forEach(
-        (origin, lsn) -> {
-          if (!origin.equals(disk.id)) {
-            after[0] = after[0].with(origin, lsn);
-          }
-        });
-    return new LogRow(disk.id, disk.held.get(disk.id) + 1, after[0], entry, 0);
+    lineage
+        .shorten(disk.held)
+        .forEach(
+            (origin, lsn) -> {
+              if (!origin.equals(disk.id)) {
+                after[0] = after[0].with(origin, lsn);
+              }
+            });
+    LogRow row = new LogRow(disk.id, disk.held.get(disk.id) + 1, after[0], entry, 0);
+    SimBooks.require(
+        heldAt(row).equals(disk.held.with(disk.id, row.lsn())),
+        "short dependencies select other rows");
+    return row;
   }
 
   /** Writes a local event, which is refused unless it is later than the promise. */

@@ -221,7 +221,7 @@ final class BatchRoute {
     return parts;
   }
 
-  private static CompletionStage<HttpResponse> respond(
+  private CompletionStage<HttpResponse> respond(
       Call call, List<Part<?, ?, ?>> parts, LocalBatch.Outcome outcome) {
     PageBudget budget = new PageBudget();
     List<CompletableFuture<Done>> results =
@@ -234,7 +234,7 @@ final class BatchRoute {
             all -> response(call, results.stream().map(CompletableFuture::join).toList(), outcome));
   }
 
-  private static HttpResponse response(Call call, List<Done> results, LocalBatch.Outcome outcome) {
+  private HttpResponse response(Call call, List<Done> results, LocalBatch.Outcome outcome) {
     String late = outcome.late();
     SessionToken token = SessionToken.EMPTY;
     for (Done done : results) {
@@ -242,7 +242,7 @@ final class BatchRoute {
       token = token.merge(done.token());
     }
     if (late != null && !UnderReplicatedWrite.isAccepted(call)) {
-      throw Problem.levelNotReached(late).withHeader(Responses.context(token));
+      throw Problem.levelNotReached(late).withHeader(Responses.context(entities.shorten(token)));
     }
     ObjectNode body = Json.object();
     ArrayNode shown = body.putArray("results");
@@ -252,6 +252,7 @@ final class BatchRoute {
     return Responses.seen(
         call,
         late == null ? Responses.afterWrite(call, body) : UnderReplicatedWrite.accepted(call, body),
-        token);
+        token,
+        entities::shorten);
   }
 }

@@ -59,7 +59,7 @@ public final class ConflictRoutes {
     this.entities = entities;
     this.types = types;
     this.rules = rules;
-    this.json = new EntityJson(entities.names());
+    this.json = new EntityJson(entities);
     this.writes = new EntityWrites(entities.hostedHere(), types, rules, json);
   }
 

@@ -1,5 +1,6 @@
 package dev.converge.node.http.entity;
 
+import dev.converge.node.changes.NodeLineage;
 import dev.converge.node.security.access.EntitySource;
 import dev.converge.pekko.Entities;
 import dev.converge.pekko.EntityKey;
@@ -33,6 +34,11 @@ public interface EntityHost extends EntitySource {
   CompletionStage<Void> awaitSession(SessionToken token, String prefix, @Nullable Duration limit);
 
   ReplicaNames names();
+
+  /** Returns a token in the form for clients, without the retired logs that it implies. */
+  default SessionToken shorten(SessionToken token) {
+    return token;
+  }
 
   /** Returns the partitions' layout. */
   default PartitionLayout layout() {
@@ -76,7 +82,17 @@ public interface EntityHost extends EntitySource {
   }
 
   static EntityHost of(Entities entities) {
+    Optional<Partitions> partitions = entities.partitions();
+    NodeLineage lineage =
+        new NodeLineage(
+            partitions.map(it -> it.layout().count()).orElse(0),
+            number -> partitions.orElseThrow().find(number).map(it -> it.database().lineage()));
     return new EntityHost() {
+      @Override
+      public SessionToken shorten(SessionToken token) {
+        return lineage.shorten(token);
+      }
+
       @Override
       public <C, E, S> EntityRef<C, E, S> get(EntityType<C, E, S> type, String id) {
         return entities.get(type, id);

@@ -28,15 +28,29 @@ import dev.converge.pekko.FinalFeed.FeedErasure;
 import dev.converge.pekko.OpenConflict;
 import dev.converge.pekko.RepairReport;
 import dev.converge.pekko.ReplicaNames;
+import dev.converge.pekko.SessionToken;
 import dev.converge.pekko.wire.BatchMark;
 import dev.converge.pekko.wire.PublicIncarnations;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Renders the results of entities as JSON, with replicas under their display names. */
 public final class EntityJson {
   private final ReplicaNames names;
 
+  private final UnaryOperator<SessionToken> shorten;
+
+  public EntityJson(EntityHost entities) {
+    this(entities.names(), entities::shorten);
+  }
+
+  /** Creates a renderer for results without context tokens, or for devices, which compare them. */
   public EntityJson(ReplicaNames names) {
+    this(names, UnaryOperator.identity());
+  }
+
+  private EntityJson(ReplicaNames names, UnaryOperator<SessionToken> shorten) {
+    this.shorten = shorten;
     this.names = names;
   }
 
@@ -60,7 +74,7 @@ public final class EntityJson {
   public <S> EventStream.Event streamed(HostedType<?, ?, S> type, EntityAnswer<S> answer) {
     ObjectNode shown = answer(type, answer);
     String id = DocumentId.of(Json.show(shown));
-    return new EventStream.Event(id, shown.put("context", answer.token().text()));
+    return new EventStream.Event(id, shown.put("context", shorten.apply(answer.token()).text()));
   }
 
   private ObjectNode withVersion(ObjectNode node, EntityAnswer<?> answer) {
@@ -191,7 +205,7 @@ public final class EntityJson {
       shown.put("side", sideName(side.dot())).put("open", escalation.open().contains(side.dot()));
       shown.setAll(event(type, side.event(), side.decision()));
     }
-    return node.put("context", conflict.token().text());
+    return node.put("context", shorten.apply(conflict.token()).text());
   }
 
   /** Formats a side's name, such as {@code node-1:3}. */

@@ -69,7 +69,7 @@ public final class EntityRoutes {
     this.rules = rules;
     this.export = export;
     this.erasures = new EraseRoute(hosted, types, rules, blocking);
-    this.json = new EntityJson(entities.names());
+    this.json = new EntityJson(entities);
     this.writes = new EntityWrites(hosted, types, rules, json);
   }
 
@@ -149,7 +149,9 @@ public final class EntityRoutes {
     CompletionStage<HttpResponse> response =
         rules
             .state(call, type.type(), ref.id(), ref.get(level, EntityLevels.limit(call)))
-            .thenApply(answer -> Responses.seen(call, shown(type, answer), answer.token()));
+            .thenApply(
+                answer ->
+                    Responses.seen(call, shown(type, answer), answer.token(), entities::shorten));
     return isMerge ? response.exceptionallyCompose(error -> mergeOnly(call, error)) : response;
   }
 
@@ -168,16 +170,16 @@ public final class EntityRoutes {
   }
 
   /** Merges the tokens without the entity, so that one closed partition does not stop a session. */
-  private static CompletionStage<HttpResponse> mergeOnly(Call call, Throwable error) {
+  private CompletionStage<HttpResponse> mergeOnly(Call call, Throwable error) {
     if (!(Failures.cause(error) instanceof PartitionUnavailableException)) {
       return CompletableFuture.failedFuture(error);
     }
     return merged(call);
   }
 
-  private static CompletionStage<HttpResponse> merged(Call call) {
+  private CompletionStage<HttpResponse> merged(Call call) {
     return CompletableFuture.completedFuture(
-        Responses.seen(call, Responses.noContent(), SessionToken.EMPTY));
+        Responses.seen(call, Responses.noContent(), SessionToken.EMPTY, entities::shorten));
   }
 
   private <C, E, S> CompletionStage<HttpResponse> history(Call call, HostedType<C, E, S> type) {

@@ -171,14 +171,18 @@ final class EntityWrites {
     return written.handle(
         (result, error) -> {
           if (error == null) {
-            return Responses.seen(call, response(call, type, result), result.answer().token());
+            return Responses.seen(
+                call, response(call, type, result), result.answer().token(), entities::shorten);
           }
           EntityAnswer<S> late = late(error);
           if (late == null || !UnderReplicatedWrite.isAccepted(call)) {
             throw Problem.ofCommand(error);
           }
           return Responses.seen(
-              call, UnderReplicatedWrite.accepted(call, rendered(call, type, late)), late.token());
+              call,
+              UnderReplicatedWrite.accepted(call, rendered(call, type, late)),
+              late.token(),
+              entities::shorten);
         });
   }
 
@@ -382,12 +386,13 @@ final class EntityWrites {
       return () -> brief;
     }
     if (GuardedWrites.isHidden(call, answer) || !fits(type, answer, budget)) {
-      ObjectNode omitted = json.withoutState(type, answer).put("context", answer.token().text());
+      ObjectNode omitted =
+          json.withoutState(type, answer).put("context", entities.shorten(answer.token()).text());
       return () -> omitted;
     }
     // Rendering again is cheaper than keeping trees, which no limit counts, for the slowest
     // command.
-    return () -> json.answer(type, answer).put("context", answer.token().text());
+    return () -> json.answer(type, answer).put("context", entities.shorten(answer.token()).text());
   }
 
   private static <S> boolean fits(
@@ -407,7 +412,7 @@ final class EntityWrites {
    * Builds the batch response. If it contains a problem, the body is sent even to a client that
    * wants none.
    */
-  private static HttpResponse batchResponse(Call call, List<Done> results) {
+  private HttpResponse batchResponse(Call call, List<Done> results) {
     ObjectNode body = Json.object();
     ArrayNode shown = body.putArray("results");
     SessionToken seen = SessionToken.EMPTY;
@@ -423,6 +428,8 @@ final class EntityWrites {
       results.forEach(done -> shown.add(done.shown().get()));
     }
     HttpResponse answer = needsBody ? Responses.json(body) : Responses.afterWrite(call, body);
-    return seen.equals(SessionToken.EMPTY) ? answer : Responses.seen(call, answer, seen);
+    return seen.equals(SessionToken.EMPTY)
+        ? answer
+        : Responses.seen(call, answer, seen, entities::shorten);
   }
 }

@@ -101,7 +101,7 @@ final class StreamSession {
     this.entities = entities;
     this.types = types;
     this.rules = rules;
-    this.json = new EntityJson(entities.names());
+    this.json = new EntityJson(entities);
   }
 
   Outbox<Subject, Message> outbox() {

@@ -136,7 +136,7 @@ public final class Gateway implements AutoCloseable {
             rooms,
             roomAccess,
             types,
-            node.rules());
+            node);
     metrics.backlogsFrom(this::backlogs);
     metrics.loadFrom(() -> writes.pending() + (long) reads.pending(), sessions::bytes);
     // Last, because other gateways may forward messages at once.

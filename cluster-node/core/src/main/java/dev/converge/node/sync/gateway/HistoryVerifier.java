@@ -2,6 +2,7 @@ package dev.converge.node.sync.gateway;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.edge.protocol.Capabilities;
@@ -23,6 +24,8 @@ import dev.converge.pekko.partition.PartitionId;
 import dev.converge.pekko.threads.Polling;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -154,8 +157,22 @@ final class HistoryVerifier {
             : "it holds events that the cluster has lost");
     return new Frame.Reset(
         TimedPositions.text(new TimedPositions(check.cut(check.known()), node.now()), pending),
-        SessionToken.of(kept).text(),
+        SessionToken.of(newest(kept)).text(),
         isRemoved);
+  }
+
+  /**
+   * Keeps as many logs as every device can parse. It repeats the writes that it had in older ones.
+   */
+  static VersionVector newest(VersionVector rows) {
+    List<Dot> logs = rows.lastDots();
+    Map<String, Dot> present = new HashMap<>();
+    logs.forEach(it -> present.put(it.replica().name(), it));
+    logs.sort(
+        Comparator.comparing((Dot it) -> it.equals(present.get(it.replica().name())))
+            .thenComparingLong(it -> it.replica().incarnation())
+            .reversed());
+    return VersionVector.ofLastDots(logs.subList(0, Math.min(logs.size(), SyncCursor.MAX_ENTRIES)));
   }
 
   /** Makes a device load its states again, and returns that frame; its writes are not affected. */

@@ -11,6 +11,7 @@ import dev.converge.node.security.access.User;
 import dev.converge.node.store.Key;
 import dev.converge.node.store.StoreLimitException;
 import dev.converge.node.sync.partition.DeviceTypes;
+import dev.converge.node.sync.partition.GatewayNode;
 import dev.converge.node.sync.rooms.Rooms;
 import dev.converge.node.sync.session.GatewaySession;
 import dev.converge.node.sync.session.GatewaySession.Work;
@@ -36,6 +37,7 @@ final class SessionFrames {
   private final RoomAccess roomAccess;
   private final DeviceTypes types;
   private final AccessRules rules;
+  private final ShortPositions positions;
 
   SessionFrames(
       Upstream upstream,
@@ -45,7 +47,7 @@ final class SessionFrames {
       Rooms rooms,
       RoomAccess roomAccess,
       DeviceTypes types,
-      AccessRules rules) {
+      GatewayNode node) {
     this.upstream = upstream;
     this.downstream = downstream;
     this.reads = reads;
@@ -53,7 +55,8 @@ final class SessionFrames {
     this.rooms = rooms;
     this.roomAccess = roomAccess;
     this.types = types;
-    this.rules = rules;
+    this.rules = node.rules();
+    this.positions = new ShortPositions(node);
   }
 
   CompletionStage<List<Frame>> respond(Exchange exchange, OpenSession open, Frame frame) {
@@ -63,8 +66,12 @@ final class SessionFrames {
             objection ->
                 objection.isPresent()
                     ? reply(objection.get())
-                    : take(exchange, open, frame)
-                        .thenApply(response -> finish(open, frame, response)));
+                    : respondTo(exchange, open, positions.expand(frame, open)));
+  }
+
+  private CompletionStage<List<Frame>> respondTo(
+      Exchange exchange, OpenSession open, Frame request) {
+    return take(exchange, open, request).thenApply(response -> finish(open, request, response));
   }
 
   private List<Frame> finish(OpenSession open, Frame request, List<Frame> response) {
@@ -72,7 +79,7 @@ final class SessionFrames {
     if (open.state().attachment() instanceof SessionFeed feed) {
       feed.responded(request, response);
     }
-    return marked;
+    return positions.shorten(marked);
   }
 
   private static CompletionStage<List<Frame>> reply(Frame frame) {

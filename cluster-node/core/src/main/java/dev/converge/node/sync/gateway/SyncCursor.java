@@ -3,6 +3,7 @@ package dev.converge.node.sync.gateway;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.engine.membership.Lineage;
 import dev.converge.node.sync.session.OpenSession;
 import dev.converge.pekko.SessionToken;
 import dev.converge.pekko.partition.PartitionId;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,8 +42,11 @@ public record SyncCursor(SessionToken token, @Nullable Page page, long time, int
   /** With a partition's suffix, names the entry that has {@link #timeOf} that partition. */
   private static final String OWN_TIME = "_time";
 
-  /** No release parses a token with more entries. */
-  private static final int MAX_ENTRIES = 1_000;
+  /** Names the entry that marks a token as short; see {@link Lineage}. */
+  private static final ReplicaId SHORT = new ReplicaId("_s", NO_REPLICA);
+
+  /** Nodes and Java devices of 0.5.0 parse no token with more entries. */
+  static final int MAX_ENTRIES = 1_000;
 
   /** Names the entries whose incarnations hold the hashes of {@link WaitingParts}. */
   private static final String WAITING = "_w";
@@ -106,6 +111,37 @@ public record SyncCursor(SessionToken token, @Nullable Page page, long time, int
         && rows().equals(token.positions());
   }
 
+  /** Returns a copy without the retired logs that its other positions imply. */
+  SyncCursor shortened(Lineage lineage) {
+    return withPositions(
+        all -> {
+          VersionVector listed = lineage.shortenCursor(all);
+          return listed == all ? all : listed.with(SHORT, 1);
+        });
+  }
+
+  /** Restores the omitted logs. If the lineage lacks one, the device gets its changes again. */
+  SyncCursor expanded(Lineage lineage) {
+    return withPositions(
+        listed ->
+            listed.get(SHORT) == 0
+                ? listed
+                : lineage.expand(without(SessionToken.of(listed), SHORT::equals).positions()));
+  }
+
+  private SyncCursor withPositions(UnaryOperator<VersionVector> change) {
+    return new SyncCursor(
+        SessionToken.of(change.apply(token.positions())),
+        page == null
+            ? null
+            : new Page(
+                SessionToken.of(change.apply(page.upTo().positions())),
+                page.last(),
+                page.fingerprint()),
+        time,
+        scopes);
+  }
+
   SyncCursor withoutPage() {
     return new SyncCursor(token, null, time, scopes);
   }
@@ -155,7 +191,8 @@ public record SyncCursor(SessionToken token, @Nullable Page page, long time, int
 
   /** Returns how many hashes fit beside the positions and the stamp. */
   int roomForWaiting() {
-    return MAX_ENTRIES - 1 - without(token, SyncCursor::isWaiting).positions().entries().size();
+    int room = MAX_ENTRIES - 1 - without(token, SyncCursor::isWaiting).positions().entries().size();
+    return room < 0 ? MAX_ENTRIES : room; // an older node could not read it anyway
   }
 
   /** Returns a copy with other hashes, which have at most 62 bits. */

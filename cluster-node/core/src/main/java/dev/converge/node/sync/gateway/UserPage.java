@@ -202,7 +202,8 @@ final class UserPage {
     boolean isNew = hasNewGroups();
     String token =
         isNew
-            ? TimedPositions.text(new TimedPositions(member.at(), node.now()), List.of())
+            ? TimedPositions.text(
+                new TimedPositions(ShortPositions.of(node, member.at()), node.now()), List.of())
             : held.token();
     Frame.Access access =
         isNew ? new Frame.Access(user().groups().stream().sorted().toList(), token) : null;

@@ -2,6 +2,7 @@ package dev.converge.node.sync.partition;
 
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.engine.membership.Lineage;
 import dev.converge.node.changes.KeyPage;
 import dev.converge.node.changes.KeySelection;
 import dev.converge.node.changes.RecentChanges;
@@ -71,6 +72,11 @@ public interface GatewayPartition {
 
   /** Returns the rows that are stored here, {origin → LSN}. */
   VersionVector held();
+
+  /** Returns what positions in this partition imply. */
+  default Lineage lineage() {
+    return Lineage.NONE;
+  }
 
   /** Caps positions at the ends of retired replicas' logs. */
   default VersionVector reachable(VersionVector rows) {

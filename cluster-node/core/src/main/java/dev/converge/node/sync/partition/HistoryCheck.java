@@ -2,6 +2,7 @@ package dev.converge.node.sync.partition;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.node.changes.LogPositions;
@@ -133,6 +134,31 @@ public record HistoryCheck(
                         ? known(partition, at(origin, match.lastEvent()), isCut ? seen : NO_TAIL)
                         : pending(seen));
               });
+    }
+    return all.thenCompose(
+        check ->
+            check.isGivenUp || !check.lost.containsValue(0L)
+                ? completedFuture(check)
+                : withOmittedLogs(partition, stamp, check));
+  }
+
+  /**
+   * A log that is lost entirely may have stood for others, which the stamp omits. Their positions
+   * may be reused as well, so only their events up to the stamp's time count as kept.
+   */
+  private static CompletionStage<HistoryCheck> withOmittedLogs(
+      GatewayPartition partition, TimedPositions stamp, HistoryCheck check) {
+    CompletionStage<HistoryCheck> all = completedFuture(check);
+    for (Dot end : partition.held().lastDots()) {
+      if (stamp.rows().get(end.replica()) == 0) {
+        all =
+            all.thenCombine(
+                partition.match(end.replica(), end.sequence(), stamp.time()),
+                (before, match) ->
+                    match.isReused()
+                        ? before.and(lost(end.replica(), match.lastEvent(), false))
+                        : before);
+      }
     }
     return all;
   }

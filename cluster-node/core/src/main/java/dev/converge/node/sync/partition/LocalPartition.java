@@ -2,6 +2,7 @@ package dev.converge.node.sync.partition;
 
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.engine.membership.Lineage;
 import dev.converge.engine.membership.ReplicaSet;
 import dev.converge.node.changes.KeyPage;
 import dev.converge.node.changes.KeySelection;
@@ -256,6 +257,11 @@ public final class LocalPartition implements HostedPartition {
   @Override
   public VersionVector held() {
     return log.held();
+  }
+
+  @Override
+  public Lineage lineage() {
+    return log.lineage();
   }
 
   @Override

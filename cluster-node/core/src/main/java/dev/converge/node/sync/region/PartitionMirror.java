@@ -3,6 +3,7 @@ package dev.converge.node.sync.region;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.engine.membership.Lineage;
 import dev.converge.node.changes.RecentChanges;
 import dev.converge.node.changes.TimedPositions;
 import dev.converge.node.changes.remote.CoalescedCall;
@@ -13,6 +14,7 @@ import dev.converge.node.sync.registry.DeviceEntity;
 import dev.converge.pekko.NodeClock;
 import dev.converge.pekko.partition.PartitionId;
 import dev.converge.pekko.region.Region;
+import dev.converge.pekko.remote.Empty;
 import dev.converge.pekko.remote.Subscription;
 import dev.converge.pekko.threads.Scheduler;
 import dev.converge.pekko.wire.Keys;
@@ -24,6 +26,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -37,6 +40,9 @@ import org.jspecify.annotations.Nullable;
 final class PartitionMirror implements AutoCloseable {
   /** Devices choose the logs that they name, so only the latest are asked about. */
   private static final int MOST_ORIGINS = 200;
+
+  /** A status shows neither the cluster format version nor the retirement of a suspended member. */
+  private static final long LINEAGE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private static final String DEVICES = Keys.key(DeviceEntity.TYPE.name(), "");
 
@@ -55,6 +61,12 @@ final class PartitionMirror implements AutoCloseable {
   private final Set<ReplicaId> origins = new LinkedHashSet<>();
 
   private volatile @Nullable RemotePartition current;
+  private volatile Lineage lineage = Lineage.NONE;
+
+  /** The logs of the status for which the lineage was last requested, and the time of that. */
+  private volatile Map<ReplicaId, PartitionStatus.LogEnd> lineageLogs = Map.of();
+
+  private volatile long lineageAt;
 
   /** Whether the last call has failed. Requests do not wait then; the next poll retries. */
   private volatile boolean isDown;
@@ -156,6 +168,7 @@ final class PartitionMirror implements AutoCloseable {
     long requestedAt = System.nanoTime();
     return PartitionServices.STATUS
         .call(region, id.number(), request)
+        .thenCompose(reply -> fetchLineage(reply.body(), requestedAt).thenApply(done -> reply))
         .thenApply(reply -> apply(reply.header(), reply.body(), requestedAt))
         .whenComplete(
             (partition, error) -> {
@@ -163,6 +176,24 @@ final class PartitionMirror implements AutoCloseable {
                 lost();
               }
             });
+  }
+
+  Lineage lineage() {
+    return lineage;
+  }
+
+  /** Never fails: without a lineage, as from a host of 0.5.0, cursors merely stay long. */
+  private CompletionStage<?> fetchLineage(PartitionStatus status, long now) {
+    if (status.ends().values().stream().allMatch(end -> end.cutOff() == Long.MAX_VALUE)
+        || (status.ends().equals(lineageLogs) && now - lineageAt < LINEAGE_NANOS)) {
+      return CompletableFuture.allOf();
+    }
+    lineageLogs = status.ends();
+    lineageAt = now;
+    return PartitionServices.LINEAGE
+        .call(region, id.number(), Empty.VALUE)
+        .thenAccept(reply -> lineage = reply.body())
+        .handle((done, error) -> true);
   }
 
   private RemotePartition apply(Header header, PartitionStatus status, long requestedAt) {

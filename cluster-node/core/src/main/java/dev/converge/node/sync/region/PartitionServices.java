@@ -12,6 +12,7 @@ import static dev.converge.pekko.remote.Wire.FIXED64;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.edge.protocol.Verdict;
+import dev.converge.engine.membership.Lineage;
 import dev.converge.node.changes.KeyPage;
 import dev.converge.node.changes.KeySelection;
 import dev.converge.node.changes.RecentChanges;
@@ -43,6 +44,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -63,6 +65,8 @@ public final class PartitionServices {
   record Reply<R>(Header header, R body) {}
 
   record NextChange(long opening, VersionVector position) {}
+
+  record Starts(Map<ReplicaId, VersionVector> starts, List<ReplicaId> retired) {}
 
   record Match(ReplicaId origin, long lsn, long time) {}
 
@@ -99,6 +103,17 @@ public final class PartitionServices {
   static final Service<PartitionStatus.Request, Reply<PartitionStatus>> STATUS =
       SyncServices.query(
           "sync-status/1", PartitionStatus.Request.WIRE, reply(PartitionStatus.WIRE));
+
+  /** Leaves out the tails, which only sessions need. */
+  static final Service<Empty, Reply<Lineage>> LINEAGE =
+      SyncServices.query(
+          "sync-lineage/1",
+          Wire.EMPTY,
+          reply(
+              Wire.of(Starts.class, Wire.REPLICA.mapTo(Wire.VECTOR).at("starts"))
+                  .as(
+                      it -> new Lineage(it.starts(), Set.copyOf(it.retired()), Map.of()),
+                      it -> new Starts(it.starts(), List.copyOf(it.retired())))));
 
   static final Service<NextChange, Reply<Empty>> NEXT_CHANGE =
       SyncServices.poll(
@@ -188,6 +203,7 @@ public final class PartitionServices {
   /** Registers the services. */
   public void start(EntityCommands commands) {
     serve(STATUS, this::status);
+    serve(LINEAGE, (local, none) -> CompletableFuture.completedFuture(local.lineage()));
     serve(NEXT_CHANGE, this::nextChange);
     serve(MATCH, (local, it) -> local.match(it.origin(), it.lsn(), it.time()));
     serve(IDS, (local, it) -> local.ids(typeOf(it.type()), it.prefix(), it.after(), it.limit()));

@@ -3,6 +3,7 @@ package dev.converge.node.sync.region;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.edge.protocol.Verdict;
+import dev.converge.engine.membership.Lineage;
 import dev.converge.node.changes.KeyPage;
 import dev.converge.node.changes.KeySelection;
 import dev.converge.node.changes.RecentChanges;
@@ -199,6 +200,11 @@ final class RemotePartition implements GatewayPartition {
   @Override
   public synchronized VersionVector held() {
     return seen.rows();
+  }
+
+  @Override
+  public Lineage lineage() {
+    return mirror.lineage();
   }
 
   @Override

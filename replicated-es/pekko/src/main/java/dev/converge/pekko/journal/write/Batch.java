@@ -1,5 +1,7 @@
 package dev.converge.pekko.journal.write;
 
+import dev.converge.crdt.clock.VersionVector;
+import dev.converge.engine.membership.Lineage;
 import dev.converge.pekko.journal.index.ErasedEntities;
 import dev.converge.pekko.journal.row.PositionedRow;
 import dev.converge.pekko.journal.row.RowKind;
@@ -24,7 +26,13 @@ public final class Batch {
   private final List<Snapshot> snapshots = new ArrayList<>();
   private final List<Work> more = new ArrayList<>();
   private final List<Job.Prune> prunes = new ArrayList<>();
+  private final Lineage lineage;
   private LogHead head;
+
+  /** The result of {@link #after}, and the positions from which it was computed. */
+  private VersionVector after = VersionVector.empty();
+
+  private VersionVector afterOf = VersionVector.empty();
 
   /** Additional statements to run in the transaction. */
   interface Work {
@@ -32,7 +40,8 @@ public final class Batch {
   }
 
   /** Creates a batch that begins at {@code head}. */
-  public Batch(LogHead head, ErasedEntities erased) {
+  public Batch(LogHead head, ErasedEntities erased, Lineage lineage) {
+    this.lineage = lineage;
     this.head = head;
     this.erased = erased;
   }
@@ -66,6 +75,15 @@ public final class Batch {
 
   public LogHead head() {
     return head;
+  }
+
+  /** Returns the dependencies of the next local row, without those that the others imply. */
+  public VersionVector after() {
+    if (afterOf != head.others()) {
+      afterOf = head.others();
+      after = lineage.retired().isEmpty() ? afterOf : lineage.shorten(head.held()).meet(afterOf);
+    }
+    return after;
   }
 
   public void take(LogHead.Step step) {

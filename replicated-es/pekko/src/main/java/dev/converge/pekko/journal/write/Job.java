@@ -93,7 +93,7 @@ public interface Job {
 
     @Override
     public Runnable plan(Batch batch) {
-      LogHead.Step step = batch.head().append(make);
+      LogHead.Step step = batch.head().append(make, batch.after());
       batch.take(step);
       LogRow row = step.rows().get(0).listed();
       return () -> done.complete(row);

@@ -137,13 +137,13 @@ public record LogHead(
   }
 
   /** Appends one local row that is not an event. */
-  public Step append(BiFunction<Promise, VersionVector, LogEntry> make) {
+  public Step append(BiFunction<Promise, VersionVector, LogEntry> make, VersionVector after) {
     LogEntry entry = make.apply(asPromise(), held());
     if (entry instanceof LogEntry.Event) {
       throw new IllegalArgumentException(
           "an event must be written by its entity and cannot be appended directly");
     }
-    LogRow row = new LogRow(self, nextLsn, others, entry, nextPosition);
+    LogRow row = new LogRow(self, nextLsn, after, entry, nextPosition);
     return new Step(
         new LogHead(self, nextPosition + 1, nextLsn + 1, others, watermark),
         List.of(PositionedRow.of(row, HybridTimestamp.ZERO)));

@@ -4,6 +4,7 @@ import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.membership.Admission;
 import dev.converge.engine.membership.JoinRecord;
+import dev.converge.engine.membership.Lineage;
 import dev.converge.engine.membership.Roster;
 import dev.converge.pekko.journal.ReplicaLog;
 import dev.converge.pekko.membership.codec.MembershipCodec;
@@ -32,6 +33,8 @@ public final class LogSummary {
   private final Map<ReplicaId, JoinRecord> reopenings = new TreeMap<>();
   private final Map<ReplicaId, VersionVector> floors = new TreeMap<>();
 
+  private Lineage lineage = Lineage.NONE;
+
   /** Reads the rows after {@link #position}; blocks on the database. */
   public void load(ReplicaLog log) {
     List<LogRow> rows;
@@ -50,7 +53,7 @@ public final class LogSummary {
   public @Nullable JoinRecord take(LogRow row) {
     position = Math.max(position, row.position());
     if (row.entry() instanceof LogEntry.Floor floor) {
-      floors.merge(row.origin(), floor.seen(), VersionVector::merge);
+      floors.merge(row.origin(), lineage.expand(floor.seen()), VersionVector::merge);
     } else if (row.entry() instanceof LogEntry.Join join) {
       JoinRecord record = MembershipCodec.joinRecord(join.encoded());
       if (MembershipCodec.isReopening(join.encoded())) {
@@ -59,12 +62,31 @@ public final class LogSummary {
           reopenings.put(record.joiner(), record);
           return record;
         }
-      } else if (recordOf(record.joiner()) == null) {
-        joins.add(record);
-        return record;
+      } else {
+        JoinRecord known = recordOf(record.joiner());
+        if (known == null || known.change().epoch() < record.change().epoch()) {
+          // A second sponsor is named only if the first one's record lies in its tail.
+          joins.remove(known);
+          add(record);
+          return known == null ? record : null;
+        }
       }
     }
     return null;
+  }
+
+  private void add(JoinRecord record) {
+    joins.add(record);
+    lineage = lineage.with(record);
+  }
+
+  /** Returns the starts of the joiners, as a lineage that omits nothing. */
+  public Lineage lineage() {
+    return lineage;
+  }
+
+  private static JoinRecord holding(JoinRecord record, VersionVector rows) {
+    return new JoinRecord(record.change(), record.time(), rows);
   }
 
   /** Returns the record that admits a replica; null if it has not arrived. O(joins). */
@@ -122,12 +144,22 @@ public final class LogSummary {
   }
 
   public byte[] encode() {
+    return encode(Lineage.NONE);
+  }
+
+  /** Encodes the summary without the positions that a lineage omits. */
+  public byte[] encode(Lineage omitting) {
     return VersionedWriter.write(
         reopenings.isEmpty() ? FORMAT_VERSION : WITH_REOPENINGS,
         out -> {
           out.number(position)
-              .list(joins, MembershipCodec::writeJoin)
-              .list(floors.entrySet(), (o, e) -> o.replica(e.getKey()).vector(e.getValue()));
+              .list(
+                  joins,
+                  (o, it) ->
+                      MembershipCodec.writeJoin(o, holding(it, omitting.shorten(it.holds()))))
+              .list(
+                  floors.entrySet(),
+                  (o, e) -> o.replica(e.getKey()).vector(omitting.shorten(e.getValue())));
           if (!reopenings.isEmpty()) {
             out.list(reopenings.values(), MembershipCodec::writeJoin);
           }
@@ -143,9 +175,11 @@ public final class LogSummary {
         in -> {
           LogSummary summary = new LogSummary();
           summary.position = in.number();
-          summary.joins.addAll(in.list(MembershipCodec::readJoin));
+          for (JoinRecord join : in.list(MembershipCodec::readJoin)) {
+            summary.add(holding(join, summary.lineage.expand(join.holds())));
+          }
           for (var e : in.list(i -> Map.entry(i.replica(), i.vector()))) {
-            summary.floors.put(e.getKey(), e.getValue());
+            summary.floors.put(e.getKey(), summary.lineage.expand(e.getValue()));
           }
           if (hasReopenings) {
             in.list(MembershipCodec::readJoin)

@@ -1,6 +1,7 @@
 package dev.converge.pekko.membership.frontier;
 
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.engine.membership.Lineage;
 import dev.converge.pekko.membership.codec.VersionedReader;
 import dev.converge.pekko.membership.codec.VersionedWriter;
 import java.time.Duration;
@@ -62,9 +63,13 @@ public final class StableHistory {
     return newest.stable();
   }
 
-  public byte[] encode() {
+  /** Encodes the samples in short form, so expand what {@link #beyondHorizon} returns. */
+  public byte[] encode(Lineage lineage) {
     return VersionedWriter.write(
-        FORMAT, out -> out.list(samples, (o, one) -> o.number(one.millis()).vector(one.stable())));
+        FORMAT,
+        out ->
+            out.list(
+                samples, (o, one) -> o.number(one.millis()).vector(lineage.shorten(one.stable()))));
   }
 
   /** Returns whether the samples reach back over the whole horizon. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.engine.membership.Lineage;
 import java.time.Duration;
 import java.util.HexFormat;
 import org.junit.jupiter.api.Test;
@@ -33,7 +34,7 @@ class AgeOfEventsTest {
       long due = Math.max(0, minute - HORIZON.toMinutes());
       assertThat(floor).isBetween(due - 60, due);
       if (minute % Duration.ofDays(1).toMinutes() == 0) {
-        byte[] stored = history.encode();
+        byte[] stored = history.encode(Lineage.NONE);
         assertThat(stored.length).isLessThan(32 * 1024);
         history = new StableHistory(HORIZON);
         history.load(stored);
@@ -48,10 +49,10 @@ class AgeOfEventsTest {
     long later = Duration.ofDays(31).toMillis();
     assertThat(history.beyondHorizon(later)).isEqualTo(upTo(7));
     assertThat(history.add(later, VersionVector.empty())).as("after a start").isFalse();
-    assertThat(HexFormat.of().formatHex(history.encode()))
+    assertThat(HexFormat.of().formatHex(history.encode(Lineage.NONE)))
         .isEqualTo("9f01011a0036ee800161610007ff");
     StableHistory read = new StableHistory(HORIZON);
-    read.load(history.encode());
+    read.load(history.encode(Lineage.NONE));
     assertThat(read.beyondHorizon(later)).isEqualTo(upTo(7));
   }
 
