@@ -25,8 +25,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
+import java.util.stream.Stream;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -88,11 +90,15 @@ public class SetAsideUpgradeTest {
   }
 
   private void upgraded(int node) throws StartupException {
+    upgraded(node, new AccountType());
+  }
+
+  private void upgraded(int node, HostedType<?, ?, ?> type) throws StartupException {
     group.add(
         node,
         ConvergeNode.builder(config(node))
             .settings(ConfigFactory.parseString("pekko.fail-mixed-versions = off"))
-            .serve(new AccountType())
+            .serve(type)
             .start());
   }
 
@@ -165,6 +171,49 @@ public class SetAsideUpgradeTest {
       eventually(
           () -> assertThat(second.get(ACCOUNT + "/conflicts").body().path("conflicts")).isEmpty());
       awaitBalance(second, 130);
+    } finally {
+      group.running().forEach(group::stop);
+    }
+  }
+
+  @Test
+  @SuppressWarnings("try") // the released nodes are used through HTTP
+  void aLinearizableTypeRunsNoCommandBesideAnOlderNode() throws Exception {
+    Release.FIFTH.requireJars();
+    writePlugin();
+    var type = new DerivedType<>(new AccountType().type().linearizable()) {};
+    try {
+      try (ReleasedNode staying = released(1)) {
+        try (ReleasedNode leaving = released(0)) {
+          change(first, 100).expectSuccess();
+          awaitBalance(second, 100);
+        }
+        upgraded(0, type);
+        eventually(
+            () ->
+                assertThat(change(first, -70).body().toString())
+                    .contains("has not run", "format version 5, which node-2 cannot"));
+        assertThat(first.get(ACCOUNT + "?read=linearizable&timeout=1s").status()).isEqualTo(503);
+        change(second, -10).expectSuccess();
+        awaitBalance(first, 90);
+      }
+      upgraded(1, type);
+      eventually(
+          () -> assertThat(second.get(ACCOUNT + "?read=linearizable").status()).isEqualTo(200));
+      assertThat(
+              Stream.of(first, second)
+                  .map(
+                      node ->
+                          CompletableFuture.supplyAsync(
+                              () -> change(node, -70), task -> new Thread(task).start()))
+                  .toList())
+          .extracting(it -> it.join().status())
+          .containsOnlyOnce(200);
+      for (JsonHttp node : List.of(first, second)) {
+        assertThat(node.get(ACCOUNT + "?read=linearizable").body().path("state").asLong())
+            .isEqualTo(20);
+        assertThat(node.get(ACCOUNT + "/conflicts").body().path("conflicts")).isEmpty();
+      }
     } finally {
       group.running().forEach(group::stop);
     }

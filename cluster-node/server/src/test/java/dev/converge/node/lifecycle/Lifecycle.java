@@ -77,6 +77,7 @@ final class Lifecycle implements AutoCloseable {
   private final TeamJobs jobs;
   private final OfflineAuthors authors;
   private final Site site;
+  private final Optional<Stocks> stocks;
   private final int[] versions = new int[3];
   private final List<String> log = new ArrayList<>();
   private @Nullable TroubledDevice troubled;
@@ -103,6 +104,8 @@ final class Lifecycle implements AutoCloseable {
     this.jobs = new TeamJobs(cluster);
     this.authors = new OfflineAuthors(cluster, clock, oracle, workload, random, this::acknowledged);
     this.site = new Site(cluster, clock, folder);
+    // Some runs have none, and so stay below the cluster format version that it needs.
+    this.stocks = hasBusyPartition ? Optional.empty() : Optional.of(new Stocks(cluster));
     this.actors = Optional.of(new LastingActors(cluster));
   }
 
@@ -211,6 +214,7 @@ final class Lifecycle implements AutoCloseable {
     log.add("day " + day() + ": " + step.name());
     step.action().run();
     actors.ifPresent(LastingActors::verify);
+    stocks.ifPresent(Stocks::race);
     verify();
     consumers.follow(anyNode());
   }
@@ -246,6 +250,7 @@ final class Lifecycle implements AutoCloseable {
     // The batch may have deleted the note.
     workload.writable(busy, oracle.everything()).forEach(entity -> burst(anyNode(), entity));
     jobs.begin(BURST);
+    stocks.ifPresent(it -> it.begin(BURST));
     deliverEverything();
     // Checkpoints cover only what has left memory, and the first ones are needed for compaction.
     for (int node : cluster.running()) {
@@ -353,6 +358,9 @@ final class Lifecycle implements AutoCloseable {
               () ->
                   cluster.get(node, "/v1/replicas").body().at("/forms/written").asInt()
                       == Forms.REOPENING);
+      Waits.await("the consent of all nodes")
+          .until(
+              () -> !cluster.get(node, "/v1/replicas").body().toString().contains("has no effect"));
     }
     cluster.stop(2);
     traffic();
@@ -363,6 +371,7 @@ final class Lifecycle implements AutoCloseable {
             ClockedCluster.json("{'command':'increment'}"))
         .expect(200);
     consumers.verify(0, oracle.ledgerReferences());
+    stocks.ifPresent(Stocks::race);
     cluster.pass(Duration.ofDays(2));
     traffic();
     cluster.start(deployment(versions[2]), 2);
@@ -397,6 +406,7 @@ final class Lifecycle implements AutoCloseable {
 
   private void compaction(boolean withLedger) {
     cluster.awaitCompaction("cart/a");
+    stocks.ifPresent(it -> cluster.awaitCompaction(Stocks.ENTITY));
     if (withLedger) {
       cluster.awaitCompaction("ledger/a");
     }
@@ -548,7 +558,9 @@ final class Lifecycle implements AutoCloseable {
                                 .types()
                                 .apply(
                                     consumers.addWebhook(
-                                        node.host(Desk.TYPE).settings(replicaSettings)))))));
+                                        Stocks.addTo(node)
+                                            .host(Desk.TYPE)
+                                            .settings(replicaSettings)))))));
   }
 
   private static TeamRules rules(int version) {
