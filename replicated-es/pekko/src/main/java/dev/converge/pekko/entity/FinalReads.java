@@ -12,6 +12,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +25,41 @@ final class FinalReads {
 
   private static final Duration RETRY = Duration.ofMillis(50);
 
+  static final String NEEDS_ALL = "it needs every replica that is not suspended";
+
   private FinalReads() {}
+
+  /** Returns a final state with every event that was final anywhere at the time of the call. */
+  static CompletionStage<EntityAnswer<?>> read(
+      EntityRuntime runtime, EntityType<?, ?, ?> type, String key, Duration limit) {
+    CompletableFuture<EntityAnswer<?>> response = new CompletableFuture<>();
+    AtomicReference<Throwable> obstacle = new AtomicReference<>();
+    barrier(runtime, response, obstacle::set)
+        .thenCompose(passed -> finalState(runtime, type, key, limit))
+        .whenComplete(
+            (answer, error) -> {
+              if (error == null) {
+                response.complete(answer);
+              } else {
+                response.completeExceptionally(error);
+              }
+            });
+    return response
+        .orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS)
+        .exceptionallyCompose(
+            error -> {
+              if (!(Failures.cause(error) instanceof TimeoutException)) {
+                return CompletableFuture.failedFuture(error);
+              }
+              Throwable last = obstacle.get();
+              String why =
+                  last == null || last.getMessage() == null ? "" : " (" + last.getMessage() + ")";
+              throw new EntityUnavailableException(
+                  "the linearizable read did not complete within %d ms; %s%s"
+                      .formatted(limit.toMillis(), NEEDS_ALL, why),
+                  error);
+            });
+  }
 
   /**
    * Completes once the entities have every event that was final anywhere at the time of the call.
@@ -70,7 +106,7 @@ final class FinalReads {
    *
    * @return fails with a {@link java.util.concurrent.TimeoutException} after the limit
    */
-  static CompletionStage<EntityAnswer<?>> finalState(
+  private static CompletionStage<EntityAnswer<?>> finalState(
       EntityRuntime runtime, EntityType<?, ?, ?> type, String key, Duration limit) {
     CompletableFuture<EntityAnswer<?>> present = new CompletableFuture<>();
     runtime.coldReads().read(type, key, new EntityMsg.Query<>(FinalReads::present, present));

@@ -63,8 +63,6 @@ public final class LocalRef<C, E, S>
   /** The linearizable commands that an entity completes within one timeout, at the least. */
   private static final int TURNS_PER_TIMEOUT = 20;
 
-  private static final String NEEDS_ALL = "it needs every replica that is not suspended";
-
   private final EntityRuntime runtime;
   private final PartitionId partition;
   private final EntityType<C, E, S> type;
@@ -191,20 +189,9 @@ public final class LocalRef<C, E, S>
         .exceptionallyCompose(
             error ->
                 Failures.cause(error) instanceof FormatNeededException needed
-                    ? reachFormat(needed.version()).thenCompose(reached -> attempt.get())
+                    ? FormatWait.reach(runtime, needed.version(), "the decision was not stored")
+                        .thenCompose(reached -> attempt.get())
                     : CompletableFuture.failedFuture(error));
-  }
-
-  private CompletionStage<Void> reachFormat(int version) {
-    return runtime
-        .parts()
-        .replicas()
-        .reachLevel(version)
-        .exceptionally(
-            error -> {
-              throw new EntityUnavailableException(
-                  "the decision was not stored: " + Failures.cause(error).getMessage(), null);
-            });
   }
 
   private CompletionStage<EntityAnswer<S>> write(
@@ -436,7 +423,10 @@ public final class LocalRef<C, E, S>
   public CompletionStage<EntityAnswer<S>> get(ReadLevel level, @Nullable Duration limit) {
     Deadline deadline = new Deadline(limit);
     if (level.isLinearizable()) {
-      return getLinearizable(deadline);
+      return FinalReads.read(runtime, type, key, deadline.limit)
+          .handle(
+              (answer, error) ->
+                  typed(known(answer, error, "the entity did not respond", deadline)));
     }
     if (level instanceof ReadLevel.Session session) {
       return SessionWait.reach(runtime, partition, session.token(), deadline.limit)
@@ -465,39 +455,6 @@ public final class LocalRef<C, E, S>
     }
     CompletableFuture<EntityAnswer<?>> response = new CompletableFuture<>();
     return give(new EntityMsg.Query<>(LiveEntity::response, response, true), response, deadline);
-  }
-
-  private CompletionStage<EntityAnswer<S>> getLinearizable(Deadline deadline) {
-    CompletableFuture<EntityAnswer<?>> response = new CompletableFuture<>();
-    AtomicReference<Throwable> obstacle = new AtomicReference<>();
-    FinalReads.barrier(runtime, response, obstacle::set)
-        .thenCompose(passed -> FinalReads.finalState(runtime, type, key, deadline.left()))
-        .whenComplete(
-            (answer, error) -> {
-              if (error == null) {
-                response.complete(answer);
-              } else {
-                response.completeExceptionally(error);
-              }
-            });
-    return response
-        .orTimeout(deadline.left().toMillis(), TimeUnit.MILLISECONDS)
-        .handle(
-            (answer, error) -> {
-              if (error != null && Failures.cause(error) instanceof TimeoutException) {
-                Throwable last = obstacle.get();
-                throw new EntityUnavailableException(
-                    "the linearizable read did not complete within %d ms; %s%s"
-                        .formatted(
-                            deadline.limit.toMillis(),
-                            NEEDS_ALL,
-                            last == null || last.getMessage() == null
-                                ? ""
-                                : " (" + last.getMessage() + ")"),
-                    error);
-              }
-              return typed(known(answer, error, "the entity did not respond", deadline));
-            });
   }
 
   /** Works like {@link FinalStates#at(EntityType, String, VersionVector)}, without blocking. */
@@ -705,7 +662,7 @@ public final class LocalRef<C, E, S>
               if (error instanceof TimeoutException) {
                 throw new EntityUnavailableException(
                     "the outcome of the linearizable command is unknown after %d ms; %s. Repeat it with the same idempotency key"
-                        .formatted(deadline.limit.toMillis(), NEEDS_ALL),
+                        .formatted(deadline.limit.toMillis(), FinalReads.NEEDS_ALL),
                     error);
               }
               return known(value, error, "the entity did not respond", deadline);

@@ -8,7 +8,6 @@ import dev.converge.pekko.EntityType;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.entity.command.Attempt;
 import dev.converge.pekko.threads.Failures;
-import dev.converge.pekko.threads.Scheduler;
 import dev.converge.pekko.wire.Forms;
 import dev.converge.pekko.wire.Keys;
 import java.time.Duration;
@@ -35,11 +34,6 @@ import org.jspecify.annotations.Nullable;
  * timeout, so that its side effects run if it is applied.
  */
 final class Turn {
-  /** A node that has just started learns the versions of the members as it connects to them. */
-  private static final int FORMAT_ATTEMPTS = 15;
-
-  private static final Duration FORMAT_RETRY = Duration.ofMillis(200);
-
   /** Runs a command once. */
   interface Execution {
     /** Returns the entity's response. Cancelling it releases the entity. */
@@ -89,7 +83,20 @@ final class Turn {
       // An actor that stops cancels its command, and must not keep the entity.
       result.whenComplete((answer, error) -> cancelRunning());
     }
-    reachFormat(1);
+    if (runtime.level() >= Forms.LINEARIZABLE || caller.isDone()) {
+      attempt();
+      return;
+    }
+    FormatWait.reach(
+            runtime, Forms.LINEARIZABLE, "the command to " + Keys.shown(key) + " has not run")
+        .whenComplete(
+            (done, error) -> {
+              if (error == null) {
+                attempt();
+              } else {
+                fail(Failures.cause(error));
+              }
+            });
   }
 
   private void cancelRunning() {
@@ -97,30 +104,6 @@ final class Turn {
     if (now != null && result.isCancelled()) {
       now.cancel(false);
     }
-  }
-
-  private void reachFormat(int number) {
-    if (runtime.level() >= Forms.LINEARIZABLE || caller.isDone()) {
-      attempt();
-      return;
-    }
-    runtime
-        .parts()
-        .replicas()
-        .reachLevel(Forms.LINEARIZABLE)
-        .whenComplete(
-            (done, error) -> {
-              if (error == null) {
-                attempt();
-              } else if (number < FORMAT_ATTEMPTS) {
-                Scheduler.on(runtime.executor()).later(FORMAT_RETRY, () -> reachFormat(number + 1));
-              } else {
-                String why = Failures.cause(error).getMessage();
-                fail(
-                    new EntityUnavailableException(
-                        "the command to " + Keys.shown(key) + " has not run: " + why, null));
-              }
-            });
   }
 
   private void attempt() {
