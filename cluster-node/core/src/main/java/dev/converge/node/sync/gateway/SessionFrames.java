@@ -64,14 +64,13 @@ final class SessionFrames {
         .objection(open, frame)
         .thenCompose(
             objection ->
-                objection.isPresent()
-                    ? reply(objection.get())
-                    : respondTo(exchange, open, positions.expand(frame, open)));
+                objection.isPresent() ? reply(objection.get()) : respondTo(exchange, open, frame));
   }
 
-  private CompletionStage<List<Frame>> respondTo(
-      Exchange exchange, OpenSession open, Frame request) {
-    return take(exchange, open, request).thenApply(response -> finish(open, request, response));
+  private CompletionStage<List<Frame>> respondTo(Exchange exchange, OpenSession open, Frame sent) {
+    Frame request = positions.expand(sent, open);
+    return take(exchange, open, request)
+        .thenApply(response -> positions.shorten(sent, request, finish(open, request, response)));
   }
 
   private List<Frame> finish(OpenSession open, Frame request, List<Frame> response) {
@@ -79,7 +78,7 @@ final class SessionFrames {
     if (open.state().attachment() instanceof SessionFeed feed) {
       feed.responded(request, response);
     }
-    return positions.shorten(marked);
+    return marked;
   }
 
   private static CompletionStage<List<Frame>> reply(Frame frame) {

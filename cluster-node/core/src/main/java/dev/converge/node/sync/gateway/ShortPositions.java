@@ -10,6 +10,7 @@ import dev.converge.node.sync.partition.GatewayNode;
 import dev.converge.node.sync.partition.GatewayPartition;
 import dev.converge.node.sync.session.OpenSession;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * Converts between the positions in a gateway, which name every log, and the opaque ones that
@@ -45,30 +46,45 @@ final class ShortPositions {
     if (whole.equals(given)) {
       return request;
     }
-    GroupCursor groups = GroupCursor.parse(got.from());
-    String from = whole.text() + (groups == null ? "" : groups.text());
+    String from = replaced(got.from(), whole);
     return new Frame.Got(
         got.ask(), from, got.behind(), got.delay(), got.room(), got.digest(), got.holds());
   }
 
-  List<Frame> shorten(List<Frame> response) {
+  /** Shortens the response to a frame that {@link #expand} has turned into {@code request}. */
+  List<Frame> shorten(Frame sent, Frame request, List<Frame> response) {
     Lineage now = lineage.get();
-    return now.retired().isEmpty()
-        ? response
-        : response.stream().map(it -> shorten(it, now)).toList();
+    if (now.retired().isEmpty() && sent == request) {
+      return response;
+    }
+    return response.stream()
+        .map(
+            frame -> {
+              if (frame instanceof Frame.Changes changes) {
+                // A node that is joining cannot expand a cursor, and must not return less than it
+                // got.
+                boolean isUnchanged =
+                    sent != request && changes.from().equals(((Frame.Got) request).from());
+                return withCursor(
+                    changes,
+                    isUnchanged
+                        ? Objects.requireNonNull(((Frame.Got) sent).from())
+                        : replaced(
+                            changes.from(), SyncCursor.parse(changes.from()).shortened(now)));
+              }
+              return frame instanceof Frame.Mark mark
+                  ? new Frame.Mark(TimedPositions.shortened(mark.history(), now), mark.now())
+                  : frame;
+            })
+        .toList();
   }
 
-  private static Frame shorten(Frame frame, Lineage lineage) {
-    if (frame instanceof Frame.Mark mark) {
-      return new Frame.Mark(TimedPositions.shortened(mark.history(), lineage), mark.now());
-    }
-    if (!(frame instanceof Frame.Changes it)) {
-      return frame;
-    }
-    GroupCursor groups = GroupCursor.parse(it.from());
-    String from =
-        SyncCursor.parse(it.from()).shortened(lineage).text()
-            + (groups == null ? "" : groups.text());
+  private static String replaced(String text, SyncCursor positions) {
+    int groups = text.indexOf(GroupCursor.MARK);
+    return groups < 0 ? positions.text() : positions.text() + text.substring(groups);
+  }
+
+  private static Frame withCursor(Frame.Changes it, String from) {
     return new Frame.Changes(
         it.ask(),
         it.items(),
