@@ -56,6 +56,8 @@ export const SOAKS = {
   'outages-three': outages('-Dconverge.nodes=3'),
   'outages-partitions': outages('-Dconverge.partitions.count=4'),
   'outages-five': outages('-Dconverge.nodes=5'),
+  'many-logs': { tests: 'AgedClusterTest' },
+  'many-logs-upgrade': { tests: 'ManyLogsUpgradeTest' },
   mistakes: { tests: 'OperatorNemesisTest', options: RANDOM },
   'region-nemesis': { tests: 'RegionNemesisTest', options: RANDOM },
   'failover-one-region': { ...FAILOVERS, method: 'oneRegion*' },
