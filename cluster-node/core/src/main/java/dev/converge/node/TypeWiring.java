@@ -21,7 +21,6 @@ import dev.converge.node.timer.TimerIndexes;
 import dev.converge.node.webhook.Webhook;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.Partitions;
-import dev.converge.pekko.SingleWriter;
 import dev.converge.pekko.region.Region;
 import dev.converge.pekko.threads.ThreadScheduler;
 import java.time.Duration;
@@ -31,8 +30,6 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The entity types of a node, with their indexes, timers, webhooks and access rules.
@@ -50,7 +47,6 @@ record TypeWiring(
     TimerIndexes timers,
     List<Webhook> webhooks,
     AccessRules rules) {
-  private static final Logger LOG = LoggerFactory.getLogger(TypeWiring.class);
 
   /** Loads the types and validates what the configuration declares for them. */
   static TypeWiring start(
@@ -70,7 +66,6 @@ record TypeWiring(
         setup.hasHttp() ? startRules(setup, hosted, partitions, lifetime) : AccessRules.NONE;
     List<EntityType<?, ?, ?>> all = new ArrayList<>(setup.ownTypes());
     hosted.forEach(type -> all.add(type.type()));
-    all.stream().map(SingleWriter::warning).flatMap(Optional::stream).distinct().forEach(LOG::warn);
     all.add(DeviceRegistry.TYPE);
     List<IndexDefinition> indexes =
         new ArrayList<>(

@@ -84,7 +84,9 @@ final class MigratingCodec<E> implements EventCodec<E> {
       className = migration.transformClassName(from, className);
       tree = migration.transform(from, tree);
     }
-    if (!(tree instanceof ObjectNode fields) || !names.containsKey(className)) {
+    // A class that has only moved keeps its stored name, which also stands for its former one.
+    String name = entry.className().equals(className) ? stored[0] : names.get(className);
+    if (!(tree instanceof ObjectNode fields) || name == null || !names.containsValue(name)) {
       throw new WireException(
           "the migration of "
               + entry.className()
@@ -94,7 +96,6 @@ final class MigratingCodec<E> implements EventCodec<E> {
           null);
     }
     return plain.decode(
-        StateTrees.write(fields.objectNode().put(TYPE, names.get(className)).setAll(fields)),
-        skipped);
+        StateTrees.write(fields.objectNode().put(TYPE, name).setAll(fields)), skipped);
   }
 }

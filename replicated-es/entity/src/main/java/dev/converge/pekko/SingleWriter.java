@@ -1,7 +1,6 @@
 package dev.converge.pekko;
 
 import dev.converge.engine.conflict.Resolvers;
-import dev.converge.engine.fold.UserCode;
 import java.util.Optional;
 
 /** An entity whose class was written for one writer. Not part of the API. */
@@ -13,25 +12,16 @@ public interface SingleWriter {
   }
 
   /** Returns the warning for a type with such an entity that has made no choice about that. */
-  static <C, E, S> Optional<String> warning(EntityType<C, E, S> type) {
-    if (Revision.of(type.factory()).behavior().writers() != Revision.Writers.UNDECLARED) {
-      return Optional.empty();
-    }
-    boolean assumesOneWriter;
-    try {
-      ReplicatedEntity<C, E, S> entity = type.factory().apply("example");
-      assumesOneWriter =
-          (entity instanceof Wrapper wrapper ? wrapper.wrapped() : entity) instanceof SingleWriter
-              && entity.conflicts() == Resolvers.<S, E>none()
-              && !entity.commutes();
-    } catch (Throwable e) {
-      UserCode.rethrowIfFatal(e);
-      // A factory may accept only certain ids, and one broken type must not stop the node.
-      return Optional.empty();
-    }
+  static <C, E, S> Optional<String> warning(
+      EntityType<C, E, S> type, ReplicatedEntity<C, E, S> entity) {
+    boolean assumesOneWriter =
+        (entity instanceof Wrapper wrapper ? wrapper.wrapped() : entity) instanceof SingleWriter
+            && Revision.of(type.factory()).behavior().writers() == Revision.Writers.UNDECLARED
+            && entity.conflicts() == Resolvers.<S, E>none()
+            && !entity.commutes();
     return assumesOneWriter
         ? Optional.of(
-            ("entity type '" + type.name() + "' extends EventSourcedBehavior, which assumes one")
+            "its class extends EventSourcedBehavior, which assumes one"
                 + " writer, but two nodes can accept commands that exclude each other; add"
                 + " linearizable() to the type, or concurrentWriters() if its event handler accepts"
                 + " every event in every state")

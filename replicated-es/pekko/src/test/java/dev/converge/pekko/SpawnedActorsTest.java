@@ -24,10 +24,12 @@ import dev.converge.pekko.javadsl.ReplicatedEntityRef;
 import dev.converge.pekko.javadsl.ReplicatedEventSourcedBehavior;
 import dev.converge.pekko.javadsl.ReplicatedEventSourcing;
 import dev.converge.pekko.javadsl.ReplicationContext;
+import dev.converge.pekko.javadsl.RetentionCriteria;
 import dev.converge.pekko.javadsl.SignalHandler;
 import dev.converge.pekko.journal.FencedException;
 import dev.converge.pekko.journal.JournalException;
 import dev.converge.pekko.journal.ReplicaLog;
+import java.lang.ref.WeakReference;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -41,6 +43,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.LongStream;
@@ -49,13 +52,18 @@ import org.apache.pekko.actor.testkit.typed.javadsl.LoggingTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.MailboxSelector;
 import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.SupervisorStrategy;
+import org.apache.pekko.actor.typed.internal.PoisonPill;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -582,5 +590,329 @@ class SpawnedActorsTest {
             () ->
                 kit.spawn(
                     ReplicatedEventSourcing.behavior(type, "a", own -> new Sum(null, other))));
+  }
+
+  private static Do effect(Consumer<Sum> action) {
+    return sum -> sum.effect().none().thenRun(() -> action.accept(sum));
+  }
+
+  private void idleAfter(Duration time, int maxLive) {
+    startNode(new Entities.Settings(time, LIMIT, maxLive, 10, Duration.ZERO));
+  }
+
+  /** Waits until the node has stopped an actor that was used after all others. */
+  private void awaitIdleTime() {
+    probe.expectTerminated(actorOf("later"));
+  }
+
+  private ActorRef<Do> actorOf(String id) {
+    AtomicReference<ActorRef<Do>> self = new AtomicReference<>();
+    join(node.get(type, id).run(effect(sum -> self.set(sum.context.getSelf()))));
+    return self.get();
+  }
+
+  private CompletableFuture<Long> charge() {
+    CompletableFuture<Long> payment = new CompletableFuture<>();
+    join(entity().run(effect(sum -> sum.context.pipeToSelf(payment, (by, error) -> add(by)))));
+    return payment;
+  }
+
+  /** Keeps an actor from reading its mailbox during some steps. */
+  private void whileBlocked(ActorRef<Do> actor, Runnable steps) {
+    CompletableFuture<Boolean> released = new CompletableFuture<>();
+    actor.tell(
+        sum -> {
+          probe.ref().tell("blocked");
+          join(released);
+          return addQuietly(0).apply(sum);
+        });
+    probe.expectMessage("blocked");
+    try {
+      steps.run();
+    } finally {
+      released.complete(true);
+    }
+  }
+
+  @Test
+  void a_result_for_a_replaced_actor_reaches_its_successor() {
+    CompletableFuture<Long> payment = charge();
+    spawn(behavior());
+    assertThat(signals).containsExactly("recovered 0", "recovered 0");
+    payment.complete(5L);
+    probe.expectMessage(5L);
+    eventually(() -> assertThat(signals).endsWith("stopped"));
+  }
+
+  @Test
+  void a_reply_to_a_replaced_actor_reaches_its_successor() {
+    AtomicReference<ActorRef<Long>> adapter = new AtomicReference<>();
+    join(
+        entity()
+            .run(effect(sum -> adapter.set(sum.context.messageAdapter(Long.class, this::add)))));
+    spawn(behavior());
+    assertThat(signals).containsExactly("recovered 0", "stopped", "recovered 0");
+    adapter.get().tell(5L);
+    probe.expectMessage(5L);
+  }
+
+  @Test
+  void an_actor_that_awaits_a_result_is_neither_idle_nor_evicted() {
+    idleAfter(Duration.ofMillis(100), 1);
+    CompletableFuture<Long> payment = charge();
+    ActorRef<Do> actor = actorOf("a");
+    awaitIdleTime();
+    assertThat(actorOf("a")).isEqualTo(actor);
+    payment.complete(5L);
+    probe.expectMessage(5L);
+    probe.expectTerminated(actor);
+  }
+
+  @Test
+  void a_replaced_actor_awaits_an_ask_beyond_the_idle_time_and_then_stops() {
+    idleAfter(Duration.ofMillis(100), 100);
+    TestProbe<ActorRef<Long>> bank = kit.createTestProbe();
+    join(
+        entity()
+            .run(
+                effect(
+                    sum ->
+                        sum.context.ask(
+                            Long.class, bank.ref(), LIMIT, to -> to, (by, error) -> add(by)))));
+    ActorRef<Do> replaced = actorOf("a");
+    kit.stop(spawn(behavior()));
+    awaitIdleTime();
+    bank.receiveMessage().tell(5L);
+    probe.expectMessage(5L);
+    probe.expectTerminated(replaced);
+  }
+
+  @Test
+  void messages_in_its_mailbox_count_as_the_use_of_an_actor() {
+    // The node notes a use just after the reply, so an attempt can see the two in another order.
+    eventually(
+        () -> {
+          idleAfter(LIMIT.multipliedBy(10), 2);
+          ActorRef<Do> used = actorOf("a");
+          actorOf("b");
+          used.tell(add(0));
+          probe.expectMessage(0L);
+          actorOf("c");
+          assertThat(actorOf("a")).isEqualTo(used);
+        });
+  }
+
+  @Test
+  void the_node_warns_of_a_message_for_an_actor_that_it_has_stopped() {
+    idleAfter(Duration.ofMillis(100), 100);
+    ActorRef<Do> actor = actorOf("a");
+    probe.expectTerminated(actor);
+    LoggingTestKit.warn("entity type 'sum' is lost")
+        .expect(
+            kit.system(),
+            () -> {
+              actor.tell(add(1));
+              return actor;
+            });
+  }
+
+  @Test
+  void a_spawned_actor_takes_over_the_stash() {
+    AtomicBoolean isOpen = new AtomicBoolean();
+    for (long by : List.of(1L, 2L)) {
+      ref("a").tell(sum -> isOpen.get() ? add(by).apply(sum) : sum.effect().stash());
+    }
+    actorOf("a");
+    ActorRef<Do> actor = kit.spawn(behavior());
+    actor.tell(sum -> sum.effect().none().thenRun(() -> isOpen.set(true)).thenUnstashAll());
+    actor.tell(add(4));
+    assertThat(probe.receiveSeveralMessages(3)).containsExactly(1L, 3L, 7L);
+  }
+
+  @Test
+  void an_event_of_another_spawned_actor_runs_the_stashed_commands_again() {
+    AtomicInteger handled = new AtomicInteger();
+    spawn(behavior())
+        .tell(sum -> handled.incrementAndGet() == 1 ? sum.effect().stash() : add(1).apply(sum));
+    eventually(() -> assertThat(handled).hasValue(1));
+    spawn(behavior()).tell(addQuietly(2));
+    probe.expectMessage(3L);
+  }
+
+  @Test
+  void commands_run_once_and_in_order_while_actors_come_and_go() {
+    long sent = 0;
+    for (int round = 0; round < 30; round++) {
+      ActorRef<Do> actor = kit.spawn(behavior());
+      for (int i = 0; i < 10; i++) {
+        long number = sent++;
+        ref("a").tell(sum -> sum.effect().reply(probe.ref(), number));
+        if (i == round % 10) {
+          actor.unsafeUpcast().tell(PoisonPill.instance());
+        }
+      }
+      kit.createTestProbe().expectTerminated(actor);
+    }
+    assertThat(probe.receiveSeveralMessages(300))
+        .isEqualTo(LongStream.range(0, 300).boxed().toList());
+  }
+
+  @Test
+  void commands_by_reference_keep_their_place_in_the_mailbox() {
+    ActorRef<Do> actor = spawn(behavior());
+    whileBlocked(
+        actor,
+        () -> {
+          actor.tell(add(1));
+          ref("a").tell(add(2));
+          actor.tell(add(4));
+        });
+    assertThat(probe.receiveSeveralMessages(3)).containsExactly(1L, 3L, 7L);
+  }
+
+  @Test
+  void an_unstashed_command_can_unstash_again() {
+    stashCapacity = Optional.empty();
+    AtomicInteger phase = new AtomicInteger();
+    Do advance = sum -> sum.effect().none().thenRun(() -> phase.incrementAndGet()).thenUnstashAll();
+    List.<Do>of(
+            sum -> phase.get() < 2 ? sum.effect().stash() : add(1).apply(sum),
+            sum -> phase.get() < 1 ? sum.effect().stash() : advance.apply(sum),
+            sum -> phase.get() < 1 ? sum.effect().stash() : add(2).apply(sum),
+            advance,
+            add(4))
+        .forEach(spawn(behavior())::tell);
+    assertThat(probe.receiveSeveralMessages(2)).containsExactly(2L, 3L);
+  }
+
+  @Test
+  void a_full_mailbox_neither_stalls_the_actor_nor_drops_the_commands_of_the_node() {
+    Do filler = addQuietly(100);
+    AtomicReference<Runnable> onFiller = new AtomicReference<>();
+    // An interceptor keeps the messages that fill the mailbox from waking the actor.
+    Behavior<Do> filtered =
+        Behaviors.transformMessages(
+            Do.class,
+            behavior(),
+            cases ->
+                cases.match(
+                    Do.class,
+                    it -> {
+                      onFiller.getAndSet(() -> {}).run();
+                      return false;
+                    },
+                    it -> it));
+    ActorRef<Do> actor = kit.spawn(filtered, MailboxSelector.bounded(100));
+    Runnable fill = () -> Collections.nCopies(100, filler).forEach(actor::tell);
+    onFiller.set(
+        () -> {
+          fill.run();
+          eventually(() -> assertThat(join(entity().get()).state()).isEqualTo(1));
+          ref("a").tell(add(2));
+        });
+    eventually(() -> assertThat(signals).isNotEmpty());
+    ref("a")
+        .tell(
+            sum -> {
+              fill.run();
+              return add(1).apply(sum);
+            });
+    assertThat(probe.receiveSeveralMessages(2)).containsExactly(1L, 3L);
+  }
+
+  @Test
+  @Tag("integration")
+  void an_actor_with_a_bounded_mailbox_continues_after_bursts() {
+    ActorRef<Do> actor = kit.spawn(behavior(), MailboxSelector.bounded(2));
+    eventually(() -> assertThat(signals).isNotEmpty());
+    for (long round = 1; round <= 10; round++) {
+      Collections.<Do>nCopies(3_000, sum -> sum.effect().none()).forEach(actor::tell);
+      assertThat(join(entity().run(addQuietly(1))).state()).isEqualTo(round);
+    }
+  }
+
+  @Test
+  @Tag("integration")
+  void a_stalled_actor_does_not_retain_commands_that_have_timed_out() {
+    whileBlocked(
+        spawn(behavior()),
+        () -> {
+          WeakReference<Do> command = timedOut(add(1));
+          eventually(
+              () -> {
+                System.gc();
+                assertThat(command.get()).isNull();
+              });
+        });
+  }
+
+  private WeakReference<Do> timedOut(Do command) {
+    assertThatThrownBy(() -> join(entity().run(command, RunOptions.DEFAULT.withLimit(MOMENT))))
+        .hasMessageContaining("did not respond");
+    return new WeakReference<>(command);
+  }
+
+  private final class Classic extends Sum {
+    Classic(ActorContext<Do> context, ReplicationContext replication) {
+      super(context, replication);
+    }
+
+    @Override
+    protected CommandHandler<Do, Added, Long> commandHandler() {
+      return (sum, command) -> {
+        Adapter.watch(context, Adapter.toClassic(probe.ref()));
+        return command.apply(this);
+      };
+    }
+  }
+
+  @Test
+  void an_actor_of_the_node_can_use_the_classic_api() {
+    EntityType<Do, Added, Long> classic =
+        ReplicatedEventSourcing.actorType(
+            "classic", (context, timers, it) -> new Classic(context, it));
+    assertThat(join(cluster.start("n2", classic).get(classic, "a").run(add(1))).state())
+        .isEqualTo(1);
+  }
+
+  @Test
+  void an_actor_type_gets_a_warning_if_it_deletes_events_without_having_asked_for_that() {
+    EntityType<Do, Added, Long> asks =
+        ReplicatedEventSourcing.actorType(
+            "asks",
+            it ->
+                new Sum(null, it) {
+                  @Override
+                  protected RetentionCriteria retentionCriteria() {
+                    return RetentionCriteria.snapshotEvery(100, 2).withDeleteEventsOnSnapshot();
+                  }
+                });
+    assertThat(node.entities.warnings()).isEmpty();
+    assertThat(cluster.start("n2", asks, type.withStates().keepHistory()).entities.warnings())
+        .isEmpty();
+    assertThat(cluster.start("n3", type.withStates()).entities.warnings())
+        .singleElement()
+        .asString()
+        .contains("'sum'", "keepHistory()", "withDeleteEventsOnSnapshot()");
+  }
+
+  @Test
+  void an_entity_reference_is_a_recipient_of_asks() {
+    assertThat(
+            join(
+                AskPattern.<Do, Long>ask(
+                    ref("b"), to -> sum -> sum.effect().reply(to, 4L), LIMIT, kit.scheduler())))
+        .isEqualTo(4);
+    ref("a")
+        .tell(
+            effect(
+                sum ->
+                    sum.context.<Do, Long>ask(
+                        Long.class,
+                        ref("b c"),
+                        LIMIT,
+                        to -> other -> other.effect().reply(to, 5L),
+                        (by, error) -> add(by))));
+    probe.expectMessage(5L);
   }
 }

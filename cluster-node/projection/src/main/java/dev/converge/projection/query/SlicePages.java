@@ -136,7 +136,7 @@ record SlicePages<E>(
         if (!position.equals(ERASED)) {
           int sequence = position.getAsInt() + 1;
           positions.put(key, OptionalInt.of(sequence));
-          if (Histories.counts(outcome) && isTagged(key, outcome.effect().orElseThrow())) {
+          if (Histories.counts(outcome) && isTagged(key, outcome)) {
             envelopes.add(envelope(offset, key, sequence, outcome.effect().orElseThrow()));
           }
         }
@@ -160,8 +160,8 @@ record SlicePages<E>(
     return new Converted<>(envelopes, null);
   }
 
-  private boolean isTagged(String key, Object event) {
-    return tag == null || EventTags.of(typeOf(key), Keys.idOf(key), event).contains(tag);
+  private boolean isTagged(String key, Folded<?> outcome) {
+    return tag == null || EventTags.atOrigin(typeOf(key), Keys.idOf(key), outcome).contains(tag);
   }
 
   private static List<Entry> entries(Result read) {

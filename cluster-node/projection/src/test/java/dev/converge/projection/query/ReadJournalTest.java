@@ -129,7 +129,12 @@ class ReadJournalTest {
     }
 
     @Override
+    @SuppressWarnings("ReferenceEquality") // as in Pekko's manual
     public Set<String> tagsFor(Add add) {
+      ReplicationContext at = getReplicationContext();
+      if (at.replicaId() != at.origin() || !at.origin().id().startsWith("node-1")) {
+        return Set.of();
+      }
       return Set.of(add.by() % 2 == 0 ? "even" : "odd", "of-" + persistenceId().entityId());
     }
   }

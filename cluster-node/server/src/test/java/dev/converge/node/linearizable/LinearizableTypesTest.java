@@ -30,7 +30,6 @@ import dev.converge.pekko.EntityType;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.ReadLevel;
 import dev.converge.pekko.RunOptions;
-import dev.converge.pekko.SingleWriter;
 import dev.converge.pekko.batch.Batch;
 import dev.converge.pekko.feed.FeedCursor;
 import dev.converge.pekko.javadsl.ReplicatedEventSourcing;
@@ -49,7 +48,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import java.util.function.IntConsumer;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
@@ -219,6 +220,7 @@ class LinearizableTypesTest {
   @ValueSource(strings = {"plain", "actor"})
   void aPartitionTimesOutAndRetriesGetTheOutcomesThatCount(String type) {
     done(account(1, type, "split").run(add("opening", 10), PATIENT));
+    read(account(3, type, "split")); // an actor starts only once its node knows the state as final
     cluster.awaitConverged();
     cluster.partition(3);
 
@@ -405,17 +407,44 @@ class LinearizableTypesTest {
   }
 
   @Test
-  void aSingleWriterClassGetsAWarningUntilItChooses() {
-    assertThat(SingleWriter.warning(ORDINARY).orElseThrow())
-        .contains("'plain'", "linearizable()", "concurrentWriters()");
-    assertThat(
-            SingleWriter.warning(
-                ReplicatedEventSourcing.<Add, Event, State>nullableActorType(
-                    "nullable", (context, timers, it) -> new Account(it.persistenceId(), true))))
-        .isPresent();
-    assertThat(SingleWriter.warning(ORDINARY.concurrentWriters())).isEmpty();
-    assertThat(SingleWriter.warning(ORDINARY.linearizable().withStates())).isEmpty();
-    assertThat(SingleWriter.warning(new CounterType().type())).isEmpty();
+  void aSingleWriterClassGetsAWarningWithItsFirstEntityUntilItChooses() {
+    AtomicInteger created = new AtomicInteger();
+    Function<String, EntityType<Add, Event, State>> named =
+        name ->
+            ReplicatedEventSourcing.entityType(
+                name,
+                id -> {
+                  created.incrementAndGet();
+                  return new Account(id, false);
+                });
+    List<EntityType<Add, Event, ?>> types =
+        List.of(
+            named.apply("plain"),
+            ReplicatedEventSourcing.<Add, Event, State>nullableActorType(
+                "nullable", (context, timers, it) -> new Account(it.persistenceId(), true)),
+            named.apply("concurrent").concurrentWriters(),
+            named.apply("linearizable").linearizable().withStates());
+    created.set(0);
+    try (var one = ClusterTestKit.builder(1).configure(node -> types.forEach(node::host)).start()) {
+      assertThat(created).as("calls of a factory during the start").hasValue(0);
+      var entities = one.node(1).entities();
+      types.forEach(type -> done(entities.get(type, "a").run(add("first", 1), PATIENT)));
+      assertThat(entities.warnings())
+          .allSatisfy(it -> assertThat(it).contains("linearizable()", "concurrentWriters()"))
+          .map(it -> it.split("'", 3)[1])
+          .containsExactlyInAnyOrder("plain", "nullable");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"plain", "actor"})
+  void anAskThatTimesOutSaysThatItsOutcomeIsUnknown(String type) {
+    cluster.partition(1);
+    var account = cluster.node(1).entityRefFor(TYPES.get(type), "asked");
+    assertThatThrownBy(() -> done(account.ask(replyTo -> add("asked", 1), BRIEFLY)))
+        .hasMessageContainingAll("outcome is unknown", "every member", "RunOptions.withRequest");
+    cluster.heal();
+    cluster.awaitConverged();
   }
 
   @Test

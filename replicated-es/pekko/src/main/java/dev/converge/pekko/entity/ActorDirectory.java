@@ -10,9 +10,11 @@ import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.entity.ActorLink.Request;
 import dev.converge.pekko.entity.command.Restoration;
 import dev.converge.pekko.entity.command.WaitingLimit;
+import dev.converge.pekko.entity.memory.EntityKind;
 import dev.converge.pekko.memory.MemoryBudget.Share;
 import dev.converge.pekko.partition.PartitionId;
 import dev.converge.pekko.wire.Keys;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -31,7 +33,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The Pekko actors of a partition's entities. It passes commands from entity references, HTTP and
  * devices to the actor that the application has spawned, or else to one that it starts and stops
- * itself. Thread-safe.
+ * itself. An actor of its own never runs beside another: the successor starts once it has handed
+ * over its commands. Thread-safe.
  */
 final class ActorDirectory {
   /** The estimated heap of an idle actor. */
@@ -58,6 +61,13 @@ final class ActorDirectory {
     for (EntityType<?, ?, ?> type : runtime.types().values()) {
       if (ActorClasses.of(type) instanceof ActorLink.Spawner spawner) {
         spawners.put(type.name(), spawner);
+        if (type.states() != null && !type.keepsHistory() && !spawner.deletesEvents()) {
+          EntityKind.warn(
+              type,
+              runtime.handlerChecks(type.name()),
+              "withStates() lets compaction delete its events after converge.entities.retention, which Pekko does only on request;"
+                  + " add keepHistory() to keep them, or confirm the deletion with withDeleteEventsOnSnapshot() in retentionCriteria()");
+        }
       }
     }
   }
@@ -72,7 +82,7 @@ final class ActorDirectory {
     if (work instanceof EntityMsg.Run run
         && handles(key)
         && !(run.command() instanceof Restoration)) {
-      deliver(key, new Request(run.command(), run.request(), run.response()));
+      deliver(key, new Request(run));
       return true;
     }
     return false;
@@ -80,7 +90,7 @@ final class ActorDirectory {
 
   /** Sends a message, which has no timeout because the actor may stash it. */
   CompletionStage<?> tell(String key, Object command) {
-    Request request = new Request(command);
+    Request request = new Request(command, false);
     deliver(key, request);
     return request.response;
   }
@@ -88,7 +98,7 @@ final class ActorDirectory {
   private void deliver(String key, Request request) {
     String refusal = runtime.parts().replicas().refusesWrites();
     try {
-      if (refusal != null) {
+      if (refusal != null && !request.isFromMailbox) {
         throw new EntityUnavailableException(refusal, null);
       }
       enqueue(key, request);
@@ -99,33 +109,44 @@ final class ActorDirectory {
 
   private synchronized void enqueue(String key, Request request) {
     Link link = recipient(key);
-    if (link.open.size() - link.actor.stashed() >= runtime.directory().maxWaiting) {
+    if (!request.isFromMailbox
+        && link.open.size() - link.actor.stashed() >= runtime.directory().maxWaiting) {
       throw WaitingLimit.exceeded(key);
     }
+    assign(link, request);
+    link.actor.offer(request);
+  }
+
+  private void assign(Link link, Request request) {
     link.open.add(request);
     request.response.whenComplete((answer, error) -> completed(link, request));
-    link.actor.offer(request);
   }
 
   private synchronized void completed(Link link, Request request) {
     link.open.remove(request);
+    used(link);
+  }
+
+  private synchronized void used(Link link) {
     if (managed.remove(link)) {
       link.usedAt = runtime.nanoTime();
       managed.add(link);
-      stopIfReplaced(link);
     }
   }
 
   private Link recipient(String key) {
     List<Link> all = linksOf(key);
     for (Link link : all) {
-      // A newer actor must not overtake the requests that an older one has.
-      if (!link.open.isEmpty() || link == all.get(all.size() - 1)) {
+      // Of several spawned actors, a newer one must not overtake the requests of an older one.
+      if (!link.isDismissed && (!link.open.isEmpty() || link == all.get(all.size() - 1))) {
         return link;
       }
     }
     if (managed.size() >= maxManaged) {
-      managed.stream().filter(it -> it.open.isEmpty()).findFirst().ifPresent(this::passivate);
+      managed.stream()
+          .filter(Link::isAtRest)
+          .findFirst()
+          .ifPresent(it -> dismiss(it, Duration.ZERO));
     }
     ActorLink.Spawner spawner = Objects.requireNonNull(spawners.get(Keys.typeOf(key)));
     Link link = add(key, created -> spawner.spawn(system, Keys.idOf(key), created));
@@ -134,9 +155,12 @@ final class ActorDirectory {
   }
 
   synchronized ActorLink attach(String key, ActorLink.Actor actor) {
-    Link link = add(key, created -> actor);
-    stopIfReplaced(linksOf(key).get(0));
-    return link;
+    for (Link link : linksOf(key)) {
+      if (managed.contains(link)) {
+        dismiss(link, runtime.settings().idleTime());
+      }
+    }
+    return add(key, created -> actor);
   }
 
   private Link add(String key, Function<ActorLink, ActorLink.Actor> actor) {
@@ -163,30 +187,45 @@ final class ActorDirectory {
     links.compute(link.key, (key, old) -> rest.isEmpty() ? null : rest);
   }
 
-  private void stopIfReplaced(Link link) {
-    if (link.open.isEmpty() && linksOf(link.key).size() > 1 && managed.contains(link)) {
-      passivate(link);
-    }
+  private void dismiss(Link link, Duration grace) {
+    managed.remove(link);
+    link.isDismissed = true;
+    link.actor.dismiss(grace);
   }
 
-  private void passivate(Link link) {
+  /** Gives the requests of a link to the next actor, which has only later ones. */
+  private void passOn(Link link, List<Request> requests) {
+    List<Link> all = linksOf(link.key);
+    int next = all.indexOf(link) + 1;
     remove(link);
-    link.actor.passivate();
+    if (!requests.isEmpty()) {
+      Link heir = next < all.size() ? all.get(next) : recipient(link.key);
+      requests.forEach(request -> assign(heir, request));
+      heir.actor.inherit(requests);
+    }
+    for (Link other : linksOf(link.key)) {
+      if (other.hasPredecessor) {
+        other.hasPredecessor = false;
+        other.actor.inherit(List.of());
+      }
+      if (other.isDismissed) {
+        break;
+      }
+    }
   }
 
   synchronized void stopIdle() {
     long before = runtime.nanoTime() - runtime.settings().idleTime().toNanos();
     List<Link> idle =
-        managed.stream()
-            .takeWhile(it -> it.usedAt - before < 0)
-            .filter(it -> it.open.isEmpty())
-            .toList();
-    idle.forEach(this::passivate);
+        managed.stream().takeWhile(it -> it.usedAt - before < 0).filter(Link::isAtRest).toList();
+    idle.forEach(it -> dismiss(it, Duration.ZERO));
   }
 
   /** Signals a row that the entity's next read includes. */
   void changed(String key, boolean isReplicated) {
-    linksOf(key).forEach(link -> link.actor.changed(isReplicated));
+    List<Link> all = linksOf(key);
+    boolean isShared = all.size() > 1 && all.stream().noneMatch(it -> it.isDismissed);
+    all.forEach(link -> link.actor.changed(isReplicated || isShared));
   }
 
   void allChanged() {
@@ -219,18 +258,35 @@ final class ActorDirectory {
     /** Whether the actor has begun one of the requests that it was offered. */
     boolean hasServed;
 
+    // Changed under the directory's lock.
+    volatile boolean isDismissed;
+    volatile boolean hasPredecessor;
+
     /** What the actor waits for; an aborted entity would leave it incomplete. */
     volatile CompletableFuture<?> pending = NOTHING;
 
     Link(String key, Function<ActorLink, Actor> actor) {
       this.key = key;
+      this.hasPredecessor = linksOf(key).stream().anyMatch(it -> it.isDismissed);
       this.actor = actor.apply(this);
+    }
+
+    boolean isAtRest() {
+      return open.isEmpty() && !actor.isWorking();
+    }
+
+    @Override
+    public boolean hasPredecessor() {
+      return hasPredecessor;
     }
 
     @Override
     public CompletableFuture<EntityAnswer<Object>> run(Request request, Borrower borrower) {
       synchronized (ActorDirectory.this) {
         hasServed |= open.contains(request);
+      }
+      if (request.isFromMailbox && request.isActivity()) {
+        request.response.thenRun(() -> used(this));
       }
       if (!runtime.sequencer().handles(key)) {
         Loan loan = new Loan(runtime, key, request, borrower, null);
@@ -311,32 +367,33 @@ final class ActorDirectory {
     }
 
     @Override
-    public void detach() {
-      RuntimeException failure = null;
-      synchronized (ActorDirectory.this) {
-        // Each successor of an actor that cannot start would stop as well.
-        boolean hasSuccessor = hasServed || !managed.contains(this);
-        remove(this);
-        try {
-          for (Request request : hasSuccessor ? List.copyOf(open) : List.<Request>of()) {
-            enqueue(key, request);
-            open.remove(request);
+    public Set<Request> detach(List<Request> unfinished) {
+      Set<Request> requests = new LinkedHashSet<>(unfinished);
+      try {
+        synchronized (ActorDirectory.this) {
+          requests.addAll(open);
+          open.clear();
+          requests.removeIf(it -> it.response.isDone());
+          // Each successor of an actor that cannot start would stop as well.
+          if (!hasServed && managed.contains(this)) {
+            remove(this);
+            throw new EntityUnavailableException(
+                "the actor of "
+                    + Keys.shown(key)
+                    + " stopped before its first command; see the node's log",
+                null);
           }
-        } catch (RuntimeException e) {
-          failure = e;
+          passOn(this, List.copyOf(requests));
         }
-        if (open.isEmpty()) {
-          return;
-        }
+      } catch (RuntimeException e) {
+        requests.forEach(request -> request.response.completeExceptionally(e));
       }
-      end(
-          failure != null
-              ? failure
-              : new EntityUnavailableException(
-                  "the actor of "
-                      + Keys.shown(key)
-                      + " stopped before its first command; see the node's log",
-                  null));
+      return requests;
+    }
+
+    @Override
+    public void forward(Request request) {
+      deliver(key, request);
     }
 
     void end(RuntimeException why) {

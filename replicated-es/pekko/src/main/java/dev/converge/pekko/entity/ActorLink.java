@@ -6,10 +6,12 @@ import dev.converge.pekko.ActorClasses;
 import dev.converge.pekko.Effect;
 import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.entity.command.CommandRequest;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.apache.pekko.actor.NotInfluenceReceiveTimeout;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 
@@ -28,21 +30,36 @@ public interface ActorLink {
   interface Spawner extends ActorClasses {
     /** Starts an actor for commands that have none. */
     Actor spawn(ActorSystem<?> system, String id, ActorLink link);
+
+    /** Returns whether the type's class asks for the deletion of its events. */
+    boolean deletesEvents();
   }
 
   /** An actor as the node sees it. No method blocks or calls the link. */
   interface Actor {
-    /** Queues a command that was not sent to the actor's mailbox. */
+    /** Queues a command behind the messages in the actor's mailbox. */
     void offer(Request request);
+
+    /** Queues the commands of an earlier actor before all others. */
+    void inherit(List<Request> requests);
+
+    /** Returns whether the actor has commands, or awaits the result of a future. */
+    boolean isWorking();
 
     /** Returns the number of commands in its stash, which has a limit of its own. */
     int stashed();
 
-    /** Signals that the entity may have new events, of this replica or of others. */
-    void changed(boolean isReplicated);
+    /**
+     * Signals that the entity may have new events, and whether another writer may have added them.
+     */
+    void changed(boolean isForeign);
 
-    /** Stops the actor after the commands that it has. */
-    void passivate();
+    /**
+     * Makes an actor of the node detach after its present command.
+     *
+     * @param grace how long it then forwards its messages
+     */
+    void dismiss(Duration grace);
 
     /** Signals that the link's partition has closed. */
     void disconnected(ActorLink link);
@@ -65,18 +82,27 @@ public interface ActorLink {
     /** Null for a message from an actor, whose sender does not get the response. */
     public final @Nullable CommandRequest options;
 
+    /** Whether it was sent to an actor's own address, and so waits for an unavailable node. */
+    public final boolean isFromMailbox;
+
     /** Creates the request for a message from an actor. */
-    public Request(Object command) {
-      this(command, null, new CompletableFuture<>());
+    public Request(Object command, boolean isFromMailbox) {
+      this.command = command;
+      this.options = null;
+      this.response = new CompletableFuture<>();
+      this.isFromMailbox = isFromMailbox;
     }
 
-    Request(
-        Object command,
-        @Nullable CommandRequest options,
-        CompletableFuture<EntityAnswer<Object>> response) {
-      this.command = command;
-      this.options = options;
-      this.response = response;
+    Request(EntityMsg.Run run) {
+      this.command = run.command();
+      this.options = run.request();
+      this.response = run.response();
+      this.isFromMailbox = false;
+    }
+
+    /** Returns whether the command resets the receive timeout. */
+    public boolean isActivity() {
+      return !(command instanceof NotInfluenceReceiveTimeout);
     }
   }
 
@@ -108,6 +134,18 @@ public interface ActorLink {
     return false;
   }
 
-  /** Ends the link. Another actor gets the requests that are not completed. */
-  void detach();
+  /** Returns whether the actor must not start yet, because a dismissed one still has the entity. */
+  default boolean hasPredecessor() {
+    return false;
+  }
+
+  /**
+   * Ends the link. Another actor gets the given requests, and then the node's other open ones.
+   *
+   * @return all requests that were passed on or failed
+   */
+  Set<Request> detach(List<Request> unfinished);
+
+  /** Passes a message to the entity's present actor, after the link has ended. */
+  void forward(Request request);
 }

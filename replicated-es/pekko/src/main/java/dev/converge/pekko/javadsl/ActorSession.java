@@ -9,10 +9,15 @@ import dev.converge.pekko.EntityType;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.entity.ActorLink;
 import dev.converge.pekko.entity.ActorLink.Request;
+import dev.converge.pekko.threads.Scheduler;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.LinkedBlockingDeque;
@@ -43,13 +48,15 @@ final class ActorSession implements ActorLink.Actor {
   /** Whether the node has started the actor, which then ends with its link. */
   final boolean isManaged;
 
-  /** {@link Queued} commands, and the signals that must keep their place among them. */
+  final ActorInbox inbox;
+
+  /** The requests, and the signals that must keep their place among them. */
   private final Deque<Object> waiting = new ConcurrentLinkedDeque<>();
 
-  private final Deque<Queued> stash = new LinkedBlockingDeque<>();
+  private final Deque<Request> stash = new LinkedBlockingDeque<>();
   private int unstashing;
 
-  /** Whether another replica may have ended the state in which commands were stashed. */
+  /** Whether another writer may have ended the state in which commands were stashed. */
   private volatile boolean isStashOutdated;
 
   /** Keeps a stream of replicated events from starving the commands that are not stashed. */
@@ -57,10 +64,20 @@ final class ActorSession implements ActorLink.Actor {
 
   final AtomicBoolean hasChanged = new AtomicBoolean();
   volatile boolean followsEvents;
-  volatile boolean isPassivating;
 
-  /** The timers of an actor that the node has started. */
-  @Nullable TrackedTimers timers;
+  /** Whether Cluster Sharding has asked the actor to stop. */
+  boolean isPassivating;
+
+  /** The grace period of an actor that the node has dismissed. */
+  private volatile @Nullable Duration dismissal;
+
+  /** Null for a spawned actor. */
+  volatile @Nullable PendingWork pending;
+
+  volatile boolean isRunningCommand;
+
+  /** The number of additions after which {@link #waiting} is searched for expired commands. */
+  private int untilPruning;
 
   /** The events that have been signalled, or that preceded the actor; null before its recovery. */
   @Nullable VersionVector seen;
@@ -68,15 +85,13 @@ final class ActorSession implements ActorLink.Actor {
   private volatile @Nullable ActorRef<Object> self;
   private volatile @Nullable ActorLink link;
 
-  /** A command that came through the actor's mailbox, or else from the node. */
-  record Queued(Request request, boolean isFromMailbox) {}
-
   ActorSession(ActorSystem<?> system, ActorType type, String id, @Nullable ActorLink link) {
     this.system = system;
     this.type = type;
     this.id = PersistenceId.of(type.name, id);
     this.link = link;
     this.isManaged = link != null;
+    this.inbox = new ActorInbox(Scheduler.on(system.executionContext()));
   }
 
   /** Returns the session of a spawned actor that starts or restarts. */
@@ -95,10 +110,12 @@ final class ActorSession implements ActorLink.Actor {
 
   void started(ActorRef<Object> actor) {
     self = actor;
+    inbox.open(actor);
   }
 
   /** Keeps the session for the next start. An actor that is stopped before that gets no signal. */
   void keep(ActorRef<Object> actor) {
+    inbox.restarting();
     if (KEPT.put(actor, this) == null) {
       system.systemActorOf(
           Behaviors.setup(
@@ -144,8 +161,27 @@ final class ActorSession implements ActorLink.Actor {
 
   @Override
   public void offer(Request request) {
-    waiting.add(new Queued(request, false));
-    wake();
+    inbox.add(request);
+  }
+
+  @Override
+  public void inherit(List<Request> requests) {
+    // A running actor must not take one of them before the first is in place.
+    synchronized (waiting) {
+      for (int i = requests.size() - 1; i >= 0; i--) {
+        waiting.addFirst(requests.get(i));
+      }
+    }
+    inbox.wake();
+  }
+
+  @Override
+  public boolean isWorking() {
+    PendingWork work = pending;
+    return isRunningCommand
+        || !waiting.isEmpty()
+        || (work != null && work.awaitsResults())
+        || stash.stream().anyMatch(it -> !it.response.isDone());
   }
 
   @Override
@@ -154,19 +190,25 @@ final class ActorSession implements ActorLink.Actor {
   }
 
   @Override
-  public void changed(boolean isReplicated) {
-    if (isReplicated) {
+  public void changed(boolean isForeign) {
+    if (isForeign) {
       isStashOutdated = true;
     }
-    if ((followsEvents && !hasChanged.getAndSet(true)) || (isReplicated && !stash.isEmpty())) {
-      wake();
+    if ((followsEvents && !hasChanged.getAndSet(true)) || (isForeign && !stash.isEmpty())) {
+      inbox.wake();
     }
   }
 
   @Override
-  public void passivate() {
-    isPassivating = true;
-    wake();
+  public void dismiss(Duration grace) {
+    dismissal = grace;
+    inbox.wake();
+  }
+
+  /** Returns the grace period if the actor must hand over now. It cannot pass on signals. */
+  @Nullable Duration dismissal() {
+    Duration grace = dismissal;
+    return grace == null || waiting.stream().anyMatch(Terminated.class::isInstance) ? null : grace;
   }
 
   @Override
@@ -174,34 +216,37 @@ final class ActorSession implements ActorLink.Actor {
     if (link == ended) {
       link = null;
     }
-    wake();
+    inbox.wake();
   }
 
-  void wake() {
-    ActorRef<Object> actor = self;
-    if (actor != null) {
-      actor.tell(BehaviorActor.Task.WAKE);
-    }
+  /** Returns the request for a message in the mailbox, whose sender awaits no response. */
+  Request requestFor(Object message) {
+    Request request = new Request(message, true);
+    request.response.whenComplete(
+        (answer, error) -> {
+          if (error != null) {
+            FailureReports.report(system, new CommandFailed(id, message, error));
+          }
+        });
+    return request;
   }
 
   void add(Object work) {
+    // Commands that have timed out no longer count towards the node's limit.
+    if (--untilPruning < 0) {
+      waiting.removeIf(it -> it instanceof Request request && request.response.isDone());
+      untilPruning = 16 + waiting.size();
+    }
     waiting.add(work);
   }
 
   /** Returns work that has not begun to the front. */
   void putBack(Object work) {
-    if (unstashing > 0 && work instanceof Queued queued) {
-      stash.addFirst(queued);
+    if (unstashing > 0 && work instanceof Request request) {
+      stash.addFirst(request);
       unstashing++;
     } else {
       waiting.addFirst(work);
-    }
-  }
-
-  /** Drops the oldest commands if their callers have timed out, while the actor cannot run them. */
-  void dropExpired() {
-    while (waiting.peek() instanceof Queued queued && queued.request().response.isDone()) {
-      waiting.remove();
     }
   }
 
@@ -212,33 +257,35 @@ final class ActorSession implements ActorLink.Actor {
   Object take() {
     hasJustUnstashed = unstashing > 0;
     if (unstashing == 0) {
-      return waiting.remove();
+      synchronized (waiting) {
+        return waiting.remove();
+      }
     }
     unstashing--;
     return stash.remove();
   }
 
-  void stash(Queued queued, int capacity) {
+  void stash(Request request, int capacity) {
     if (stash.size() >= capacity) {
-      stash.removeIf(it -> it.request().response.isDone());
+      stash.removeIf(it -> it.response.isDone());
       unstashing = Math.min(unstashing, stash.size());
     }
     if (stash.size() >= capacity) {
       fail(
-          queued,
+          request,
           unavailable(
               "has a full stash of "
                   + capacity
                   + " commands; retry later, or override stashCapacity()"));
-    } else if (queued.request().options != null && isInRegion()) {
+    } else if (request.options != null && isInRegion()) {
       fail(
-          queued,
+          request,
           new CommandRefusedException(
               "the actor of "
                   + id.id()
                   + " cannot stash a command in a region, where its worker's later commands wait for it; reject it instead"));
     } else {
-      stash.add(queued);
+      stash.add(request);
     }
   }
 
@@ -252,9 +299,7 @@ final class ActorSession implements ActorLink.Actor {
   }
 
   void unstashAll() {
-    if (unstashing == 0) {
-      unstashing = stash.size();
-    }
+    unstashing = stash.size();
   }
 
   void unstashIfOutdated() {
@@ -278,9 +323,9 @@ final class ActorSession implements ActorLink.Actor {
   void shed(int kept, Throwable why) {
     int count = 0;
     for (Iterator<Object> each = waiting.iterator(); each.hasNext(); ) {
-      if (each.next() instanceof Queued queued && (!queued.isFromMailbox() || ++count > kept)) {
+      if (each.next() instanceof Request request && (!request.isFromMailbox || ++count > kept)) {
         each.remove();
-        fail(queued, why);
+        fail(request, why);
       }
     }
   }
@@ -289,10 +334,19 @@ final class ActorSession implements ActorLink.Actor {
     return new EntityUnavailableException("the actor of " + id.id() + " " + what, null);
   }
 
-  void fail(Queued queued, Throwable why) {
-    if (queued.request().response.completeExceptionally(why) && queued.isFromMailbox()) {
-      FailureReports.report(system, new CommandFailed(id, queued.request().command, why));
-    }
+  void fail(Request request, Throwable why) {
+    request.response.completeExceptionally(why);
+  }
+
+  /** Ends the session, and gives all commands to the successor, which stashes them by itself. */
+  void handOver(ActorLink ended) {
+    List<Request> unfinished = new ArrayList<>(stash);
+    waiting.forEach(work -> unfinished.add((Request) work));
+    stash.clear();
+    waiting.clear();
+    inbox.close();
+    link = null;
+    ended.detach(unfinished);
   }
 
   /**
@@ -302,14 +356,12 @@ final class ActorSession implements ActorLink.Actor {
     clearStash();
     ActorLink ended = link;
     link = null;
-    if (ended != null) {
-      ended.detach();
-    }
+    inbox.close();
+    Set<Request> passedOn = ended == null ? Set.of() : ended.detach(List.of());
     var nobody = system.classicSystem().deadLetters();
     for (Object work = waiting.poll(); work != null; work = waiting.poll()) {
-      if (work instanceof Queued queued && queued.isFromMailbox()) {
-        nobody.tell(
-            new DeadLetter(queued.request().command, nobody, Adapter.toClassic(self)), nobody);
+      if (work instanceof Request request && request.isFromMailbox && !passedOn.contains(request)) {
+        nobody.tell(new DeadLetter(request.command, nobody, Adapter.toClassic(self)), nobody);
       }
     }
   }

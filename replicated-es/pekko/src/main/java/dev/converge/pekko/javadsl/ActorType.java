@@ -29,24 +29,28 @@ final class ActorType
   final String name;
   private final ActorFactory<Object, Object, Object> factory;
   private final boolean isNullable;
+  private final RetentionCriteria retention;
+  private final boolean needsPlainContext;
 
   private ActorType(String name, ActorFactory<?, ?, ?> factory, boolean isNullable) {
     this.name = name;
     this.factory = (ActorFactory<Object, Object, Object>) factory;
     this.isNullable = isNullable;
-  }
-
-  static <C, E, S> EntityType<C, E, S> define(
-      String name, ActorFactory<C, E, ?> factory, boolean isNullable) {
-    ActorType actors = new ActorType(name, factory, isNullable);
-    var example = actors.withoutActor("example");
+    var example = withoutActor("example");
     if (!isNullable && example.emptyState() == null) {
       throw new IllegalArgumentException(
           "emptyState() of entity type '%s' returns null; define it with nullableActorType"
               .formatted(name));
     }
+    this.retention = example.retentionCriteria();
+    this.needsPlainContext = PendingWork.needsPlainContext(example.getClass());
+  }
+
+  static <C, E, S> EntityType<C, E, S> define(
+      String name, ActorFactory<C, E, ?> factory, boolean isNullable) {
+    ActorType actors = new ActorType(name, factory, isNullable);
     var type = new EntityType<>(name, actors.plain().events(), actors);
-    return (EntityType<C, E, S>) example.retentionCriteria().applyTo(type);
+    return (EntityType<C, E, S>) actors.retention.applyTo(type);
   }
 
   static ActorType of(EntityType<?, ?, ?> type) {
@@ -107,21 +111,29 @@ final class ActorType
 
   private Behavior<Object> start(
       ActorContext<Object> context, TimerScheduler<Object> timers, ActorSession session) {
-    session.timers = session.isManaged ? new TrackedTimers(timers) : null;
-    TimerScheduler<Object> given = session.timers == null ? timers : session.timers.scheduler();
+    PendingWork pending = session.isManaged ? new PendingWork(context, timers) : null;
+    session.pending = pending;
+    var ownContext = pending == null || needsPlainContext ? context : pending.context();
+    var ownTimers = pending == null ? timers : pending.timers();
     return BehaviorActor.start(
         context,
         session,
         replication ->
             new ActorInstance(
-                this, replication, factory.create(context, given, replication), false));
+                this, replication, factory.create(ownContext, ownTimers, replication), false));
   }
 
   @Override
   public ActorLink.Actor spawn(ActorSystem<?> system, String id, ActorLink link) {
+    LostMessages.watch(system);
     ActorSession session = new ActorSession(system, this, id, link);
     system.systemActorOf(behavior(context -> session), actorName(name), Props.empty());
     return session;
+  }
+
+  @Override
+  public boolean deletesEvents() {
+    return retention.deletesEvents;
   }
 
   /** Returns an unused name for a system actor. */

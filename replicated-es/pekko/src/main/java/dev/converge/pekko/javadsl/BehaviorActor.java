@@ -10,8 +10,8 @@ import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityErasedException;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.entity.ActorLink;
+import dev.converge.pekko.entity.ActorLink.Request;
 import dev.converge.pekko.entity.command.WaitingLimit;
-import dev.converge.pekko.javadsl.ActorSession.Queued;
 import dev.converge.pekko.javadsl.EffectBuilder.Action;
 import dev.converge.pekko.threads.Failures;
 import java.time.Duration;
@@ -19,9 +19,6 @@ import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import java.util.function.Function;
-import org.apache.pekko.actor.DeadLetterSuppression;
-import org.apache.pekko.actor.NoSerializationVerificationNeeded;
-import org.apache.pekko.actor.NotInfluenceReceiveTimeout;
 import org.apache.pekko.actor.UnhandledMessage;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
@@ -75,12 +72,7 @@ final class BehaviorActor extends ExtensibleBehavior<Object> {
   private int pauses;
 
   /** A step for one start of the actor; the others ignore it. */
-  record Task(@Nullable BehaviorActor owner, org.apache.pekko.japi.function.Effect step)
-      implements DeadLetterSuppression,
-          NoSerializationVerificationNeeded,
-          NotInfluenceReceiveTimeout {
-    static final Task WAKE = new Task(null, () -> {});
-  }
+  record Task(BehaviorActor owner, org.apache.pekko.japi.function.Effect step) {}
 
   /** The exception for the strategy {@code onPersistFailure}. */
   private static final class JournalFailure extends RuntimeException {
@@ -102,7 +94,6 @@ final class BehaviorActor extends ExtensibleBehavior<Object> {
     this.factory = factory;
     this.instance = instance;
     session.started(self);
-    session.wake();
   }
 
   static Behavior<Object> start(
@@ -115,17 +106,43 @@ final class BehaviorActor extends ExtensibleBehavior<Object> {
   @Override
   public Behavior<Object> receive(TypedActorContext<Object> ignored, Object message)
       throws Exception {
-    if (!(message instanceof Task task)) {
-      session.add(new Queued(new ActorLink.Request(message), true));
-    } else if (task.owner() == this) {
+    if (message instanceof ActorInbox.Wake wake) {
+      session.inbox.arrived(wake);
+      admit();
+    } else {
+      session.add(session.requestFor(message));
+    }
+    // Any message will do, because a full mailbox drops the task's own.
+    for (Task task = session.inbox.nextTask(); task != null; task = session.inbox.nextTask()) {
       try {
-        task.step().apply();
+        if (task.owner() == this) {
+          task.step().apply();
+        }
       } catch (Throwable e) {
-        session.wake(); // for a supervisor that resumes
+        session.inbox.wake(); // for a supervisor that resumes
         throw e;
       }
     }
+    session.isRunningCommand = command != null;
     return next();
+  }
+
+  /** Accepts the node's commands. Those that follow a passivation are left to the successor. */
+  private void admit() {
+    Request request;
+    while (!session.isPassivating && (request = session.inbox.nextCommand()) != null) {
+      session.add(request);
+      if (request.isActivity()) {
+        resetReceiveTimeout();
+      }
+    }
+  }
+
+  private void resetReceiveTimeout() {
+    var classic = context.classicActorContext();
+    if (classic.receiveTimeout().isFinite()) {
+      classic.setReceiveTimeout(classic.receiveTimeout());
+    }
   }
 
   @Override
@@ -162,10 +179,10 @@ final class BehaviorActor extends ExtensibleBehavior<Object> {
       Objects.requireNonNull(loan).cancel(false);
       if (run.hasBegun) {
         session.fail(
-            run.queued,
+            run.request,
             session.unavailable("stopped or restarted during the command, which may be committed"));
       } else {
-        session.putBack(run.queued);
+        session.putBack(run.request);
       }
     }
   }
@@ -173,18 +190,19 @@ final class BehaviorActor extends ExtensibleBehavior<Object> {
   /** Begins the next step, unless one is in progress. */
   private Behavior<Object> next() {
     ActorLink link = session.link();
+    Duration grace = session.dismissal();
     if (isBusy) {
-      session.dropExpired();
       return Behaviors.same();
     } else if (isStopped
         || (session.isPassivating && !session.hasWork())
         || (link == null && session.isManaged)) {
-      if (!isStopped && session.isPassivating && session.timers != null) {
-        session.timers.warnIfActive(session.id);
-      }
       return Behaviors.stopped();
     } else if (link == null) {
       await(EntitiesExtension.get(session.system).entities(), this::attach, this::cannotStart);
+    } else if (link.hasPredecessor()) {
+      return Behaviors.same();
+    } else if (grace != null) {
+      return DismissedActor.start(context, session, link, instance, grace);
     } else if (instance == null) {
       return instantiate(link);
     } else {
@@ -221,9 +239,13 @@ final class BehaviorActor extends ExtensibleBehavior<Object> {
       } else {
         CommandRun run =
             new CommandRun(
-                (Queued) work, session, user, task -> self.tell(new Task(this, task::run)));
-        var result = link.run(run.queued.request(), run);
+                (Request) work,
+                session,
+                user,
+                task -> session.inbox.add(new Task(this, task::run)));
+        var result = link.run(run.request, run);
         command = run;
+        session.isRunningCommand = true;
         loan = result;
         await(result, answer -> committed(run, answer), error -> failed(run, error));
       }
@@ -235,7 +257,7 @@ final class BehaviorActor extends ExtensibleBehavior<Object> {
     isBusy = true;
     stage.whenComplete(
         (value, error) ->
-            self.tell(
+            session.inbox.add(
                 new Task(
                     this,
                     () -> {
@@ -260,13 +282,10 @@ final class BehaviorActor extends ExtensibleBehavior<Object> {
           "the actor of {} is waiting for its entity: {}", session.id.id(), error.getMessage());
     }
     session.shed(WaitingLimit.DEFAULT, error);
-    // A closed partition no longer tells an actor that it has dismissed.
-    isStopped = session.isManaged && session.isPassivating;
     isBusy = true;
-    context.scheduleOnce(
+    session.inbox.scheduler.later(
         Duration.ofMillis(Math.min(MAX_PAUSE_MILLIS, 50L * pauses)),
-        self,
-        new Task(this, () -> isBusy = false));
+        () -> session.inbox.add(new Task(this, () -> isBusy = false)));
     return true;
   }
 
@@ -392,26 +411,30 @@ final class BehaviorActor extends ExtensibleBehavior<Object> {
 
   private void committed(CommandRun run, EntityAnswer<Object> answer) throws Exception {
     pauses = 0;
+    // As the responses of Pekko's journal do, so that an actor with a backlog does not time out.
+    if (run.request.isActivity() || run.persists()) {
+      resetReceiveTimeout();
+    }
     if (run.has(Action.UNHANDLED)) {
       var classic = session.system.classicSystem();
       classic
           .eventStream()
           .publish(
               new UnhandledMessage(
-                  run.queued.request().command, classic.deadLetters(), Adapter.toClassic(self)));
+                  run.request.command, classic.deadLetters(), Adapter.toClassic(self)));
     }
     run.complete(answer);
     isStopped = run.has(Action.STOP);
   }
 
   private void failed(CommandRun run, Throwable error) throws Exception {
-    if (!run.hasBegun && run.queued.isFromMailbox() && pausesFor(error)) {
-      session.putBack(run.queued);
+    if (!run.hasBegun && run.request.isFromMailbox && pausesFor(error)) {
+      session.putBack(run.request);
       return;
     }
     Throwable thrown = run.thrown;
     session.fail(
-        run.queued, thrown == null || thrown instanceof IllegalArgumentException ? error : thrown);
+        run.request, thrown == null || thrown instanceof IllegalArgumentException ? error : thrown);
     if (thrown == null && error instanceof UserCodeException) {
       thrown = Objects.requireNonNullElse(error.getCause(), error);
     }

@@ -4,8 +4,8 @@ import dev.converge.crdt.clock.VersionVector;
 import dev.converge.pekko.Effect;
 import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.entity.ActorLink;
+import dev.converge.pekko.entity.ActorLink.Request;
 import dev.converge.pekko.entity.command.WaitingLimit;
-import dev.converge.pekko.javadsl.ActorSession.Queued;
 import dev.converge.pekko.javadsl.EffectBuilder.Action;
 import java.util.concurrent.Executor;
 import org.apache.pekko.japi.function.Procedure;
@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /** One command in an actor, from the request for its entity to its side effects. */
 final class CommandRun implements ActorLink.Borrower {
-  final Queued queued;
+  final Request request;
   private final ActorSession session;
   private final ActorInstance instance;
   private final Executor actor;
@@ -32,8 +32,8 @@ final class CommandRun implements ActorLink.Borrower {
   private record Decision(
       VersionVector version, EffectBuilder<Object, Object> effect, Effect<Object> outcome) {}
 
-  CommandRun(Queued queued, ActorSession session, ActorInstance instance, Executor actor) {
-    this.queued = queued;
+  CommandRun(Request request, ActorSession session, ActorInstance instance, Executor actor) {
+    this.request = request;
     this.session = session;
     this.instance = instance;
     this.actor = actor;
@@ -68,8 +68,8 @@ final class CommandRun implements ActorLink.Borrower {
   private Decision decide(Object state, VersionVector version, long parked) {
     instance.saw(state);
     Object before = instance.before(state);
-    var effect = instance.behavior.handle(state, queued.request().command, parked);
-    boolean isIgnored = effect.has(Action.UNHANDLED) && queued.request().options == null;
+    var effect = instance.behavior.handle(state, request.command, parked);
+    boolean isIgnored = effect.has(Action.UNHANDLED) && request.options == null;
     Effect<Object> outcome = isIgnored ? Effect.none() : effect.outcome(state);
     if (outcome instanceof Effect.Persist<Object> persist) {
       instance.requireSameFold(before, version, persist.events());
@@ -92,7 +92,7 @@ final class CommandRun implements ActorLink.Borrower {
     Object state = session.type.unwrap(answer.state());
     instance.saw(state);
     if (has(Action.STASH)) {
-      session.stash(queued, instance.behavior.stashCapacity().orElse(WaitingLimit.DEFAULT));
+      session.stash(request, instance.behavior.stashCapacity().orElse(WaitingLimit.DEFAULT));
       return;
     }
     try {
@@ -102,7 +102,7 @@ final class CommandRun implements ActorLink.Borrower {
         }
       }
     } finally {
-      queued.request().response.complete(answer);
+      request.response.complete(answer);
     }
     if (has(Action.UNSTASH)) {
       session.unstashAll();

@@ -3,6 +3,7 @@ package dev.converge.pekko.javadsl;
 import dev.converge.pekko.Entities;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.AbstractExtensionId;
 import org.apache.pekko.actor.ExtendedActorSystem;
@@ -20,6 +21,8 @@ public final class EntitiesExtension implements Extension {
   private static final String STARTER = "dev.converge.node.extension.OnDemand";
 
   private static final Id ID = new Id();
+
+  final AtomicBoolean watchesLostMessages = new AtomicBoolean();
 
   private final ExtendedActorSystem system;
   private volatile @Nullable CompletionStage<? extends Node> attached;

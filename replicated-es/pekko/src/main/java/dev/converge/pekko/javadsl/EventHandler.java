@@ -1,6 +1,7 @@
 package dev.converge.pekko.javadsl;
 
 import dev.converge.engine.fold.EventContext;
+import java.util.function.BiFunction;
 
 /**
  * The function that applies an event. It must be deterministic and have no side effects, because it
@@ -13,4 +14,9 @@ import dev.converge.engine.fold.EventContext;
 public interface EventHandler<S, E> {
   /** Returns the state after an event; {@code context} has its origin and time. */
   S apply(S state, E event, EventContext context);
+
+  /** Returns the handler for a function of the state and the event, as in Pekko. */
+  static <S, E> EventHandler<S, E> of(BiFunction<S, E, S> handler) {
+    return (state, event, context) -> handler.apply(state, event);
+  }
 }

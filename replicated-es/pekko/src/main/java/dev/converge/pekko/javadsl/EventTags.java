@@ -1,7 +1,10 @@
 package dev.converge.pekko.javadsl;
 
+import dev.converge.engine.fold.EventContext;
+import dev.converge.engine.fold.Folded;
 import dev.converge.pekko.ActorClasses;
 import dev.converge.pekko.EntityType;
+import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -26,10 +29,29 @@ public final class EventTags {
             .anyMatch(method -> method.getName().equals("tagsFor"));
   }
 
-  /** Returns the tags of an entity's event. */
+  /**
+   * Returns the tags of an entity's event.
+   *
+   * @deprecated gives {@code tagsFor} no origin; use {@link #atOrigin}
+   */
+  @Deprecated
   public static Set<String> of(EntityType<?, ?, ?> type, String id, Object event) {
     var behavior = behaviorOf(type, id);
     return behavior == null ? Set.of() : behavior.tagsFor(event);
+  }
+
+  /** Returns the tags of an entity's event, as its origin would give them. */
+  public static Set<String> atOrigin(EntityType<?, ?, ?> type, String id, Folded<?> outcome) {
+    // The constructor must not see the event's context.
+    var behavior = behaviorOf(type, id);
+    ReplicationContext.EVENT.set(EventContext.of(outcome.event(), outcome.decision(), List.of()));
+    ReplicationContext.TAGGING.set(new ReplicaId(outcome.event().replica().name()));
+    try {
+      return behavior == null ? Set.of() : behavior.tagsFor(outcome.effect().orElseThrow());
+    } finally {
+      ReplicationContext.EVENT.remove();
+      ReplicationContext.TAGGING.remove();
+    }
   }
 
   @SuppressWarnings("unchecked") // callers have events of this type

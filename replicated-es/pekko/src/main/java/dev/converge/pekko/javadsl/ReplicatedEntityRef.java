@@ -1,6 +1,7 @@
 package dev.converge.pekko.javadsl;
 
 import dev.converge.pekko.EntityRef;
+import dev.converge.pekko.EntityType;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.entity.command.OrderedRef;
 import dev.converge.pekko.threads.Failures;
@@ -11,9 +12,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
 import org.apache.pekko.Done;
+import org.apache.pekko.actor.ActorRefProvider;
+import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.SchedulerException;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.RecipientRef;
+import org.apache.pekko.actor.typed.internal.InternalRecipientRef;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.japi.function.Function;
 import org.apache.pekko.pattern.StatusReply;
@@ -24,19 +29,24 @@ import org.apache.pekko.pattern.StatusReply;
  * run and reply in the order in which they were sent. Thread-safe, cheap to create, and needs no
  * closing.
  *
+ * <p>{@code context.ask} and {@code AskPattern} accept it, and report failures as {@link #tell}
+ * does.
+ *
  * @param <C> the command type
  */
-public final class ReplicatedEntityRef<C> {
+public final class ReplicatedEntityRef<C> implements RecipientRef<C>, InternalRecipientRef<C> {
   private final ActorSystem<?> system;
   private final PersistenceId persistenceId;
   private final EntityRef<C, ?, ?> entity;
+  private final boolean isLinearizable;
 
   /** Completes when the outcomes of all commands told so far are reported. Guarded by this. */
   private CompletionStage<?> reported = CompletableFuture.completedFuture(true);
 
-  ReplicatedEntityRef(ActorSystem<?> system, String type, EntityRef<C, ?, ?> entity) {
+  ReplicatedEntityRef(ActorSystem<?> system, EntityType<C, ?, ?> type, EntityRef<C, ?, ?> entity) {
     this.system = system;
-    this.persistenceId = PersistenceId.of(type, entity.id());
+    this.persistenceId = PersistenceId.of(type.name(), entity.id());
+    this.isLinearizable = type.isLinearizable();
     this.entity = entity;
   }
 
@@ -49,6 +59,7 @@ public final class ReplicatedEntityRef<C> {
    * Sends a command, at most once. A failure is reported as a {@link CommandFailed}, after the
    * outcomes of the commands that were told through this reference before.
    */
+  @Override
   public void tell(C command) {
     CompletionStage<Optional<Throwable>> failure =
         send(command).handle((done, error) -> Optional.ofNullable(error).map(Failures::cause));
@@ -114,14 +125,21 @@ public final class ReplicatedEntityRef<C> {
               } else if (!(Failures.cause(error) instanceof TimeoutException)) {
                 result.completeExceptionally(error);
               } else if (!result.isDone()) {
-                result.completeExceptionally(
-                    new TimeoutException(
-                        "%s did not reply within %d ms; the command may have been committed"
-                            .formatted(persistenceId.id(), timeout.toMillis())));
+                result.completeExceptionally(timedOut(timeout));
               }
             },
             Runnable::run);
     return result;
+  }
+
+  private TimeoutException timedOut(Duration timeout) {
+    return new TimeoutException(
+        "%s did not reply within %d ms; ".formatted(persistenceId.id(), timeout.toMillis())
+            + (isLinearizable
+                ? "the outcome is unknown, and the command may still be applied. A linearizable command waits for every member,"
+                    + " so check that all are reachable. Repeat it only if it is idempotent; for safe retries, send commands"
+                    + " with EntityRef.run and RunOptions.withRequest"
+                : "the command may have been committed"));
   }
 
   /** Works like {@link #ask}, but returns the reply's value, or fails with its error. */
@@ -133,6 +151,29 @@ public final class ReplicatedEntityRef<C> {
                 reply.isSuccess()
                     ? CompletableFuture.completedFuture(reply.getValue())
                     : CompletableFuture.failedFuture(reply.getError()));
+  }
+
+  /** Returns the provider of temporary references. Only for Pekko's {@code ask}. */
+  @Override
+  public ActorRefProvider provider() {
+    return ((ExtendedActorSystem) system.classicSystem()).provider();
+  }
+
+  /** Returns whether the actor system has terminated. Only for Pekko's {@code ask}. */
+  @Override
+  public boolean isTerminated() {
+    return system.classicSystem().whenTerminated().isCompleted();
+  }
+
+  /** Returns the start of a temporary reference's name. Only for Pekko's {@code ask}. */
+  @Override
+  public String refPrefix() {
+    return persistenceId.entityTypeHint();
+  }
+
+  @Override
+  public String toString() {
+    return "ReplicatedEntityRef(" + persistenceId.id() + ")";
   }
 
   private CompletionStage<?> send(C command) {

@@ -128,7 +128,7 @@ public final class ReplicatedEventSourcing {
     EntityRef<C, ?, ?> entity = entities.get(type, id);
     return Behaviors.setup(
         context -> {
-          var ref = new ReplicatedEntityRef<C>(context.getSystem(), type.name(), entity);
+          var ref = new ReplicatedEntityRef<C>(context.getSystem(), type, entity);
           return Behaviors.receiveMessage(
               command -> {
                 ref.tell(command);
@@ -145,7 +145,7 @@ public final class ReplicatedEventSourcing {
    */
   public static <C> ReplicatedEntityRef<C> entityRefFor(
       ActorSystem<?> system, Entities entities, EntityType<C, ?, ?> type, String id) {
-    return new ReplicatedEntityRef<>(system, type.name(), entities.get(type, id));
+    return new ReplicatedEntityRef<>(system, type, entities.get(type, id));
   }
 
   /**

@@ -26,6 +26,11 @@ public final class ReplicationContext {
   /** Not a field, because a background fold uses the same behavior as its live entity. */
   static final ThreadLocal<@Nullable EventContext> EVENT = new ThreadLocal<>();
 
+  /**
+   * The origin of the event in {@code tagsFor}: one object, because programs compare it with ==.
+   */
+  static final ThreadLocal<@Nullable ReplicaId> TAGGING = new ThreadLocal<>();
+
   private final PersistenceId persistenceId;
 
   /** Null outside an actor, and while the result must not depend on the replica. */
@@ -48,8 +53,14 @@ public final class ReplicationContext {
     return persistenceId.entityId();
   }
 
-  /** Returns the actor's replica. In {@code emptyState} and without an actor, its name is empty. */
+  /**
+   * Returns the actor's replica. In {@code emptyState} and without an actor, its name is empty. In
+   * {@code tagsFor}, it is the event's {@link #origin}.
+   */
   public ReplicaId replicaId() {
+    if (TAGGING.get() != null) {
+      return origin();
+    }
     return rejectsInEventHandler("replicaId") || link == null
         ? ANY_REPLICA
         : new ReplicaId(link.replica());
@@ -62,17 +73,21 @@ public final class ReplicationContext {
         : link.replicas().stream().map(ReplicaId::new).collect(Collectors.toUnmodifiableSet());
   }
 
-  /** Returns the replica that wrote the event. Only for the event handler. */
+  /** Returns the replica that wrote the event. Only for the event handler and {@code tagsFor}. */
   public ReplicaId origin() {
-    return new ReplicaId(event("origin").replica().name());
+    ReplicaId tagging = TAGGING.get();
+    return tagging != null ? tagging : new ReplicaId(event("origin").replica().name());
   }
 
-  /** Returns {@link EventContext#concurrent}. Only for the event handler. */
+  /** Returns {@link EventContext#concurrent}. Only for the event handler and {@code tagsFor}. */
   public boolean concurrent() {
     return event("concurrent").concurrent();
   }
 
-  /** Returns the event and all that its author had seen. Only for the event handler. */
+  /**
+   * Returns the event and all that its author had seen. Only for the event handler and {@code
+   * tagsFor}.
+   */
   public VersionVector vectorClock() {
     EventContext event = event("vectorClock");
     return event.dependencies().vector().with(event.replica(), event.dot().sequence());
@@ -92,7 +107,7 @@ public final class ReplicationContext {
     EventContext event = EVENT.get();
     if (event == null) {
       throw new IllegalStateException(
-          method + "() describes an event, so only the event handler can call it");
+          method + "() describes an event, so only the event handler and tagsFor can call it");
     }
     return event;
   }
@@ -102,7 +117,7 @@ public final class ReplicationContext {
    * not throw, because a branch for concurrent events would then make the entity unreadable.
    */
   boolean rejectsInEventHandler(String method) {
-    boolean rejects = EVENT.get() != null;
+    boolean rejects = EVENT.get() != null && TAGGING.get() == null;
     if (rejects && REPORTED.add(persistenceId.entityTypeHint() + " " + method)) {
       LOG.error(
           "the event handler of entity type '{}' calls {}(), which has no effect or an empty result there, because"

@@ -5,7 +5,7 @@ import dev.converge.pekko.EntityType;
 /** Whether an actor's type stores snapshots, and whether its events may be compacted. Immutable. */
 public final class RetentionCriteria {
   private final boolean storesSnapshots;
-  private final boolean deletesEvents;
+  final boolean deletesEvents;
 
   private RetentionCriteria(boolean storesSnapshots, boolean deletesEvents) {
     this.storesSnapshots = storesSnapshots;

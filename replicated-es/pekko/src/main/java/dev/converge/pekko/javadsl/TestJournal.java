@@ -175,7 +175,13 @@ final class TestJournal implements ActorLink {
   }
 
   @Override
-  public void detach() {
+  public Set<Request> detach(List<Request> unfinished) {
     stopped.complete(true);
+    return Set.of();
+  }
+
+  @Override
+  public void forward(Request request) {
+    throw new IllegalStateException("a test kit does not dismiss its actor");
   }
 }

@@ -283,4 +283,32 @@ class BehaviorTestKitTest {
     assertThatThrownBy(() -> codec.decode(stored("{'@type':'built#3'}")))
         .hasCauseInstanceOf(InvalidTypeIdException.class);
   }
+
+  @Test
+  void a_class_that_has_moved_to_another_package_is_written_and_read() throws IOException {
+    EventCodec<Event> codec = TYPE.withMigration("shop.old.Built", new PlaceIsRoom()).events();
+    Built built = new Built("hall");
+    assertThat(codec.decode(stored("{'@type':'built','place':'hall'}"))).isEqualTo(built);
+    assertThat(codec.decode(codec.encode(built))).isEqualTo(built);
+
+    JacksonMigration later =
+        new JacksonMigration() {
+          @Override
+          public int currentVersion() {
+            return 3;
+          }
+
+          @Override
+          public String transformClassName(int from, String className) {
+            return from == 1 ? Built.class.getName() : className;
+          }
+
+          @Override
+          public JsonNode transform(int from, JsonNode json) {
+            return json;
+          }
+        };
+    assertThat(TYPE.withMigration("shop.old.Built", later).events().decode(codec.encode(built)))
+        .isEqualTo(built);
+  }
 }

@@ -4,6 +4,7 @@ import dev.converge.engine.fold.CopyingModel;
 import dev.converge.engine.fold.EntityModel;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.ReplicatedEntity;
+import dev.converge.pekko.SingleWriter;
 import dev.converge.pekko.SnapshotStates;
 import dev.converge.pekko.StaleCommands;
 import dev.converge.pekko.snapshot.SnapshotCodec;
@@ -47,13 +48,8 @@ public record EntityKind<C, E, S>(
       ReplicatedEntity<C, E, S> entity,
       HandlerChecks checks,
       Consumer<String> findings) {
-    Consumer<String> warnings =
-        cause -> {
-          String warning = "entity type '" + type.name() + "': " + cause;
-          if (checks.warn(warning)) {
-            LOG.warn("{}", warning);
-          }
-        };
+    Consumer<String> warnings = cause -> warn(type, checks, cause);
+    SingleWriter.warning(type, entity).ifPresent(warnings);
     EntityModel<S, E> model = GuardedModel.checking(entity.model(), checks, findings, warnings);
     return of(type, entity, model, findings, warnings);
   }
@@ -78,6 +74,14 @@ public record EntityKind<C, E, S>(
         states,
         entity instanceof BuiltInEntity,
         warnings);
+  }
+
+  /** Lists a warning about a type in the status, and logs it once. */
+  public static void warn(EntityType<?, ?, ?> type, HandlerChecks checks, String cause) {
+    String warning = "entity type '" + type.name() + "': " + cause;
+    if (checks.warn(warning)) {
+      LOG.warn("{}", warning);
+    }
   }
 
   private static void reportLacking(Consumer<String> findings, String fields) {
