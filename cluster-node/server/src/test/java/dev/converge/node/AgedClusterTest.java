@@ -44,6 +44,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tokens, cursors, heartbeats and rows of a cluster whose nodes have had many incarnations. */
 @Tag("integration")
@@ -87,9 +89,10 @@ class AgedClusterTest {
     cluster.close();
   }
 
-  @Test
-  void sizesStayTheSameAndPositionsStayExact() throws Exception {
-    age(4, 1, 5, 1.5);
+  @ParameterizedTest
+  @ValueSource(ints = {1, 4})
+  void sizesStayTheSameAndPositionsStayExact(int partitions) throws Exception {
+    age(partitions, 1, 3, 1.5);
     cluster.backUpAndRestore(0, deployment);
     use();
   }

@@ -3,6 +3,7 @@ package dev.converge.pekko;
 import com.typesafe.config.Config;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.engine.membership.Lineage;
 import dev.converge.pekko.batch.Batch;
 import dev.converge.pekko.batch.BatchRefusedException;
 import dev.converge.pekko.entity.EntityEnvironment;
@@ -338,6 +339,17 @@ public final class Entities {
   /** Returns the display names of replicas. */
   public ReplicaNames names() {
     return placement.names();
+  }
+
+  /**
+   * Returns the lineage of a partition, if it is open in this process.
+   *
+   * <p>For Converge's own modules; not part of the API.
+   */
+  public Optional<Lineage> lineage(int partition) {
+    return placement instanceof PartitionEntities only
+        ? Optional.of(only.log().lineage())
+        : partitions().flatMap(all -> all.find(partition)).map(it -> it.database().lineage());
   }
 
   /** Returns a reference to the local replica of an entity. The entity is loaded on first use. */

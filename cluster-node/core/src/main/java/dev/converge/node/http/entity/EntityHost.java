@@ -82,11 +82,9 @@ public interface EntityHost extends EntitySource {
   }
 
   static EntityHost of(Entities entities) {
-    Optional<Partitions> partitions = entities.partitions();
     NodeLineage lineage =
         new NodeLineage(
-            partitions.map(it -> it.layout().count()).orElse(0),
-            number -> partitions.orElseThrow().find(number).map(it -> it.database().lineage()));
+            entities.partitions().map(it -> it.layout().count()).orElse(1), entities::lineage);
     return new EntityHost() {
       @Override
       public SessionToken shorten(SessionToken token) {
