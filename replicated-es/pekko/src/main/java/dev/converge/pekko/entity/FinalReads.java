@@ -106,7 +106,7 @@ final class FinalReads {
    *
    * @return fails with a {@link java.util.concurrent.TimeoutException} after the limit
    */
-  private static CompletionStage<EntityAnswer<?>> finalState(
+  static CompletionStage<EntityAnswer<?>> finalState(
       EntityRuntime runtime, EntityType<?, ?, ?> type, String key, Duration limit) {
     CompletableFuture<EntityAnswer<?>> present = new CompletableFuture<>();
     runtime.coldReads().read(type, key, new EntityMsg.Query<>(FinalReads::present, present));
