@@ -600,11 +600,6 @@ class SpawnedActorsTest {
     startNode(new Entities.Settings(time, LIMIT, maxLive, 10, Duration.ZERO));
   }
 
-  /** Waits until the node has stopped an actor that was used after all others. */
-  private void awaitIdleTime() {
-    probe.expectTerminated(actorOf("later"));
-  }
-
   private ActorRef<Do> actorOf(String id) {
     AtomicReference<ActorRef<Do>> self = new AtomicReference<>();
     join(node.get(type, id).run(effect(sum -> self.set(sum.context.getSelf()))));
@@ -638,10 +633,9 @@ class SpawnedActorsTest {
   void a_result_for_a_replaced_actor_reaches_its_successor() {
     CompletableFuture<Long> payment = charge();
     spawn(behavior());
-    assertThat(signals).containsExactly("recovered 0", "recovered 0");
+    assertThat(signals).containsExactly("recovered 0", "stopped", "recovered 0");
     payment.complete(5L);
     probe.expectMessage(5L);
-    eventually(() -> assertThat(signals).endsWith("stopped"));
   }
 
   @Test
@@ -657,19 +651,30 @@ class SpawnedActorsTest {
   }
 
   @Test
-  void an_actor_that_awaits_a_result_is_neither_idle_nor_evicted() {
+  void a_result_that_takes_longer_than_the_idle_time_reaches_the_entity() {
     idleAfter(Duration.ofMillis(100), 1);
     CompletableFuture<Long> payment = charge();
-    ActorRef<Do> actor = actorOf("a");
-    awaitIdleTime();
-    assertThat(actorOf("a")).isEqualTo(actor);
+    probe.expectTerminated(actorOf("a"));
+    System.gc();
     payment.complete(5L);
     probe.expectMessage(5L);
-    probe.expectTerminated(actor);
+    assertThat(join(entity().get()).state()).isEqualTo(5);
   }
 
   @Test
-  void a_replaced_actor_awaits_an_ask_beyond_the_idle_time_and_then_stops() {
+  @Tag("integration")
+  void a_stopped_actor_that_awaits_nothing_is_not_retained() {
+    idleAfter(Duration.ofMillis(100), 100);
+    WeakReference<Object> actor = new WeakReference<>(Adapter.toClassic(actorOf("a")));
+    eventually(
+        () -> {
+          System.gc();
+          assertThat(actor.get()).isNull();
+        });
+  }
+
+  @Test
+  void the_reply_to_an_ask_reaches_the_entity_after_its_replaced_actor_has_stopped() {
     idleAfter(Duration.ofMillis(100), 100);
     TestProbe<ActorRef<Long>> bank = kit.createTestProbe();
     join(
@@ -681,10 +686,9 @@ class SpawnedActorsTest {
                             Long.class, bank.ref(), LIMIT, to -> to, (by, error) -> add(by)))));
     ActorRef<Do> replaced = actorOf("a");
     kit.stop(spawn(behavior()));
-    awaitIdleTime();
+    probe.expectTerminated(replaced);
     bank.receiveMessage().tell(5L);
     probe.expectMessage(5L);
-    probe.expectTerminated(replaced);
   }
 
   @Test
@@ -852,27 +856,14 @@ class SpawnedActorsTest {
     return new WeakReference<>(command);
   }
 
-  private final class Classic extends Sum {
-    Classic(ActorContext<Do> context, ReplicationContext replication) {
-      super(context, replication);
-    }
-
-    @Override
-    protected CommandHandler<Do, Added, Long> commandHandler() {
-      return (sum, command) -> {
-        Adapter.watch(context, Adapter.toClassic(probe.ref()));
-        return command.apply(this);
-      };
-    }
-  }
-
   @Test
-  void an_actor_of_the_node_can_use_the_classic_api() {
-    EntityType<Do, Added, Long> classic =
-        ReplicatedEventSourcing.actorType(
-            "classic", (context, timers, it) -> new Classic(context, it));
-    assertThat(join(cluster.start("n2", classic).get(classic, "a").run(add(1))).state())
-        .isEqualTo(1);
+  void a_helper_of_an_actor_of_the_node_can_use_the_classic_api() {
+    Do watch =
+        sum -> {
+          Adapter.watch(sum.context, Adapter.toClassic(probe.ref()));
+          return add(1).apply(sum);
+        };
+    assertThat(join(entity().run(watch)).state()).isEqualTo(1);
   }
 
   @Test

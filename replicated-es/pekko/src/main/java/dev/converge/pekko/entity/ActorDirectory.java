@@ -24,6 +24,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -93,6 +94,10 @@ final class ActorDirectory {
     Request request = new Request(command, false);
     deliver(key, request);
     return request.response;
+  }
+
+  private Consumer<Request> forwarderTo(String key) {
+    return request -> deliver(key, request);
   }
 
   private void deliver(String key, Request request) {
@@ -392,8 +397,8 @@ final class ActorDirectory {
     }
 
     @Override
-    public void forward(Request request) {
-      deliver(key, request);
+    public Consumer<Request> forwarder() {
+      return forwarderTo(key);
     }
 
     void end(RuntimeException why) {

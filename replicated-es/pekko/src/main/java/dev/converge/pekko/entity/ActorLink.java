@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import org.apache.pekko.actor.NotInfluenceReceiveTimeout;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
@@ -146,6 +147,8 @@ public interface ActorLink {
    */
   Set<Request> detach(List<Request> unfinished);
 
-  /** Passes a message to the entity's present actor, after the link has ended. */
-  void forward(Request request);
+  /**
+   * Returns a way to the entity's present actor, which outlasts this link and does not retain it.
+   */
+  Consumer<Request> forwarder();
 }

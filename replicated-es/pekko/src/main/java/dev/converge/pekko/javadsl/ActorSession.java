@@ -72,7 +72,7 @@ final class ActorSession implements ActorLink.Actor {
   private volatile @Nullable Duration dismissal;
 
   /** Null for a spawned actor. */
-  volatile @Nullable PendingWork pending;
+  @Nullable TrackedTimers timers;
 
   volatile boolean isRunningCommand;
 
@@ -177,10 +177,9 @@ final class ActorSession implements ActorLink.Actor {
 
   @Override
   public boolean isWorking() {
-    PendingWork work = pending;
+
     return isRunningCommand
         || !waiting.isEmpty()
-        || (work != null && work.awaitsResults())
         || stash.stream().anyMatch(it -> !it.response.isDone());
   }
 
@@ -221,6 +220,10 @@ final class ActorSession implements ActorLink.Actor {
 
   /** Returns the request for a message in the mailbox, whose sender awaits no response. */
   Request requestFor(Object message) {
+    return requestFor(system, id, message);
+  }
+
+  static Request requestFor(ActorSystem<?> system, PersistenceId id, Object message) {
     Request request = new Request(message, true);
     request.response.whenComplete(
         (answer, error) -> {

@@ -30,7 +30,6 @@ final class ActorType
   private final ActorFactory<Object, Object, Object> factory;
   private final boolean isNullable;
   private final RetentionCriteria retention;
-  private final boolean needsPlainContext;
 
   private ActorType(String name, ActorFactory<?, ?, ?> factory, boolean isNullable) {
     this.name = name;
@@ -43,7 +42,6 @@ final class ActorType
               .formatted(name));
     }
     this.retention = example.retentionCriteria();
-    this.needsPlainContext = PendingWork.needsPlainContext(example.getClass());
   }
 
   static <C, E, S> EntityType<C, E, S> define(
@@ -111,21 +109,21 @@ final class ActorType
 
   private Behavior<Object> start(
       ActorContext<Object> context, TimerScheduler<Object> timers, ActorSession session) {
-    PendingWork pending = session.isManaged ? new PendingWork(context, timers) : null;
-    session.pending = pending;
-    var ownContext = pending == null || needsPlainContext ? context : pending.context();
-    var ownTimers = pending == null ? timers : pending.timers();
+    TrackedTimers tracked = session.isManaged ? new TrackedTimers(context, timers) : null;
+    session.timers = tracked;
+
+    var ownTimers = tracked == null ? timers : tracked.timers();
     return BehaviorActor.start(
         context,
         session,
         replication ->
             new ActorInstance(
-                this, replication, factory.create(ownContext, ownTimers, replication), false));
+                this, replication, factory.create(context, ownTimers, replication), false));
   }
 
   @Override
   public ActorLink.Actor spawn(ActorSystem<?> system, String id, ActorLink link) {
-    LostMessages.watch(system);
+    EntitiesExtension.get(system).lateMessages.watch(system);
     ActorSession session = new ActorSession(system, this, id, link);
     system.systemActorOf(behavior(context -> session), actorName(name), Props.empty());
     return session;

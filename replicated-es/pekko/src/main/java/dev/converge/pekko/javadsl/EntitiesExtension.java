@@ -3,7 +3,6 @@ package dev.converge.pekko.javadsl;
 import dev.converge.pekko.Entities;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.AbstractExtensionId;
 import org.apache.pekko.actor.ExtendedActorSystem;
@@ -22,7 +21,7 @@ public final class EntitiesExtension implements Extension {
 
   private static final Id ID = new Id();
 
-  final AtomicBoolean watchesLostMessages = new AtomicBoolean();
+  final LateMessages lateMessages = new LateMessages();
 
   private final ExtendedActorSystem system;
   private volatile @Nullable CompletionStage<? extends Node> attached;

@@ -25,6 +25,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import org.apache.pekko.actor.DeadLetterSuppression;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
@@ -181,7 +182,7 @@ final class TestJournal implements ActorLink {
   }
 
   @Override
-  public void forward(Request request) {
+  public Consumer<Request> forwarder() {
     throw new IllegalStateException("a test kit does not dismiss its actor");
   }
 }
