@@ -368,7 +368,11 @@ public final class ConvergeNode implements RunningNode, AutoCloseable {
 
   EntitiesBinding.Node binding() {
     return new EntitiesBinding.Node(
-        entities(), store(), wiring.services().store()::nodes, terminated);
+        entities(),
+        store(),
+        wiring.services().store()::nodes,
+        wiring.replication().clock(),
+        terminated);
   }
 
   /** Begins a graceful shutdown, which is deferred until the node has started. Returns at once. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.typesafe.config.ConfigFactory;
+import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.examples.Await;
 import dev.converge.examples.NodesInJvm;
 import dev.converge.node.ConvergeNode;
@@ -51,6 +52,8 @@ import dev.converge.node.ddata.Replicator.WriteConsistency;
 import dev.converge.node.ddata.Replicator.WriteMajority;
 import dev.converge.node.ddata.Replicator.WriteTo;
 import dev.converge.node.ddata.SelfUniqueAddress;
+import dev.converge.node.store.Consistency;
+import dev.converge.node.store.StoreType;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -310,6 +313,77 @@ class DataViewsTest {
     assertRefused(attempt(0, key, empty, it -> null), "returned null");
     assertRefused(attempt(0, FlagKey.create("refused"), Flag.create(), Flag::switchOn), "orset");
     assertThat(read(1, key).getElements()).containsExactly(1);
+  }
+
+  @Test
+  void anEarlierValueDoesNotBringBackWhatAnotherNodeRemoved() {
+    Key<ORSet<String>> key = ORSetKey.create("emptied");
+    update(0, key, ORSet.create(), it -> it.add(node, "eve"));
+    ORSet<String> earlier = read(1, key);
+    update(1, key, ORSet.create(), it -> it.remove(node, "eve"));
+    read(0, key);
+
+    assertRefused(attempt(0, key, ORSet.create(), it -> earlier.add(node, "bob")), "derive it");
+    assertRefused(attempt(0, key, earlier, it -> earlier), "derive it");
+    update(0, key, ORSet.create(), it -> earlier.remove(node, "eve"));
+    assertThat(read(2, key).getElements()).isEmpty();
+
+    Key<ORSet<String>> other = ORSetKey.create("copy-of-emptied");
+    update(0, other, ORSet.create(), it -> earlier);
+    assertThat(read(0, other)).isEqualTo(earlier);
+    tell(0, new Delete<>(key, Replicator.writeLocal(), kits.get(0).system().ignoreRef()));
+    update(0, key, earlier, it -> it);
+    assertThat(read(0, key)).isEqualTo(earlier);
+  }
+
+  @Test
+  void registersWinInTheOrderOfTheirCreation() {
+    Key<LWWRegister<Integer>> key = LWWRegisterKey.create("created");
+    var registers = IntStream.range(0, 20).mapToObj(i -> LWWRegister.create(node, i)).toList();
+    for (var register : registers.subList(1, 20)) {
+      update(0, key, register, it -> register);
+      update(0, key, register, it -> registers.get(0));
+      assertThat(read(0, key)).isEqualTo(register);
+    }
+  }
+
+  @Test
+  void anEntryOfAnLwwMapHasTheTimeOfItsPut() {
+    Key<LWWMap<String, String>> key = LWWMapKey.create("put");
+    LWWMap<String, String> empty = LWWMap.create();
+    var older = empty.put(node, "k", "older");
+    withoutThirdNode(
+        () -> {
+          update(0, key, empty, it -> it.put(node, "k", "newer"));
+          update(2, key, empty, it -> older);
+        });
+    assertThat(read(1, key).getEntries()).isEqualTo(Map.of("k", "newer"));
+  }
+
+  @Test
+  void aRegisterThatTheFunctionCreatesWinsOverAClockThatIsAhead() throws Exception {
+    Key<LWWRegister<String>> key = LWWRegisterKey.create("skewed");
+    LWWRegister<String> initial = LWWRegister.create(node, "initial");
+    update(0, key, initial, it -> it);
+    nodes
+        .nodes()
+        .get(0)
+        .store()
+        .update(
+            dev.converge.node.store.Key.of(key.id(), StoreType.LWWREGISTER),
+            (it, writer) ->
+                it.withValue(
+                    writer.replica(),
+                    new HybridTimestamp(writer.now().millis() + 200, 0),
+                    it.value().orElseThrow()),
+            Consistency.LOCAL)
+        .toCompletableFuture()
+        .join();
+    update(0, key, initial, it -> LWWRegister.create(node, "next"));
+    assertThat(read(0, key).getValue()).isEqualTo("next");
+    // The other tests need clocks that agree.
+    long ahead = System.currentTimeMillis() + 200;
+    Await.until(LIMIT, System::currentTimeMillis, now -> now > ahead);
   }
 
   @Test

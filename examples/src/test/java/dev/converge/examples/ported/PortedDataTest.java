@@ -4,8 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
 import dev.converge.examples.NodesInJvm;
+import dev.converge.examples.ported.UpdateSequence.Verdict;
 import java.nio.file.Path;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.LongStream;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.cluster.typed.Cluster;
 import org.apache.pekko.cluster.typed.Join;
@@ -76,6 +81,38 @@ class PortedDataTest {
       assertThat(run(ported, kit)).as("on Converge").containsExactly(expected);
     } finally {
       kit.shutdownTestKit();
+    }
+  }
+
+  /** Each update has Pekko's result, or one of the differences that docs/pekko.md lists. */
+  @Test
+  void generatedUpdatesHaveTheResultOfPekkosMerge() throws Exception {
+    var ported =
+        Port.of(GeneratedUpdates.class, directory)
+            .getConstructor(ActorTestKit.class, long.class, Runnable.class);
+    ActorTestKit kit = ActorTestKit.create("ported", ConfigFactory.parseString(SETTINGS));
+    Long only = Long.getLong("converge.seed");
+    Map<Verdict, Integer> counts = new EnumMap<>(Verdict.class);
+    try {
+      nodes.nodes().get(0).attach(kit.system());
+      for (long seed : only == null ? LongStream.range(0, 1_000).toArray() : new long[] {only}) {
+        var ours = (UpdateSequence) ported.newInstance(kit, seed, (Runnable) () -> {});
+        var pekkos = new GeneratedUpdates(stock, seed, PortedDataTest::awaitNextMillisecond);
+        UpdateSequence.compare(ours, pekkos, seed).forEach(it -> counts.merge(it, 1, Integer::sum));
+      }
+    } finally {
+      kit.shutdownTestKit();
+    }
+    System.out.println("Generated updates: " + counts);
+    if (only == null) {
+      assertThat(counts).containsOnlyKeys(Verdict.values());
+    }
+  }
+
+  /** Pekko cannot order the registers that one node creates within a millisecond. */
+  private static void awaitNextMillisecond() {
+    for (long start = System.currentTimeMillis(); System.currentTimeMillis() == start; ) {
+      LockSupport.parkNanos(100_000);
     }
   }
 

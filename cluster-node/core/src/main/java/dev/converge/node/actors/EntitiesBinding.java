@@ -2,6 +2,7 @@ package dev.converge.node.actors;
 
 import dev.converge.node.store.DistributedData;
 import dev.converge.pekko.Entities;
+import dev.converge.pekko.NodeClock;
 import dev.converge.pekko.javadsl.EntitiesExtension;
 import java.util.concurrent.CompletionStage;
 import java.util.function.IntSupplier;
@@ -28,11 +29,13 @@ public final class EntitiesBinding implements Extension {
    * One run of a node.
    *
    * @param replicas the number of the store's replicas
+   * @param clock the store's clock
    */
   public record Node(
       Entities entities,
       DistributedData store,
       IntSupplier replicas,
+      NodeClock clock,
       CompletionStage<Void> terminated)
       implements EntitiesExtension.Node {}
 

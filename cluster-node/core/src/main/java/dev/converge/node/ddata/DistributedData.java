@@ -1,5 +1,6 @@
 package dev.converge.node.ddata;
 
+import dev.converge.node.actors.EntitiesBinding;
 import java.time.Duration;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -25,9 +26,11 @@ public final class DistributedData implements Extension {
       };
 
   private final ActorRef<Replicator.Command> replicator;
+  private final SelfUniqueAddress self;
 
   private DistributedData(ActorSystem<?> system) {
     replicator = system.systemActorOf(ViewActor.create(), "converge-ddata", Props.empty());
+    self = new SelfUniqueAddress(EntitiesBinding.of(system));
   }
 
   /** Returns the extension of an actor system. */
@@ -53,6 +56,6 @@ public final class DistributedData implements Extension {
 
   /** Returns the argument that the operations of the values take. */
   public SelfUniqueAddress selfUniqueAddress() {
-    return SelfUniqueAddress.INSTANCE;
+    return self;
   }
 }

@@ -87,6 +87,11 @@ record Entries<K, X>(
     return Collections.unmodifiableMap(all);
   }
 
+  /** See {@link View#keepsEntriesOf}. */
+  boolean keepsEntriesOf(String key) {
+    return names != null && names.source.equals(key) && !keys().isEmpty();
+  }
+
   /** See {@link View#detached}. */
   Entries<K, X> detached() {
     Entries<K, X> copy = none();

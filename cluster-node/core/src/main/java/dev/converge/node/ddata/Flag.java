@@ -2,7 +2,6 @@ package dev.converge.node.ddata;
 
 import dev.converge.crdt.EnableWinsFlag;
 import dev.converge.node.store.StoreType;
-import dev.converge.node.store.Writer;
 import org.jspecify.annotations.Nullable;
 
 /** A flag that can only be switched on, stored as an {@code ewflag}. */
@@ -63,7 +62,7 @@ public final class Flag extends View<EnableWinsFlag> {
   }
 
   @Override
-  EnableWinsFlag applyTo(EnableWinsFlag target, Writer writer, ValueCodec codec) {
-    return isSwitchedOn ? target.withEnabled(writer.replica()) : target;
+  EnableWinsFlag applyTo(EnableWinsFlag target, Write write) {
+    return isSwitchedOn ? target.withEnabled(write.writer().replica()) : target;
   }
 }

@@ -2,7 +2,6 @@ package dev.converge.node.ddata;
 
 import dev.converge.crdt.CausalGCounter;
 import dev.converge.node.store.StoreType;
-import dev.converge.node.store.Writer;
 import java.math.BigInteger;
 import org.jspecify.annotations.Nullable;
 import scala.math.BigInt;
@@ -61,7 +60,7 @@ public final class GCounter extends View<CausalGCounter> {
   }
 
   @Override
-  CausalGCounter applyTo(CausalGCounter target, Writer writer, ValueCodec codec) {
-    return added.signum() == 0 ? target : target.withIncrement(writer.replica(), added);
+  CausalGCounter applyTo(CausalGCounter target, Write write) {
+    return added.signum() == 0 ? target : target.withIncrement(write.writer().replica(), added);
   }
 }

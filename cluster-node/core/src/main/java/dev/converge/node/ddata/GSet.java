@@ -3,7 +3,6 @@ package dev.converge.node.ddata;
 import dev.converge.crdt.CausalGSet;
 import dev.converge.node.store.Element;
 import dev.converge.node.store.StoreType;
-import dev.converge.node.store.Writer;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -70,10 +69,10 @@ public final class GSet<A> extends View<CausalGSet<Element>> {
   }
 
   @Override
-  CausalGSet<Element> applyTo(CausalGSet<Element> target, Writer writer, ValueCodec codec) {
+  CausalGSet<Element> applyTo(CausalGSet<Element> target, Write write) {
     var set = target;
     for (var change : entries.changes()) {
-      set = set.with(writer.replica(), codec.toElement(change.getKey()));
+      set = set.with(write.writer().replica(), write.codec().toElement(change.getKey()));
     }
     return set;
   }

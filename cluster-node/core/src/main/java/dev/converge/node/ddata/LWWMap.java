@@ -3,7 +3,6 @@ package dev.converge.node.ddata;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.node.store.JsonValue;
 import dev.converge.node.store.StoreType;
-import dev.converge.node.store.Writer;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Map;
@@ -13,10 +12,11 @@ import scala.Option;
 
 /** A map in which the last write to each key wins, stored as an {@code lwwmap}. */
 public final class LWWMap<A, B> extends View<dev.converge.crdt.LWWMap<String, JsonValue>> {
-  private final Entries<A, B> entries;
+  private final Entries<A, LWWRegister<B>> entries;
 
   private LWWMap(
-      dev.converge.crdt.@Nullable LWWMap<String, JsonValue> base, Entries<A, B> entries) {
+      dev.converge.crdt.@Nullable LWWMap<String, JsonValue> base,
+      Entries<A, LWWRegister<B>> entries) {
     super(base);
     this.entries = entries;
   }
@@ -43,11 +43,11 @@ public final class LWWMap<A, B> extends View<dev.converge.crdt.LWWMap<String, Js
 
   /** Returns the entries, unmodifiable and in unspecified order. */
   public Map<A, B> getEntries() {
-    return entries.toMap(value -> value);
+    return entries.toMap(LWWRegister::getValue);
   }
 
   public Option<B> get(A key) {
-    return Option.apply(entries.get(key));
+    return Option.apply(entries.get(key)).map(LWWRegister::getValue);
   }
 
   public LWWMap<A, B> remove(SelfUniqueAddress node, A key) {
@@ -55,23 +55,35 @@ public final class LWWMap<A, B> extends View<dev.converge.crdt.LWWMap<String, Js
   }
 
   public LWWMap<A, B> put(SelfUniqueAddress node, A key, B value) {
-    return new LWWMap<>(base, entries.put(key, value));
+    LWWRegister<B> present = entries.get(key);
+    return new LWWMap<>(
+        base,
+        entries.put(
+            key,
+            present == null ? LWWRegister.create(node, value) : present.withValue(node, value)));
   }
 
-  @SuppressWarnings("unchecked") // as in Pekko, a key's type arguments are trusted
   static <A, B> LWWMap<A, B> of(
       dev.converge.crdt.LWWMap<String, JsonValue> stored, ValueCodec codec) {
     Names<String> names = Names.ofMap(stored.keys(), codec);
     Comparator<String> byTime = Comparator.comparing(name -> stored.time(name).orElseThrow());
-    Function<A, JsonValue> latest =
-        key -> stored.get(Collections.max(names.of(key), byTime)).orElseThrow();
-    return new LWWMap<>(
-        stored, Entries.of(names, latest.andThen(json -> (B) codec.fromJson(json))));
+    Function<A, LWWRegister<B>> latest =
+        key -> {
+          String name = Collections.max(names.of(key), byTime);
+          return LWWRegister.read(
+              () -> stored.get(name).orElseThrow(), stored.time(name).orElseThrow(), codec);
+        };
+    return new LWWMap<>(stored, Entries.of(names, latest));
   }
 
   @Override
   StoreType<dev.converge.crdt.LWWMap<String, JsonValue>> type() {
     return StoreType.LWWMAP;
+  }
+
+  @Override
+  boolean keepsEntriesOf(String key) {
+    return entries.keepsEntriesOf(key);
   }
 
   @Override
@@ -86,11 +98,11 @@ public final class LWWMap<A, B> extends View<dev.converge.crdt.LWWMap<String, Js
 
   @Override
   dev.converge.crdt.LWWMap<String, JsonValue> applyTo(
-      dev.converge.crdt.LWWMap<String, JsonValue> target, Writer writer, ValueCodec codec) {
-    Names<String> names = Names.ofMap(target.keys(), codec);
+      dev.converge.crdt.LWWMap<String, JsonValue> target, Write write) {
+    Names<String> names = Names.ofMap(target.keys(), write.codec());
     var map = target;
     for (var change : entries.changes()) {
-      B value = change.getValue().value();
+      LWWRegister<B> value = change.getValue().value();
       HybridTimestamp last = HybridTimestamp.ZERO;
       for (String name : names.of(change.getKey())) {
         last = last.max(target.time(name).orElseThrow());
@@ -99,10 +111,10 @@ public final class LWWMap<A, B> extends View<dev.converge.crdt.LWWMap<String, Js
       if (value != null) {
         map =
             map.with(
-                writer.replica(),
-                writer.nowAfter(last),
+                write.writer().replica(),
+                value.stamp.timeFor(write, last),
                 names.forWriting(change.getKey()),
-                codec.toJson(value));
+                write.codec().toJson(value.getValue()));
       }
     }
     return map;

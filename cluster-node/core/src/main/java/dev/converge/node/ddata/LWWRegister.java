@@ -4,32 +4,41 @@ import dev.converge.crdt.CausalLWWRegister;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.node.store.JsonValue;
 import dev.converge.node.store.StoreType;
-import dev.converge.node.store.Writer;
 import java.util.Objects;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
- * A register in which the last write wins, stored as an {@code lwwregister}. A write gets its time
- * from the node's hybrid clock, when the store applies it.
+ * A register in which the last write wins, stored as an {@code lwwregister}. It gets its time from
+ * the node's hybrid clock in {@link #create} and {@link #withValue}, so an update that returns an
+ * older register than the stored one changes nothing.
  */
 public final class LWWRegister<A> extends View<CausalLWWRegister<JsonValue>> {
   private final Supplier<A> value;
+  final Stamp stamp;
 
-  private LWWRegister(@Nullable CausalLWWRegister<JsonValue> base, Supplier<A> value) {
-    super(base);
+  private LWWRegister(Supplier<A> value, Stamp stamp) {
+    super(null);
     this.value = value;
+    this.stamp = stamp;
+  }
+
+  static <A> LWWRegister<A> of(CausalLWWRegister<JsonValue> stored, ValueCodec codec) {
+    return read(() -> stored.value().orElseThrow(), timeOf(stored), codec);
   }
 
   /** Decodes on demand, so that an update can replace a value that is unreadable. */
   @SuppressWarnings("unchecked") // as in Pekko, a key's type arguments are trusted
-  static <A> LWWRegister<A> of(CausalLWWRegister<JsonValue> stored, ValueCodec codec) {
-    return new LWWRegister<>(stored, () -> (A) codec.fromJson(stored.value().orElseThrow()));
+  static <A> LWWRegister<A> read(Supplier<JsonValue> json, HybridTimestamp time, ValueCodec codec) {
+    return new LWWRegister<>(() -> (A) codec.fromJson(json.get()), new Stamp(time, 0));
   }
 
   public static <A> LWWRegister<A> create(SelfUniqueAddress node, A initialValue) {
-    Objects.requireNonNull(initialValue, "the value of an LWWRegister must not be null");
-    return new LWWRegister<>(null, () -> initialValue);
+    return at(node.now(), initialValue);
+  }
+
+  private static <A> LWWRegister<A> at(HybridTimestamp time, A value) {
+    Objects.requireNonNull(value, "a value of Distributed Data must not be null");
+    return new LWWRegister<>(() -> value, Stamp.take(time));
   }
 
   public A getValue() {
@@ -41,7 +50,7 @@ public final class LWWRegister<A> extends View<CausalLWWRegister<JsonValue>> {
   }
 
   public LWWRegister<A> withValue(SelfUniqueAddress node, A value) {
-    return create(node, value);
+    return at(node.now().max(stamp.time().next()), value);
   }
 
   private static HybridTimestamp timeOf(CausalLWWRegister<JsonValue> register) {
@@ -69,13 +78,10 @@ public final class LWWRegister<A> extends View<CausalLWWRegister<JsonValue>> {
   }
 
   @Override
-  CausalLWWRegister<JsonValue> applyTo(
-      CausalLWWRegister<JsonValue> target, Writer writer, ValueCodec codec) {
-    // A register that was only read does not win over a later write.
-    if (base != null && timeOf(base).compareTo(timeOf(target)) <= 0) {
-      return target;
-    }
-    return target.withValue(
-        writer.replica(), writer.nowAfter(timeOf(target)), codec.toJson(getValue()));
+  CausalLWWRegister<JsonValue> applyTo(CausalLWWRegister<JsonValue> target, Write write) {
+    HybridTimestamp time = stamp.timeFor(write, timeOf(target));
+    return time.compareTo(timeOf(target)) <= 0
+        ? target
+        : target.withValue(write.writer().replica(), time, write.codec().toJson(getValue()));
   }
 }

@@ -21,23 +21,28 @@ import org.slf4j.LoggerFactory;
 final class Names<N extends Comparable<N>> {
   private static final Logger LOG = LoggerFactory.getLogger(Names.class);
 
+  /** The key of the store that holds the names. */
+  final String source;
+
   private final Set<N> stored;
   private final Function<Object, N> encode;
   private final Function<N, Object> decode;
   private volatile @Nullable Map<Object, List<N>> decoded;
 
-  private Names(Set<N> stored, Function<Object, N> encode, Function<N, Object> decode) {
+  private Names(
+      String source, Set<N> stored, Function<Object, N> encode, Function<N, Object> decode) {
+    this.source = source;
     this.stored = stored;
     this.encode = encode;
     this.decode = decode;
   }
 
   static Names<Element> ofSet(Set<Element> elements, ValueCodec codec) {
-    return new Names<>(elements, codec::toElement, codec::fromElement);
+    return new Names<>(codec.key(), elements, codec::toElement, codec::fromElement);
   }
 
   static Names<String> ofMap(Set<String> keys, ValueCodec codec) {
-    return new Names<>(keys, codec::toText, codec::fromText);
+    return new Names<>(codec.key(), keys, codec::toText, codec::fromText);
   }
 
   /** Returns the stored names of the objects that equal {@code key}, in ascending order. */

@@ -4,7 +4,6 @@ import dev.converge.crdt.Variant;
 import dev.converge.crdt.causal.CausalCrdt;
 import dev.converge.node.store.NestedValues;
 import dev.converge.node.store.StoreType;
-import dev.converge.node.store.Writer;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -101,9 +100,10 @@ public final class ORMap<A, B extends ReplicatedData>
   }
 
   private static <V extends CausalCrdt<V>> Variant write(
-      View<V> value, Variant entry, Writer writer, ValueCodec codec) {
+      View<V> value, Variant entry, Write write) {
+    boolean isNew = entry.shown().isEmpty();
     return entry.update(
-        writer.replica(), value.type().causal(), it -> value.writeTo(it, writer, codec));
+        write.writer().replica(), value.type().causal(), it -> value.writeTo(it, isNew, write));
   }
 
   /** Returns the number of levels of maps that the changes reach. */
@@ -123,6 +123,11 @@ public final class ORMap<A, B extends ReplicatedData>
   }
 
   @Override
+  boolean keepsEntriesOf(String key) {
+    return entries.keepsEntriesOf(key);
+  }
+
+  @Override
   Object content() {
     return getEntries();
   }
@@ -134,12 +139,12 @@ public final class ORMap<A, B extends ReplicatedData>
 
   @Override
   dev.converge.crdt.ORMap<String, Variant> applyTo(
-      dev.converge.crdt.ORMap<String, Variant> target, Writer writer, ValueCodec codec) {
+      dev.converge.crdt.ORMap<String, Variant> target, Write write) {
     if (depth() > NestedValues.MAX_DEPTH) {
       throw new IllegalArgumentException(
           "maps can be nested at most " + NestedValues.MAX_DEPTH + " levels deep");
     }
-    Names<String> names = Names.ofMap(target.keys(), codec);
+    Names<String> names = Names.ofMap(target.keys(), write.codec());
     var map = target;
     for (var change : entries.changes()) {
       B value = change.getValue().value();
@@ -151,7 +156,7 @@ public final class ORMap<A, B extends ReplicatedData>
       if (value instanceof View<?> view) {
         String name = names.forWriting(change.getKey());
         NestedValues.requireType(map.get(name), name, view.type());
-        map = map.withUpdate(name, entry -> write(view, entry, writer, codec));
+        map = map.withUpdate(name, entry -> write(view, entry, write));
       }
     }
     return map;

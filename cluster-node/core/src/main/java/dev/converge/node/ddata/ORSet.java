@@ -2,7 +2,6 @@ package dev.converge.node.ddata;
 
 import dev.converge.node.store.Element;
 import dev.converge.node.store.StoreType;
-import dev.converge.node.store.Writer;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -76,6 +75,11 @@ public final class ORSet<A> extends View<dev.converge.crdt.ORSet<Element>> {
   }
 
   @Override
+  boolean keepsEntriesOf(String key) {
+    return entries.keepsEntriesOf(key);
+  }
+
+  @Override
   Object content() {
     return getElements();
   }
@@ -86,9 +90,8 @@ public final class ORSet<A> extends View<dev.converge.crdt.ORSet<Element>> {
   }
 
   @Override
-  dev.converge.crdt.ORSet<Element> applyTo(
-      dev.converge.crdt.ORSet<Element> target, Writer writer, ValueCodec codec) {
-    Names<Element> names = Names.ofSet(target.elements(), codec);
+  dev.converge.crdt.ORSet<Element> applyTo(dev.converge.crdt.ORSet<Element> target, Write write) {
+    Names<Element> names = Names.ofSet(target.elements(), write.codec());
     var set = target;
     for (var change : entries.changes()) {
       if (change.getValue().removes()) {
@@ -97,7 +100,7 @@ public final class ORSet<A> extends View<dev.converge.crdt.ORSet<Element>> {
         }
       }
       if (change.getValue().value() != null) {
-        set = set.with(writer.replica(), codec.toElement(change.getKey()));
+        set = set.with(write.writer().replica(), write.codec().toElement(change.getKey()));
       }
     }
     return set;

@@ -2,7 +2,6 @@ package dev.converge.node.ddata;
 
 import dev.converge.crdt.CausalPNCounter;
 import dev.converge.node.store.StoreType;
-import dev.converge.node.store.Writer;
 import java.math.BigInteger;
 import org.jspecify.annotations.Nullable;
 import scala.math.BigInt;
@@ -68,10 +67,10 @@ public final class PNCounter extends View<CausalPNCounter> {
   }
 
   @Override
-  CausalPNCounter applyTo(CausalPNCounter target, Writer writer, ValueCodec codec) {
+  CausalPNCounter applyTo(CausalPNCounter target, Write write) {
     if (added.signum() < 0) {
-      return target.withDecrement(writer.replica(), added.negate());
+      return target.withDecrement(write.writer().replica(), added.negate());
     }
-    return added.signum() == 0 ? target : target.withIncrement(writer.replica(), added);
+    return added.signum() == 0 ? target : target.withIncrement(write.writer().replica(), added);
   }
 }

@@ -2,7 +2,6 @@ package dev.converge.node.ddata;
 
 import dev.converge.crdt.Variant;
 import dev.converge.node.store.StoreType;
-import dev.converge.node.store.Writer;
 import java.math.BigInteger;
 import java.util.List;
 import java.util.Map;
@@ -79,6 +78,11 @@ public final class PNCounterMap<A> extends View<dev.converge.crdt.ORMap<String, 
   }
 
   @Override
+  boolean keepsEntriesOf(String key) {
+    return map.keepsEntriesOf(key);
+  }
+
+  @Override
   Object content() {
     return getEntries();
   }
@@ -90,7 +94,7 @@ public final class PNCounterMap<A> extends View<dev.converge.crdt.ORMap<String, 
 
   @Override
   dev.converge.crdt.ORMap<String, Variant> applyTo(
-      dev.converge.crdt.ORMap<String, Variant> target, Writer writer, ValueCodec codec) {
-    return map.applyTo(target, writer, codec);
+      dev.converge.crdt.ORMap<String, Variant> target, Write write) {
+    return map.applyTo(target, write);
   }
 }

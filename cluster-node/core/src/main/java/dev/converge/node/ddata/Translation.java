@@ -58,14 +58,24 @@ final class Translation<A extends ReplicatedData, V extends CausalCrdt<V>> {
     return !(initial instanceof LWWRegister) && !initial.equals(view(kind.type().causal().empty()));
   }
 
-  static boolean isFound(Object response) {
-    return response instanceof GetSuccess;
+  /** What a read before an update has found. */
+  enum Existence {
+    FOUND,
+    MISSING,
+    UNKNOWN;
+
+    static Existence of(Object response) {
+      if (response instanceof GetSuccess) {
+        return FOUND;
+      }
+      return response instanceof NotFound ? MISSING : UNKNOWN;
+    }
   }
 
   @SuppressWarnings("unchecked") // see view
   Command update(
       Replicator.Update<A> update,
-      boolean isKnownToExist,
+      Existence existence,
       Consistency level,
       ActorRef<Object> replyTo) {
     return new Update<>(
@@ -73,11 +83,14 @@ final class Translation<A extends ReplicatedData, V extends CausalCrdt<V>> {
         writing(level),
         replyTo.narrow(),
         (value, writer) -> {
+          Write write = new Write(writer, codec, Stamp.nextNumber());
           A given =
-              isKnownToExist || !value.causal().store().isEmpty() ? view(value) : update.initial();
+              existence == Existence.FOUND || !value.causal().store().isEmpty()
+                  ? view(value)
+                  : update.initial();
           A result =
               Objects.requireNonNull(update.modify().apply(given), "the function returned null");
-          return ((View<V>) result).writeTo(value, writer, codec);
+          return ((View<V>) result).writeTo(value, existence == Existence.MISSING, write);
         });
   }
 

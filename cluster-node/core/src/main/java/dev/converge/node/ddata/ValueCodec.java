@@ -11,9 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
-import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.serialization.Serialization;
-import org.apache.pekko.serialization.SerializationExtension;
 import org.apache.pekko.serialization.Serializer;
 import org.apache.pekko.serialization.Serializers;
 
@@ -45,9 +43,16 @@ final class ValueCodec {
   private static final Set<String> DATA_MANIFESTS = Set.of("16:G", "16:AD", "16:UD");
 
   private final Serialization serialization;
+  private final String key;
 
-  ValueCodec(ActorSystem<?> system) {
-    serialization = SerializationExtension.get(system);
+  /** Creates the codec for the contents of one key of the store. */
+  ValueCodec(Serialization serialization, String key) {
+    this.serialization = serialization;
+    this.key = key;
+  }
+
+  String key() {
+    return key;
   }
 
   /** Returns whether all objects that equal this one have the same stored form. */

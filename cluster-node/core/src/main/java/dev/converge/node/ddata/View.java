@@ -1,9 +1,9 @@
 package dev.converge.node.ddata;
 
+import dev.converge.crdt.Deltas;
 import dev.converge.crdt.causal.CausalCrdt;
 import dev.converge.crdt.causal.DotStore;
 import dev.converge.node.store.StoreType;
-import dev.converge.node.store.Writer;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * value where neither the writer nor the serializers are known.
  */
 abstract non-sealed class View<V extends CausalCrdt<V>> implements ReplicatedData {
-  /** The value that the changes refer to; null if the program has created this one. */
+  /** The value that the changes refer to; null if this one does not depend on any. */
   final @Nullable V base;
 
   View(@Nullable V base) {
@@ -22,7 +22,7 @@ abstract non-sealed class View<V extends CausalCrdt<V>> implements ReplicatedDat
   abstract StoreType<V> type();
 
   /** Returns the whole of {@code target} after the pending changes. */
-  abstract V applyTo(V target, Writer writer, ValueCodec codec);
+  abstract V applyTo(V target, Write write);
 
   /** Returns a value without a base, whose changes create all of the content. */
   abstract View<V> detached();
@@ -34,17 +34,25 @@ abstract non-sealed class View<V extends CausalCrdt<V>> implements ReplicatedDat
     return false;
   }
 
+  /** Returns whether this value was read from that key, and has entries that can be removed. */
+  boolean keepsEntriesOf(String key) {
+    return false;
+  }
+
   /**
    * Merges this value into a stored one, as Pekko does with the result of an update.
    *
+   * @param isNew whether the key or the entry is known not to exist
    * @return the result of a mutation: the whole value, or an empty delta, which is cheaper to merge
    */
-  final V writeTo(V stored, Writer writer, ValueCodec codec) {
+  final V writeTo(V stored, boolean isNew, Write write) {
     DotStore present = stored.causal().store();
     boolean isDerived = base != null && Objects.equals(base.causal().store(), present);
-    if (isDerived || present.isEmpty() || mergesByContent()) {
-      V result = (isDerived ? this : detached()).applyTo(stored, writer, codec);
-      return result == stored ? type().causal().empty() : result;
+    // Writing an earlier value of an emptied key would bring back what was removed.
+    boolean isFirst = present.isEmpty() && (isNew || !keepsEntriesOf(write.codec().key()));
+    if (isDerived || isFirst || mergesByContent()) {
+      V result = (isDerived ? this : detached()).applyTo(stored, write);
+      return result == stored ? Deltas.mutated(stored, type().causal().empty()) : result;
     }
     throw new IllegalStateException(
         "this "

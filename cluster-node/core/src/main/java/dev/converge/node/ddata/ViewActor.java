@@ -11,6 +11,7 @@ import dev.converge.node.ddata.Replicator.Subscribe;
 import dev.converge.node.ddata.Replicator.SubscribeResponse;
 import dev.converge.node.ddata.Replicator.Unsubscribe;
 import dev.converge.node.ddata.Replicator.Update;
+import dev.converge.node.ddata.Translation.Existence;
 import dev.converge.node.replicator.ReplicatorSupport;
 import dev.converge.node.store.Consistency;
 import java.time.Duration;
@@ -19,11 +20,12 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -32,6 +34,8 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.Terminated;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.serialization.Serialization;
+import org.apache.pekko.serialization.SerializationExtension;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,7 +56,7 @@ final class ViewActor {
 
   private final ActorContext<Command> context;
   private final EntitiesBinding binding;
-  private final ValueCodec codec;
+  private final Serialization serialization;
   private final ActorRef<dev.converge.node.replicator.Replicator.Command> replicator;
   private final Queue<Command> waiting = new ArrayDeque<>();
   private final KeyOrder keys = new KeyOrder();
@@ -72,7 +76,7 @@ final class ViewActor {
   private ViewActor(ActorContext<Command> context) {
     this.context = context;
     this.binding = EntitiesBinding.of(context.getSystem());
-    this.codec = new ValueCodec(context.getSystem());
+    this.serialization = SerializationExtension.get(context.getSystem());
     this.replicator = context.spawn(ReplicatorSupport.following(this::store), "store");
   }
 
@@ -149,26 +153,27 @@ final class ViewActor {
   }
 
   private <A extends ReplicatedData> Translation<A, ?> translation(Key<A> key) {
-    return new Translation<>(key, key.kind, codec);
+    return new Translation<>(key, key.kind, new ValueCodec(serialization, key.id()));
   }
 
   private <A extends ReplicatedData> void update(Update<A> update) {
     Translation<A, ?> to = translation(update.key());
-    AtomicBoolean exists = new AtomicBoolean();
+    AtomicReference<Existence> existence = new AtomicReference<>(Existence.UNKNOWN);
     if (to.dependsOnExistence(update.initial())) {
       ask(
           update.key(),
           false,
           Consistency.LOCAL,
           to::get,
-          outcome -> exists.set(Translation.isFound(outcome)));
+          outcome -> existence.set(Existence.of(outcome)));
     }
     Consistency level = Levels.of(update.writeConsistency(), replicas);
     ask(
         update.key(),
         true,
         level,
-        (same, replyTo) -> to.update(update, exists.get(), level, replyTo),
+        (same, replyTo) ->
+            to.update(update, Objects.requireNonNull(existence.get()), level, replyTo),
         respond(level, update.replyTo(), to::updated));
   }
 

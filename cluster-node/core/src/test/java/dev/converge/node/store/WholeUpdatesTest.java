@@ -4,6 +4,9 @@ import static java.math.BigInteger.ONE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import dev.converge.crdt.CausalGSet;
 import dev.converge.crdt.CausalPNCounter;
 import dev.converge.crdt.ORSet;
@@ -12,6 +15,7 @@ import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.pekko.NodeClock;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 /** Updates with mutators, which return deltas, are applied completely or change nothing. */
 class WholeUpdatesTest {
@@ -133,5 +137,35 @@ class WholeUpdatesTest {
     assertThat(update(SET, (set, w) -> ORSet.<Element>empty().add(ReplicaId.of("import"), A)))
         .containsExactly(A);
     assertThat(update(SET, (set, w) -> set.clear().merge(set.add(R, B)))).containsExactly(B);
+  }
+
+  @Test
+  void onlyANewEmptyValueIsLoggedAsChangingNothing() {
+    ListAppender<ILoggingEvent> log = new ListAppender<>();
+    log.start();
+    Logger logger = (Logger) LoggerFactory.getLogger(CheckedUpdate.class);
+    logger.addAppender(log);
+    try {
+      update(StoreType.TEXT, (text, w) -> text.insert(w, 0, "a"));
+      update(StoreType.TEXT, (text, w) -> text.insert(w, 0, ""));
+      update(StoreType.GSET, (set, w) -> CausalGSet.empty());
+      update(StoreType.GSET, (set, w) -> set.add(R, A));
+      update(StoreType.GSET, (set, w) -> set.add(R, A));
+      update(
+          StoreType.ORMAP,
+          (map, w) -> map.update("f", v -> v.update(R, SET.causal(), s -> s.add(R, A))));
+      update(
+          StoreType.ORMAP,
+          (map, w) -> map.update("f", v -> v.update(R, SET.causal(), s -> s.remove(B))));
+      update(StoreType.ORMAP, (map, w) -> map.remove("absent"));
+      assertThat(log.list).isEmpty();
+      for (int i = 0; i < 2; i++) {
+        assertThat(update(StoreType.GSET, (set, w) -> CausalGSet.empty()).elements())
+            .containsExactly(A);
+      }
+      assertThat(log.list).singleElement().asString().contains("'gset'", "withoutContent()");
+    } finally {
+      logger.detachAppender(log);
+    }
   }
 }

@@ -1,5 +1,6 @@
 package dev.converge.node.store.region;
 
+import dev.converge.crdt.Deltas;
 import dev.converge.crdt.causal.Causal;
 import dev.converge.crdt.causal.CausalCrdt;
 import dev.converge.crdt.clock.ReplicaId;
@@ -252,7 +253,7 @@ final class RegionUpdates {
           if (!Version.of(share, value.causal()).equals(version)) {
             throw new Declined();
           }
-          return delta;
+          return Deltas.mutated(value, delta);
         };
     Supplier<StoreShare.Write> commit = () -> share.update(key, ifUnchanged);
     CompletionStage<StoreShare.Write> written;
