@@ -23,6 +23,7 @@ import org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEn
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.core.env.Environment;
@@ -87,6 +88,17 @@ public final class ConvergeAutoConfiguration {
     @ConditionalOnMissingBean(name = "convergeHealthIndicator")
     NodeHealth convergeHealthIndicator(ConvergeNode node) {
       return new NodeHealth(node);
+    }
+  }
+
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnClass(name = Boot3Health.INDICATOR)
+  static class WithBoot3Health {
+    @Bean
+    @Conditional(Boot3Health.IsEnabled.class)
+    @ConditionalOnMissingBean(name = "convergeHealthIndicator")
+    static Boot3Health convergeHealthIndicator(ObjectProvider<ConvergeNode> node) {
+      return new Boot3Health(node);
     }
   }
 

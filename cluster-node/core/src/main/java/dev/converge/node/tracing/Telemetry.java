@@ -3,6 +3,7 @@ package dev.converge.node.tracing;
 import dev.converge.node.lifecycle.OptionalLibrary;
 import io.opentelemetry.api.GlobalOpenTelemetry;
 import io.opentelemetry.api.OpenTelemetry;
+import java.lang.reflect.Field;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -49,7 +50,7 @@ public final class Telemetry implements AutoCloseable {
   }
 
   static Telemetry of(String node, Consumer<String> warnings) {
-    if (GlobalOpenTelemetry.isSet()) {
+    if (hasGlobal(warnings)) {
       return new Telemetry(GlobalOpenTelemetry.get(), null);
     }
     if (!isSwitchedOn(System::getenv, System::getProperty)) {
@@ -80,6 +81,26 @@ public final class Telemetry implements AutoCloseable {
     } catch (RuntimeException | LinkageError e) {
       warnings.accept("Tracing is disabled: " + variables.explain(e));
       return new Telemetry(OpenTelemetry.noop(), null);
+    }
+  }
+
+  /**
+   * Returns whether the program has set the global instance. Older versions of the API, such as
+   * that of Spring Boot 3, have no method for this, and {@code get()} would keep the program from
+   * setting one later.
+   */
+  private static boolean hasGlobal(Consumer<String> warnings) {
+    try {
+      return GlobalOpenTelemetry.isSet();
+    } catch (NoSuchMethodError older) {
+      try {
+        Field global = GlobalOpenTelemetry.class.getDeclaredField("globalOpenTelemetry");
+        global.setAccessible(true);
+        return global.get(null) != null;
+      } catch (ReflectiveOperationException | RuntimeException e) {
+        warnings.accept("Ignoring GlobalOpenTelemetry: " + e + ". Upgrade opentelemetry-api.");
+        return false;
+      }
     }
   }
 
