@@ -35,12 +35,16 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The commands import and export at a real node. */
 @Timeout(120)
@@ -162,6 +166,39 @@ class ImportExportTest {
     return Files.exists(progress)
         ? Json.read(Files.readAllBytes(progress)).path("batches").asLong()
         : 0;
+  }
+
+  private String invoices(int from, int to) throws IOException {
+    Stream<String> rows =
+        IntStream.range(from, to)
+            .mapToObj(n -> Workbooks.row("<c s='1'><v>" + n + "</v></c>", "x"));
+    Path file = folder.resolve(from + "-" + to + ".xlsx");
+    return Workbooks.write(
+            file,
+            Stream.concat(Stream.of(Workbooks.row("id", "v")), rows),
+            Stream.of(),
+            "\"INV-\"0000",
+            "")
+        .toString();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"--id=id", "--generate-ids"})
+  void a_recurring_import_does_not_create_its_entities_again_under_other_ids(String ids)
+      throws IOException {
+    assertThat(run("import", "note", invoices(700, 703), ids, "--read-as=0.4.0"))
+        .contains("Created: 3,");
+    String next = invoices(400, 701);
+    assertThat(run("import", "note", next, ids))
+        .startsWith("1 ")
+        .contains("Row 302", "--read-as 0.4.0");
+    assertThat(run("import", "note", next, ids, "--read-as=0.4.0")).contains("Created: 300,");
+
+    // Imports that have the ids of 0.5.0 continue, also beside the former ones.
+    assertThat(run("import", "note", invoices(701, 703), ids, "--read-as=0.5.0"))
+        .contains("Created: 2,");
+    assertThat(run("import", "note", invoices(700, 703), ids)).contains("Created: 1,");
+    assertThat(run("import", "note", invoices(900, 902), ids)).contains("Created: 2,");
   }
 
   @Test

@@ -33,6 +33,7 @@ final class CsvRows implements RowSource {
   private final CsvColumns columns;
   private final @Nullable Integer skipRows;
   private final @Nullable Integer footerRows;
+  private final boolean isHeaderGuessed;
   private final CellValues values;
   private final Consumer<String> notices;
   private boolean hasNotedSubtotal;
@@ -47,6 +48,7 @@ final class CsvRows implements RowSource {
     this.columns = columns;
     this.skipRows = options.skipRows;
     this.footerRows = options.footerRows;
+    this.isHeaderGuessed = options.generatesIds && options.headerLine == null;
     this.notices = notices;
     this.values = new CellValues(options, notices);
     this.headings = header.headings();
@@ -124,10 +126,13 @@ final class CsvRows implements RowSource {
     // Without --footer-rows, one row is held back to see whether it is a row of totals.
     int held = footerRows == null ? 1 : footerRows;
     Deque<Origin> last = new ArrayDeque<>();
-    TotalsCheck totals = new TotalsCheck(footerRows);
+    TotalsCheck totals = new TotalsCheck(footerRows, notices);
     // A rejects file starts with an arbitrary row.
     UnitsCheck units =
-        new UnitsCheck(skipRows == null && replaced.isEmpty() ? usedColumns() : List.of());
+        new UnitsCheck(
+            skipRows == null && replaced.isEmpty() ? usedColumns() : List.of(),
+            isHeaderGuessed,
+            notices);
     AtomicLong toSkip = new AtomicLong(skipRows == null ? 0 : skipRows);
     table.read(
         row -> {
@@ -257,6 +262,11 @@ final class CsvRows implements RowSource {
   @Override
   public void close() throws IOException {
     table.close();
+  }
+
+  @Override
+  public boolean mayHaveFormerIds() {
+    return table instanceof SheetTable sheet && sheet.book().hasChangedFormats();
   }
 
   @Override

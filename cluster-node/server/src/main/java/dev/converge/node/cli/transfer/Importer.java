@@ -56,6 +56,11 @@ public final class Importer {
     InputFile file = InputFile.of(path, options.encoding, notices);
     try (RowSource source = RowSource.of(file, options, type, notices)) {
       Importer importer = new Importer(endpoint, file, type, source, options);
+      if (options.readAs == null && source.mayHaveFormerIds()) {
+        try (RowSource former = RowSource.formerOf(file, options, type)) {
+          new FormerIds(endpoint, type, importer.survey.rows()).requireUnused(source, former);
+        }
+      }
       importer.announceSideEffects();
       importer.survey.repeated().examples().forEach(notices);
       return options.dryRun ? importer.preview() : importer.write();

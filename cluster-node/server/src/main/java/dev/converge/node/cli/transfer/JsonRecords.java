@@ -21,12 +21,14 @@ import org.jspecify.annotations.Nullable;
  * @param isLines whether each line stands alone, so that invalid JSON rejects only its row
  * @param array the field that has the rows, or null
  * @param unit what positions count; elements if the rows share lines
+ * @param readsViews whether a row of a CouchDB view stands for its document
  */
 record JsonRecords(
     InputFile file,
     boolean isLines,
     @Nullable String array,
     String unit,
+    boolean readsViews,
     Consumer<String> notices) {
 
   static JsonRecords of(InputFile file, ImportOptions options, Consumer<String> notices)
@@ -35,13 +37,14 @@ record JsonRecords(
     String array = options.array == null ? arrayOf(start, file, options, notices) : options.array;
     boolean isLines = array == null && !start.isArray() && !start.isMultiline();
     if (isLines && !isBackup(file)) {
-      return new JsonRecords(file, true, null, "line", notices);
+      return new JsonRecords(file, true, null, "line", !options.isFormerReading(), notices);
     }
     List<Long> lines = new ArrayList<>();
     JsonElements.read(
         file.path(), open(file), array, (line, json) -> lines.add(line) && lines.size() < 3);
     boolean shareLines = lines.stream().distinct().count() < lines.size();
-    return new JsonRecords(file, false, array, shareLines ? "element" : "line", notices);
+    return new JsonRecords(
+        file, false, array, shareLines ? "element" : "line", !options.isFormerReading(), notices);
   }
 
   private static Reader open(InputFile file) throws IOException {
@@ -170,15 +173,19 @@ record JsonRecords(
       boolean isDocument = "docs".equals(records.array());
       try {
         if (!records.isLines() && (isDocument || json.contains("\"_rev\""))) {
-          return DatabaseDumps.listed(
-              DatabaseDumps.fromView(ExactJson.parse(json), records.array() != null), isDocument);
+          return DatabaseDumps.listed(parse(json), isDocument);
         }
         return json.contains("\"rev\"") || json.contains("\"doc\"")
-            ? DatabaseDumps.fromView(ExactJson.parse(json), records.array() != null)
+            ? parse(json)
             : MissingNode.getInstance();
       } catch (InvalidRowException e) {
         return MissingNode.getInstance(); // rejected when it is parsed again
       }
+    }
+
+    private JsonNode parse(String json) throws InvalidRowException {
+      JsonNode row = ExactJson.parse(json);
+      return records.readsViews() ? DatabaseDumps.fromView(row, records.array() != null) : row;
     }
 
     private Origin origin(long position, String json) {

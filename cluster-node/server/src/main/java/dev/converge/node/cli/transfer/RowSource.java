@@ -37,6 +37,11 @@ interface RowSource extends Closeable {
   /** Returns what a generated id derives from. No option and no order of columns changes it. */
   byte[] content(Origin origin);
 
+  /** Returns whether version 0.4.0 may have given the rows other ids. */
+  default boolean mayHaveFormerIds() {
+    return false;
+  }
+
   /** Returns the extension of a rejects file, with its dot. */
   String extension();
 
@@ -58,7 +63,17 @@ interface RowSource extends Closeable {
             notices.accept(notice);
           }
         };
-    RowSource source = open(file, options, type, once);
+    return withIds(open(file, options, type, once), options);
+  }
+
+  /** Reads a workbook as version 0.4.0 did, without notices. */
+  static RowSource formerOf(InputFile file, ImportOptions options, TargetType type)
+      throws IOException {
+    Table table = SheetTable.open(file.path(), options, true, notice -> {});
+    return withIds(CsvRows.of(table, options, type, notice -> {}), options);
+  }
+
+  private static RowSource withIds(RowSource source, ImportOptions options) {
     return options.generatesIds ? new GeneratedIds(source, options.idPrefix) : source;
   }
 
@@ -66,7 +81,8 @@ interface RowSource extends Closeable {
       InputFile file, ImportOptions options, TargetType type, Consumer<String> notices)
       throws IOException {
     if (options.format == Format.XLSX || Workbook.isWorkbook(file.path())) {
-      return CsvRows.of(SheetTable.open(file.path(), options, notices), options, type, notices);
+      Table table = SheetTable.open(file.path(), options, options.isFormerReading(), notices);
+      return CsvRows.of(table, options, type, notices);
     }
     if (options.sheet != null) {
       throw new TransferException(file.path() + " is not a workbook. Remove --sheet.");

@@ -19,9 +19,10 @@ import java.util.stream.Collectors;
 record SheetTable(Workbook book, Sheet sheet, CsvHeader header) implements Table {
   private static final int HEAD_CHARACTERS = 1 << 18;
 
-  static SheetTable open(Path path, ImportOptions options, Consumer<String> notices)
+  static SheetTable open(
+      Path path, ImportOptions options, boolean isFormerReading, Consumer<String> notices)
       throws IOException {
-    Workbook book = Workbook.open(path);
+    Workbook book = Workbook.open(path, isFormerReading);
     try {
       Sheet sheet = choose(book, path, options, notices);
       Sheet.Extent extent = sheet.scan();

@@ -3,10 +3,17 @@ package dev.converge.node.cli.transfer;
 import static dev.converge.node.cli.transfer.TransferException.quoted;
 
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Stops an import at a row of totals, which would count every amount twice. For one reading. */
+/**
+ * Stops an import at a row of totals, which would count every amount twice. A sum in one column can
+ * be a coincidence, so it needs evidence from a second one. For one reading.
+ */
 final class TotalsCheck {
   /** With fewer, a row is too often their sum by coincidence, as 3 is after 1 and 2. */
   private static final int MIN_SUMMANDS = 3;
@@ -14,6 +21,7 @@ final class TotalsCheck {
   private static final int MAX_NUMBER_LENGTH = 24;
 
   private final @Nullable Integer footerRows;
+  private final Consumer<String> notices;
   private final List<Sum> sums = new ArrayList<>();
 
   /** A column's sum under both decimal marks. */
@@ -21,10 +29,12 @@ final class TotalsCheck {
     double withPoint;
     double withComma;
     long count;
+    final Set<CellShape> shapes = EnumSet.noneOf(CellShape.class);
   }
 
-  TotalsCheck(@Nullable Integer footerRows) {
+  TotalsCheck(@Nullable Integer footerRows, Consumer<String> notices) {
     this.footerRows = footerRows;
+    this.notices = notices;
   }
 
   /** Checks a row before the last one. */
@@ -38,6 +48,7 @@ final class TotalsCheck {
       if (i == sums.size()) {
         sums.add(new Sum());
       }
+      sums.get(i).shapes.add(CellShape.of(row.cells().get(i)));
       double value = amount(row.cells().get(i), '.');
       if (value != 0) {
         sums.get(i).withPoint += value;
@@ -50,12 +61,19 @@ final class TotalsCheck {
   /** Checks the last row. */
   void requireData(Origin row) {
     String label = CsvRows.labelOf(row);
+    int summed = summedColumns(row);
     String finding;
     if (!sums.isEmpty() && Cells.TOTAL.matcher(label).matches()) {
       finding = "The last row, on " + row.place() + ", starts with " + quoted(label);
-    } else if (row.hasTotal() || hasOnlySums(row)) {
+    } else if (row.hasTotal() || summed > 1 || (summed == 1 && standsOut(row))) {
       finding = row.capitalizedPlace() + " combines the rows above it,";
     } else {
+      if (summed == 1) {
+        notices.accept(
+            row.capitalizedPlace()
+                + " has a number that is the sum of those above it. The row is imported; if it"
+                + " contains totals, pass --footer-rows 1.");
+      }
       return;
     }
     throw new TransferException(
@@ -63,20 +81,26 @@ final class TotalsCheck {
             + " and may contain totals. Pass --footer-rows 1 to omit it, or --footer-rows 0 to import it.");
   }
 
-  private boolean hasOnlySums(Origin row) {
-    boolean hasSum = false;
+  private boolean standsOut(Origin row) {
+    return IntStream.range(0, Math.min(sums.size(), row.cells().size()))
+        .anyMatch(i -> CellShape.standsOut(row.cells().get(i), sums.get(i).shapes));
+  }
+
+  /** Counts the numbers of a row that are sums; 0 if it has any other number. */
+  private int summedColumns(Origin row) {
+    int summed = 0;
     for (int i = 0; i < Math.min(sums.size(), row.cells().size()); i++) {
       String cell = row.cells().get(i);
       Sum sum = sums.get(i);
       if (amount(cell, '.') != 0) {
         if (!isClose(amount(cell, '.'), sum.withPoint)
             && !isClose(amount(cell, ','), sum.withComma)) {
-          return false;
+          return 0;
         }
-        hasSum |= sum.count >= MIN_SUMMANDS;
+        summed += sum.count >= MIN_SUMMANDS ? 1 : 0;
       }
     }
-    return hasSum;
+    return summed;
   }
 
   private static boolean isClose(double one, double other) {

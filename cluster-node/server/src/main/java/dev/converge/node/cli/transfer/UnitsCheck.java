@@ -5,13 +5,17 @@ import static dev.converge.node.cli.transfer.TransferException.quoted;
 import dev.converge.node.cli.transfer.CsvColumns.Column;
 import dev.converge.node.cli.transfer.format.SheetCell.Kind;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /**
  * Stops an import whose first row may continue the header, with units or descriptions. Such a row
- * has text above columns of numbers or dates, and no number in any of them. For one reading.
+ * has text above columns of numbers or dates, and no number in any of them. One such column can be
+ * a coincidence, so it needs evidence from a second one. For one reading.
  */
 final class UnitsCheck {
   /** A number, an amount, a date or a time, in any notation. */
@@ -20,13 +24,21 @@ final class UnitsCheck {
   private static final int MAX_BYTES = 1 << 20;
 
   private final List<Column> columns;
+  private final boolean isHeaderGuessed;
+  private final Consumer<String> notices;
   private final List<Origin> rows = new ArrayList<>();
   private int weight;
   private boolean isDone;
 
-  /** Creates the check of a table with these columns; without any, it accepts all rows. */
-  UnitsCheck(List<Column> columns) {
+  /**
+   * Creates the check of a table with these columns; without any, it accepts all rows.
+   *
+   * @param isHeaderGuessed whether the header may be a title, in which case one column is enough
+   */
+  UnitsCheck(List<Column> columns, boolean isHeaderGuessed, Consumer<String> notices) {
     this.columns = columns;
+    this.isHeaderGuessed = isHeaderGuessed;
+    this.notices = notices;
   }
 
   /** Takes the next row, and checks the first one as soon as there are enough. */
@@ -56,13 +68,29 @@ final class UnitsCheck {
     if (!first.isEmpty()
         && rows.get(0).kind(column.heading().position()) == Kind.TEXT
         && !below(column).contains(first)) {
-      throw new TransferException(
-          (rows.get(0).capitalizedPlace() + " has " + quoted(first) + " above the numbers of")
-              + (" column "
-                  + quoted(column.heading().name())
-                  + ", and may contain units, or be the header.")
-              + " Pass --skip-rows 1 to omit it, --skip-rows 0 to import it, or --header-line.");
+      String finding =
+          "%s has %s above the numbers of column %s"
+              .formatted(
+                  rows.get(0).capitalizedPlace(), quoted(first), quoted(column.heading().name()));
+      if (isHeaderGuessed
+          || columns.stream()
+              .anyMatch(
+                  other ->
+                      other.heading().position() != column.heading().position()
+                          && standsOut(other))) {
+        throw new TransferException(
+            finding
+                + ", and may contain units, or be the header."
+                + " Pass --skip-rows 1 to omit it, --skip-rows 0 to import it, or --header-line.");
+      }
+      notices.accept(finding + ". The row is imported; if it contains units, pass --skip-rows 1.");
     }
+  }
+
+  private boolean standsOut(Column column) {
+    Set<CellShape> shapes = EnumSet.noneOf(CellShape.class);
+    IntStream.range(1, rows.size()).forEach(row -> shapes.add(CellShape.of(cell(row, column))));
+    return hasValuesBelow(column) || CellShape.standsOut(cell(0, column), shapes);
   }
 
   private boolean hasValuesBelow(Column column) {

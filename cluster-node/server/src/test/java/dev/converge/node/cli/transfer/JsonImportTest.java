@@ -12,6 +12,8 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** JSON that is not one row on each line. */
 class JsonImportTest {
@@ -152,5 +154,20 @@ class JsonImportTest {
     assertThat(read(start + "{'marker':'@cloudant/couchbackup:resume'}" + rest).steps())
         .containsExactly(replace("a", ""), replace("b", ""), replace("c", ""));
     assertThatThrownBy(() -> read(start + rest)).hasMessageContaining("cannot be read as JSON");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "{'id':'j1','at':{'$date':'2027-01-01T00:00:00Z'}}",
+        "{'_id':'j1','at':{'$binary':{'base64':'AAAAAAAAAAAAAAAAAAAAAA==','subType':'03'}}}",
+        "{'id':'j1','key':5,'value':{'$':1},'doc':{'_id':'j1','_rev':'1-a','at':1}}"
+      })
+  void the_former_reading_keeps_the_wrappers_that_it_did_not_know(String line) throws IOException {
+    Path file = Files.writeString(folder.resolve("former.jsonl"), json(line));
+    assertThat(Fixtures.read(NOTE, file).steps().get(0)).startsWith("j1 ").doesNotContain("$");
+    assertThat(Fixtures.read(NOTE, file, "--read-as", "0.4.0").steps().get(0))
+        .startsWith("j1 ")
+        .contains("$");
   }
 }

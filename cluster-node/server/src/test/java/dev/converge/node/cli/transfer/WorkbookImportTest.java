@@ -359,4 +359,54 @@ class WorkbookImportTest {
     assertThat(Fixtures.read(NOTE, Files.writeString(folder.resolve("u.csv"), table)).steps())
         .hasSize(4);
   }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "id,qty/a,1/b,1/c,1/d,3|--footer-rows 1",
+        "id,item,qty/p1,tea,1/p2,,1/p3,egg,1/p4,,3|--footer-rows 1",
+        "id,size/a,M/b,42/c,44/d,46|--skip-rows 1"
+      })
+  void a_coincidence_in_one_column_gives_only_a_notice(String table, String option)
+      throws IOException {
+    Reading read =
+        Fixtures.read(NOTE, Files.writeString(folder.resolve("c.csv"), table.replace('/', '\n')));
+    assertThat(read.steps()).hasSize(4);
+    assertThat(read.notices()).singleElement().asString().contains("is imported", option);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "id,qty,kg/a,1,2/b,1,5/c,1,1/Итог,3,8|--footer-rows 1",
+        "id,qty/p1,1/p2,1/p3,1/Итог,3|--footer-rows 1",
+        "id,size/code,cm/p1,42/p2,44|--skip-rows 1"
+      })
+  void evidence_in_a_second_column_stops_the_import(String table, String option)
+      throws IOException {
+    assertStops(Files.writeString(folder.resolve("c.csv"), table.replace('/', '\n')), option);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      value = {
+        "\"INV-\"0000|42",
+        "###\\-####|42",
+        "00000_);\\(00000\\)|42",
+        "\\(000\\)\\ 00/0|'(000) 04/2'",
+        "00000;@|'00042'",
+        "@|'42'",
+        "yyyy-mm-dd|'1900-02-11'"
+      })
+  void the_former_reading_has_only_codes_of_zeros_and_separators(String format, String value)
+      throws IOException {
+    Stream<String> rows = Stream.of(row("id", "v"), row("a", "<c s='1'><v>42</v></c>"));
+    Path file = book(rows, Stream.of(), format, "");
+    assertThat(Fixtures.read(NOTE, file, "--read-as", "0.4.0").steps().get(0))
+        .endsWith(json("{'v':" + value + "}}"));
+  }
 }

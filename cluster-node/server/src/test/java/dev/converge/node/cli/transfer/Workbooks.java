@@ -36,7 +36,7 @@ public final class Workbooks {
   }
 
   /** Returns a row of inline strings, followed by the cells that are given as XML. */
-  static String row(String... cells) {
+  public static String row(String... cells) {
     StringBuilder row = new StringBuilder("<row>");
     for (String cell : cells) {
       row.append(cell.startsWith("<") ? cell : "<c t='inlineStr'><is><t>" + cell + "</t></is></c>");
@@ -50,7 +50,7 @@ public final class Workbooks {
    * @param format of the cells with {@code s='1'}
    * @param end what follows the rows
    */
-  static Path write(
+  public static Path write(
       Path file, Stream<String> rows, Stream<String> strings, String format, String end)
       throws IOException {
     String relation = "<Relationship Id='%1$s' Type='x/%1$s' Target='%1$s.xml'/>";

@@ -17,6 +17,10 @@ record CodePattern(DoublePredicate condition, String template) {
   private static final char ZERO = '\0';
   private static final char OPTIONAL = '\1';
 
+  /** One instance, so that sections without a condition are equal if their templates are. */
+  @SuppressWarnings("UnnecessaryLambda")
+  private static final DoublePredicate ALWAYS = value -> true;
+
   private static final Pattern TOKEN =
       Pattern.compile(
           "(?s)\"([^\"]*)\"|\\\\(.)|\\[([<>=]+)(-?\\d+(?:\\.\\d+)?)]|\\[\\$([^]-]*)[^]]*]|\\[[^]]*]|[_*].|(.)");
@@ -47,8 +51,7 @@ record CodePattern(DoublePredicate condition, String template) {
       } else if (!symbol.equals(";")) {
         template.append(symbol.replace('0', ZERO).replace('#', OPTIONAL));
       } else {
-        sections.add(
-            new CodePattern(condition == null ? value -> true : condition, template.toString()));
+        sections.add(new CodePattern(condition == null ? ALWAYS : condition, template.toString()));
         if (condition == null) {
           break;
         }

@@ -34,11 +34,14 @@ public final class Workbook implements Closeable {
   private final SharedStrings strings;
   private final List<Sheet> sheets = new ArrayList<>();
   private final List<NumberFormat> styles = new ArrayList<>();
+  private final boolean isFormerReading;
+  private boolean hasChangedFormats;
   private boolean is1904;
   private boolean isUncalculated;
 
-  private Workbook(ZipFile zip) throws IOException {
+  private Workbook(ZipFile zip, boolean isFormerReading) throws IOException {
     this.zip = zip;
+    this.isFormerReading = isFormerReading;
     this.strings = new SharedStrings();
   }
 
@@ -56,9 +59,10 @@ public final class Workbook implements Closeable {
   /**
    * Opens a workbook, and copies its strings to temporary files.
    *
+   * @param isFormerReading whether number formats mean what they did in version 0.4.0
    * @throws FormatException if it has another format, is damaged or exceeds a limit
    */
-  public static Workbook open(Path path) throws IOException {
+  public static Workbook open(Path path, boolean isFormerReading) throws IOException {
     if (signature(path).equals(COMPOUND_FILE)) {
       // An encrypted workbook has the same container as the old format.
       throw new FormatException(
@@ -69,7 +73,7 @@ public final class Workbook implements Closeable {
     }
     Workbook book;
     try {
-      book = new Workbook(new ZipFile(path.toFile()));
+      book = new Workbook(new ZipFile(path.toFile()), isFormerReading);
     } catch (ZipException e) {
       throw new FormatException(
           (path + " is not a readable workbook: " + e.getMessage() + ".")
@@ -177,9 +181,11 @@ public final class Workbook implements Closeable {
     while (xml.next()) {
       list = xml.depth() == 2 ? xml.name() : list;
       if (list.equals("numFmts") && xml.name().equals("numFmt")) {
-        formats.put(
-            xml.integer(xml.attribute("numFmtId")),
-            NumberFormat.of(name(xml, "formatCode", formats.size())));
+        String code = name(xml, "formatCode", formats.size());
+        NumberFormat present = NumberFormat.of(code);
+        NumberFormat former = NumberFormat.formerOf(code);
+        hasChangedFormats |= !present.equals(former);
+        formats.put(xml.integer(xml.attribute("numFmtId")), isFormerReading ? former : present);
       } else if (list.equals("cellXfs") && xml.name().equals("xf")) {
         int id = xml.integer("0" + name(xml, "numFmtId", styles.size()));
         styles.add(formats.computeIfAbsent(id, NumberFormat::builtIn));
@@ -231,6 +237,11 @@ public final class Workbook implements Closeable {
   SheetCell number(String stored, int style) {
     boolean isKnown = style >= 0 && style < styles.size();
     return (isKnown ? styles.get(style) : NumberFormat.GENERAL).cell(stored, is1904);
+  }
+
+  /** Returns whether version 0.4.0 read one of the number formats differently. */
+  public boolean hasChangedFormats() {
+    return hasChangedFormats;
   }
 
   /** Returns whether the program that wrote the workbook left its formulas to the next reader. */
