@@ -94,6 +94,7 @@
         <directory>template</directory>
         <targetPath>dev/converge/templates/java</targetPath>
         <includes>
+          <include>.mvn/jvm.config</include>
           <include>README.md</include>
           <include>pom.xml</include>
           <include>src/**</include>
@@ -103,6 +104,7 @@
         <directory>template-pekko</directory>
         <targetPath>dev/converge/templates/pekko</targetPath>
         <includes>
+          <include>.mvn/jvm.config</include>
           <include>README.md</include>
           <include>pom.xml</include>
           <include>src/**</include>
@@ -148,6 +150,14 @@
         <directory>../replicated-es</directory>
         <targetPath>dev/converge/templates/poms/converge-replicated-es</targetPath>
         <includes><include>pom.xml</include></includes>
+      </resource>
+      <resource>
+        <directory>${maven.multiModuleProjectDirectory}</directory>
+        <targetPath>META-INF</targetPath>
+        <includes>
+          <include>LICENSE</include>
+          <include>NOTICE</include>
+        </includes>
       </resource>
     </resources>
     <plugins>

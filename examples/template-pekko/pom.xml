@@ -9,6 +9,11 @@
     <maven.compiler.release>17</maven.compiler.release>
     <maven.compiler.parameters>true</maven.compiler.parameters>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
+    <!-- Newer JDKs warn without these options, and older ones ignore them. -->
+    <argLine>
+      -XX:+IgnoreUnrecognizedVMOptions --sun-misc-unsafe-memory-access=allow
+      --enable-native-access=ALL-UNNAMED --enable-final-field-mutation=ALL-UNNAMED
+    </argLine>
   </properties>
   <dependencyManagement>
     <dependencies>

@@ -45,7 +45,10 @@ class ConvergeScriptTest {
     ProcessBuilder script =
         new ProcessBuilder(home.resolve("converge").toString()).redirectErrorStream(true);
     script.command().addAll(List.of(arguments));
-    script.environment().keySet().removeIf(name -> name.matches("LC_.*|LANG|CONVERGE_.*"));
+    script
+        .environment()
+        .keySet()
+        .removeIf(name -> name.matches("LC_.*|LANG|CONVERGE_.*|.*JAVA.*_OPTIONS"));
     script.environment().put("CONVERGE_BUILD", "never");
     script.environment().putAll(environment);
     script.environment().put("JAVA_HOME", home.resolve("jdk").toString());
@@ -98,6 +101,24 @@ class ConvergeScriptTest {
     assertThat(run(17, options("-XX:+UseZGC"), "status"))
         .contains("-XX:+UseSerialGC")
         .doesNotContain("ZGC");
+  }
+
+  @Test
+  void aCollectorFromTheEnvironmentIsTheOnlyOne() throws Exception {
+    for (String name : List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS")) {
+      for (String value : List.of("-Da=b -XX:+UseG1GC", "'-XX:+UseZGC'")) {
+        assertThat(run(17, Map.of(name, value), "status"))
+            .endsWith("Main status")
+            .doesNotContain("-XX:+UseSerialGC");
+      }
+    }
+  }
+
+  @Test
+  void finalFieldsCanBeSetWhereJavaGuardsThem() throws Exception {
+    String flag = "--enable-final-field-mutation=ALL-UNNAMED";
+    assertThat(run(25, Map.of(), "node")).doesNotContain(flag);
+    assertThat(run(26, Map.of(), "node")).contains(flag);
   }
 
   @Test

@@ -19,6 +19,9 @@ public record ChildCommand(String mainClass, List<String> jvmOptions) {
   /** The first Java that warns of what Pekko's mailboxes and SQLite need; later ones refuse it. */
   private static final int GUARDS_MEMORY = 24;
 
+  /** From this Java version on, setting a final field by reflection needs a flag. */
+  private static final int GUARDS_FINAL_FIELDS = 26;
+
   /** From this Java version on, native code no longer blocks G1. */
   private static final int PINS_REGIONS = 22;
 
@@ -101,6 +104,9 @@ public record ChildCommand(String mainClass, List<String> jvmOptions) {
     if (javaVersion >= GUARDS_MEMORY) {
       options.add("--sun-misc-unsafe-memory-access=allow");
       options.add("--enable-native-access=ALL-UNNAMED");
+    }
+    if (javaVersion >= GUARDS_FINAL_FIELDS) {
+      options.add("--enable-final-field-mutation=ALL-UNNAMED");
     }
     return options;
   }

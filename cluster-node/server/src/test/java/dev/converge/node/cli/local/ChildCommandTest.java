@@ -46,4 +46,11 @@ class ChildCommandTest {
     assertThat(Announcer.ended(3)).startsWith("ran out of memory");
     assertThat(Announcer.ended(1)).isEqualTo("exited with code 1");
   }
+
+  @Test
+  void finalFieldsCanBeSetWhereJavaGuardsThem() {
+    String flag = "--enable-final-field-mutation=ALL-UNNAMED";
+    assertThat(defaults(25)).doesNotContain(flag);
+    assertThat(defaults(26)).contains(flag);
+  }
 }

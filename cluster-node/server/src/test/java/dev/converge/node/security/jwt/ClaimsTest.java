@@ -7,6 +7,8 @@ import dev.converge.node.config.JwtConfig;
 import dev.converge.node.security.access.Principal;
 import dev.converge.node.security.access.PrincipalJson;
 import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Date;
 import java.util.HashMap;
@@ -14,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 class ClaimsTest {
@@ -50,6 +53,19 @@ class ClaimsTest {
     Map<String, ?> entra = Map.of("mail", "a@b.c", "xms_edov", true);
     assertThat(groups("jwt { email = mail, email-verified = xms_edov }", entra))
         .contains("email:a@b.c");
+  }
+
+  @Test
+  void theRecipeForEntraIdGivesTheGroupOfAnAddress() throws Exception {
+    String page = Files.readString(Path.of("../../docs/identity-providers.md"));
+    String block = page.split("\n## Entra ID\n", -1)[1].split("```(hocon)?", -1)[1];
+    String recipe =
+        block
+            .lines()
+            .filter(it -> it.contains("email"))
+            .collect(Collectors.joining("\n", "jwt {", "}"));
+    assertThat(groups(recipe, Map.of("email", "a@b.c", "xms_edov", true))).contains("email:a@b.c");
+    assertThat(groups(recipe, Map.of("email", "a@b.c"))).containsOnly("user:ann");
   }
 
   @Test
