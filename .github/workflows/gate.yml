@@ -14,7 +14,12 @@ concurrency:
 
 jobs:
   gate:
+    strategy:
+      fail-fast: false
+      matrix:
+        node: [20, 24] # the oldest that the client supports, and one that is still maintained
     uses: ./.github/workflows/suite.yml
     with:
-      name: gate
+      name: gate-node-${{ matrix.node }}
+      node: ${{ matrix.node }}
       command: .ci/run

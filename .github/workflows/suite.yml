@@ -10,13 +10,16 @@ on:
       command:
         type: string
         required: true
+      node:
+        type: number
+        default: 24
 
 jobs:
   run:
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     container:
-      image: node:20-bookworm
+      image: node:${{ inputs.node }}-bookworm
       # Tests create namespaces and mounts, and wait for orphaned processes to disappear.
       options: --privileged --init
     env:
