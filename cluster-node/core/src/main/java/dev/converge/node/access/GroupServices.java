@@ -17,7 +17,6 @@ import dev.converge.pekko.region.CallException;
 import dev.converge.pekko.region.Region;
 import dev.converge.pekko.region.Region.Delivery;
 import dev.converge.pekko.remote.Empty;
-import dev.converge.pekko.remote.ErrorMapping;
 import dev.converge.pekko.remote.Service;
 import dev.converge.pekko.remote.Wire;
 import java.time.Duration;
@@ -79,13 +78,7 @@ final class GroupServices {
               Wire.of(SortedQuery.class, TEXT_SET.at("groups"), SCAN.at("scan")),
               Wire.of(SortedCandidates.class, POSITION.list().at("entries")).optional())
           .withTimeout(CATCH_UP_TIMEOUT)
-          .withErrors(
-              new ErrorMapping(
-                  SyncServices.ERRORS.outcome(),
-                  (service, partition, cause) ->
-                      cause instanceof CallException call && !call.isUnanswered()
-                          ? cause
-                          : SyncServices.unavailable(partition)));
+          .withErrors(SyncServices.ERRORS_OF_NEW_QUERY);
 
   /** The components of the token, the page and its changes define the formats. */
   static final Service<GroupLog.Token, GroupLog.Page> CHANGES =

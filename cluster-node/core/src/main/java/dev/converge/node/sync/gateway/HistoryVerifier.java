@@ -396,17 +396,40 @@ final class HistoryVerifier {
         });
   }
 
-  /** Prepends a mark to a response that gives the device positions, or that is for a write. */
-  List<Frame> marked(OpenSession open, Frame request, List<Frame> response) {
-    if (!open.can(Capabilities.HISTORY)) {
-      return response;
+  /**
+   * Returns a response once this node knows whether its rows include a batch. A worker learns that
+   * only with the next status of their partition.
+   */
+  CompletionStage<List<Frame>> whenMarkable(OpenSession open, List<Frame> response) {
+    if (!node.isMirror() || !open.can(Capabilities.HISTORY) || !open.can(Capabilities.BATCHES)) {
+      return completedFuture(response);
     }
+    Set<Integer> behind = new TreeSet<>();
+    inOpenPartitions(givenBy(open, response))
+        .forEach(
+            (partition, rows) -> {
+              if (partition.recent().hasBatches() && !partition.recent().upTo().covers(rows)) {
+                behind.add(partition.id().number());
+              }
+            });
+    return node.refresh(behind, VersionVector.empty()).thenApply(fresh -> response);
+  }
+
+  private static VersionVector givenBy(OpenSession open, List<Frame> response) {
     boolean hasRules = open.who().user().isPresent();
     List<@Nullable String> tokens = new ArrayList<>();
     for (Frame frame : response) {
       addTokens(frame, hasRules, tokens);
     }
-    VersionVector given = merged(tokens);
+    return merged(tokens);
+  }
+
+  /** Prepends a mark to a response that gives the device positions, or that is for a write. */
+  List<Frame> marked(OpenSession open, Frame request, List<Frame> response) {
+    if (!open.can(Capabilities.HISTORY)) {
+      return response;
+    }
+    VersionVector given = givenBy(open, response);
     boolean isWrite = request instanceof Frame.Write;
     if (given.isEmpty() && !isWrite) {
       return response;

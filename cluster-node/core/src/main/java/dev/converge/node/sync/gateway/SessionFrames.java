@@ -70,6 +70,7 @@ final class SessionFrames {
   private CompletionStage<List<Frame>> respondTo(Exchange exchange, OpenSession open, Frame sent) {
     Frame request = positions.expand(sent, open);
     return take(exchange, open, request)
+        .thenCompose(response -> historyVerifier.whenMarkable(open, response))
         .thenApply(response -> positions.shorten(sent, request, finish(open, request, response)));
   }
 

@@ -10,12 +10,17 @@ import dev.converge.node.changes.remote.CoalescedCall;
 import dev.converge.node.changes.remote.SyncServices;
 import dev.converge.node.sync.partition.PartitionEvents;
 import dev.converge.node.sync.region.PartitionServices.Header;
+import dev.converge.node.sync.region.PartitionServices.Reply;
+import dev.converge.node.sync.region.PartitionStatus.Tails;
+import dev.converge.node.sync.region.PartitionStatus.WithTails;
 import dev.converge.node.sync.registry.DeviceEntity;
 import dev.converge.pekko.NodeClock;
 import dev.converge.pekko.partition.PartitionId;
+import dev.converge.pekko.region.CallException;
 import dev.converge.pekko.region.Region;
 import dev.converge.pekko.remote.Empty;
 import dev.converge.pekko.remote.Subscription;
+import dev.converge.pekko.threads.Failures;
 import dev.converge.pekko.threads.Scheduler;
 import dev.converge.pekko.wire.Keys;
 import java.util.LinkedHashSet;
@@ -67,6 +72,7 @@ final class PartitionMirror implements AutoCloseable {
   private volatile Map<ReplicaId, PartitionStatus.LogEnd> lineageLogs = Map.of();
 
   private volatile long lineageAt;
+  private volatile long openingWithoutTails;
 
   /** Whether the last call has failed. Requests do not wait then; the next poll retries. */
   private volatile boolean isDown;
@@ -166,9 +172,9 @@ final class PartitionMirror implements AutoCloseable {
             ? new PartitionStatus.Request(0, new TimedPositions(none, 0), none, named, finality)
             : before.request(named, finality);
     long requestedAt = System.nanoTime();
-    return PartitionServices.STATUS
-        .call(region, id.number(), request)
-        .thenCompose(reply -> fetchLineage(reply.body(), requestedAt).thenApply(done -> reply))
+    return status(request)
+        .thenCompose(
+            reply -> fetchLineage(reply.body().status(), requestedAt).thenApply(done -> reply))
         .thenApply(reply -> apply(reply.header(), reply.body(), requestedAt))
         .whenComplete(
             (partition, error) -> {
@@ -196,10 +202,34 @@ final class PartitionMirror implements AutoCloseable {
         .handle((done, error) -> true);
   }
 
-  private RemotePartition apply(Header header, PartitionStatus status, long requestedAt) {
+  /** Falls back to the status that hosts of 0.5.0 serve, until the partition opens again. */
+  private CompletionStage<Reply<WithTails>> status(PartitionStatus.Request request) {
+    if (request.opening() != 0 && request.opening() == openingWithoutTails) {
+      return statusWithoutTails(request);
+    }
+    return PartitionServices.STATUS_WITH_TAILS
+        .call(region, id.number(), request)
+        .exceptionallyCompose(
+            error -> {
+              if (!(Failures.cause(error) instanceof CallException)) {
+                return CompletableFuture.failedFuture(error);
+              }
+              openingWithoutTails = request.opening();
+              return statusWithoutTails(request);
+            });
+  }
+
+  private CompletionStage<Reply<WithTails>> statusWithoutTails(PartitionStatus.Request request) {
+    return PartitionServices.STATUS
+        .call(region, id.number(), request)
+        .thenApply(it -> new Reply<>(it.header(), new WithTails(it.body(), Tails.UNKNOWN)));
+  }
+
+  private RemotePartition apply(Header header, WithTails body, long requestedAt) {
+    PartitionStatus status = body.status();
     observe(header);
     RemotePartition before = current;
-    if (before != null && before.update(header, status, requestedAt)) {
+    if (before != null && before.update(header, body, requestedAt)) {
       review(status.changes().newest());
       return before;
     }
@@ -208,7 +238,7 @@ final class PartitionMirror implements AutoCloseable {
       recent.expectBatches();
     }
     RemotePartition next =
-        new RemotePartition(id, this, region, responseWires, recent, header, status, requestedAt);
+        new RemotePartition(id, this, region, responseWires, recent, header, body, requestedAt);
     boolean isReopened = before != null || isDown;
     if (isReopened) {
       current = null;

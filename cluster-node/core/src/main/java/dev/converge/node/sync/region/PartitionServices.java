@@ -26,6 +26,8 @@ import dev.converge.node.sync.partition.HistoryCheck;
 import dev.converge.node.sync.partition.LocalNode;
 import dev.converge.node.sync.partition.LocalPartition;
 import dev.converge.node.sync.partition.LogMatch;
+import dev.converge.node.sync.region.PartitionStatus.Tails;
+import dev.converge.node.sync.region.PartitionStatus.WithTails;
 import dev.converge.pekko.EntityErasedException;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.EntityUnavailableException;
@@ -114,6 +116,10 @@ public final class PartitionServices {
                   .as(
                       it -> new Lineage(it.starts(), Set.copyOf(it.retired()), Map.of()),
                       it -> new Starts(it.starts(), List.copyOf(it.retired())))));
+
+  static final Service<PartitionStatus.Request, Reply<WithTails>> STATUS_WITH_TAILS =
+      SyncServices.query("sync-status/2", PartitionStatus.Request.WIRE, reply(WithTails.WIRE))
+          .withErrors(SyncServices.ERRORS_OF_NEW_QUERY);
 
   static final Service<NextChange, Reply<Empty>> NEXT_CHANGE =
       SyncServices.poll(
@@ -204,6 +210,11 @@ public final class PartitionServices {
   public void start(EntityCommands commands) {
     serve(STATUS, this::status);
     serve(LINEAGE, (local, none) -> CompletableFuture.completedFuture(local.lineage()));
+    serve(
+        STATUS_WITH_TAILS,
+        (local, request) ->
+            status(local, request)
+                .thenApply(it -> new WithTails(it, Tails.of(local, it.ends().keySet()))));
     serve(NEXT_CHANGE, this::nextChange);
     serve(MATCH, (local, it) -> local.match(it.origin(), it.lsn(), it.time()));
     serve(IDS, (local, it) -> local.ids(typeOf(it.type()), it.prefix(), it.after(), it.limit()));

@@ -102,6 +102,31 @@ record PartitionStatus(
   }
 
   /**
+   * What a suspension can cut off, and what one has.
+   *
+   * @param stable see {@link GatewayPartition#stable}
+   * @param pending the logs whose tail can still return
+   */
+  record Tails(VersionVector stable, List<ReplicaId> pending) {
+    /** Of a host of an earlier release. Any tail may then contain a batch. */
+    static final Tails UNKNOWN = new Tails(VersionVector.empty(), List.of());
+
+    static Tails of(GatewayPartition partition, Set<ReplicaId> origins) {
+      return new Tails(
+          partition.stable(),
+          origins.stream()
+              .filter(it -> partition.awaitsTail(VersionVector.empty().with(it, Long.MAX_VALUE)))
+              .toList());
+    }
+  }
+
+  record WithTails(PartitionStatus status, Tails tails) {
+    static final Wire<WithTails> WIRE =
+        Wire.of(
+            WithTails.class, PartitionStatus.WIRE.at("status"), Wire.of(Tails.class).at("tails"));
+  }
+
+  /**
    * A worker's request for the status.
    *
    * @param opening the one that the worker follows; 0 for none

@@ -21,6 +21,8 @@ import dev.converge.node.sync.region.PartitionServices.NextChange;
 import dev.converge.node.sync.region.PartitionServices.Read;
 import dev.converge.node.sync.region.PartitionServices.Reply;
 import dev.converge.node.sync.region.PartitionServices.Safe;
+import dev.converge.node.sync.region.PartitionStatus.Tails;
+import dev.converge.node.sync.region.PartitionStatus.WithTails;
 import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.ReadLevel;
@@ -52,6 +54,7 @@ final class RemotePartition implements GatewayPartition {
   private final ResponseWires responseWires;
   private final RecentChanges recent;
   private volatile PartitionStatus status;
+  private volatile Tails tails;
   private volatile long confirmedAt;
 
   // Guarded by this.
@@ -72,7 +75,7 @@ final class RemotePartition implements GatewayPartition {
       ResponseWires responseWires,
       RecentChanges recent,
       Header header,
-      PartitionStatus status,
+      WithTails first,
       long requestedAt) {
     this.id = id;
     this.mirror = mirror;
@@ -81,7 +84,8 @@ final class RemotePartition implements GatewayPartition {
     this.recent = recent;
     this.opening = header.opening();
     this.seen = header.held();
-    this.status = status.withoutChanges();
+    this.status = first.status().withoutChanges();
+    this.tails = first.tails();
     this.confirmedAt = requestedAt;
   }
 
@@ -90,7 +94,8 @@ final class RemotePartition implements GatewayPartition {
   }
 
   /** Applies the next status; returns false if it is of another history. */
-  boolean update(Header header, PartitionStatus next, long requestedAt) {
+  boolean update(Header header, WithTails body, long requestedAt) {
+    PartitionStatus next = body.status();
     synchronized (this) {
       // The former host may have responded to another call since the request was made.
       if (!next.isContinuous()
@@ -101,6 +106,8 @@ final class RemotePartition implements GatewayPartition {
       seen = seen.merge(header.held());
     }
     recent.apply(next.changes());
+    // Before the status, so that no cut-off is seen without its tail.
+    tails = body.tails();
     status = next.withoutChanges();
     confirmedAt = requestedAt;
     return true;
@@ -214,6 +221,16 @@ final class RemotePartition implements GatewayPartition {
     capped.replaceAll((origin, lsn) -> Math.min(lsn, now.endOf(origin).cutOff()));
     capped.values().removeIf(lsn -> lsn == 0);
     return VersionVector.of(capped);
+  }
+
+  @Override
+  public boolean awaitsTail(VersionVector rows) {
+    return tails.pending().stream().anyMatch(origin -> rows.get(origin) > held().get(origin));
+  }
+
+  @Override
+  public VersionVector stable() {
+    return tails.stable();
   }
 
   @Override
