@@ -171,7 +171,7 @@ export class Leader {
     this.#reports.track(machine);
     clearTimeout(this.#timer);
     if (!machine.isAtRest)
-      this.#timer = setTimeout(() => this.step(() => machine.wake()), machine.wakeAt - performance.now());
+      this.#timer = setTimeout(() => this.step(() => machine.wake()), Math.max(0, machine.wakeAt - performance.now()));
   }
 
   /** @returns {Status} */
