@@ -1,17 +1,16 @@
 package dev.converge.pekko.entity;
 
-import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.engine.event.OriginId;
 import dev.converge.pekko.Choice;
 import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.entity.command.CommandRequest;
+import dev.converge.pekko.entity.command.EventRecovery;
 import dev.converge.pekko.entity.command.LiveEntity;
 import dev.converge.pekko.entity.memory.RefoldNeededException;
 import dev.converge.pekko.entity.storage.JournalFold;
 import dev.converge.pekko.wire.EventRecord;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -74,13 +73,11 @@ public sealed interface EntityMsg {
    *
    * @param former one event, or all of one part of a batch
    * @param name the request id by which it is deduplicated
-   * @param seen what its author had seen, with the new dots of recovered events
    */
   record Recover(
       List<EventRecord> former,
       OriginId name,
-      CausalContext seen,
-      Set<Dot> notLater,
+      EventRecovery.Past past,
       CompletableFuture<EntityAnswer<Object>> response,
       AtomicBoolean fenced)
       implements Write {

@@ -11,6 +11,7 @@ import dev.converge.pekko.EntityErasedException;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.Erasure;
+import dev.converge.pekko.entity.command.EventRecovery;
 import dev.converge.pekko.entity.command.WaitingLimit;
 import dev.converge.pekko.entity.memory.FoldLimits;
 import dev.converge.pekko.entity.memory.UnreadableException;
@@ -97,6 +98,7 @@ public final class EntityRuntime implements EntityHost {
   private final DispatchProgress dispatchProgress;
   private final Wakeups wakeups;
   private final OriginalTimes originalTimes;
+  private final FloorEvents floorEvents = new FloorEvents(this);
   private final BulkCreations creations;
   private final ActorDirectory actors;
   private final Sequencer sequencer = new Sequencer(this);
@@ -446,20 +448,19 @@ public final class EntityRuntime implements EntityHost {
             events -> {
               CompletableFuture<EntityAnswer<Object>> response = new CompletableFuture<>();
               RecoveredWrites.notLater(this, type, lost.key(), events.get(0), lost.seen())
+                  .thenCombine(
+                      floorEvents.of(type, lost.key(), shared.blocking),
+                      (notLater, belowFloor) ->
+                          new EventRecovery.Past(lost.seen(), notLater, belowFloor))
                   .whenComplete(
-                      (notLater, error) -> {
+                      (past, error) -> {
                         if (error != null) {
                           response.completeExceptionally(error);
                           return;
                         }
                         receiver.accept(
                             new EntityMsg.Recover(
-                                events,
-                                lost.name(),
-                                lost.seen(),
-                                notLater,
-                                response,
-                                new AtomicBoolean()));
+                                events, lost.name(), past, response, new AtomicBoolean()));
                       });
               return response.orTimeout(settings.askTimeout().toMillis(), TimeUnit.MILLISECONDS);
             });

@@ -17,7 +17,7 @@ record HeldEntity<C, E, S>(
   @SuppressWarnings("unchecked") // the typed EntityRef made the message
   BatchCommand<S, E> command(EntityMsg.Write write) {
     if (write instanceof EntityMsg.Recover it) {
-      return BatchCommand.recovering(live, it.former(), it.name(), it.seen(), it.notLater());
+      return BatchCommand.recovering(live, it.former(), it.name(), it.past());
     }
     return BatchCommand.running(live, (C) ((EntityMsg.Run) write).command(), write.request());
   }

@@ -134,12 +134,7 @@ final class WorkBatch<C, E, S> {
       write(
           recover,
           () ->
-              EventRecovery.recover(
-                  live,
-                  recover.former().get(0),
-                  recover.name(),
-                  recover.seen(),
-                  recover.notLater()));
+              EventRecovery.recover(live, recover.former().get(0), recover.name(), recover.past()));
     } else if (work instanceof EntityMsg.Erase erase) {
       erase(erase);
     } else {

@@ -1,12 +1,10 @@
 package dev.converge.pekko.entity.command;
 
-import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.engine.event.OriginId;
 import dev.converge.pekko.wire.BatchRestrictions;
 import dev.converge.pekko.wire.EventRecord;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Supplier;
 
 /** One part of a batch, bound to its entity; see {@link BatchDecider}. */
@@ -53,18 +51,14 @@ public final class BatchCommand<S, E> {
 
   /** Returns the part that writes lost events again; see {@link EventRecovery#recover}. */
   public static <S, E> BatchCommand<S, E> recovering(
-      LiveEntity<?, E, S> live,
-      List<EventRecord> former,
-      OriginId name,
-      CausalContext seen,
-      Set<Dot> notLater) {
+      LiveEntity<?, E, S> live, List<EventRecord> former, OriginId name, EventRecovery.Past past) {
     return new BatchCommand<>(
         live,
         () -> live.replica().fold().events(name),
         () ->
             new PreparedCommand.Persist<>(
                 CommandRequest.PLAIN,
-                EventRecovery.prepare(live, former, name, seen, notLater),
+                EventRecovery.prepare(live, former, name, past),
                 null,
                 null,
                 null,

@@ -2,6 +2,8 @@ package dev.converge.pekko.entity.command;
 
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
+import dev.converge.crdt.clock.VersionVector;
+import dev.converge.engine.event.EventFields;
 import dev.converge.engine.event.OriginId;
 import dev.converge.engine.event.ReplicatedEvent;
 import dev.converge.pekko.EntityUnavailableException;
@@ -25,39 +27,59 @@ public final class EventRecovery {
   private EventRecovery() {}
 
   /**
+   * How a lost write relates to the events of its entity.
+   *
+   * @param seen what its author had seen, with the new dots of recovered events
+   * @param notLater the writes that do not supersede it, although it had not seen them
+   * @param belowFloor the events that every new event of this replica must have seen
+   */
+  public record Past(CausalContext seen, Set<Dot> notLater, VersionVector belowFloor) {}
+
+  /**
    * Recovers an event, unless its request id was already applied. The command was decided when the
    * event was first written, so it is not decided again.
    *
-   * @param notLater the writes that do not supersede the event, although it had not seen them
+   * @throws EntityUnavailableException if its outcome depends on events beyond the offline horizon
    * @throws UnreadableException if its payload cannot be read
    * @throws RefoldNeededException if its context needs events that have left memory; nothing is
    *     changed then
    */
   public static <S, E> CommandResult<S> recover(
-      LiveEntity<?, E, S> live,
-      EventRecord former,
-      OriginId name,
-      CausalContext seen,
-      Set<Dot> notLater) {
+      LiveEntity<?, E, S> live, EventRecord former, OriginId name, Past past) {
     Optional<Dot> counted = live.replica().find(name);
     if (counted.isPresent()) {
       return result(live, List.of(counted.get()), List.of());
     }
-    return create(live, prepare(live, List.of(former), name, seen, notLater));
+    return create(live, prepare(live, List.of(former), name, past));
   }
 
   /** Prepares the events of one command, which the entity does not have yet. */
   static <S, E> PreparedEvents<E> prepare(
-      LiveEntity<?, E, S> live,
-      List<EventRecord> former,
-      OriginId name,
-      CausalContext seen,
-      Set<Dot> notLater) {
+      LiveEntity<?, E, S> live, List<EventRecord> former, OriginId name, Past past) {
     List<E> events =
         former.stream()
-            .map(it -> payload(live, it.event(decoded(live.kind().schema(), it)), seen, notLater))
+            .map(
+                it ->
+                    payload(
+                        live,
+                        it.event(decoded(live.kind().schema(), it)),
+                        past.seen(),
+                        past.notLater()))
             .toList();
-    return PreparedEvents.of(live, events, name, former.get(0).fields(), seen, null);
+    EventFields fields = former.get(0).fields();
+    if (past.seen().vector().covers(past.belowFloor())) {
+      return PreparedEvents.of(live, events, name, fields, past.seen(), null);
+    }
+    // As for a stale command, a full context is allowed only where it cannot change the outcome.
+    if (!fields.isVoid()
+        && (fields.ruling() != null
+            || ContextProbe.matters(live.kind(), live.replica(), events, live.clock().now()))) {
+      throw new EntityUnavailableException(
+          "event %s may conflict with writes from beyond the offline horizon, and cannot be merged; repeat the change if it is still wanted"
+              .formatted(former.get(0).dot()),
+          null);
+    }
+    return PreparedEvents.of(live, events, name, fields, null, null);
   }
 
   static <S, E> CommandResult<S> create(LiveEntity<?, E, S> live, PreparedEvents<E> events) {
