@@ -138,6 +138,11 @@ final class Members {
     configs.set(node - 1, config(node).toBuilder().database(database).build());
   }
 
+  /** Sets {@code converge.upgrade.hold} for later starts of a node. */
+  void holdUpgrade(int node, boolean holds) {
+    configs.set(node - 1, config(node).toBuilder().holdsUpgrade(holds).build());
+  }
+
   /** Adds settings in HOCON, for the nodes that {@link #start} starts. */
   void configure(String settings) {
     more += "\n" + settings;

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -113,6 +114,76 @@ class RollingReplacementTest {
     assertEachWriteOnce(members, writes);
   }
 
+  @Test
+  void anUpgradeWhileANodeIsSuspendedCanBeHeldBackAndRolledBack() throws Exception {
+    Members members = new Members(folder);
+
+    startAll(Release.FIFTH, members, SUSPENDS);
+    awaitFormat(members, Forms.RETURNS);
+    awaitFinality(members);
+    members
+        .http(3)
+        .post("/v1/faults/partition", Map.of("from", List.of("node-1", "node-2")))
+        .expectSuccess();
+    members
+        .http(3)
+        .post("/v1/entities/counter/tail", Map.of("command", "increment"))
+        .expectSuccess();
+    released.get(2).kill();
+    CompletableFuture<Void> writes = CompletableFuture.runAsync(() -> write(members));
+    Members.await("the suspension", () -> members.suspended(1).equals(List.of("node-3")));
+
+    // The suspended node holds the format back, even without the setting.
+    upgrade(members, writes, 1, 2);
+    assertThat(members.suspended(1)).containsExactly("node-3");
+    rollBack(members, writes, 1, 2);
+    members.holdUpgrade(1, true);
+    upgrade(members, writes, 1, 2, 3);
+    awaitFormat(members, Forms.RETURNS);
+    rollBack(members, writes, 3, 2, 1);
+    members.holdUpgrade(1, false);
+    upgrade(members, writes, 1, 2, 3);
+    awaitFormat(members, Forms.CHECKPOINTS);
+    upgrade(members, writes, 3); // this restart writes the first checkpoint
+
+    assertEachWriteOnce(members, writes);
+    for (int node = 1; node <= 3; node++) {
+      assertThat(entity(members, node, "counter/tail").at("/state/value").asInt()).isOne();
+    }
+  }
+
+  private void upgrade(Members members, CompletableFuture<Void> writes, int... nodes)
+      throws Exception {
+    for (int node : nodes) {
+      released.get(node - 1).close();
+      Optional.ofNullable(replaced.remove(node)).ifPresent(RestartingNode::stop);
+      replaced.put(
+          node,
+          members.builder(node).settings(ConfigFactory.parseString(SUSPENDS)).startRestarting());
+      awaitFinality(members, node);
+      awaitRounds(5, writes);
+    }
+  }
+
+  private void rollBack(Members members, CompletableFuture<Void> writes, int... nodes)
+      throws Exception {
+    for (int node : nodes) {
+      replaced.remove(node).stop();
+      released.set(node - 1, start(Release.FIFTH, members, node, SUSPENDS));
+      awaitFinality(members, node);
+      awaitRounds(5, writes);
+    }
+  }
+
+  private static void awaitFormat(Members members, int version) throws Exception {
+    for (int node = 1; node <= 3; node++) {
+      JsonHttp http = members.http(node);
+      Members.await(
+          "format " + version,
+          () -> http.get("/v1/replicas").body().at("/forms/written").asInt() == version);
+    }
+  }
+
   private void assertNotSuspendedAfter(
       Runnable stop, Members members, CompletableFuture<Void> writes) throws Exception {
     awaitFinality(members);
@@ -127,22 +198,35 @@ class RollingReplacementTest {
   }
 
   private static void awaitFinality(Members members) throws Exception {
+    awaitFinality(members, 1);
+  }
+
+  private static void awaitFinality(Members members, int node) throws Exception {
     Map<String, String> take = Map.of("command", "take", "owner", "ada");
     Members.await(
         "a final write",
-        () ->
-            members.http(1).post("/v1/entities/claim/c?write=final&timeout=2s", take).status()
-                == 200);
+        () -> {
+          try {
+            return members
+                    .http(node)
+                    .post("/v1/entities/claim/c?write=final&timeout=2s", take)
+                    .status()
+                == 200;
+          } catch (UncheckedIOException e) {
+            return false; // a node restarts to return with a tail
+          }
+        });
   }
 
   private static JsonNode replicas(Members members) {
     return members.http(1).get("/v1/replicas").expectSuccess().body();
   }
 
-  private void startAll(Release release, Members members) {
+  private void startAll(Release release, Members members, String... settings) {
     release.requireJars();
     IntStream.rangeClosed(1, 3)
-        .mapToObj(node -> CompletableFuture.supplyAsync(() -> start(release, members, node)))
+        .mapToObj(
+            node -> CompletableFuture.supplyAsync(() -> start(release, members, node, settings)))
         .toList()
         .forEach(starting -> released.add(starting.join()));
   }
@@ -189,9 +273,10 @@ class RollingReplacementTest {
     }
   }
 
-  private static ReleasedNode start(Release release, Members members, int node) {
+  private static ReleasedNode start(
+      Release release, Members members, int node, String... settings) {
     try {
-      return ReleasedNode.start(release, members.config(node));
+      return ReleasedNode.start(release, members.config(node), settings);
     } catch (java.io.IOException e) {
       throw new UncheckedIOException(e);
     }

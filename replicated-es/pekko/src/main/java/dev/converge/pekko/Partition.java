@@ -36,10 +36,10 @@ public interface Partition {
   /**
    * Returns the time up to which this partition has every write that any node has accepted, in
    * milliseconds. That is the final time, but 0 while the writes of a suspended member may still
-   * return with later timestamps.
+   * return with later timestamps. The writes of a released member do not count.
    */
   default long completeMillis() {
     long finalMillis = entities().finalTime().millis();
-    return replicas().hasPendingTail() ? 0 : finalMillis;
+    return replicas().hasAwaitedTail() ? 0 : finalMillis;
   }
 }

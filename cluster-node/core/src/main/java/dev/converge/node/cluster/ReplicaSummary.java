@@ -125,7 +125,8 @@ public final class ReplicaSummary {
                 member.reachable() || (before != null && before.reachable()),
                 lag,
                 before == null ? member.promiseAgeMillis() : before.promiseAgeMillis(),
-                member.suspended() || (before != null && before.suspended())));
+                member.suspended() || (before != null && before.suspended()),
+                member.released() && (before == null || before.released())));
       }
     }
     return List.copyOf(members.values());

@@ -15,6 +15,7 @@ public final class RetirementSettings {
   private static final String SECTION = "converge.replicas";
   private static final String RETIRE = "retire-after";
   private static final String SUSPEND = "suspend-after";
+  private static final String RELEASE = "release-after";
   private static final String LEAD = "max-clock-lead";
   private static final String MEMBERSHIP = "require-membership";
   private static final Duration DEFAULT_LEAD = Duration.ofMinutes(30);
@@ -40,6 +41,11 @@ public final class RetirementSettings {
     return silence(raw, SUSPEND);
   }
 
+  /** Works like {@link #retireAfter} for the silence after which a suspended member is released. */
+  public static Duration releaseAfter(Config raw) {
+    return silence(raw, RELEASE);
+  }
+
   /** Works like {@link #retireAfter} for how far the clock may be ahead; zero for no limit. */
   public static Duration maxClockLead(Config raw) {
     return value(raw, LEAD, DEFAULT_LEAD, section -> read(section, LEAD));
@@ -58,6 +64,7 @@ public final class RetirementSettings {
   public static void check(Config raw) {
     retireAfter(raw);
     suspendAfter(raw);
+    releaseAfter(raw);
     maxClockLead(raw);
     requiresMembership(raw);
   }
@@ -88,6 +95,7 @@ public final class RetirementSettings {
           RETIRE,
           "is below suspend-after, so a silent member is retired instead of being suspended; raise it");
     }
+    read(section, RELEASE);
     read(section, LEAD);
     section.flag(MEMBERSHIP);
     section.finish();

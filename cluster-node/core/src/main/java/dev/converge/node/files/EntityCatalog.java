@@ -67,7 +67,10 @@ final class EntityCatalog implements Catalog {
 
   @Override
   public long finalMillis(EntityKey entity) {
-    return partitions.of(entity.id()).completeMillis();
+    var partition = partitions.of(entity.id());
+    long millis = partition.completeMillis();
+    // Even a released member returns with its writes, and those would lose their files.
+    return partition.replicas().hasPendingTail() ? 0 : millis;
   }
 
   @Override

@@ -177,6 +177,9 @@ final class ReportJson {
       if (member.suspended()) {
         shown.put("suspended", true);
       }
+      if (member.released()) {
+        shown.put("released", true);
+      }
     }
     json.set("heldBackBy", ids(status.heldBackBy()));
     json.set("fenced", ids(status.fenced()));
@@ -211,7 +214,8 @@ final class ReportJson {
         json.path("reachable").asBoolean(),
         readByReplica(json.path("lag"), JsonNode::asLong),
         json.path("watermarkAge").asLong(),
-        json.path("suspended").asBoolean());
+        json.path("suspended").asBoolean(),
+        json.path("released").asBoolean());
   }
 
   private static <V> ObjectNode first(Map<String, V> values) {

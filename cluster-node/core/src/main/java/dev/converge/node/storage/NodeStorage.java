@@ -241,6 +241,7 @@ public final class NodeStorage {
             .withOfflineHorizon(offlineHorizon(raw))
             .retiringAfter(RetirementSettings.retireAfter(raw))
             .suspendingAfter(RetirementSettings.suspendAfter(raw))
+            .releasingAfter(RetirementSettings.releaseAfter(raw))
             .withMaxClockLead(RetirementSettings.maxClockLead(raw))
             .requiringSet(RetirementSettings.requiresMembership(raw))
             .promisingEvery(config.entities().promiseInterval())

@@ -118,7 +118,7 @@ public final class ClockedCluster implements AutoCloseable {
   }
 
   /** Adds settings in HOCON, for later starts. */
-  void settings(String hocon) {
+  public void settings(String hocon) {
     settings = ConfigFactory.parseString(hocon).withFallback(settings);
   }
 
@@ -206,7 +206,7 @@ public final class ClockedCluster implements AutoCloseable {
     launch(node, Deployment.BUILT_IN);
   }
 
-  void launch(int node, Deployment deployment) {
+  public void launch(int node, Deployment deployment) {
     launch(node, config(node, deployment), deployment);
   }
 

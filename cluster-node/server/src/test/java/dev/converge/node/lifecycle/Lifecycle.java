@@ -172,6 +172,7 @@ final class Lifecycle implements AutoCloseable {
     }
     if (hasReboot) {
       take(new Step("a node is suspended", this::suspension));
+      take(new Step("a node is released", this::release));
     }
     take(new Step("end", this::end));
     take(new Step("a read model begins during writes", this::newReadModel));
@@ -375,6 +376,31 @@ final class Lifecycle implements AutoCloseable {
     cluster.pass(Duration.ofDays(2));
     traffic();
     cluster.start(deployment(versions[2]), 2);
+  }
+
+  /** The others compact what the absent node lacks, so it returns on a copy. */
+  private void release() {
+    deliverEverything();
+    consumers.allowRepeats();
+    replicaSettings =
+        ConfigFactory.parseString("converge.replicas.release-after = 10s")
+            .withFallback(replicaSettings);
+    restartAs(0, versions[0]);
+    restartAs(1, versions[1]);
+    cluster.stop(2);
+    traffic();
+    cluster.writeAll(
+        0, "counter/missed", Collections.nCopies(BURST, json("{'command':'increment'}")));
+    Waits.await("the release")
+        .until(() -> cluster.get(0, "/v1/replicas").body().findValue("released") != null);
+    cluster.read(0, "counter/missed");
+    cluster.awaitRelease(0);
+    restartAs(0, versions[0]);
+    cluster.pass(Duration.ofDays(12));
+    cluster.awaitCompaction(0, "counter/missed");
+    traffic();
+    cluster.start(deployment(versions[2]), 2);
+    new Operator(cluster).awaitCount(2, "missed", BURST);
   }
 
   private void partition(int bursts) {

@@ -10,16 +10,16 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.awaitility.core.ThrowingRunnable;
 
 /** An operator's requests to nodes that may be restarting. */
-record Operator(ClockedCluster cluster) {
-  void eventually(ThrowingRunnable assertion) {
+public record Operator(ClockedCluster cluster) {
+  public void eventually(ThrowingRunnable assertion) {
     await("the node responds as expected").ignoreExceptions().untilAsserted(assertion);
   }
 
-  Response increment(int node, String counter, String query) {
+  public Response increment(int node, String counter, String query) {
     return cluster.write(node, "counter/" + counter + query, json("{'command':'increment'}"));
   }
 
-  void awaitCount(int node, String counter, long count) {
+  public void awaitCount(int node, String counter, long count) {
     eventually(
         () -> {
           Response read = cluster.get(node, "/v1/entities/counter/" + counter).expect(200);
@@ -28,7 +28,7 @@ record Operator(ClockedCluster cluster) {
   }
 
   /** Returns the detail of the first alarm of a kind. */
-  String awaitAlarm(int node, String kind) {
+  public String awaitAlarm(int node, String kind) {
     AtomicReference<List<String>> details = new AtomicReference<>();
     eventually(
         () -> {
@@ -46,7 +46,7 @@ record Operator(ClockedCluster cluster) {
     return details.get().get(0);
   }
 
-  void awaitNoAlarm(int node) {
+  public void awaitNoAlarm(int node) {
     eventually(
         () ->
             assertThat(cluster.get(node, "/v1/status").expect(200).body().path("alarms"))

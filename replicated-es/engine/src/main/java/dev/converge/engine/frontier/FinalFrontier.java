@@ -145,8 +145,11 @@ public final class FinalFrontier {
    * @throws IllegalArgumentException if the replica is not known
    */
   public void received(ReplicaId replica, long lsn) {
-    member(replica).received(lsn);
-    advance();
+    Member member = member(replica);
+    if (lsn > member.received) {
+      member.received(lsn);
+      advance();
+    }
   }
 
   /**

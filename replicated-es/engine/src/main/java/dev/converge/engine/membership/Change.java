@@ -12,6 +12,8 @@ import org.jspecify.annotations.Nullable;
  * @param admission the replica to admit, if any
  * @param retired the replicas to retire
  * @param suspended the members to {@linkplain Roster suspend}
+ * @param released see {@link Decision}
+ * @param recalled see {@link Decision}
  * @param force whether the remaining members decide even without a majority.
  *     <strong>Unsafe:</strong> if the excluded members decide another change meanwhile, two sets
  *     continue separately, and what was final in one need not be in the other
@@ -20,10 +22,23 @@ public record Change(
     @Nullable Admission admission,
     NavigableSet<ReplicaId> retired,
     NavigableSet<ReplicaId> suspended,
+    NavigableSet<ReplicaId> released,
+    NavigableSet<ReplicaId> recalled,
     boolean force) {
   public Change {
     retired = Sets.of(retired);
     suspended = Sets.of(suspended);
+    released = Sets.of(released);
+    recalled = Sets.of(recalled);
+  }
+
+  /** Creates a change that neither releases nor recalls a member. */
+  public Change(
+      @Nullable Admission admission,
+      NavigableSet<ReplicaId> retired,
+      NavigableSet<ReplicaId> suspended,
+      boolean force) {
+    this(admission, retired, suspended, Sets.NONE, Sets.NONE, force);
   }
 
   /** Creates a change that suspends no member. */
@@ -34,6 +49,16 @@ public record Change(
   /** Returns a change that closes the logs of members, which keep their votes. */
   public static Change suspend(Collection<ReplicaId> members) {
     return new Change(null, Sets.NONE, Sets.of(members), false);
+  }
+
+  /** Returns a change after which no rows are kept for these suspended members. */
+  public static Change release(Collection<ReplicaId> members) {
+    return new Change(null, Sets.NONE, Sets.NONE, Sets.of(members), Sets.NONE, false);
+  }
+
+  /** Returns a change after which rows are kept again for a released member. */
+  public static Change recall(ReplicaId member) {
+    return new Change(null, Sets.NONE, Sets.NONE, Sets.NONE, Sets.of(List.of(member)), false);
   }
 
   /** Returns a change that admits a replica. */
@@ -75,6 +100,6 @@ public record Change(
    * #force}.
    */
   public Change forced() {
-    return new Change(admission, retired, suspended, true);
+    return new Change(admission, retired, suspended, released, recalled, true);
   }
 }

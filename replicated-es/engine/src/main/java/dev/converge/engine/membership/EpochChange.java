@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
  *     internal mark of a suspension
  * @param base the LSN of each origin that the accepting members had stored. A member must reach
  *     these positions before it takes part in the next decision. For a retired replica, the
- *     position is its <em>cut-off</em>, at which its log ends
+ *     position is its <em>cut-off</em>, at which its log ends. Replicas that an earlier change has
+ *     retired may be omitted
  */
 public record EpochChange(
     long epoch,

@@ -32,9 +32,9 @@ import java.util.TreeSet;
  * </ol>
  *
  * <p>A {@linkplain Roster suspended} member is gone for finality, and its confirmations count
- * towards no majority. It still counts for stability, and its successor takes that place without a
- * gap. Nothing is final or stable at a suspended member, or at a successor that is not admitted
- * yet.
+ * towards no majority. Unless it is released, it still counts for stability, and its successor
+ * takes that place without a gap. Nothing is final or stable at a suspended member, or at a
+ * successor that is not admitted yet.
  *
  * <table>
  * <caption>Transitions</caption>
@@ -73,6 +73,10 @@ public final class MemberFrontiers {
   private NavigableSet<ReplicaId> fenced = Sets.NONE;
   private Roster roster;
   private boolean isOver;
+
+  /** The latest epoch in which a member has confirmed anything. */
+  private long confirmedIn;
+
   private VersionVector held = VersionVector.empty();
   private VersionVector safe = VersionVector.empty();
 
@@ -142,8 +146,9 @@ public final class MemberFrontiers {
       throw new IllegalArgumentException(
           "the log of " + replica + " arrived before its join record");
     }
+    boolean isNew = lsn > held.get(replica);
     held = held.with(replica, lsn);
-    if (!isOver) {
+    if (isNew && !isOver) {
       settle();
     }
   }
@@ -168,6 +173,7 @@ public final class MemberFrontiers {
     if (!isKnown(from) || isOver) {
       return;
     }
+    confirmedIn = Math.max(confirmedIn, epoch);
     if (epoch == roster.set().epoch() && roster.isActive(from)) {
       confirmed.merge(from, holds, VersionVector::merge);
     }
@@ -183,43 +189,50 @@ public final class MemberFrontiers {
     fenced = Sets.with(fenced, replicas);
   }
 
-  /** See {@link MembershipEffect.Began}. */
-  public void began(ReplicaSet next, EpochChange change) {
+  /** Begins the next epoch by a change that neither releases nor recalls a member. */
+  public void began(EpochChange change) {
+    if (!isOver) {
+      began(roster.after(change));
+    }
+  }
+
+  /** See {@link MembershipEffect.Began} and {@link MembershipEffect.Skipped}. */
+  public void began(Roster after) {
     if (isOver) {
       return;
     }
-    Roster after = roster.after(change);
     if (after.cutOffs().containsKey(self) && !after.set().contains(self)) {
       // Nobody waits for what is here past the cut-off, so the others' promises would cover it.
       isOver = true;
       return;
     }
-    ReplicaId successor = Roster.selfSponsored(change);
-    if (successor != null && known.add(successor)) {
-      // Its predecessor still bounds both frontiers, but no other log will announce it.
-      finals.join(successor, finals.time());
-      stables.join(successor, stables.vector());
-    }
-    Admission admission = change.admission();
-    if (admission != null && roster.seatOf(admission.joiner()) != null) {
-      stables.join(admission.joiner(), stables.vector());
-    }
-    for (ReplicaId member : roster.active().members()) {
-      if (!after.isActive(member)
-          && isKnown(member)
-          && reopened.getOrDefault(member, 0L) < change.epoch()) {
-        finals.retire(member, change.base().get(member));
+    long epoch = roster.set().epoch();
+    for (ReplicaId successor : after.selfSponsoredAfter(epoch)) {
+      if (known.add(successor)) {
+        // Its predecessor still bounds both frontiers, but no other log will announce it.
+        finals.join(successor, finals.time());
+        stables.join(successor, stables.vector());
       }
     }
-    ReplicaId returning = roster.reopenedBy(change);
-    if (returning != null && isKnown(returning)) {
-      finals.reopen(returning);
+    for (ReplicaId joiner : after.admittedAfter(epoch)) {
+      // In epochs that were skipped, any joiner may have taken a suspended member's place.
+      if (roster.seatOf(joiner) != null || after.set().epoch() > epoch + 1) {
+        stables.join(joiner, stables.vector());
+      }
+    }
+    List<ReplicaId> logs = known.stream().filter(log -> !roster.isRetired(log)).toList();
+    logs.forEach(finals::reopen);
+    for (ReplicaId log : logs) {
+      Long cutOff = after.cutOffs().get(log);
+      if (cutOff != null && reopened.getOrDefault(log, 0L) <= after.set().epoch()) {
+        finals.retire(log, cutOff);
+      }
     }
     roster = after;
     fenced = Sets.NONE;
     confirmed.clear();
     if (!roster.suspended().contains(self)) {
-      safe = safe.merge(change.base());
+      safe = safe.merge(roster.base());
     }
     settle();
   }
@@ -229,16 +242,27 @@ public final class MemberFrontiers {
     for (ReplicaId replica : known) {
       finals.received(replica, Math.min(held.get(replica), safe.get(replica)));
     }
+    for (ReplicaId member : roster.suspended()) {
+      if (roster.wasReleased(member) && countsForStability(member)) {
+        stables.join(member, stables.vector());
+      }
+    }
     early.entrySet().removeIf(waiting -> countsUp(waiting));
     stables.confirmed(self, held);
     roster
         .cutOffs()
         .forEach(
             (replica, cutOff) -> {
-              if (!roster.set().contains(replica) && held.get(replica) >= cutOff) {
+              if (!countsForStability(replica) && held.get(replica) >= cutOff) {
                 stables.retire(replica);
               }
             });
+  }
+
+  /** An epoch that this node has not begun yet may have recalled a released member. */
+  private boolean countsForStability(ReplicaId replica) {
+    return roster.set().contains(replica)
+        && (!roster.isReleased(replica) || confirmedIn > roster.set().epoch());
   }
 
   /** Counts what may count by now; says whether nothing is left. */
@@ -274,6 +298,9 @@ public final class MemberFrontiers {
     int majority = set.majority();
     if (rows.size() >= majority && roster.isActive(self)) {
       for (ReplicaId origin : known) {
+        if (roster.isRetired(origin)) {
+          continue; // the base has it
+        }
         long[] lsns = rows.stream().mapToLong(row -> row.get(origin)).sorted().toArray();
         all = all.with(origin, lsns[lsns.length - majority]);
       }

@@ -49,6 +49,7 @@ import org.jspecify.annotations.Nullable;
  * <tr><td>any</td><td>Decided e + 1</td><td>in epoch e + 1; no promise, vote, fence or
  *   proposal</td><td>Began; Sponsor or Retired, if it is about itself; GaveUp, if it
  *   coordinated</td></tr>
+ * <tr><td>any</td><td>Decided with a later checkpoint</td><td>in its epoch, as above</td><td>Skipped</td></tr>
  * <tr><td>any</td><td>Decided for a known epoch, but another change</td><td>as it was</td>
  *   <td>Diverged</td></tr>
  * <tr><td>any</td><td>Restarted</td><td>not coordinating</td><td>InEpoch to all</td></tr>
@@ -71,7 +72,7 @@ public final class Membership {
    *
    * @param self this replica
    * @param first the configured set; the same at all
-   * @param changes what was decided, by epoch from 1. Kept for ever: those who were away ask for it
+   * @param history what was decided; nodes that are behind ask for it
    * @param held {origin → LSN}: what is stored here; the journal knows it too
    * @param promised takes part in no earlier attempt at the next epoch
    * @param vote what it voted for, for the next epoch
@@ -80,13 +81,13 @@ public final class Membership {
   public record Durable(
       ReplicaId self,
       ReplicaSet first,
-      List<EpochChange> changes,
+      EpochHistory history,
       VersionVector held,
       Ballot promised,
       @Nullable Vote vote,
       NavigableSet<ReplicaId> fenced) {
     public Durable {
-      changes = List.copyOf(changes);
+
       fenced = Sets.of(fenced);
     }
   }
@@ -104,7 +105,8 @@ public final class Membership {
   /** Returns the state of a node that knows the configured set alone, and holds nothing. */
   public static Membership first(ReplicaId self, ReplicaSet first) {
     return of(
-        new Durable(self, first, List.of(), VersionVector.empty(), Ballot.NONE, null, Sets.NONE));
+        new Durable(
+            self, first, EpochHistory.NONE, VersionVector.empty(), Ballot.NONE, null, Sets.NONE));
   }
 
   /**
@@ -113,7 +115,7 @@ public final class Membership {
    */
   public static Membership joining(ReplicaId self, Membership sponsor, VersionVector held) {
     Durable known = sponsor.durable;
-    return of(new Durable(self, known.first, known.changes, held, Ballot.NONE, null, Sets.NONE));
+    return of(new Durable(self, known.first, known.history, held, Ballot.NONE, null, Sets.NONE));
   }
 
   /**
@@ -137,7 +139,9 @@ public final class Membership {
     }
     ReplicaSet first = ReplicaSet.first(Sets.with(retired, List.of(self)));
     EpochChange change = new EpochChange(1, null, retired, held);
-    return of(new Durable(self, first, List.of(change), held, Ballot.NONE, null, Sets.NONE));
+    return of(
+        new Durable(
+            self, first, EpochHistory.of(List.of(change)), held, Ballot.NONE, null, Sets.NONE));
   }
 
   /**
@@ -146,9 +150,9 @@ public final class Membership {
    * @throws IllegalArgumentException if the epochs have a gap
    */
   public static Membership of(Durable durable) {
-    Roster roster = Roster.of(durable.first);
-    for (EpochChange change : durable.changes) {
-      roster = roster.after(change);
+    Roster roster = durable.history.start(durable.first);
+    for (Decision decision : durable.history.decisions()) {
+      roster = roster.after(decision);
     }
     return new Membership(durable, null, roster);
   }
@@ -168,7 +172,7 @@ public final class Membership {
         new Durable(
             successor,
             durable.first,
-            durable.changes,
+            durable.history,
             held,
             durable.promised,
             durable.vote,
@@ -187,6 +191,24 @@ public final class Membership {
     MembershipTurn turn = new MembershipTurn(this);
     turn.take(input);
     return turn.end();
+  }
+
+  /**
+   * Returns this state with a checkpoint in place of all but the last decisions. The bases that it
+   * proposes then omit retired logs. All members must be able to read both.
+   */
+  public Membership keeping(int decisions) {
+    return new Membership(
+        new Durable(
+            durable.self,
+            durable.first,
+            durable.history.keeping(decisions, durable.first),
+            durable.held,
+            durable.promised,
+            durable.vote,
+            durable.fenced),
+        proposal,
+        roster);
   }
 
   /** Returns the state to persist. */
@@ -213,22 +235,14 @@ public final class Membership {
     return roster.isActive(durable.self);
   }
 
-  /** Returns the replica that must write a joiner's record; null if it was never admitted. */
+  /** Returns the replica that must write a member's record; null if it was never admitted. */
   public @Nullable ReplicaId sponsorOf(ReplicaId joiner) {
-    EpochChange change = admissionOf(joiner);
-    Admission admission = change == null ? null : change.admission();
-    return admission == null ? null : admission.sponsor();
+    return roster.seat(joiner).sponsor();
   }
 
-  /** Returns the last change that has admitted a replica; null if there is none. O(changes). */
+  /** Returns the last change that has admitted a member; null if there is none. */
   public @Nullable EpochChange admissionOf(ReplicaId joiner) {
-    for (int i = durable.changes.size() - 1; i >= 0; i--) {
-      Admission admission = durable.changes.get(i).admission();
-      if (admission != null && admission.joiner().equals(joiner)) {
-        return durable.changes.get(i);
-      }
-    }
-    return null;
+    return roster.seat(joiner).admission();
   }
 
   /**
@@ -236,18 +250,7 @@ public final class Membership {
    * has stayed open. The record is before that position or nowhere, even if the log is reopened.
    */
   public @Nullable Long sponsorEndOf(ReplicaId joiner) {
-    EpochChange admission = admissionOf(joiner);
-    ReplicaId sponsor = sponsorOf(joiner);
-    if (admission == null || sponsor == null) {
-      return null;
-    }
-    for (EpochChange later :
-        durable.changes.subList((int) admission.epoch() - 1, durable.changes.size())) {
-      if (later.retired().contains(sponsor) || Roster.suspends(later, sponsor)) {
-        return later.base().get(sponsor);
-      }
-    }
-    return null;
+    return roster.seat(joiner).sponsorEnd();
   }
 
   /**
@@ -262,9 +265,8 @@ public final class Membership {
 
   /** Returns the quorum that can decide the next epoch. */
   public Quorum quorum() {
-    List<EpochChange> changes = durable.changes;
-    Admission last = changes.isEmpty() ? null : changes.get(changes.size() - 1).admission();
-    return new Quorum(set(), last == null ? null : last.joiner());
+    List<ReplicaId> joiners = roster.admittedAfter(set().epoch() - 1);
+    return new Quorum(set(), joiners.isEmpty() ? null : joiners.get(0));
   }
 
   /** Returns the replicas with which this one exchanges nothing. */
@@ -277,21 +279,23 @@ public final class Membership {
     return proposal != null;
   }
 
-  /** Returns the change that retired the replica; null if none did. O(changes). */
+  /**
+   * Returns a replica's retirement; null if it is not retired. The base covers that of the decided
+   * change, which may no longer be kept.
+   */
   public @Nullable EpochChange retirementOf(ReplicaId replica) {
-    for (EpochChange change : durable.changes) {
-      if (change.retired().contains(replica)) {
-        return change;
-      }
+    long epoch = roster.log(replica).retiredIn();
+    if (epoch == 0) {
+      return null;
     }
-    return null;
+    Decision kept = durable.history.decisionOf(epoch);
+    VersionVector base = kept == null ? roster.base() : roster.withRetired(kept.change().base());
+    return new EpochChange(epoch, null, Sets.of(List.of(replica)), base);
   }
 
   /** Returns whether a replica of this name was retired, and no member has the name now. */
   public boolean isRetired(String name) {
-    return durable.changes.stream()
-            .flatMap(change -> change.retired().stream())
-            .anyMatch(replica -> replica.name().equals(name))
+    return roster.cutOffs().keySet().stream().anyMatch(replica -> replica.name().equals(name))
         && set().members().stream().noneMatch(member -> member.name().equals(name));
   }
 
@@ -309,7 +313,7 @@ public final class Membership {
    * if it had reported later entries.
    */
   public VersionVector reachable(VersionVector entries) {
-    if (durable.changes.isEmpty()) {
+    if (roster.cutOffs().isEmpty()) {
       return entries;
     }
     SortedMap<ReplicaId, Long> reachable = new TreeMap<>(entries.entries());
@@ -328,15 +332,19 @@ public final class Membership {
     if (!isRestored()) {
       return false;
     }
-    EpochChange start = durable.changes.get(0);
-    long restorer = Sets.without(durable.first.members(), start.retired()).first().incarnation();
+    long restorer =
+        durable.first.members().stream()
+            .filter(it -> !isOfBackup(it))
+            .findFirst()
+            .orElseThrow()
+            .incarnation();
     for (Map.Entry<ReplicaId, Long> entry : entries.entries().entrySet()) {
       ReplicaId origin = entry.getKey();
       boolean isLater =
-          start.retired().contains(origin)
-              ? entry.getValue() > start.cutOff(origin)
+          isOfBackup(origin)
+              ? entry.getValue() > roster.cutOffs().getOrDefault(origin, 0L)
               // It had joined the former set after the backup.
-              : origin.incarnation() < restorer && sponsorOf(origin) == null;
+              : origin.incarnation() < restorer && roster.log(origin).admittedIn() == 0;
       if (isLater) {
         return true;
       }
@@ -346,13 +354,17 @@ public final class Membership {
 
   /** Returns whether the set began with a backup whose later events were left out on purpose. */
   public boolean isRolledBack() {
-    return isRestored() && durable.changes.get(0).retired().contains(ROLLED_BACK);
+    return isRestored() && isOfBackup(ROLLED_BACK);
+  }
+
+  private boolean isOfBackup(ReplicaId replica) {
+    return roster.log(replica).retiredIn() == 1;
   }
 
   /** See {@link #restored}. In any other first set each name stands once. */
   private boolean isRestored() {
     String last = "";
-    for (ReplicaId member : durable.changes.isEmpty() ? Sets.NONE : durable.first.members()) {
+    for (ReplicaId member : set().epoch() == 0 ? Sets.NONE : durable.first.members()) {
       if (member.name().equals(last)) {
         return true;
       }
@@ -365,8 +377,7 @@ public final class Membership {
    * Returns whether this replica holds all that belongs to the present epoch, and so takes part.
    */
   public boolean hasBase() {
-    List<EpochChange> changes = durable.changes;
-    return changes.isEmpty() || durable.held.covers(changes.get(changes.size() - 1).base());
+    return durable.held.covers(roster.base());
   }
 
   @Override

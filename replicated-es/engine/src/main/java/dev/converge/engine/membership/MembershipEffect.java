@@ -14,8 +14,13 @@ public sealed interface MembershipEffect {
    */
   record Fence(NavigableSet<ReplicaId> replicas) implements MembershipEffect {}
 
-  /** An epoch begins: hand the change to {@link MemberFrontiers#began}. Fences are lifted. */
-  record Began(ReplicaSet set, EpochChange change) implements MembershipEffect {}
+  /** An epoch begins: hand the roster to {@link MemberFrontiers#began}. Fences are lifted. */
+  record Began(Roster roster, EpochChange change) implements MembershipEffect {}
+
+  /**
+   * Like {@link Began}, for the epoch of a peer's checkpoint; the changes before it are unknown.
+   */
+  record Skipped(Roster roster) implements MembershipEffect {}
 
   /** A request to this replica, as sponsor, to write a {@link JoinRecord} into its log, once. */
   record Sponsor(EpochChange change) implements MembershipEffect {}
@@ -33,6 +38,5 @@ public sealed interface MembershipEffect {
    * Two different changes to one epoch were decided: somebody used force on both sides. Nothing
    * merges this; an operator chooses a side, and the others come back as new incarnations.
    */
-  record Diverged(ReplicaId peer, EpochChange here, EpochChange there)
-      implements MembershipEffect {}
+  record Diverged(ReplicaId peer, Decision here, Decision there) implements MembershipEffect {}
 }

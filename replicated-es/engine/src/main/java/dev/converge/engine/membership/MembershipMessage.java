@@ -29,7 +29,7 @@ public sealed interface MembershipMessage {
       implements MembershipMessage {}
 
   /** "Vote for this": phase 2a. */
-  record Accept(long epoch, Ballot ballot, EpochChange change) implements MembershipMessage {}
+  record Accept(long epoch, Ballot ballot, Decision decision) implements MembershipMessage {}
 
   /** "I did": phase 2b. */
   record Accepted(long epoch, Ballot ballot) implements MembershipMessage {}
@@ -38,9 +38,10 @@ public sealed interface MembershipMessage {
   record Overtaken(long epoch, Ballot promised) implements MembershipMessage {}
 
   /** The decided changes, in order and without gaps. */
-  record Decided(List<EpochChange> changes) implements MembershipMessage {
-    public Decided {
-      changes = List.copyOf(changes);
+  record Decided(EpochHistory history) implements MembershipMessage {
+    /** Creates the news of changes that release no member. */
+    public Decided(List<EpochChange> changes) {
+      this(EpochHistory.of(changes));
     }
   }
 
@@ -48,5 +49,5 @@ public sealed interface MembershipMessage {
   record InEpoch(long epoch) implements MembershipMessage {}
 
   /** A vote, durable at the one who gave it. */
-  record Vote(Ballot ballot, EpochChange change) {}
+  record Vote(Ballot ballot, Decision decision) {}
 }

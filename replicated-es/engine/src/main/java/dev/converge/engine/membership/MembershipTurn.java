@@ -22,7 +22,7 @@ final class MembershipTurn {
   private final ReplicaSet first;
   private final Membership before;
   private final List<MembershipEffect> effects = new ArrayList<>();
-  private List<EpochChange> changes;
+  private EpochHistory history;
   private Roster roster;
   private ReplicaSet set;
   private VersionVector held;
@@ -36,7 +36,7 @@ final class MembershipTurn {
     this.before = state;
     this.self = durable.self();
     this.first = durable.first();
-    this.changes = durable.changes();
+    this.history = durable.history();
     this.roster = state.roster();
     this.set = state.set();
     this.held = durable.held();
@@ -48,7 +48,7 @@ final class MembershipTurn {
 
   Step<Membership, MembershipEffect> end() {
     Membership.Durable after =
-        new Membership.Durable(self, first, changes, held, promised, vote, fenced);
+        new Membership.Durable(self, first, history, held, promised, vote, fenced);
     return Step.of(Membership.of(after, proposal, roster), effects);
   }
 
@@ -119,11 +119,20 @@ final class MembershipTurn {
         && !(set.voters().containsAll(change.suspended()) && set.isMajority(stay))) {
       return "suspending " + change.suspended() + " would not leave a majority of " + set.members();
     }
+    if (!roster.suspended().containsAll(change.released())) {
+      return "not all of " + change.released() + " are suspended";
+    }
+    if (!change.recalled().stream().allMatch(roster::isReleased)) {
+      return "not all of " + change.recalled() + " are released";
+    }
+    if (admission != null && roster.wasReleased(admission.joiner())) {
+      return admission.joiner() + " was released, and must return as a new incarnation";
+    }
     if (admission != null
         && !needsSponsor(admission.joiner())
         && !(roster.suspended().contains(admission.joiner())
             && change.equals(Change.reopen(admission.joiner(), admission.sponsor())))
-        && (set.contains(admission.joiner()) || before.retirementOf(admission.joiner()) != null)) {
+        && (set.contains(admission.joiner()) || roster.isRetired(admission.joiner()))) {
       return admission.joiner() + " is or was a member; a replica must join with a new incarnation";
     }
     if (admission != null && !stay.contains(admission.sponsor())) {
@@ -140,7 +149,7 @@ final class MembershipTurn {
   }
 
   private boolean lacksOnlyRowsOf(NavigableSet<ReplicaId> origins) {
-    return changes.get(changes.size() - 1).base().entries().entrySet().stream()
+    return roster.base().entries().entrySet().stream()
         .allMatch(
             end -> origins.contains(end.getKey()) || held.get(end.getKey()) >= end.getValue());
   }
@@ -174,7 +183,7 @@ final class MembershipTurn {
     } else if (message instanceof Accept accept) {
       if (takesPart(from, accept.epoch()) && isInTime(from, accept.ballot())) {
         promised = accept.ballot();
-        vote = new Vote(accept.ballot(), accept.change());
+        vote = new Vote(accept.ballot(), accept.decision());
         send(from, new Accepted(set.epoch(), promised));
       }
     } else if (message instanceof Prepared prepared) {
@@ -191,7 +200,7 @@ final class MembershipTurn {
         giveUp("superseded by ballot " + overtaken.promised());
       }
     } else if (message instanceof Decided decided) {
-      decided(from, decided.changes());
+      decided(from, decided.history());
     } else if (message instanceof InEpoch there) {
       tellWhatIsDecided(from, there.epoch());
     }
@@ -245,7 +254,7 @@ final class MembershipTurn {
       return;
     }
     Proposal open = proposal.withAnswer(from, answer);
-    EpochChange value = open.choice(before.quorum(), roster);
+    Decision value = open.choice(before.quorum(), roster, history.checkpoint() != null);
     proposal = open;
     if (value != null && promised.equals(open.ballot())) {
       proposal = open.withValue(value);
@@ -260,43 +269,51 @@ final class MembershipTurn {
       return;
     }
     proposal = proposal.withVote(from);
-    EpochChange value = proposal.value();
+    Decision value = proposal.value();
     if (value != null && proposal.isDecided(before.quorum(), roster)) {
-      if (value.equals(Roster.decision(value.epoch(), proposal.change(), value.base()))) {
+      if (value.equals(Decision.of(value.epoch(), proposal.change(), value.change().base()))) {
         proposal = null;
       }
       NavigableSet<ReplicaId> old = set.members();
       begin(value);
-      sendAll(Sets.with(old, set.members()), new Decided(List.of(value)));
+      sendAll(Sets.with(old, set.members()), new Decided(new EpochHistory(null, List.of(value))));
     }
   }
 
-  private void decided(ReplicaId from, List<EpochChange> news) {
-    for (EpochChange change : news) {
-      if (change.epoch() == set.epoch() + 1) {
-        begin(change);
-      } else if (change.epoch() > set.epoch()) {
+  private void decided(ReplicaId from, EpochHistory news) {
+    RosterState checkpoint = news.checkpoint();
+    if (checkpoint != null && checkpoint.epoch() > set.epoch()) {
+      enter(Roster.of(checkpoint), new EpochHistory(checkpoint, List.of()));
+      effects.add(new MembershipEffect.Skipped(roster));
+    }
+    for (Decision decision : news.decisions()) {
+      Decision here = history.decisionOf(decision.epoch());
+      if (decision.epoch() == set.epoch() + 1) {
+        begin(decision);
+      } else if (decision.epoch() > set.epoch()) {
         send(from, new InEpoch(set.epoch()));
         return;
-      } else if (!changes.get((int) change.epoch() - 1).equals(change)) {
-        EpochChange here = changes.get((int) change.epoch() - 1);
-        effects.add(new MembershipEffect.Diverged(from, here, change));
+      } else if (here != null && !here.equals(decision)) {
+        effects.add(new MembershipEffect.Diverged(from, here, decision));
         return;
       }
     }
   }
 
-  private void begin(EpochChange change) {
-    giveUp("epoch " + change.epoch() + " began with a different change");
-    roster = roster.after(change);
-    set = roster.set();
-    List<EpochChange> more = new ArrayList<>(changes);
-    more.add(change);
-    changes = more;
+  private void enter(Roster next, EpochHistory known) {
+    giveUp("epoch " + next.set().epoch() + " began with a different change");
+    roster = next;
+    set = next.set();
+    history = known;
     promised = Ballot.NONE;
     vote = null;
     fenced = Sets.NONE;
-    effects.add(new MembershipEffect.Began(set, change));
+  }
+
+  private void begin(Decision decision) {
+    EpochChange change = decision.change();
+    enter(roster.after(decision), history.with(decision));
+    effects.add(new MembershipEffect.Began(roster, change));
     Admission admission = change.admission();
     if (admission != null && admission.sponsor().equals(self)) {
       effects.add(new MembershipEffect.Sponsor(change));
@@ -317,7 +334,7 @@ final class MembershipTurn {
     if (proposal == null) {
       return;
     }
-    EpochChange value = proposal.value();
+    Decision value = proposal.value();
     if (value == null) {
       prepare(proposal);
     } else {
@@ -329,7 +346,7 @@ final class MembershipTurn {
 
   private void tellWhatIsDecided(ReplicaId to, long epoch) {
     if (epoch < set.epoch()) {
-      send(to, new Decided(changes.subList((int) Math.max(0, epoch), changes.size())));
+      send(to, new Decided(history.since(epoch)));
     }
   }
 

@@ -22,7 +22,7 @@ record Proposal(
     Ballot ballot,
     Change change,
     NavigableMap<ReplicaId, MembershipMessage.Prepared> answers,
-    @Nullable EpochChange value,
+    @Nullable Decision value,
     NavigableSet<ReplicaId> votes) {
 
   static Proposal of(Ballot ballot, Change change) {
@@ -36,7 +36,7 @@ record Proposal(
     return new Proposal(ballot, change, Collections.unmodifiableNavigableMap(more), value, votes);
   }
 
-  Proposal withValue(EpochChange chosen) {
+  Proposal withValue(Decision chosen) {
     return new Proposal(ballot, change, answers, chosen, votes);
   }
 
@@ -45,7 +45,7 @@ record Proposal(
   }
 
   /** Returns the change to vote for, or null if too few members have answered. */
-  @Nullable EpochChange choice(Quorum quorum, Roster roster) {
+  @Nullable Decision choice(Quorum quorum, Roster roster, boolean omitsRetired) {
     boolean allWhoStay = answers.keySet().containsAll(roster.remaining(change));
     boolean enough = change.force() ? allWhoStay : quorum.isAmong(answers.keySet());
     MembershipMessage.Vote latest = null;
@@ -59,10 +59,11 @@ record Proposal(
     }
     if (enough && latest != null) {
       // It may have been decided already.
-      return latest.change();
+      return latest.decision();
     }
     return enough && (allWhoStay || roster.closedBy(change).isEmpty())
-        ? Roster.decision(roster.set().epoch() + 1, change, base)
+        ? Decision.of(
+            roster.set().epoch() + 1, change, omitsRetired ? roster.withoutRetired(base) : base)
         : null;
   }
 

@@ -3,6 +3,8 @@ package dev.converge.engine.membership;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.TreeMap;
@@ -12,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A replica set with its suspended members, and the ends of all closed logs. A suspended member
  * keeps its vote and counts in the size of a majority, but its log is closed like that of a retired
- * replica, until a change admits it again and so <em>reopens</em> the log. Immutable and
- * thread-safe.
+ * replica, until a change admits it again and so <em>reopens</em> the log. For a <em>released</em>
+ * one, no rows are kept until it is <em>recalled</em>. Immutable and thread-safe.
  */
 public final class Roster {
   /**
@@ -27,68 +29,156 @@ public final class Roster {
   private final NavigableSet<ReplicaId> suspended;
   private final Map<ReplicaId, Long> cutOffs;
 
-  /** The epoch in which each member's log was last reopened. */
-  private final Map<ReplicaId, Long> reopened;
+  private final RosterState state;
 
-  private Roster(
-      ReplicaSet set,
-      NavigableSet<ReplicaId> suspended,
-      Map<ReplicaId, Long> cutOffs,
-      Map<ReplicaId, Long> reopened) {
-    this.reopened = reopened;
-    this.set = set;
-    this.suspended = suspended;
-    this.cutOffs = cutOffs;
+  /** The cut-offs of the retired replicas. */
+  private final VersionVector retired;
+
+  private final VersionVector base;
+
+  private Roster(RosterState state) {
+    this.state = state;
+    this.set = state.set();
+    Map<ReplicaId, Long> ends = new TreeMap<>();
+    state
+        .logs()
+        .forEach(
+            (replica, log) -> {
+              if (log.cutOff() != null) {
+                ends.put(replica, log.cutOff());
+              }
+            });
+    this.cutOffs = Collections.unmodifiableMap(ends);
+    this.suspended = Sets.of(set.members().stream().filter(ends::containsKey).toList());
+    Map<ReplicaId, Long> gone = new TreeMap<>(ends);
+    gone.entrySet().removeIf(end -> end.getValue() == 0 || set.contains(end.getKey()));
+    this.retired = VersionVector.of(gone);
+    this.base = withRetired(state.base());
+  }
+
+  /** Returns the roster of a checkpoint. */
+  public static Roster of(RosterState state) {
+    return new Roster(state);
   }
 
   /** Returns the roster of the configured set. */
   public static Roster of(ReplicaSet first) {
-    return new Roster(first, Sets.NONE, Map.of(), Map.of());
+    return of(RosterState.of(first));
   }
 
-  /** Returns the decision that carries out a requested change. */
+  /** Returns the part of a {@link Decision} that admits, retires and suspends. */
   public static EpochChange decision(long epoch, Change change, VersionVector base) {
     TreeSet<ReplicaId> listed = new TreeSet<>(change.retired());
     change.suspended().forEach(member -> listed.add(toggled(member)));
     return new EpochChange(epoch, change.admission(), listed, base);
   }
 
-  private static ReplicaId toggled(ReplicaId replica) {
+  static ReplicaId toggled(ReplicaId replica) {
     return new ReplicaId(replica.name(), replica.incarnation() ^ SUSPENDED);
   }
 
   /** Returns the roster of the next epoch. O(closed logs). */
-  public Roster after(EpochChange change) {
-    ReplicaSet next = set.after(change);
-    TreeSet<ReplicaId> absent = new TreeSet<>(suspended);
-    Map<ReplicaId, Long> ends = new TreeMap<>(cutOffs);
-    for (ReplicaId listed : change.retired()) {
-      ReplicaId closed =
-          set.contains(listed) || !set.contains(toggled(listed)) ? listed : toggled(listed);
-      ends.putIfAbsent(closed, change.base().get(closed));
-      absent.add(closed);
-    }
-    absent.retainAll(next.members());
-    Map<ReplicaId, Long> epochs = new TreeMap<>(reopened);
-    ReplicaId returning = reopenedBy(change);
-    if (returning != null) {
-      absent.remove(returning);
-      ends.remove(returning);
-      epochs.put(returning, change.epoch());
-    }
-    epochs.keySet().retainAll(next.members());
-    return new Roster(next, Sets.of(absent), Collections.unmodifiableMap(ends), epochs);
+  public Roster after(Decision decision) {
+    return of(state.after(decision));
   }
 
-  /** Returns the suspended member that the next change admits again; null if there is none. */
-  public @Nullable ReplicaId reopenedBy(EpochChange change) {
-    Admission admission = change.admission();
-    return admission != null && suspended.contains(admission.joiner()) ? admission.joiner() : null;
+  /** Returns the roster after a change that neither releases nor recalls a member. */
+  public Roster after(EpochChange change) {
+    return after(Decision.of(change));
+  }
+
+  /** Returns the rows that a member needs to take part in the next decision. */
+  public VersionVector base() {
+    return base;
+  }
+
+  /** Adds the retired logs, which the base of a change may omit. */
+  VersionVector withRetired(VersionVector rows) {
+    return rows.merge(retired);
+  }
+
+  /** Omits the retired logs that these rows have up to their cut-offs. */
+  VersionVector withoutRetired(VersionVector rows) {
+    Map<ReplicaId, Long> rest = new TreeMap<>(rows.entries());
+    retired.forEach(rest::remove);
+    return VersionVector.of(rest);
+  }
+
+  RosterState.Log log(ReplicaId replica) {
+    return state.logs().getOrDefault(replica, RosterState.Log.FIRST);
+  }
+
+  RosterState.Seat seat(ReplicaId member) {
+    return state.seats().getOrDefault(member, RosterState.Seat.FIRST);
+  }
+
+  /** Returns whether a replica has left the set for good. */
+  public boolean isRetired(ReplicaId replica) {
+    return log(replica).retiredIn() > 0;
+  }
+
+  /** Returns whether a replica is or ever was suspended. */
+  public boolean wasSuspended(ReplicaId replica) {
+    return log(replica).wasSuspended();
+  }
+
+  /** Returns whether no rows are kept for a member. */
+  public boolean isReleased(ReplicaId member) {
+    return seat(member).isReleased();
+  }
+
+  /** Returns whether a member is released, or recalled; either way its log stays closed. */
+  public boolean wasReleased(ReplicaId member) {
+    return isReleased(member) || recalledIn(member) > 0;
+  }
+
+  /** Returns the epoch in which a member was last recalled; 0 if it never was. */
+  public long recalledIn(ReplicaId member) {
+    return seat(member).recalledIn();
+  }
+
+  /** Returns the first replica of the same name that was admitted after one; null if none was. */
+  public @Nullable ReplicaId successorOf(ReplicaId replica) {
+    long since = log(replica).admittedIn();
+    return state.logs().keySet().stream()
+        .filter(other -> other.name().equals(replica.name()) && log(other).admittedIn() > since)
+        .min(Comparator.comparingLong(other -> log(other).admittedIn()))
+        .orElse(null);
+  }
+
+  /** Returns the {@link #selfSponsored} replicas that were admitted after an epoch. */
+  public List<ReplicaId> selfSponsoredAfter(long epoch) {
+    return state.logs().entrySet().stream()
+        .filter(it -> it.getValue().isSelfSponsored() && it.getValue().admittedIn() > epoch)
+        .map(Map.Entry::getKey)
+        .toList();
+  }
+
+  /** Returns the members that were admitted, also again, after an epoch. */
+  List<ReplicaId> admittedAfter(long epoch) {
+    return set.members().stream()
+        .filter(
+            member -> {
+              EpochChange admission = seat(member).admission();
+              return admission != null && admission.epoch() > epoch;
+            })
+        .toList();
+  }
+
+  /** Returns the logs that were suspended or retired after an earlier roster. */
+  public List<ReplicaId> closedSince(Roster earlier) {
+    return cutOffs.keySet().stream()
+        .filter(
+            log ->
+                !earlier.cutOffs.containsKey(log)
+                    || reopenedIn(log) > earlier.set.epoch()
+                    || isRetired(log) != earlier.isRetired(log))
+        .toList();
   }
 
   /** Returns the epoch in which a member's log was last reopened; 0 if it never was. */
   public long reopenedIn(ReplicaId member) {
-    return reopened.getOrDefault(member, 0L);
+    return seat(member).reopenedIn();
   }
 
   /** Returns whether a change has suspended this replica. */

@@ -83,7 +83,7 @@ class MemberFrontiersTest {
     node.promised(R1, new Promise(1, at(50)));
     node.promised(R2, new Promise(0, at(50)));
     EpochChange change = replaced(2, vector(1, 0, 0));
-    node.began(THREE.after(change), change);
+    node.began(change);
     assertThat(node.heldBackBy()).containsExactly(R3);
     node.received(R3, 2);
     assertThat(node.finalTime()).isEqualTo(at(50));
@@ -99,7 +99,7 @@ class MemberFrontiersTest {
         .hasMessageContaining("arrived before its join record");
     assertThat(node.isKnown(R3_AGAIN)).isFalse();
     EpochChange change = replaced(0, vector(0, 0, 0));
-    node.began(THREE.after(change), change);
+    node.began(change);
     node.joined(new JoinRecord(change, at(60), vector(0, 0, 0)));
     node.joined(new JoinRecord(change, at(60), vector(0, 0, 0)));
     node.received(R3_AGAIN, 1);
@@ -125,9 +125,9 @@ class MemberFrontiersTest {
   void whoCameAndWentBeforeItsRecordWasHereIsNotWaitedFor() {
     EpochChange in = replaced(0, vector(0, 0, 0));
     EpochChange out = new EpochChange(2, null, Sets.of(List.of(R3_AGAIN)), vector(0, 1, 0));
-    ReplicaSet one = THREE.after(in);
-    node.began(one, in);
-    node.began(one.after(out), out);
+
+    node.began(in);
+    node.began(out);
     node.joined(new JoinRecord(in, at(10), vector(0, 0, 0)));
     node.received(R2, 1);
     node.promised(R1, new Promise(0, at(50)));
@@ -142,9 +142,8 @@ class MemberFrontiersTest {
     node.promised(R3, new Promise(0, at(90)));
     node.promised(R1, new Promise(1, at(20)));
     // Entries 2 and 3, at 30 and 40, are past the cut-off; the promises of the others cover them.
-    node.began(
-        new ReplicaSet(1, Sets.of(List.of(R2, R3))),
-        new EpochChange(1, null, Sets.of(List.of(R1)), vector(1, 0, 0)));
+    node.began(new EpochChange(1, null, Sets.of(List.of(R1)), vector(1, 0, 0)));
+
     assertThat(node.finalTime()).isLessThan(at(30));
     node.promised(R2, new Promise(0, at(95)));
     node.promised(R3, new Promise(0, at(95)));

@@ -31,7 +31,7 @@ class MembershipTest {
     three.stored(R3, Map.of(R3, 9L));
     three.cutOff.add(R3);
     three.propose(R1, Change.retire(List.of(R3)));
-    EpochChange change = three.node(R2).durable().changes().get(0);
+    EpochChange change = three.node(R2).durable().history().changes().get(0);
     assertThat(change.cutOff(R3)).isEqualTo(5);
     assertThat(change.base()).isEqualTo(VersionVector.of(Map.of(R1, 4L, R2, 1L, R3, 5L)));
     assertThat(three.node(R1).set()).isEqualTo(three.node(R2).set());
@@ -98,7 +98,7 @@ class MembershipTest {
     assertThat(refusal(two.propose(R1, Change.retire(List.of(R2))))).contains("force");
     two.propose(R1, Change.retire(List.of(R2)).forced());
     assertThat(two.node(R1).set().members()).containsExactly(R1);
-    assertThat(two.node(R1).durable().changes().get(0).cutOff(R2)).isEqualTo(3);
+    assertThat(two.node(R1).durable().history().changes().get(0).cutOff(R2)).isEqualTo(3);
   }
 
   @Test
@@ -108,7 +108,7 @@ class MembershipTest {
     two.propose(R1, Change.retire(List.of(R2)).forced());
     two.propose(R2, Change.retire(List.of(R1)).forced());
     two.cutOff.clear();
-    EpochChange there = two.node(R1).durable().changes().get(0);
+    EpochChange there = two.node(R1).durable().history().changes().get(0);
     List<MembershipEffect> met =
         two.run(R2, new MembershipInput.Came(R1, new MembershipMessage.Decided(List.of(there))));
     assertThat(met).singleElement().isInstanceOf(MembershipEffect.Diverged.class);
@@ -166,12 +166,13 @@ class MembershipTest {
     EpochChange value =
         new EpochChange(1, null, Sets.of(List.of(R5)), VersionVector.of(Map.of(R5, 3L)));
     // The coordinator, node-4, got one vote out and died.
-    five.run(R2, new MembershipInput.Came(R4, new Accept(0, new Ballot(1, R4), value)));
+    five.run(
+        R2, new MembershipInput.Came(R4, new Accept(0, new Ballot(1, R4), Decision.of(value))));
     five.propose(R1, Change.retire(List.of(R4, R5)));
-    assertThat(five.node(R3).durable().changes()).isEmpty();
+    assertThat(five.node(R3).durable().history().changes()).isEmpty();
     // It was overtaken: node-2 had promised that ballot. The next try is above it.
     five.propose(R1, Change.retire(List.of(R4, R5)));
-    assertThat(five.node(R3).durable().changes()).containsExactly(value);
+    assertThat(five.node(R3).durable().history().changes()).containsExactly(value);
     assertThat(five.effects(R1, MembershipEffect.GaveUp.class))
         .anyMatch(gaveUp -> gaveUp.reason().contains("a different change"));
     five.propose(R1, Change.retire(List.of(R4)));

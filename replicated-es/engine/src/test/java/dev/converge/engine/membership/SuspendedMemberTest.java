@@ -19,7 +19,7 @@ class SuspendedMemberTest {
   @Test
   void itsConfirmationsCountForStabilityButTowardsNoMajority() {
     MemberFrontiers frontiers = new MemberFrontiers(A, FIRST);
-    frontiers.began(FIRST.after(SUSPENSION), SUSPENSION);
+    frontiers.began(SUSPENSION);
     frontiers.received(A, 2);
     frontiers.confirmed(C, 1, VersionVector.empty().with(A, 1));
     assertThat(frontiers.safe().get(A)).isZero();
@@ -52,5 +52,44 @@ class SuspendedMemberTest {
     assertThat(roster.seatOf(new ReplicaId("c", 4))).isNull();
     assertThat(roster.seatOf(new ReplicaId("b", 6))).isNull();
     assertThat(roster.seatOf(ReplicaId.of("d"))).isNull();
+  }
+
+  private static Roster after(Roster roster, Change change) {
+    return roster.after(Decision.of(roster.set().epoch() + 1, change, VersionVector.empty()));
+  }
+
+  @Test
+  void aConfirmationFromAfterItsRecallMakesNothingStableWithoutIt() {
+    Roster released = after(Roster.of(FIRST).after(SUSPENSION), Change.release(List.of(C)));
+    MemberFrontiers frontiers = new MemberFrontiers(A, FIRST);
+    frontiers.began(released);
+    frontiers.received(A, 3);
+    frontiers.confirmed(B, 2, VersionVector.empty().with(A, 1));
+    assertThat(frontiers.stable().get(A)).isOne();
+
+    frontiers.confirmed(B, 3, VersionVector.empty().with(A, 2));
+    assertThat(frontiers.stable().get(A)).as("before this node knows of the recall").isOne();
+    Roster recalled = after(released, Change.recall(C));
+    frontiers.began(recalled);
+    frontiers.confirmed(B, 3, VersionVector.empty().with(A, 3));
+    assertThat(frontiers.stable().get(A)).isOne();
+
+    frontiers.began(after(recalled, Change.release(List.of(C))));
+    assertThat(frontiers.stable().get(A)).isEqualTo(3);
+  }
+
+  @Test
+  void onlyASuspendedMemberIsReleasedAndItsLogIsNeverReopened() {
+    assertThat(refusal(A, Change.release(List.of(B)))).contains("are suspended");
+    assertThat(refusal(A, Change.recall(C))).contains("are released");
+    Members three = new Members(A, B, C);
+    three.propose(A, Change.suspend(List.of(C)));
+    for (Change change : List.of(Change.release(List.of(C)), Change.recall(C))) {
+      three.propose(A, change);
+      assertThat(three.propose(A, Change.reopen(C, A)))
+          .singleElement()
+          .asString()
+          .contains("was released");
+    }
   }
 }

@@ -94,7 +94,7 @@ final class Disk {
 
   /** Returns the local rows in the base of this replica's retirement, if it is retired. */
   List<Row> base() {
-    for (EpochChange change : membership.changes()) {
+    for (EpochChange change : membership.history().changes()) {
       if (change.retired().contains(id)) {
         return arrivals.stream()
             .filter(row -> row.lsn() <= change.base().get(row.origin()))

@@ -52,7 +52,7 @@ final class Epochs {
             new Membership.Durable(
                 old.self(),
                 old.first(),
-                old.changes(),
+                old.history(),
                 disk.held(),
                 old.promised(),
                 old.vote(),
@@ -74,10 +74,7 @@ final class Epochs {
     if (!disk.isMember) {
       return;
     }
-    Membership.Durable durable = membership.durable();
-    for (int i = 1; i <= durable.changes().size(); i++) {
-      began(setAfter(durable, i), durable.changes().get(i - 1));
-    }
+    membership.durable().history().changes().forEach(this::began);
     for (Row row : disk.arrivals()) {
       if (row.join() != null) {
         frontiers.joined(row.join());
@@ -97,19 +94,6 @@ final class Epochs {
     shell.later(10 + world.random().nextInt(30), this::again);
   }
 
-  private static ReplicaSet setAfter(Membership.Durable durable, int changes) {
-    return Membership.of(
-            new Membership.Durable(
-                durable.self(),
-                durable.first(),
-                durable.changes().subList(0, changes),
-                durable.held(),
-                durable.promised(),
-                null,
-                durable.fenced()))
-        .set();
-  }
-
   private void again() {
     take(new MembershipInput.Retry());
     if (!shell.isOver()) {
@@ -120,7 +104,7 @@ final class Epochs {
 
   /** Writes the join records that this replica owes, also after a crash. */
   private void sponsor() {
-    for (EpochChange change : membership.durable().changes()) {
+    for (EpochChange change : membership.durable().history().changes()) {
       Admission admission = change.admission();
       if (admission != null
           && admission.sponsor().equals(disk.id)
@@ -162,9 +146,9 @@ final class Epochs {
       frontiers.fence(fence.replicas());
       dropWaiting(fence.replicas());
     } else if (effect instanceof MembershipEffect.Began began) {
-      world.trace().add(world.now(), "epoch", node.index(), began.set().epoch());
-      world.invariants().began(shell, began.set(), began.change());
-      began(began.set(), began.change());
+      world.trace().add(world.now(), "epoch", node.index(), began.roster().set().epoch());
+      world.invariants().began(shell, began.roster().set(), began.change());
+      began(began.change());
       dropWaiting(began.change().retired());
       if (world.settings().suspends()) {
         dropWaiting(membership.roster().cutOffs().keySet());
@@ -193,8 +177,8 @@ final class Epochs {
     }
   }
 
-  private void began(ReplicaSet set, EpochChange change) {
-    frontiers.began(set, change);
+  private void began(EpochChange change) {
+    frontiers.began(change);
     Admission admission = change.admission();
     if (admission != null && world.mutation() == Mutation.JOIN_WITHOUT_RECORD) {
       frontiers.joined(unrecorded(change));
@@ -298,8 +282,28 @@ final class Epochs {
       return;
     }
     confirmed(from, tell.epoch(), tell.held());
-    tell.promises().forEach(frontiers::promised);
+    tell.promises()
+        .forEach(
+            (replica, promise) -> {
+              if (!precedesRecordInTail(replica, promise)) {
+                frontiers.promised(replica, promise);
+              }
+            });
     shell.advance();
+  }
+
+  /**
+   * A suspended sponsor may have a join record in its tail that is later than the one that counts.
+   * A real node ignores the watermarks that contradict it.
+   */
+  private boolean precedesRecordInTail(ReplicaId joiner, Promise promise) {
+    JoinRecord record = disk.joinOf(joiner);
+    return record != null
+        && promise.time().compareTo(record.time()) < 0
+        && world.books().changes().stream()
+            .skip(record.change().epoch())
+            .map(EpochChange::admission)
+            .anyMatch(later -> later != null && later.joiner().equals(joiner));
   }
 
   void confirmed(ReplicaId from, long epoch, VersionVector held) {

@@ -137,7 +137,7 @@ final class Faults {
       return false;
     }
     Membership.Durable durable = node.disk().membership;
-    List<EpochChange> changes = durable.changes();
+    List<EpochChange> changes = durable.history().changes();
     return changes.isEmpty() || left.covers(changes.get(changes.size() - 1).base());
   }
 
@@ -211,7 +211,7 @@ final class Faults {
   }
 
   private static boolean hasBase(Node node) {
-    List<EpochChange> changes = node.disk().membership.changes();
+    List<EpochChange> changes = node.disk().membership.history().changes();
     return changes.isEmpty() || node.disk().held().covers(changes.get(changes.size() - 1).base());
   }
 

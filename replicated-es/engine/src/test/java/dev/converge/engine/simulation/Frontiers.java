@@ -73,11 +73,10 @@ final class Frontiers {
     real.fence(replicas);
   }
 
-  void began(ReplicaSet set, EpochChange change) {
+  void began(EpochChange change) {
     roster = roster.after(change);
     TreeSet<ReplicaId> closed = new TreeSet<>(roster.cutOffs().keySet());
     real.began(
-        set,
         mutation == Mutation.SUSPENDED_NOT_AWAITED
             ? new EpochChange(change.epoch(), change.admission(), closed, change.base())
             : change);

@@ -88,7 +88,7 @@ final class Joining {
   }
 
   private @Nullable EpochChange admissionOf(ReplicaId joiner) {
-    for (EpochChange change : epochs.membership().durable().changes()) {
+    for (EpochChange change : epochs.membership().durable().history().changes()) {
       Admission admission = change.admission();
       if (admission != null && admission.joiner().equals(joiner)) {
         return change;

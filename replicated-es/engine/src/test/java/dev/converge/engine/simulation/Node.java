@@ -115,7 +115,7 @@ final class Node {
     List<Row> former = new ArrayList<>(disk.former);
     former.addAll(disk.base());
     List<EpochChange> changes =
-        disk.isMember ? disk.membership.changes() : List.copyOf(disk.formerChanges);
+        disk.isMember ? disk.membership.history().changes() : List.copyOf(disk.formerChanges);
     List<Row> log = disk.log(disk.id);
     for (Row row : log.subList((int) Math.min(after, log.size()), log.size())) {
       if (row.event() != null) {

@@ -87,7 +87,7 @@ final class Operator {
       Shell shell = node.shell();
       if (durable.vote() != null
           || !durable.fenced().isEmpty()
-          || durable.changes().size() != latest.epoch()
+          || durable.history().changes().size() != latest.epoch()
           || (shell != null && shell.epochs().membership().isCoordinating())) {
         return true;
       }
@@ -98,7 +98,7 @@ final class Operator {
   /** Returns whether all who live know the latest epoch. */
   boolean isKnownToAll() {
     return living().stream()
-        .allMatch(node -> node.disk().membership.changes().size() == latest.epoch());
+        .allMatch(node -> node.disk().membership.history().changes().size() == latest.epoch());
   }
 
   boolean isForcing() {

@@ -156,7 +156,7 @@ final class Actions {
 
   /** Sends newly decided changes, as each handshake does. */
   void catchUp(Node to, Node from) {
-    List<EpochChange> changes = from.membership.durable().changes();
+    List<EpochChange> changes = from.membership.durable().history().changes();
     int known = (int) to.membership.set().epoch();
     about(to, from.id, new MembershipMessage.Decided(changes.subList(known, changes.size())));
   }
@@ -177,7 +177,7 @@ final class Actions {
       } else if (effect instanceof MembershipEffect.Fence fence) {
         node.call(new Frontiers.Fence(fence.replicas()));
       } else if (effect instanceof MembershipEffect.Began began) {
-        node.call(new Frontiers.Began(began.set(), began.change()));
+        node.call(new Frontiers.Began(began.roster().set(), began.change()));
         if (fault == Fault.JOIN_WITHOUT_RECORD && began.change().admission() != null) {
           node.call(new Frontiers.Joined(unrecorded(node, began.change())));
         }
@@ -224,7 +224,7 @@ final class Actions {
       ReplicaLifecycle.Disk sure = ReplicaLifecycle.Disk.SURE;
       joiner.life = ReplicaLifecycle.start(joiner.id, sure, from.held(), List.of()).state();
       joiner.restart();
-      for (EpochChange change : joiner.membership.durable().changes()) {
+      for (EpochChange change : joiner.membership.durable().history().changes()) {
         joiner.call(new Frontiers.Joined(unrecorded(joiner, change)));
       }
       return;

@@ -102,7 +102,7 @@ final class Flight {
               && overtaken.promised().compareTo(there.membership.durable().promised()) <= 0);
     }
     return message instanceof MembershipMessage.Decided decided
-        && decided.changes().get(decided.changes().size() - 1).epoch() <= epoch;
+        && decided.history().changes().get(decided.history().changes().size() - 1).epoch() <= epoch;
   }
 
   @Override

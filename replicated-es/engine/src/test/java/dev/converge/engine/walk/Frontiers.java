@@ -55,7 +55,7 @@ final class Frontiers {
 
     void take(Call call) {
       if (call instanceof Began began) {
-        real.began(began.set, began.change);
+        real.began(began.change);
       } else if (call instanceof Joined joined) {
         real.joined(joined.record);
       } else if (call instanceof Received received) {

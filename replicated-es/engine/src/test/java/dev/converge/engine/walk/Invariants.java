@@ -140,8 +140,8 @@ final class Invariants {
                 sameEntry(origin, log.get(i), there.get(i));
               }
             });
-    List<EpochChange> here = node.membership.durable().changes();
-    List<EpochChange> there = other.membership.durable().changes();
+    List<EpochChange> here = node.membership.durable().history().changes();
+    List<EpochChange> there = other.membership.durable().history().changes();
     for (int i = 0; i < Math.min(here.size(), there.size()); i++) {
       int epoch = i;
       require(

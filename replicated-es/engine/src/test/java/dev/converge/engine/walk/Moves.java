@@ -125,7 +125,7 @@ final class Moves {
         }
       }
     }
-    for (EpochChange change : node.membership.durable().changes()) {
+    for (EpochChange change : node.membership.durable().history().changes()) {
       Admission admission = change.admission();
       if (admission != null
           && admission.sponsor().equals(node.id)

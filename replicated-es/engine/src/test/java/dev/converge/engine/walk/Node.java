@@ -258,14 +258,14 @@ final class Node {
             new Membership.Durable(
                 old.self(),
                 old.first(),
-                old.changes(),
+                old.history(),
                 held(),
                 old.promised(),
                 old.vote(),
                 old.fenced()));
     frontiers = Frontiers.start(pool, id);
     ReplicaSet set = pool.first;
-    for (EpochChange change : old.changes()) {
+    for (EpochChange change : old.history().changes()) {
       set = set.after(change);
       call(new Frontiers.Began(set, change));
     }

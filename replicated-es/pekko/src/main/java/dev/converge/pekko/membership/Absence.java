@@ -79,6 +79,7 @@ final class Absence implements Resumption.Listener {
       unconfirmed.confirmed(held.get(context.self()));
     }
     hold.reported(from, epoch);
+    resumption.reported(from, epoch);
   }
 
   /** Advances the {@link Resumption}. */
@@ -111,11 +112,12 @@ final class Absence implements Resumption.Listener {
   }
 
   @Override
-  public void handOver(ReplicaId successor, boolean isToCopy) {
+  public void handOver(ReplicaId successor, boolean isToCopy, long recalledIn) {
     if (!member.isOver()) {
       member.stop();
       boolean isIntact = !isToCopy && lossCheck.isIntact();
-      listener.handOver(new Handover(successor, isToCopy, isIntact ? journalId : successor));
+      listener.handOver(
+          new Handover(successor, isToCopy, isIntact ? journalId : successor, recalledIn));
     }
   }
 
@@ -131,7 +133,7 @@ final class Absence implements Resumption.Listener {
 
   @Override
   public boolean mayReopen() {
-    return consent.allowsReopening(epochs.roster())
+    return consent.allowsReopening()
         && lossCheck.isIntact()
         && member.isWriting()
         && !lossCheck.wasBehind()

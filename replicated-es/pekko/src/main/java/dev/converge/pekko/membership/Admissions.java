@@ -4,6 +4,7 @@ import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.membership.Change;
 import dev.converge.engine.membership.EpochChange;
+import dev.converge.engine.membership.EpochHistory;
 import dev.converge.engine.membership.JoinRecord;
 import dev.converge.engine.membership.Membership;
 import dev.converge.engine.membership.MembershipInput;
@@ -61,8 +62,8 @@ final class Admissions {
   }
 
   /** Handles a request to join. */
-  Response asked(ReplicaId joiner, List<EpochChange> former) {
-    if (!former.isEmpty()) {
+  Response asked(ReplicaId joiner, EpochHistory former) {
+    if (former.epoch() > 0) {
       epochs.offer(new MembershipInput.Came(joiner, new MembershipMessage.Decided(former)));
     }
     Membership membership = epochs.membership();
@@ -104,7 +105,8 @@ final class Admissions {
   }
 
   /**
-   * Handles the request of a suspended member's successor, which has no tail in {@code epoch}.
+   * Handles the request of a suspended member's successor, which has no tail in {@code epoch}. A
+   * released member is recalled instead, and then needs a copy.
    *
    * @param applied the rows whose join records are in the summary
    */
@@ -113,11 +115,13 @@ final class Admissions {
     if (seat == null || epoch != epochs.set().epoch() || !applied.covers(epochs.base())) {
       return;
     }
-    if (!seat.equals(successor)) {
-      proposals.resume(Change.replace(seat, successor, context.self()));
+    if (epochs.roster().isReleased(seat)) {
+      proposals.proposeOnce(Change.recall(seat));
+    } else if (!seat.equals(successor)) {
+      proposals.proposeOnce(Change.replace(seat, successor, context.self()));
     } else if (summary.recordOf(successor) == null
         && epochs.membership().hasLostSponsor(successor, applied)) {
-      proposals.resume(Change.admit(successor, context.self()));
+      proposals.proposeOnce(Change.admit(successor, context.self()));
     }
   }
 
@@ -134,7 +138,7 @@ final class Admissions {
         && applied.covers(epochs.base())
         && hasJoined
         && (epochs.roster().suspended().contains(member) || lacksSponsor)) {
-      proposals.resume(Change.reopen(member, context.self()));
+      proposals.proposeOnce(Change.reopen(member, context.self()));
     }
   }
 

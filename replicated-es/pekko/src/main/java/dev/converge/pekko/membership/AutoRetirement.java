@@ -2,6 +2,7 @@ package dev.converge.pekko.membership;
 
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.engine.frontier.Promise;
+import dev.converge.engine.membership.Change;
 import dev.converge.engine.membership.ReplicaSet;
 import dev.converge.pekko.membership.codec.VersionedReader;
 import dev.converge.pekko.membership.codec.VersionedWriter;
@@ -16,16 +17,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Suspends or retires members that have been silent for too long, and suspends those that have held
- * finality back for that long. The smallest remaining member asks the others, and proposes the
- * change if all have found the same members silent for that long. One broken link therefore removes
- * nobody, and neither does a cluster in which a remaining member lacks the setting.
+ * Suspends, releases or retires members that have been silent for too long, and suspends those that
+ * have held finality back for that long. The smallest remaining member asks the others, and
+ * proposes the change if all have found the same members silent for that long. One broken link
+ * therefore removes nobody, and neither does a cluster in which a remaining member lacks the
+ * setting.
  */
 final class AutoRetirement {
   /** What happens to a silent member. */
   enum Action {
     RETIRE("retire", "silent-members"),
-    SUSPEND("suspend", "members-to-suspend");
+    SUSPEND("suspend", "members-to-suspend"),
+    RELEASE("release", "members-to-release");
 
     private final String verb;
     final String topic;
@@ -66,7 +69,11 @@ final class AutoRetirement {
       BooleanSupplier isAllowed) {
     this.action = action;
     this.limit =
-        action == Action.RETIRE ? context.settings.retireAfter() : context.settings.suspendAfter();
+        switch (action) {
+          case RETIRE -> context.settings.retireAfter();
+          case SUSPEND -> context.settings.suspendAfter();
+          case RELEASE -> context.settings.releaseAfter();
+        };
     this.context = context;
     this.epochs = epochs;
     this.proposals = proposals;
@@ -78,7 +85,7 @@ final class AutoRetirement {
     this.quietUntil = context.nanos();
   }
 
-  /** Returns the members that this node agrees to suspend or retire now. */
+  /** Returns the members that this node agrees to suspend, release or retire now. */
   Set<ReplicaId> overdue() {
     if (limit.isZero()) {
       return Set.of();
@@ -92,12 +99,15 @@ final class AutoRetirement {
         continue;
       }
       if (!epochs.roster().isActive(voter)) {
-        if (action == Action.RETIRE && !peers.isSeatTaken(voter, epochs.roster())) {
+        boolean applies =
+            action == Action.RETIRE
+                || (action == Action.RELEASE && !epochs.roster().isReleased(voter));
+        if (applies && !peers.isSeatTaken(voter, epochs.roster())) {
           silent.add(voter);
         }
       } else if (voter.equals(context.self()) || isPresent(voter)) {
         alive.add(voter);
-      } else {
+      } else if (action != Action.RELEASE) {
         silent.add(voter);
       }
     }
@@ -192,6 +202,14 @@ final class AutoRetirement {
 
   private void propose(Set<ReplicaId> silent, ReplicaSet asked) {
     if (isProposing || !asked.equals(epochs.set()) || !silent.equals(overdue())) {
+      return;
+    }
+    if (action == Action.RELEASE) {
+      LOG.warn(
+          "releasing {}: suspended and unreachable for {} s (converge.replicas.release-after)",
+          silent,
+          limit.toSeconds());
+      proposals.proposeOnce(Change.release(silent));
       return;
     }
     if (leaving.containsAll(silent)) {

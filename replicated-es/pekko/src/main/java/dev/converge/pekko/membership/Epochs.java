@@ -4,6 +4,7 @@ import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.membership.Admission;
 import dev.converge.engine.membership.Change;
+import dev.converge.engine.membership.Decision;
 import dev.converge.engine.membership.EpochChange;
 import dev.converge.engine.membership.Membership;
 import dev.converge.engine.membership.MembershipEffect;
@@ -15,6 +16,7 @@ import dev.converge.engine.membership.Step;
 import dev.converge.pekko.journal.ReplicaLog;
 import dev.converge.pekko.membership.codec.MembershipCodec;
 import dev.converge.pekko.membership.codec.Message;
+import dev.converge.pekko.wire.Forms;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Collection;
@@ -45,7 +47,8 @@ final class Epochs {
   interface Listener {
     void fenced(Collection<ReplicaId> replicas);
 
-    void began(ReplicaSet set, EpochChange change);
+    /** Signals a later epoch, which is not the next one if it comes from a checkpoint. */
+    void began(Roster before, Roster after);
 
     void sponsors(EpochChange change);
 
@@ -53,7 +56,7 @@ final class Epochs {
 
     void refused(Change change, String reason);
 
-    void diverged(ReplicaId peer, EpochChange here, EpochChange there);
+    void diverged(ReplicaId peer, Decision here, Decision there);
 
     /** Returns whether this replica may take part in decisions. */
     boolean votes();
@@ -63,6 +66,7 @@ final class Epochs {
   }
 
   private final MembershipContext context;
+  private final FormatVersionTracker formatVersion;
   private final Listener listener;
   private final Deque<MembershipInput> waiting = new ArrayDeque<>();
   private Membership membership;
@@ -70,11 +74,19 @@ final class Epochs {
   /** Logs that are being closed. */
   private final TreeSet<ReplicaId> closing = new TreeSet<>();
 
+  /** The last roster that the listener has heard of; one step can begin several epochs. */
+  private Roster announced;
+
   private boolean busy;
   private boolean isDraining;
 
   /** Starts from the stored state. */
-  Epochs(MembershipContext context, Membership.Durable stored, Listener listener) {
+  Epochs(
+      MembershipContext context,
+      Membership.Durable stored,
+      FormatVersionTracker formatVersion,
+      Listener listener) {
+    this.formatVersion = formatVersion;
     this.context = context;
     this.listener = listener;
     this.membership =
@@ -82,11 +94,12 @@ final class Epochs {
             new Membership.Durable(
                 stored.self(),
                 stored.first(),
-                stored.changes(),
+                stored.history(),
                 context.log.held(),
                 stored.promised(),
                 stored.vote(),
                 stored.fenced()));
+    this.announced = membership.roster();
   }
 
   /** Returns the state in a journal; null if its replica never was a member. May block. */
@@ -200,7 +213,7 @@ final class Epochs {
     try {
       // The reported positions must include all that was confirmed to any peer.
       Membership current = before.step(new MembershipInput.Stored(context.log.held())).state();
-      step = current.step(input);
+      step = trimmed(current).step(input);
     } catch (IllegalArgumentException e) {
       LOG.error("the replica set cannot process {}: {}", input, e.getMessage());
       done();
@@ -210,10 +223,16 @@ final class Epochs {
       carryOut(step);
     } else {
       context.then(
-          context.log.putState(STATE, MembershipCodec.durable(step.state().durable())),
+          context.log.putState(STATE, MembershipCodec.durable(trimmed(step.state()).durable())),
           stored -> carryOut(step),
           this::failed);
     }
+  }
+
+  private Membership trimmed(Membership state) {
+    return formatVersion.own().written() >= Forms.CHECKPOINTS
+        ? state.keeping(context.settings.keptDecisions())
+        : state;
   }
 
   /** Returns whether two states differ only in what the journal already records. */
@@ -221,7 +240,7 @@ final class Epochs {
     return a.promised().equals(b.promised())
         && Objects.equals(a.vote(), b.vote())
         && a.fenced().equals(b.fenced())
-        && a.changes().size() == b.changes().size();
+        && a.history().epoch() == b.history().epoch();
   }
 
   private void failed(Throwable error) {
@@ -231,6 +250,7 @@ final class Epochs {
   }
 
   private void carryOut(Step<Membership, MembershipEffect> step) {
+
     membership = step.state();
     for (MembershipEffect effect : step.effects()) {
       // Send first, because a later effect may end this incarnation.
@@ -246,6 +266,12 @@ final class Epochs {
     done();
   }
 
+  private void announce(Roster next) {
+    Roster before = announced;
+    announced = next;
+    listener.began(before, next);
+  }
+
   void send(ReplicaId to, MembershipMessage message) {
     context.link.send(to.name(), Message.encode(new Message.EpochMessage(to, message)));
   }
@@ -254,7 +280,9 @@ final class Epochs {
     if (effect instanceof MembershipEffect.Fence fence) {
       listener.fenced(fence.replicas());
     } else if (effect instanceof MembershipEffect.Began began) {
-      listener.began(began.set(), began.change());
+      announce(began.roster());
+    } else if (effect instanceof MembershipEffect.Skipped skipped) {
+      announce(skipped.roster());
     } else if (effect instanceof MembershipEffect.Sponsor sponsor) {
       listener.sponsors(sponsor.change());
     } else if (effect instanceof MembershipEffect.GaveUp gaveUp) {
@@ -305,7 +333,6 @@ final class Epochs {
 
   /** Returns the log positions that belong to the current epoch. */
   VersionVector base() {
-    List<EpochChange> changes = membership.durable().changes();
-    return changes.isEmpty() ? VersionVector.empty() : changes.get(changes.size() - 1).base();
+    return roster().base();
   }
 }

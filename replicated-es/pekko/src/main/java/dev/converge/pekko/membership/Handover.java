@@ -21,10 +21,13 @@ import java.util.TreeMap;
  *
  * @param isToCopy whether the successor has a copy of a member's journal, instead of this one
  * @param journalId the successor's {@link #journalIdOf}
+ * @param recalledIn the epoch of the recall after which the copy was begun; 0 if there was none
  */
-public record Handover(ReplicaId successor, boolean isToCopy, ReplicaId journalId) {
+public record Handover(
+    ReplicaId successor, boolean isToCopy, ReplicaId journalId, long recalledIn) {
   static final String STATE = "handover";
   private static final int FORMAT_VERSION = 1;
+  private static final int WITH_RECALL = 2;
 
   /** Returns the handover that is due in a journal. Blocks on the database. */
   public static Optional<Handover> dueIn(ReplicaLog log) {
@@ -51,6 +54,14 @@ public record Handover(ReplicaId successor, boolean isToCopy, ReplicaId journalI
         .orElse(log.self());
   }
 
+  /** Returns the {@link #recalledIn} with which a journal was handed over, or 0. May block. */
+  static long recallOf(ReplicaLog log) {
+    return in(log)
+        .filter(it -> it.successor.equals(log.self()))
+        .map(Handover::recalledIn)
+        .orElse(0L);
+  }
+
   private static Optional<Handover> in(ReplicaLog log) {
     return log.state(STATE).map(Handover::decode);
   }
@@ -73,14 +84,21 @@ public record Handover(ReplicaId successor, boolean isToCopy, ReplicaId journalI
 
   byte[] encode() {
     return VersionedWriter.write(
-        FORMAT_VERSION, out -> out.replica(successor).flag(isToCopy).replica(journalId));
+        recalledIn > 0 ? WITH_RECALL : FORMAT_VERSION,
+        out -> {
+          out.replica(successor).flag(isToCopy).replica(journalId);
+          if (recalledIn > 0) {
+            out.number(recalledIn);
+          }
+        });
   }
 
   static Handover decode(byte[] bytes) {
+    boolean hasRecall = VersionedReader.hasVersion(bytes, WITH_RECALL);
     return VersionedReader.read(
         "the successor of a suspended member",
-        FORMAT_VERSION,
+        hasRecall ? WITH_RECALL : FORMAT_VERSION,
         bytes,
-        in -> new Handover(in.replica(), in.flag(), in.replica()));
+        in -> new Handover(in.replica(), in.flag(), in.replica(), hasRecall ? in.number() : 0));
   }
 }

@@ -5,6 +5,7 @@ import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.membership.EpochChange;
+import dev.converge.engine.membership.EpochHistory;
 import dev.converge.engine.membership.JoinRecord;
 import dev.converge.engine.membership.Membership;
 import dev.converge.engine.membership.ReplicaLifecycle;
@@ -123,11 +124,12 @@ final class Incarnation {
         log.state(BootstrapDriver.STATE)
             .map(Bootstrap.Durable::decode)
             .orElse(Bootstrap.Durable.NONE);
-    Map<SetName, List<EpochChange>> former = new HashMap<>();
+    Map<SetName, EpochHistory> former = new HashMap<>();
     for (ReplicaLog formerLog : formerLogs) {
       Membership.Durable durable = Epochs.storedIn(formerLog);
       if (durable != null) {
-        former.merge(SetName.of(durable), durable.changes(), (a, b) -> b.size() > a.size() ? b : a);
+        former.merge(
+            SetName.of(durable), durable.history(), (a, b) -> b.epoch() > a.epoch() ? b : a);
       }
     }
     summary = log.state(MARKS).map(LogSummary::decode).orElseGet(LogSummary::new);
@@ -211,7 +213,7 @@ final class Incarnation {
 
   // Phase transitions
 
-  private void form(Bootstrap.Durable stored, Map<SetName, List<EpochChange>> former) {
+  private void form(Bootstrap.Durable stored, Map<SetName, EpochHistory> former) {
     BootstrapDriver open =
         new BootstrapDriver(
             context,
@@ -248,7 +250,7 @@ final class Incarnation {
    * Joins a set that others have formed. A replica joins with an empty local log. If it has
    * written, even in an earlier process run, a new incarnation recovers those writes.
    */
-  private void join(Map<SetName, List<EpochChange>> former) {
+  private void join(Map<SetName, EpochHistory> former) {
     refusal = "this replica is joining an existing replica set";
     refuseReads(JOINING, true);
     context.then(
@@ -268,7 +270,7 @@ final class Incarnation {
         });
   }
 
-  private void beginToJoin(Map<SetName, List<EpochChange>> former) {
+  private void beginToJoin(Map<SetName, EpochHistory> former) {
     lostTails.announce(formerLogs);
     Joining fresh =
         new Joining(
@@ -303,7 +305,8 @@ final class Incarnation {
 
   private void formed(Membership.Durable durable, DiskCheck.Finding found) {
     JoinRecord record = summary.recordOf(context.self());
-    EpochChange alone = record == null ? Succession.admittedAlone(durable) : null;
+    EpochChange alone =
+        record == null ? Succession.admittedAlone(Membership.of(durable), durable.self()) : null;
     if (alone != null) {
       context.then(
           Admissions.writeRecord(context, alone),

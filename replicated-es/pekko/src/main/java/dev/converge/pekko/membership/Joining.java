@@ -2,7 +2,7 @@ package dev.converge.pekko.membership;
 
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
-import dev.converge.engine.membership.EpochChange;
+import dev.converge.engine.membership.EpochHistory;
 import dev.converge.engine.membership.JoinRecord;
 import dev.converge.engine.membership.Membership;
 import dev.converge.pekko.journal.JournalException;
@@ -47,7 +47,7 @@ final class Joining {
   private final PeerSets sets;
 
   /** The longest history that a former incarnation knows of each set. */
-  private final Map<SetName, List<EpochChange>> former;
+  private final Map<SetName, EpochHistory> former;
 
   private int turn;
   private @Nullable JournalCopy copy;
@@ -56,7 +56,7 @@ final class Joining {
   Joining(
       MembershipContext context,
       List<ReplicaLog> formerLogs,
-      Map<SetName, List<EpochChange>> former,
+      Map<SetName, EpochHistory> former,
       PeerSets sets,
       Supplier<Map<String, String>> addresses,
       Listener listener) {
@@ -96,7 +96,7 @@ final class Joining {
     }
     String peer = reachable.get(Math.floorMod(turn++, reachable.size()));
     // The decisions of one set mean nothing in another.
-    List<EpochChange> changes = former.getOrDefault(sets.setOf(peer), List.of());
+    EpochHistory changes = former.getOrDefault(sets.setOf(peer), EpochHistory.NONE);
     byte[] request = new JoinCodec.Request(changes, addresses.get()).encode();
     context.then(
         context.link.ask(peer, JoinCodec.JOIN, request, LIMIT),

@@ -2,8 +2,6 @@ package dev.converge.pekko.membership;
 
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
-import dev.converge.engine.membership.Admission;
-import dev.converge.engine.membership.EpochChange;
 import dev.converge.engine.membership.LifecycleEffect;
 import dev.converge.engine.membership.LifecycleInput;
 import dev.converge.engine.membership.ReplicaLifecycle;
@@ -119,14 +117,13 @@ final class LifecycleDriver {
   }
 
   /** Stops waiting for retired replicas and records where closed logs end. */
-  void gone(EpochChange change, Roster roster) {
+  void gone(long sinceEpoch, Roster roster) {
+    roster.set().members().stream()
+        .filter(member -> roster.reopenedIn(member) > sinceEpoch)
+        .forEach(losses::reopened);
     roster.cutOffs().forEach(losses::closed);
-    Admission admission = change.admission();
-    if (admission != null && roster.reopenedIn(admission.joiner()) == change.epoch()) {
-      losses.reopened(admission.joiner());
-    }
     TreeSet<ReplicaId> awaited = new TreeSet<>(lifecycle.awaited());
-    if (awaited.removeAll(change.retired())
+    if (awaited.removeIf(roster::isRetired)
         || lifecycle.phase() == ReplicaLifecycle.Phase.FETCHING) {
       await(awaited);
     }

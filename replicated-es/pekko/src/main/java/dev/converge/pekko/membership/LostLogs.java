@@ -2,8 +2,8 @@ package dev.converge.pekko.membership;
 
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
-import dev.converge.engine.membership.EpochChange;
 import dev.converge.engine.membership.Membership;
+import dev.converge.engine.membership.Roster;
 import dev.converge.pekko.journal.ReplicaLog;
 import dev.converge.pekko.membership.codec.VersionedReader;
 import dev.converge.pekko.membership.codec.VersionedWriter;
@@ -113,10 +113,11 @@ final class LostLogs {
       for (Map.Entry<ReplicaId, Long> row : rows.entries().entrySet()) {
         ReplicaId origin = row.getKey();
         if (origin.name().equals(loss.replica().name())) {
-          EpochChange end = membership.retirementOf(origin);
-          if (end == null
-              ? isForgotten(origin, membership)
-              : origin.equals(loss.replica()) && row.getValue() > end.cutOff(origin)) {
+          Roster roster = membership.roster();
+          if (roster.isRetired(origin)
+              ? origin.equals(loss.replica())
+                  && row.getValue() > roster.cutOffs().getOrDefault(origin, 0L)
+              : isForgotten(origin, membership)) {
             return true;
           }
         }

@@ -2,8 +2,6 @@ package dev.converge.pekko.membership;
 
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
-import dev.converge.engine.membership.Admission;
-import dev.converge.engine.membership.EpochChange;
 import dev.converge.engine.membership.Membership;
 import dev.converge.pekko.journal.ReplicaLog;
 import dev.converge.pekko.membership.codec.VersionedReader;
@@ -13,7 +11,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Tells the rows beyond a cut-off that were lost with a disk from those that were recovered at
@@ -94,7 +91,7 @@ final class LostTails {
       ReplicaId origin = row.getKey();
       long cutOff = membership.roster().cutOffs().getOrDefault(origin, Long.MAX_VALUE);
       if (row.getValue() > cutOff && !membership.set().contains(origin)) {
-        ReplicaId successor = successorOf(origin, membership);
+        ReplicaId successor = membership.roster().successorOf(origin);
         VersionVector ends = successor == null ? VersionVector.empty() : inherited.get(successor);
         if (ends != null && ends.get(origin) < row.getValue()) {
           return true;
@@ -102,21 +99,6 @@ final class LostTails {
       }
     }
     return false;
-  }
-
-  private static @Nullable ReplicaId successorOf(ReplicaId origin, Membership membership) {
-    ReplicaId first = null;
-    for (EpochChange change : membership.durable().changes()) {
-      Admission admission = change.admission();
-      if (admission != null && admission.joiner().equals(origin)) {
-        first = null; // those were its predecessors
-      } else if (first == null
-          && admission != null
-          && admission.joiner().name().equals(origin.name())) {
-        first = admission.joiner();
-      }
-    }
-    return first;
   }
 
   static byte[] encode(Map<ReplicaId, VersionVector> inherited) {

@@ -6,6 +6,7 @@ import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.frontier.Promise;
 import dev.converge.engine.membership.Change;
+import dev.converge.engine.membership.Decision;
 import dev.converge.engine.membership.EpochChange;
 import dev.converge.engine.membership.JoinRecord;
 import dev.converge.engine.membership.LifecycleInput;
@@ -21,6 +22,7 @@ import dev.converge.pekko.membership.frontier.Frontiers;
 import dev.converge.pekko.membership.frontier.LogSummary;
 import dev.converge.pekko.membership.frontier.PendingTails;
 import dev.converge.pekko.replication.ReplicaState.Frontier;
+import dev.converge.pekko.wire.Forms;
 import dev.converge.pekko.wire.LogRow;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -76,6 +78,7 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener {
   private final Proposals proposals;
   private final AutoRetirement autoRetirement;
   private final AutoRetirement autoSuspension;
+  private final AutoRetirement autoRelease;
   private final Reopening reopening;
   private final SuspensionConsent consent;
   private final LogSummary summary;
@@ -118,7 +121,7 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener {
     this.summary = summary;
     boolean isResuming = Handover.awaitsAdmission(context.log);
     this.joins = isResuming ? null : joins;
-    this.epochs = new Epochs(context, stored, this);
+    this.epochs = new Epochs(context, stored, formatVersion, this);
     this.floors = new Floors(context, summary);
     this.progress = new LogProgress(context, epochs, summary, floors, listener);
     this.frontiers = progress.frontiers();
@@ -159,6 +162,15 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener {
             peers,
             progress,
             () -> proposes() && consent.isGiven(epochs.roster()));
+    this.autoRelease =
+        new AutoRetirement(
+            AutoRetirement.Action.RELEASE,
+            context,
+            epochs,
+            proposals,
+            peers,
+            progress,
+            () -> proposes() && formatVersion.own().written() >= Forms.RELEASES);
     this.consent = consent;
     this.tails = PendingTails.of(epochs.membership(), summary);
     this.succession =
@@ -204,6 +216,7 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener {
       sponsor();
     }
     autoSuspension.tick();
+    autoRelease.tick();
     autoRetirement.tick();
     recover();
     ageIfDue();
@@ -239,7 +252,7 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener {
   boolean mayLeave() {
     return takesPart()
         && consent.isGiven(epochs.roster())
-        && consent.allowsReopening(epochs.roster())
+        && consent.allowsReopening()
         && autoSuspension.leavesMajority();
   }
 
@@ -298,16 +311,18 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener {
   }
 
   @Override
-  public void began(ReplicaSet set, EpochChange change) {
+  public void began(Roster before, Roster after) {
+    ReplicaSet set = after.set();
+    List<ReplicaId> closed = after.closedSince(before);
     LOG.info("epoch {} begins with members {}", set.epoch(), set.members());
-    if (Roster.suspends(change, context.self())) {
+    if (closed.contains(context.self()) && set.contains(context.self())) {
       absence.suspended();
-    } else if (change.retired().contains(context.self())) {
+    } else if (closed.contains(context.self())) {
       LOG.warn(
           "{} was retired: the rows of its own log after {} will be recovered under"
               + " a new incarnation",
           context.self(),
-          change.cutOff(context.self()));
+          after.cutOffs().get(context.self()));
     }
     tails = PendingTails.of(epochs.membership(), summary);
     epochs
@@ -315,14 +330,14 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener {
         .cutOffs()
         .forEach(
             (log, end) -> {
-              if (end > 0 && (change.retired().contains(log) || Roster.suspends(change, log))) {
+              if (end > 0 && closed.contains(log)) {
                 listener.closed(new Dot(log, end));
               }
             });
-    frontiers.began(set, change, progress.applied());
+    frontiers.began(after, progress.applied());
     reopening.advance();
     proposals.began();
-    lifecycle.gone(change, epochs.roster());
+    lifecycle.gone(before.set().epoch(), epochs.roster());
     lifecycle.shareResponses(set);
     context.link.changed();
     settle();
@@ -359,7 +374,7 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener {
   }
 
   @Override
-  public void diverged(ReplicaId peer, EpochChange here, EpochChange there) {
+  public void diverged(ReplicaId peer, Decision here, Decision there) {
     String note =
         "epoch "
             + here.epoch()
@@ -565,9 +580,13 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener {
     return proposals;
   }
 
-  /** Returns the members that this one agrees to suspend or retire now. */
+  /** Returns the members that this one agrees to suspend, release or retire now. */
   Set<ReplicaId> overdue(AutoRetirement.Action action) {
-    return (action == AutoRetirement.Action.RETIRE ? autoRetirement : autoSuspension).overdue();
+    return switch (action) {
+      case RETIRE -> autoRetirement.overdue();
+      case SUSPEND -> autoSuspension.overdue();
+      case RELEASE -> autoRelease.overdue();
+    };
   }
 
   /** Handles the request of a suspended member's successor. */

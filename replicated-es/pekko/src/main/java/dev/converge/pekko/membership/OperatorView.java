@@ -164,7 +164,8 @@ final class OperatorView {
               promise == null || promise.time().equals(HybridTimestamp.ZERO)
                   ? -1
                   : Math.max(0, now - promise.time().millis()),
-              roster.suspended().contains(replica)));
+              roster.suspended().contains(replica),
+              roster.isReleased(replica)));
     }
     return members;
   }

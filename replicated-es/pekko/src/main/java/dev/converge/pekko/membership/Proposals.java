@@ -3,7 +3,6 @@ package dev.converge.pekko.membership;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.engine.membership.Admission;
 import dev.converge.engine.membership.Change;
-import dev.converge.engine.membership.EpochChange;
 import dev.converge.engine.membership.Membership;
 import dev.converge.engine.membership.MembershipInput;
 import dev.converge.engine.membership.ReplicaSet;
@@ -51,7 +50,7 @@ final class Proposals {
       return joiner == null
           ? retired.stream().noneMatch(set::contains)
               && suspended.stream().noneMatch(epochs.roster()::isActive)
-          : set.contains(joiner) || epochs.membership().retirementOf(joiner) != null;
+          : set.contains(joiner) || epochs.roster().isRetired(joiner);
     }
 
     Change change() {
@@ -132,10 +131,10 @@ final class Proposals {
   }
 
   /**
-   * Proposes to admit a suspended member's successor, unless another proposal is in progress. The
-   * request is not kept, because the next epoch may cut off rows that the successor holds.
+   * Proposes a change that concerns a suspended member, unless another proposal is in progress. The
+   * request is not kept, because the next epoch may cut off rows that the member holds.
    */
-  void resume(Change change) {
+  void proposeOnce(Change change) {
     if (epochs.isIdle() && !isWaitingForVotes() && context.nanos() - quietUntil >= 0) {
       propose(change);
     } else {
@@ -183,14 +182,12 @@ final class Proposals {
    */
   private Set<ReplicaId> stranded(Set<ReplicaId> leave) {
     Set<ReplicaId> stranded = new TreeSet<>();
-    for (EpochChange change : epochs.membership().durable().changes()) {
-      Admission admission = change.admission();
-      if (admission != null
-          && epochs.roster().isActive(admission.joiner())
-          && admission.sponsor().equals(epochs.membership().sponsorOf(admission.joiner()))
-          && !hasRecord.test(admission.joiner())
-          && (leave.contains(admission.sponsor()) || !epochs.set().contains(admission.sponsor()))) {
-        stranded.add(admission.joiner());
+    for (ReplicaId joiner : epochs.roster().active().members()) {
+      ReplicaId sponsor = epochs.membership().sponsorOf(joiner);
+      if (sponsor != null
+          && !hasRecord.test(joiner)
+          && (leave.contains(sponsor) || !epochs.set().contains(sponsor))) {
+        stranded.add(joiner);
       }
     }
     return stranded;

@@ -28,9 +28,6 @@ final class Reopening {
   static final String STATE = "reopening";
   static final String TOPIC = "reopen";
 
-  /** All changes are kept and rewritten at each vote, so this many end the reopenings. */
-  static final int MAX_EPOCH = 10_000;
-
   private static final int FORMAT_VERSION = 1;
   private static final int REMEMBERED = 16;
   private static final long NONE = -1;

@@ -292,6 +292,19 @@ public final class Replicas implements ReplicaState {
     return !incarnation.tails().cutOffs().isEmpty();
   }
 
+  /** Works like {@link #hasPendingTail}, but ignores released members. */
+  public boolean hasAwaitedTail() {
+    return incarnation.tails().cutOffs().keySet().stream().anyMatch(log -> !isReleased(log.name()));
+  }
+
+  @Override
+  public boolean isReleased(String name) {
+    Roster roster = incarnation.roster();
+    return roster != null
+        && roster.suspended().stream()
+            .anyMatch(member -> member.name().equals(name) && roster.isReleased(member));
+  }
+
   @Override
   public boolean awaitsTail(VersionVector rows) {
     return incarnation.tails().includeAny(rows, context.log.held());

@@ -26,6 +26,9 @@ import org.jspecify.annotations.Nullable;
  * @param suspendAfter the silence after which a majority suspends a member; zero for never
  * @param maxClockLead how far the wall clock may be ahead of the peers' clocks; zero for no limit
  * @param requiresSet whether writes are refused until this node belongs to a replica set
+ * @param releaseAfter the silence after which a majority releases a suspended member; zero for
+ *     never
+ * @param keptDecisions how many changes of the replica set are kept after its checkpoint
  */
 public record ReplicasSettings(
     Duration grace,
@@ -42,7 +45,11 @@ public record ReplicasSettings(
     Duration retireAfter,
     Duration suspendAfter,
     Duration maxClockLead,
-    boolean requiresSet) {
+    boolean requiresSet,
+    Duration releaseAfter,
+    int keptDecisions) {
+  private static final int KEPT_DECISIONS = 64;
+
   /** Creates settings that neither hold back an upgrade nor retire silent members. */
   public ReplicasSettings(
       Duration grace,
@@ -130,7 +137,9 @@ public record ReplicasSettings(
         retireAfter,
         suspendAfter,
         Duration.ZERO,
-        false);
+        false,
+        Duration.ZERO,
+        KEPT_DECISIONS);
   }
 
   /** The defaults for nodes on a local network; without a boot id and an address. */
@@ -160,6 +169,8 @@ public record ReplicasSettings(
     Duration suspendAfter = suspendAfter();
     Duration maxClockLead = maxClockLead();
     boolean requiresSet = requiresSet();
+    Duration releaseAfter = releaseAfter();
+    int keptDecisions = keptDecisions();
   }
 
   private ReplicasSettings with(Consumer<Draft> change) {
@@ -180,7 +191,9 @@ public record ReplicasSettings(
         it.retireAfter,
         it.suspendAfter,
         it.maxClockLead,
-        it.requiresSet);
+        it.requiresSet,
+        it.releaseAfter,
+        it.keptDecisions);
   }
 
   /** Returns a copy with another {@link #grace}. */
@@ -201,6 +214,15 @@ public record ReplicasSettings(
   /** Returns a copy that suspends members after this much silence; zero for never. */
   public ReplicasSettings suspendingAfter(Duration silence) {
     return with(it -> it.suspendAfter = silence);
+  }
+
+  /** Returns a copy that releases suspended members after this much silence; zero for never. */
+  public ReplicasSettings releasingAfter(Duration silence) {
+    return with(it -> it.releaseAfter = silence);
+  }
+
+  ReplicasSettings keepingDecisions(int count) {
+    return with(it -> it.keptDecisions = count);
   }
 
   /** Returns a copy with another {@link #maxClockLead}. */

@@ -140,13 +140,15 @@ public record ReplicasStatus(
    * @param promiseAgeMillis the age of its newest known watermark, by the clocks; -1 if none is
    *     known
    * @param suspended whether its log is closed, so that finality does not wait for it
+   * @param released whether compaction does not wait for it either
    */
   public record Member(
       ReplicaId replica,
       boolean reachable,
       Map<ReplicaId, Long> lagRows,
       long promiseAgeMillis,
-      boolean suspended) {
+      boolean suspended,
+      boolean released) {
     public Member {
       lagRows = Map.copyOf(lagRows);
     }
@@ -154,7 +156,7 @@ public record ReplicasStatus(
     /** Creates the status of a member that is not suspended. */
     public Member(
         ReplicaId replica, boolean reachable, Map<ReplicaId, Long> lagRows, long promiseAgeMillis) {
-      this(replica, reachable, lagRows, promiseAgeMillis, false);
+      this(replica, reachable, lagRows, promiseAgeMillis, false, false);
     }
   }
 }

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +32,7 @@ import org.slf4j.LoggerFactory;
  *     database is in doubt, hands its journal to a successor</td></tr>
  * <tr><td>suspended or a successor, with a tail</td><td>copies a member's journal for a
  *     successor</td></tr>
+ * <tr><td>released</td><td>asks to be recalled, and continues as if it had a tail</td></tr>
  * <tr><td>a successor without a tail</td><td>catches up, and asks to be admitted</td></tr>
  * <tr><td>admitted, but its join record is cut off</td><td>asks for another sponsor</td></tr>
  * </table>
@@ -50,7 +52,7 @@ final class Resumption {
     void rejoin();
 
     /** Ends this incarnation with a {@link Handover}. */
-    void handOver(ReplicaId successor, boolean isToCopy);
+    void handOver(ReplicaId successor, boolean isToCopy, long recalledIn);
 
     /**
      * Returns whether the database is known to have all votes, or every member has reported on it.
@@ -71,12 +73,19 @@ final class Resumption {
   private final Listener listener;
   private final QuorumProbe probe;
 
+  /** The latest epoch that each peer has reported. */
+  private final Map<ReplicaId, Long> peerEpochs = new TreeMap<>();
+
+  /** The recall after which the present journal was copied; 0 for none. */
+  private final long journalRecall;
+
   /** The end of the {@link ReturnDelay}; null until a quorum has responded. */
   private @Nullable Long returnsAt;
 
   private boolean isCopying;
   private @Nullable JournalCopy copy;
   private @Nullable ReplicaId copiedFor;
+  private long copyRecall;
   private @Nullable VersionVector goal;
   private long goalSetAt;
   private int rounds;
@@ -96,6 +105,7 @@ final class Resumption {
     this.summary = summary;
     this.listener = listener;
     this.probe = new QuorumProbe(context, epochs, peers);
+    this.journalRecall = Handover.recallOf(context.log);
     this.nextRequestAt = context.nanos();
   }
 
@@ -112,13 +122,22 @@ final class Resumption {
     advance();
   }
 
+  void reported(ReplicaId peer, long epoch) {
+    peerEpochs.merge(peer, epoch, Math::max);
+  }
+
   private void advance() {
     Roster roster = epochs.roster();
     ReplicaId self = context.self();
-    boolean hasTail = roster.hasTail(context.log.held()) || listener.mayHaveForked();
+    ReplicaId seat = roster.seatOf(self);
+    // The members may have compacted rows that this journal lacks.
+    boolean isOutdated =
+        seat != null && (roster.isReleased(seat) || roster.recalledIn(seat) > journalRecall);
+    boolean needsCopy =
+        isOutdated || roster.hasTail(context.log.held()) || listener.mayHaveForked();
     boolean reopens =
         roster.suspended().contains(self)
-            && !hasTail
+            && !needsCopy
             && (reopening.isRequested()
                 || (probe.hasQuorum() && listener.mayReopen() && !isDelayed()));
     reopening.prepare(reopens);
@@ -131,21 +150,24 @@ final class Resumption {
       }
     } else if (!probe.hasQuorum()) {
       status = "waiting for a majority of the members";
-    } else if (roster.seatOf(self) == null) {
+    } else if (seat == null) {
       listener.rejoin();
-    } else if (reopens || (!roster.suspended().contains(self) && !hasTail)) {
+    } else if (reopens || (!roster.suspended().contains(self) && !needsCopy)) {
       catchUp();
     } else if (reopening.isRequested()) {
       status = "withdrawing its request to reopen its log";
     } else if (!listener.mayHandOver()) {
       status = "waiting for all members to report on the commits that it may have lost";
     } else if (!isDelayed()) {
-      if (!hasTail) {
-        listener.handOver(context.nextIncarnation(), false);
+      if (!needsCopy) {
+        listener.handOver(context.nextIncarnation(), false, 0);
+      } else if (roster.isReleased(seat)) {
+        status = "it was released, and asks the members to keep rows for it again";
+        requestAdmission(TOPIC);
       } else if (copiedFor != null) {
-        listener.handOver(copiedFor, true);
+        listener.handOver(copiedFor, true, copyRecall);
       } else if (!isCopying) {
-        beginCopy();
+        beginCopy(roster.recalledIn(seat));
       }
     }
   }
@@ -172,11 +194,13 @@ final class Resumption {
     return true;
   }
 
-  private void beginCopy() {
+  private void beginCopy(long recalledIn) {
     // Others may have compacted whatever this replica has confirmed.
     VersionVector needed = epochs.membership().reachable(context.log.held());
     NavigableMap<ReplicaId, VersionVector> sources = probe.responding();
     sources.values().removeIf(held -> !held.covers(needed));
+    // Until a member knows of the recall, what it confirms may become stable without this replica.
+    sources.keySet().removeIf(source -> peerEpochs.getOrDefault(source, 0L) < recalledIn);
     status = "waiting for a member whose journal it can copy";
     if (sources.isEmpty()) {
       return;
@@ -184,8 +208,12 @@ final class Resumption {
     String peer = anyOf(sources.keySet()).name();
     ReplicaId successor = context.nextIncarnation();
     LOG.info(
-        "{} has rows that the members lack, and copies the journal of {}", context.self(), peer);
+        "{} {}, and copies the journal of {}",
+        context.self(),
+        recalledIn > 0 ? "was released" : "has rows that the members lack",
+        peer);
     isCopying = true;
+    copyRecall = recalledIn;
     context.then(
         context.host.newJournal(successor), target -> copy(peer, target, needed), this::copyFailed);
   }

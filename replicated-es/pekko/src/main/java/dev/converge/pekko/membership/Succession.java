@@ -100,18 +100,10 @@ final class Succession {
   /** The time of the first call of {@link #insist}. */
   private @Nullable Long insistsSince;
 
-  /** Returns the change by which this replica's predecessor admitted it alone; null if none. */
-  static @Nullable EpochChange admittedAlone(Membership.Durable durable) {
-    return admittedAlone(durable, durable.self());
-  }
-
-  private static @Nullable EpochChange admittedAlone(Membership.Durable durable, ReplicaId joiner) {
-    for (EpochChange change : durable.changes()) {
-      if (joiner.equals(Roster.selfSponsored(change))) {
-        return change;
-      }
-    }
-    return null;
+  /** Returns the change by which a member's predecessor admitted it alone; null if none. */
+  static @Nullable EpochChange admittedAlone(Membership membership, ReplicaId joiner) {
+    EpochChange change = membership.admissionOf(joiner);
+    return change != null && Roster.selfSponsored(change) != null ? change : null;
   }
 
   /** Returns the named values that a successor starts with. Blocks on the database. */
@@ -181,7 +173,7 @@ final class Succession {
     JoinRecord record = summary.recordOf(chosen);
     boolean isReady =
         record == null
-            ? admittedAlone(epochs.membership().durable(), chosen) != null
+            ? admittedAlone(epochs.membership(), chosen) != null
             : context.log.held().covers(record.holds());
     return isReady ? chosen : null;
   }

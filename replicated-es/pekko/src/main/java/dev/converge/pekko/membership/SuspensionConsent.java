@@ -25,10 +25,10 @@ final class SuspensionConsent {
   private static final int FORMAT_VERSION = 1;
 
   /**
-   * Each return adds a log, and cursors name the logs of all partitions. Beyond 1,000 they are
-   * refused, and a feed's cursor outgrows a URL before that.
+   * Before cluster format 5, each return adds a log, and cursors name the logs of all partitions.
+   * Beyond 1,000 they are refused, and a feed's cursor outgrows a URL before that.
    */
-  private static final int MAX_LOGS = 600;
+  private static final int MAX_LOGS_IN_FORMAT_4 = 600;
 
   private final MembershipContext context;
   private final FormatVersionTracker formatVersion;
@@ -125,19 +125,17 @@ final class SuspensionConsent {
 
   /** Returns whether a silent member may be suspended. */
   boolean isGiven(Roster roster) {
-    return applies(roster) && hasFormat() && missing(roster).isEmpty() && returnsLeft(roster) > 0;
+    return applies(roster) && hasFormat() && missing(roster).isEmpty() && hasRoom(roster);
   }
 
   /** Returns whether a suspended member without a tail may keep its incarnation. */
-  boolean allowsReopening(Roster roster) {
-    return formatVersion.own().written() >= Forms.REOPENING
-        && roster.set().epoch() < Reopening.MAX_EPOCH;
+  boolean allowsReopening() {
+    return formatVersion.own().written() >= Forms.REOPENING;
   }
 
-  private int returnsLeft(Roster roster) {
-    return MAX_LOGS / context.host.partitions()
-        - roster.set().members().size()
-        - roster.cutOffs().size();
+  private boolean hasRoom(Roster roster) {
+    int logs = roster.set().members().size() + roster.cutOffs().size();
+    return allowsReopening() || logs < MAX_LOGS_IN_FORMAT_4 / context.host.partitions();
   }
 
   /** Returns whether the others may have suspended this replica while it was down or joining. */
@@ -145,13 +143,9 @@ final class SuspensionConsent {
     return applies(roster) && (hasFormat() || roster.set().epoch() > 0);
   }
 
-  /** Tells operators if the setting has no effect, or half of the possible returns are used up. */
+  /** Tells operators if the setting has no effect. */
   Optional<String> note(Roster roster) {
-    if (applies(roster) && returnsLeft(roster) <= roster.cutOffs().size()) {
-      return Optional.of(
-          "%d more suspensions are possible, because each return lengthens cursors; find out why nodes are suspended so often, or raise converge.replicas.suspend-after"
-              .formatted(Math.max(0, returnsLeft(roster))));
-    }
+
     if (!applies(roster) || isGiven(roster)) {
       return Optional.empty();
     }
@@ -160,8 +154,8 @@ final class SuspensionConsent {
         "converge.replicas.suspend-after has no effect yet: "
             + (missing.isEmpty()
                 ? "it needs cluster format version "
-                    + Forms.RETURNS
-                    + "; remove converge.upgrade.hold"
+                    + (hasFormat() ? Forms.REOPENING : Forms.RETURNS)
+                    + "; upgrade every node, and remove converge.upgrade.hold"
                 : "set it on " + String.join(", ", missing) + " too, with version 0.5.0 or later"));
   }
 

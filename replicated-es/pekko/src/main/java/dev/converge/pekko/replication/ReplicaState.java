@@ -85,6 +85,11 @@ public interface ReplicaState {
   /** Returns the present set of replicas; null while none is formed. */
   @Nullable ReplicaSet set();
 
+  /** Returns whether the member of this name is released, so that nothing waits for it. */
+  default boolean isReleased(String name) {
+    return false;
+  }
+
   /** Returns the members that are not suspended; null while no set is formed. */
   default @Nullable ReplicaSet activeSet() {
     return set();

@@ -26,6 +26,12 @@ public record Forms(int written, int read) {
   /** The version in which positions omit the retired logs that they imply. */
   public static final int SHORT_POSITIONS = 5;
 
+  /** The version in which a suspended member can be released. */
+  public static final int RELEASES = 5;
+
+  /** The version with checkpoints of the membership, and with bases that omit retired logs. */
+  public static final int CHECKPOINTS = 5;
+
   /** The version with manual decisions on events that were set aside. */
   public static final int RULINGS = 5;
 

@@ -9,7 +9,9 @@ import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.membership.Admission;
 import dev.converge.engine.membership.Ballot;
+import dev.converge.engine.membership.Decision;
 import dev.converge.engine.membership.EpochChange;
+import dev.converge.engine.membership.EpochHistory;
 import dev.converge.engine.membership.JoinRecord;
 import dev.converge.engine.membership.Membership;
 import dev.converge.engine.membership.MembershipMessage;
@@ -49,10 +51,10 @@ class FormsTest {
       new Membership.Durable(
           A,
           ReplicaSet.first(List.of(A, B)),
-          List.of(CHANGE),
+          EpochHistory.of(List.of(CHANGE)),
           HELD,
           BALLOT,
-          new Vote(BALLOT, new EpochChange(2, null, new TreeSet<>(), HELD)),
+          new Vote(BALLOT, Decision.of(new EpochChange(2, null, new TreeSet<>(), HELD))),
           new TreeSet<>(List.of(B)));
   private static final JoinRecord RECORD = new JoinRecord(CHANGE, new HybridTimestamp(12, 5), HELD);
   private static final NodeDescription GREETING =
@@ -95,8 +97,8 @@ class FormsTest {
         List.of(
             new MembershipMessage.Prepare(0, BALLOT, new TreeSet<>(List.of(A))),
             new MembershipMessage.Prepared(1, BALLOT, HELD, null),
-            new MembershipMessage.Prepared(1, BALLOT, HELD, new Vote(BALLOT, CHANGE)),
-            new MembershipMessage.Accept(2, BALLOT, CHANGE),
+            new MembershipMessage.Prepared(1, BALLOT, HELD, new Vote(BALLOT, Decision.of(CHANGE))),
+            new MembershipMessage.Accept(2, BALLOT, Decision.of(CHANGE)),
             new MembershipMessage.Accepted(3, BALLOT),
             new MembershipMessage.Overtaken(4, BALLOT),
             new MembershipMessage.Decided(List.of(CHANGE)),
@@ -116,7 +118,8 @@ class FormsTest {
 
   @Test
   void whatIsSaidAboutJoiningComesBack() {
-    JoinCodec.Request ask = new JoinCodec.Request(List.of(CHANGE), Map.of("a", "host:1"));
+    JoinCodec.Request ask =
+        new JoinCodec.Request(EpochHistory.of(List.of(CHANGE)), Map.of("a", "host:1"));
     assertThat(JoinCodec.Request.decode(ask.encode())).isEqualTo(ask);
     Response wait = new Response.Wait("later", HELD, VersionVector.empty());
     assertThat(Response.decode(Response.encode(wait))).isEqualTo(wait);
@@ -195,10 +198,11 @@ class FormsTest {
             MembershipCodec.joinRecord(RECORD),
             GREETING.encode(),
             Message.encode(
-                new Message.EpochMessage(C, new MembershipMessage.Accept(2, BALLOT, CHANGE))),
+                new Message.EpochMessage(
+                    C, new MembershipMessage.Accept(2, BALLOT, Decision.of(CHANGE)))),
             Message.encode(new Message.Hello(GREETING, false)),
             Response.encode(new Response.Admitted(RECORD, new byte[] {1})),
-            new JoinCodec.Request(List.of(CHANGE), Map.of("a", "h:1")).encode(),
+            new JoinCodec.Request(EpochHistory.of(List.of(CHANGE)), Map.of("a", "h:1")).encode(),
             MajorityReads.encode(A, HELD));
     List<Consumer<byte[]>> readers =
         List.of(

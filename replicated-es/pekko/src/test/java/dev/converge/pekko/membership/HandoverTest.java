@@ -7,6 +7,7 @@ import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.membership.Ballot;
 import dev.converge.engine.membership.Change;
 import dev.converge.engine.membership.EpochChange;
+import dev.converge.engine.membership.EpochHistory;
 import dev.converge.engine.membership.Membership;
 import dev.converge.engine.membership.ReplicaSet;
 import dev.converge.engine.membership.Roster;
@@ -41,7 +42,8 @@ class HandoverTest {
     ReplicaSet first = ReplicaSet.first(List.of(FORMER, PEER, ReplicaId.of("c")));
     EpochChange change = Roster.decision(1, Change.suspend(List.of(FORMER)), none);
     var membership =
-        new Membership.Durable(FORMER, first, List.of(change), none, BALLOT, null, new TreeSet<>());
+        new Membership.Durable(
+            FORMER, first, EpochHistory.of(List.of(change)), none, BALLOT, null, new TreeSet<>());
     try (ReplicaHome home = open()) {
       ReplicaLog log = home.database();
       log.putState(Epochs.STATE, MembershipCodec.durable(membership));
@@ -49,7 +51,7 @@ class HandoverTest {
       if (hasTail) {
         log.append((watermark, held) -> new LogEntry.Floor(none));
       }
-      log.putState(Handover.STATE, new Handover(SUCCESSOR, isToCopy, SUCCESSOR).encode())
+      log.putState(Handover.STATE, new Handover(SUCCESSOR, isToCopy, SUCCESSOR, 0).encode())
           .toCompletableFuture()
           .join();
     }

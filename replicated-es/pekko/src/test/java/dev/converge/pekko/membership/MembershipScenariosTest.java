@@ -107,7 +107,7 @@ class MembershipScenariosTest {
   private @Nullable Admission secondedAdmission() {
     for (String name : List.of("n1", "n2", "n3")) {
       var vote = durable(world.node(name)).vote();
-      Admission admission = vote == null ? null : vote.change().admission();
+      Admission admission = vote == null ? null : vote.decision().change().admission();
       if (admission != null && !admission.sponsor().name().equals(name)) {
         return admission;
       }

@@ -39,20 +39,6 @@ class ReopeningTest extends SimScript {
     SimRun.converge(world, faults);
   }
 
-  private void stop(String name) {
-    world.node(name).stop();
-    await("the stop", () -> world.node(name).process() == null);
-  }
-
-  /** Writes at every node that accepts it, without waiting. */
-  private void load() {
-    for (SimNode node : faults.inUse()) {
-      if (node.process() != null) {
-        node.process().write("note", "load " + writes++);
-      }
-    }
-  }
-
   private Set<ReplicaId> logs() {
     return world.node("n1").disk().held.entries().keySet();
   }

@@ -2,6 +2,8 @@ package dev.converge.pekko.membership;
 
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.crdt.clock.VersionVector;
+import dev.converge.engine.membership.Decision;
 import dev.converge.engine.membership.EpochChange;
 import dev.converge.engine.membership.Membership;
 import dev.converge.engine.membership.ReplicaSet;
@@ -29,7 +31,7 @@ final class SimBooks {
   private final Set<String> safe = new HashSet<>();
   private final Set<ReplicaId> lost = new HashSet<>();
   private final Set<Ack> gone = new HashSet<>();
-  private final Map<Long, EpochChange> changes = new TreeMap<>();
+  private final Map<Long, Decision> changes = new TreeMap<>();
   private final Map<ReplicaId, HybridTimestamp> finals = new HashMap<>();
   private final Map<ReplicaId, Map<String, Waiting>> waiting = new HashMap<>();
   private final Map<String, String> finalRows = new HashMap<>();
@@ -44,6 +46,12 @@ final class SimBooks {
   int carried;
   int copies;
   int reopenings;
+  int recalls;
+
+  /** Whether a row that is stable anywhere can only be had with a copy of a journal. */
+  boolean compacts;
+
+  private VersionVector stable = VersionVector.empty();
   int powerLosses;
   HybridTimestamp latestEvent = HybridTimestamp.ZERO;
 
@@ -79,13 +87,15 @@ final class SimBooks {
       return;
     }
     require(first.equals(theirs), "two first sets, " + first + " and at " + disk.id + " " + theirs);
-    for (EpochChange change : durable.changes()) {
-      EpochChange known = changes.putIfAbsent(change.epoch(), change);
+    for (Decision decision : durable.history().decisions()) {
+      EpochChange change = decision.change();
+      Decision known = changes.putIfAbsent(change.epoch(), decision);
       require(
-          known == null || known.equals(change) || world.hasMistakes,
-          "two changes, " + known + " and at " + disk.id + " " + change);
+          known == null || known.equals(decision) || world.hasMistakes,
+          "two changes, " + known + " and at " + disk.id + " " + decision);
       if (known == null) {
-        world.send("decided: " + change);
+        world.send("decided: " + decision);
+        recalls += decision.recalled().size();
         retirements += change.retired().size();
         joins += change.admission() == null ? 0 : 1;
         ReplicaSet before = setOf(change.epoch() - 1);
@@ -98,7 +108,7 @@ final class SimBooks {
   private ReplicaSet setOf(long epoch) {
     ReplicaSet set = first;
     for (long next = 1; next <= epoch; next++) {
-      set = set.after(changes.get(next));
+      set = set.after(changes.get(next).change());
     }
     return set;
   }
@@ -106,8 +116,8 @@ final class SimBooks {
   /** Returns the newest set that anybody has stored. */
   @Nullable ReplicaSet latest() {
     ReplicaSet set = first;
-    for (EpochChange change : changes.values()) {
-      set = set == null ? null : set.after(change);
+    for (Decision change : changes.values()) {
+      set = set == null ? null : set.after(change.change());
     }
     return set;
   }
@@ -118,16 +128,16 @@ final class SimBooks {
       return List.of();
     }
     Roster roster = Roster.of(first);
-    for (EpochChange change : changes.values()) {
+    for (Decision change : changes.values()) {
       roster = roster.after(change);
     }
     return roster.suspended().stream().map(ReplicaId::name).toList();
   }
 
   @Nullable EpochChange retirementOf(ReplicaId replica) {
-    for (EpochChange change : changes.values()) {
-      if (change.retired().contains(replica)) {
-        return change;
+    for (Decision change : changes.values()) {
+      if (change.change().retired().contains(replica)) {
+        return change.change();
       }
     }
     return null;
@@ -135,7 +145,12 @@ final class SimBooks {
 
   // What is final
 
+  boolean isCompacted(LogRow row) {
+    return compacts && row.lsn() <= stable.get(row.origin());
+  }
+
   void frontier(SimProcess process) {
+    stable = stable.merge(process.replicas().frontier().stable());
     HybridTimestamp time = process.replicas().frontier().finalTime();
     finals.merge(process.disk().id, time, HybridTimestamp::max);
     Map<String, Waiting> rows = waiting.computeIfAbsent(process.disk().id, id -> new HashMap<>());

@@ -137,10 +137,8 @@ final class SimFaults {
       return false;
     }
     Membership.Durable durable = MembershipCodec.durable(stored);
-    boolean hasBase =
-        durable.changes().isEmpty()
-            || disk.held.covers(durable.changes().get(durable.changes().size() - 1).base());
-    return durable.changes().size() == set.epoch() && hasBase;
+    return durable.history().epoch() == set.epoch()
+        && disk.held.covers(Membership.of(durable).roster().base());
   }
 
   /** Crashes a node unless it is an unused spare, which would start without being introduced. */

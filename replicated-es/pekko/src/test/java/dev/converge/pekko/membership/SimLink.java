@@ -172,7 +172,10 @@ final class SimLink implements LinkSide {
 
   /** Returns the forms to advertise; the first release knows only its own. */
   private Forms forms() {
-    return node.isUpgraded() ? side().forms() : Forms.FIRST;
+    Forms own = side().forms();
+    return node.isUpgraded()
+        ? new Forms(own.written(), Math.min(own.read(), node.reads))
+        : Forms.FIRST;
   }
 
   private void greeted(String name, Hello hello) {
@@ -275,7 +278,7 @@ final class SimLink implements LinkSide {
     List<LogRow> own = process.disk().log(log.self());
     int from = (int) Math.min(own.size(), theirs.get(log.self()));
     List<LogRow> rows = List.copyOf(own.subList(from, Math.min(own.size(), from + BATCH)));
-    if (!rows.isEmpty()) {
+    if (!rows.isEmpty() && !world.books().isCompacted(rows.get(0))) {
       inSession(name, (there, me) -> there.rows(node.name(), rows));
     }
   }
@@ -285,6 +288,7 @@ final class SimLink implements LinkSide {
     for (LogRow row : process.disk().arrivals) {
       if (row.lsn() > held.get(row.origin())
           && row.lsn() <= upTo.get(row.origin())
+          && !world.books().isCompacted(row)
           && rows.size() < BATCH) {
         rows.add(row);
       }

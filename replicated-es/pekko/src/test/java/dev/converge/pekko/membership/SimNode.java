@@ -3,6 +3,7 @@ package dev.converge.pekko.membership;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.pekko.journal.ReplicaLog;
+import dev.converge.pekko.wire.Forms;
 import dev.converge.pekko.wire.LogRow;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,6 +31,15 @@ final class SimNode {
   private boolean upgraded;
   private Duration retireAfter = Duration.ZERO;
   private Duration suspendAfter = Duration.ZERO;
+
+  /** The highest format version that it advertises once it is upgraded. */
+  int reads = Forms.NEWEST;
+
+  Duration releaseAfter = Duration.ZERO;
+
+  /** So few that a node which was down for a moment needs a checkpoint. */
+  int keptDecisions = 1;
+
   private @Nullable SimDisk copy;
 
   SimNode(SimWorld world, String name, Set<String> configured) {

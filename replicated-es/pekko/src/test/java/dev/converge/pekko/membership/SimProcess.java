@@ -76,6 +76,8 @@ final class SimProcess implements ReplicasHost, Scheduler {
                     node.name() + ":1")
                 .retiringAfter(node.retireAfter())
                 .suspendingAfter(node.suspendAfter())
+                .releasingAfter(node.releaseAfter)
+                .keepingDecisions(node.keptDecisions)
                 .withMaxClockLead(Duration.ofMinutes(world.hasMistakes ? 30 : 0)),
             new Random(world.random().nextLong()));
   }

@@ -90,4 +90,18 @@ abstract class SimScript {
     await("the suspension", () -> world.books().suspended().equals(List.of(names)));
     pass(100);
   }
+
+  void stop(String name) {
+    world.node(name).stop();
+    await("the stop", () -> world.node(name).process() == null);
+  }
+
+  /** Writes at every node that accepts it, without waiting. */
+  void load() {
+    for (SimNode node : faults.inUse()) {
+      if (node.process() != null) {
+        node.process().write("note", "load " + writes++);
+      }
+    }
+  }
 }

@@ -209,8 +209,13 @@ class SuspensionTest extends SimScript {
   }
 
   @Test
-  void suspensionEndsBeforeCursorsHaveTooManyLogs() {
-    form(3);
+  void suspensionEndsBeforeCursorsHaveTooManyLogsUntilAllReadFormat5() {
+    form(
+        3,
+        node -> {
+          enable(node);
+          node.reads = Forms.RETURNS;
+        });
     world.partitions = 64;
     for (int i = 0; i < 6; i++) {
       isolate("n3");
@@ -220,9 +225,16 @@ class SuspensionTest extends SimScript {
     }
     world.node("n3").crash();
     assertThat(finalizes("n1")).isFalse();
-    var status = replicas("n1").status().toCompletableFuture();
-    await("the status", status::isDone);
-    assertThat(status.join().notes()).singleElement().asString().startsWith("0 more suspensions");
+    assertThat(notes("n1")).singleElement().asString().contains("needs cluster format version 5");
+
+    for (SimNode node : faults.inUse()) {
+      node.crash();
+      node.reads = Forms.NEWEST;
+    }
+    SimRun.converge(world, faults);
+    world.node("n3").crash();
+    assertThat(finalizes("n1")).isTrue();
+    assertThat(notes("n1")).isEmpty();
     SimRun.converge(world, faults);
   }
 
@@ -245,7 +257,7 @@ class SuspensionTest extends SimScript {
 
   @Test
   void storedValuesKeepTheirFormats() {
-    Handover handover = new Handover(new ReplicaId("n3", 2), false, new ReplicaId("n3", 1));
+    Handover handover = new Handover(new ReplicaId("n3", 2), false, new ReplicaId("n3", 1), 0);
     assertThat(Handover.decode(HexFormat.of().parseHex("9f01626e3302f4626e3301ff")))
         .isEqualTo(handover);
     assertThat(SuspensionConsent.decode(HexFormat.of().parseHex("9f0101626e33ff")))
@@ -295,18 +307,24 @@ class SuspensionTest extends SimScript {
 
   @ParameterizedTest
   @Tag("integration")
-  @ValueSource(strings = {"outages", "disks", "servers"})
-  void nothingAcknowledgedOrFinalIsLostThroughRandomFaultsOf(String kind) {
+  @CsvSource({"outages, 0", "disks, 0", "servers, 0", "outages, 300", "disks, 300", "servers, 300"})
+  void nothingAcknowledgedOrFinalIsLostThroughRandomFaultsOf(String kind, int releaseMillis) {
+    Consumer<SimNode> settings =
+        node -> {
+          enable(node);
+          node.releaseAfter = Duration.ofMillis(releaseMillis);
+        };
     int returns = 0;
     long first = Long.getLong("converge.seed", 1);
     for (long seed = first; seed < first + Long.getLong("converge.seeds", 10); seed++) {
       world = new SimWorld(seed, SimFault.NONE, kind.equals("servers"));
       try {
         if (kind.equals("outages")) {
-          AutoRetirementTest.runOutages(world, SuspensionTest::enable);
+          world.books().compacts = true;
+          AutoRetirementTest.runOutages(world, settings);
         } else {
           faults = new SimFaults(world, true);
-          world.nodes().forEach(SuspensionTest::enable);
+          world.nodes().forEach(settings);
           faults.start();
           for (int i = 0; i < 3; i++) {
             pass(4_000);
@@ -322,7 +340,10 @@ class SuspensionTest extends SimScript {
         throw new AssertionError(
             "with -Dconverge.seed=" + seed + ": " + e + "\n" + String.join("\n", world.trace()), e);
       }
-      returns += world.books().copies + world.books().reopenings;
+      returns +=
+          releaseMillis > 0
+              ? world.books().recalls
+              : world.books().copies + world.books().reopenings;
     }
     assertThat(returns).isPositive();
   }

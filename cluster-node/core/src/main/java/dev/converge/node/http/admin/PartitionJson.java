@@ -45,6 +45,9 @@ final class PartitionJson {
       if (member.suspended()) {
         shown.put("suspended", true);
       }
+      if (member.released()) {
+        shown.put("released", true);
+      }
     }
     json.put("finalTime", status.finalTime().toString())
         .put("finalityLagMillis", status.finalityLagMillis());

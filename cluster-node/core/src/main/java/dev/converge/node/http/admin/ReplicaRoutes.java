@@ -180,6 +180,9 @@ final class ReplicaRoutes {
       if (member.suspended()) {
         shown.put("suspended", true);
       }
+      if (member.released()) {
+        shown.put("released", true);
+      }
       ObjectNode lag = shown.putObject("lag");
       member.lagRows().entrySet().stream()
           .sorted(Map.Entry.comparingByKey())

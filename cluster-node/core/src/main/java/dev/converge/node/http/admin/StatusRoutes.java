@@ -224,7 +224,9 @@ final class StatusRoutes {
                 ? "is returning, "
                     + rows
                     + " rows behind; if that lasts, check whether it can commit"
-                : "unreachable; compaction waits until it returns or you retire it";
+                : member.released()
+                    ? "released; compaction continues, but the cluster tolerates one failure less until it returns or you replace it"
+                    : "unreachable; compaction waits until it returns or you retire it";
         add(alarms, "member-suspended", name + " is suspended and " + state).put("peer", name);
       }
     }

@@ -226,7 +226,7 @@ public final class LocalPartition implements HostedPartition {
   @Override
   public long completeTo() {
     long finalTo = finalTo();
-    return replicas.hasPendingTail() ? 0 : finalTo;
+    return replicas.hasAwaitedTail() ? 0 : finalTo;
   }
 
   @Override

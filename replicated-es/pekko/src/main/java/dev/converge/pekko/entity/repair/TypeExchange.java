@@ -83,6 +83,7 @@ final class TypeExchange {
     Set<String> members = new TreeSet<>();
     set.members().stream().map(ReplicaId::name).forEach(members::add);
     members.remove(parts.log().self().name());
+    members.removeIf(parts.replicas()::isReleased);
     List<CompletableFuture<List<Difference>>> asked = members.stream().map(this::ask).toList();
     return CompletableFuture.allOf(asked.toArray(new CompletableFuture<?>[0]))
         .thenRun(() -> differences = asked.stream().flatMap(one -> one.join().stream()).toList());

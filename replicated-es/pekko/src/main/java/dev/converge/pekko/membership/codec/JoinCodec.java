@@ -1,7 +1,7 @@
 package dev.converge.pekko.membership.codec;
 
 import dev.converge.crdt.clock.VersionVector;
-import dev.converge.engine.membership.EpochChange;
+import dev.converge.engine.membership.EpochHistory;
 import dev.converge.engine.membership.JoinRecord;
 import dev.converge.pekko.journal.ReplicaLog.ExportPage;
 import dev.converge.pekko.wire.LogEntry;
@@ -26,21 +26,23 @@ public final class JoinCodec {
    *     other node knows them
    * @param addresses the addresses at which the sender is reached
    */
-  public record Request(List<EpochChange> former, Map<String, String> addresses) {
+  public record Request(EpochHistory former, Map<String, String> addresses) {
     public byte[] encode() {
       return VersionedWriter.write(
-          FORMAT_VERSION,
-          out ->
-              out.list(former, MembershipCodec::writeChange)
-                  .list(addresses.entrySet(), (o, e) -> o.text(e.getKey()).text(e.getValue())));
+          former.isPlain() ? FORMAT_VERSION : MembershipCodec.WITH_HISTORY,
+          out -> {
+            HistoryCodec.write(out, former, former.isPlain());
+            out.list(addresses.entrySet(), (o, e) -> o.text(e.getKey()).text(e.getValue()));
+          });
     }
 
     public static Request decode(byte[] bytes) {
+      boolean isPlain = !VersionedReader.hasVersion(bytes, MembershipCodec.WITH_HISTORY);
       return VersionedReader.read(
           "a join request",
-          FORMAT_VERSION,
+          isPlain ? FORMAT_VERSION : MembershipCodec.WITH_HISTORY,
           bytes,
-          in -> new Request(in.list(MembershipCodec::readChange), NodeDescription.addresses(in)));
+          in -> new Request(HistoryCodec.read(in, isPlain), NodeDescription.addresses(in)));
     }
   }
 

@@ -20,8 +20,8 @@ import dev.converge.pekko.wire.WireException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The encoding of what {@link Membership} stores and sends, and of join records, in format version
- * 1.
+ * The encoding of what {@link Membership} stores and sends, and of join records. Each value has the
+ * oldest format version that can express it.
  */
 public final class MembershipCodec {
   private static final int FORMAT_VERSION = 1;
@@ -31,27 +31,32 @@ public final class MembershipCodec {
    */
   private static final int REOPENING = 2;
 
+  /** The version of states and join requests with a checkpoint, a release or a recall. */
+  static final int WITH_HISTORY = 2;
+
   private MembershipCodec() {}
 
   // What is stored
 
   public static byte[] durable(Membership.Durable durable) {
+    boolean isPlain = durable.history().isPlain() && isPlain(durable.vote());
     return VersionedWriter.write(
-        FORMAT_VERSION,
+        isPlain ? FORMAT_VERSION : WITH_HISTORY,
         out -> {
-          out.replica(durable.self())
-              .replicas(durable.first().members())
-              .list(durable.changes(), MembershipCodec::writeChange)
-              .vector(durable.held());
+          out.replica(durable.self()).replicas(durable.first().members());
+          HistoryCodec.write(out, durable.history(), isPlain);
+          out.vector(durable.held());
           writeBallot(out, durable.promised());
-          out.maybe(durable.vote(), MembershipCodec::writeVote).replicas(durable.fenced());
+          out.maybe(durable.vote(), (o, vote) -> writeVote(o, vote, isPlain))
+              .replicas(durable.fenced());
         });
   }
 
   public static Membership.Durable durable(byte[] bytes) {
+    boolean isPlain = !VersionedReader.hasVersion(bytes, WITH_HISTORY);
     return VersionedReader.read(
         "the replica set state",
-        FORMAT_VERSION,
+        isPlain ? FORMAT_VERSION : WITH_HISTORY,
         bytes,
         in -> {
           ReplicaId self = in.replica();
@@ -59,10 +64,10 @@ public final class MembershipCodec {
           return new Membership.Durable(
               self,
               first,
-              in.list(MembershipCodec::readChange),
+              HistoryCodec.read(in, isPlain),
               in.vector(),
               readBallot(in),
-              in.maybe(MembershipCodec::readVote),
+              in.maybe(i -> readVote(i, isPlain)),
               in.replicas());
         });
   }
@@ -123,13 +128,17 @@ public final class MembershipCodec {
     return new Ballot(round, coordinator);
   }
 
-  private static void writeVote(VersionedWriter out, Vote vote) {
-    writeBallot(out, vote.ballot());
-    writeChange(out, vote.change());
+  private static boolean isPlain(@Nullable Vote vote) {
+    return vote == null || vote.decision().isPlain();
   }
 
-  private static Vote readVote(VersionedReader in) {
-    return new Vote(readBallot(in), readChange(in));
+  private static void writeVote(VersionedWriter out, Vote vote, boolean isPlain) {
+    writeBallot(out, vote.ballot());
+    HistoryCodec.writeDecision(out, vote.decision(), isPlain);
+  }
+
+  private static Vote readVote(VersionedReader in, boolean isPlain) {
+    return new Vote(readBallot(in), HistoryCodec.readDecision(in, isPlain));
   }
 
   // What is sent
@@ -139,17 +148,18 @@ public final class MembershipCodec {
       writeBallot(out.number(1).number(m.epoch()), m.ballot());
       out.replicas(m.retired());
     } else if (message instanceof Prepared m) {
-      writeBallot(out.number(2).number(m.epoch()), m.ballot());
-      out.vector(m.held()).maybe(m.vote(), MembershipCodec::writeVote);
+      writeBallot(out.number(isPlain(m.vote()) ? 2 : 8).number(m.epoch()), m.ballot());
+      out.vector(m.held()).maybe(m.vote(), (o, vote) -> writeVote(o, vote, isPlain(vote)));
     } else if (message instanceof Accept m) {
-      writeBallot(out.number(3).number(m.epoch()), m.ballot());
-      writeChange(out, m.change());
+      writeBallot(out.number(m.decision().isPlain() ? 3 : 9).number(m.epoch()), m.ballot());
+      HistoryCodec.writeDecision(out, m.decision(), m.decision().isPlain());
     } else if (message instanceof Accepted m) {
       writeBallot(out.number(4).number(m.epoch()), m.ballot());
     } else if (message instanceof Overtaken m) {
       writeBallot(out.number(5).number(m.epoch()), m.promised());
     } else if (message instanceof Decided m) {
-      out.number(6).list(m.changes(), MembershipCodec::writeChange);
+      boolean isPlain = m.history().isPlain();
+      HistoryCodec.write(out.number(isPlain ? 6 : 10), m.history(), isPlain);
     } else if (message instanceof InEpoch m) {
       out.number(7).number(m.epoch());
     }
@@ -159,13 +169,14 @@ public final class MembershipCodec {
     int kind = Math.toIntExact(in.number());
     return switch (kind) {
       case 1 -> new Prepare(in.number(), readBallot(in), in.replicas());
-      case 2 ->
+      case 2, 8 ->
           new Prepared(
-              in.number(), readBallot(in), in.vector(), in.maybe(MembershipCodec::readVote));
-      case 3 -> new Accept(in.number(), readBallot(in), readChange(in));
+              in.number(), readBallot(in), in.vector(), in.maybe(i -> readVote(i, kind == 2)));
+      case 3, 9 ->
+          new Accept(in.number(), readBallot(in), HistoryCodec.readDecision(in, kind == 3));
       case 4 -> new Accepted(in.number(), readBallot(in));
       case 5 -> new Overtaken(in.number(), readBallot(in));
-      case 6 -> new Decided(in.list(MembershipCodec::readChange));
+      case 6, 10 -> new Decided(HistoryCodec.read(in, kind == 6));
       case 7 -> new InEpoch(in.number());
       default -> throw new WireException("unknown membership message kind " + kind, null);
     };

@@ -5,11 +5,10 @@ import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.frontier.Promise;
 import dev.converge.engine.frontier.StableFrontier;
-import dev.converge.engine.membership.EpochChange;
+import dev.converge.engine.membership.Decision;
 import dev.converge.engine.membership.JoinRecord;
 import dev.converge.engine.membership.MemberFrontiers;
 import dev.converge.engine.membership.Membership;
-import dev.converge.engine.membership.ReplicaSet;
 import dev.converge.engine.membership.Roster;
 import dev.converge.pekko.replication.ReplicaState.Frontier;
 import java.util.Collection;
@@ -30,16 +29,18 @@ public final class Frontiers {
   private final StableFrontier floors = new StableFrontier();
   private final DuplicateWindow duplicates = new DuplicateWindow();
   private final Map<ReplicaId, Long> cutOffs = new HashMap<>();
+  private long epoch;
 
   /** Restores the frontiers from the stored state. */
   public Frontiers(Membership membership, LogSummary summary, VersionVector held, Promise own) {
     Membership.Durable durable = membership.durable();
     this.members = new MemberFrontiers(durable.self(), durable.first());
     durable.first().members().forEach(member -> floors.join(member, VersionVector.empty()));
-    ReplicaSet set = durable.first();
-    for (EpochChange change : durable.changes()) {
-      set = set.after(change);
-      began(set, change);
+    Roster roster = durable.history().start(durable.first());
+    began(roster);
+    for (Decision decision : durable.history().decisions()) {
+      roster = roster.after(decision);
+      began(roster);
     }
     summary.joins().forEach(this::joined);
     summary.reopenings().forEach(members::reopened);
@@ -99,18 +100,18 @@ public final class Frontiers {
     members.fence(replicas);
   }
 
-  public void began(ReplicaSet set, EpochChange change, VersionVector held) {
-    began(set, change);
+  public void began(Roster roster, VersionVector held) {
+    began(roster);
     received(held);
   }
 
-  private void began(ReplicaSet set, EpochChange change) {
-    members.began(set, change);
-    change.retired().forEach(replica -> cutOffs.put(replica, change.cutOff(replica)));
-    ReplicaId successor = Roster.selfSponsored(change);
-    if (successor != null) {
-      floors.join(successor, floors.vector());
-    }
+  private void began(Roster roster) {
+    members.began(roster);
+    cutOffs.putAll(roster.cutOffs());
+    // Any other suspended member may reopen its log, and write with its old floor.
+    cutOffs.keySet().removeIf(log -> !roster.isRetired(log) && !roster.wasReleased(log));
+    roster.selfSponsoredAfter(epoch).forEach(successor -> floors.join(successor, floors.vector()));
+    epoch = roster.set().epoch();
   }
 
   public boolean isKnown(ReplicaId replica) {

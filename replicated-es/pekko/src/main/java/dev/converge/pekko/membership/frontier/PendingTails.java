@@ -30,8 +30,7 @@ public record PendingTails(Map<ReplicaId, Long> cutOffs) {
             closed ->
                 hasSameName(closed, declared.higher(closed))
                     || !hasSameName(closed, roster.set().members().ceiling(closed))
-                    || membership.durable().changes().stream()
-                        .noneMatch(change -> Roster.suspends(change, closed)));
+                    || !roster.wasSuspended(closed));
     return new PendingTails(pending);
   }
 
