@@ -64,7 +64,7 @@ public final class ConvergeNode implements RunningNode, AutoCloseable {
 
   private final String name;
   private final NodeConfig config;
-  private final StartedParts parts;
+  final StartedParts parts;
   private final NodeWiring wiring;
   private final RunState run;
   private final CompletableFuture<Void> terminated = new CompletableFuture<>();

@@ -3,6 +3,7 @@ package dev.converge.node;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -30,6 +31,11 @@ final class StartedParts {
 
   void add(String name, Stop stop) {
     parts.push(new Part(name, stop));
+  }
+
+  /** Returns the names of the parts, in the order in which they stop. */
+  List<String> names() {
+    return parts.stream().map(Part::name).toList();
   }
 
   /** Stops all parts, even if some fail to stop. */
