@@ -8,7 +8,6 @@ import dev.converge.node.config.NetworkConfig;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.config.PekkoManifests;
-import dev.converge.node.http.server.HttpApi;
 import dev.converge.node.security.RemotingTls;
 import java.time.Duration;
 import java.util.List;
@@ -54,18 +53,11 @@ final class ActorSettings {
 
   private ActorSettings() {}
 
-  static Config ofNode(NodeConfig config, Config raw, Config journal) {
+  static Config ofNode(Config ofFeatures, Config raw, Config journal) {
     return raw.withoutPath("pekko.remote")
         .withoutPath("pekko.cluster")
-        .withFallback(
-            ConfigFactory.parseString(
-                "pekko.http.server { max-connections = "
-                    + HttpApi.connections(config)
-                    + ", parsing.max-content-length = "
-                    + config.maxBodyBytes()
-                    + " }"))
         .withFallback(ConfigFactory.parseResources("converge-node.conf"))
-        .withFallback(ConfigFactory.parseResources("converge-http.conf"))
+        .withFallback(ofFeatures)
         .withFallback(journal)
         .withFallback(inherited(PekkoManifests.loadConfig(), raw));
   }

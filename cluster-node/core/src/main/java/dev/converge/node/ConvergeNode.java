@@ -198,7 +198,7 @@ public final class ConvergeNode implements RunningNode, AutoCloseable {
         node.leave();
       }
       wiring.lifetime().ended().thenAccept(node::fail);
-      String http = setup.hasHttp() ? "HTTP on " + config.http() : "no HTTP";
+      String http = wiring.setup().hasHttp() ? "HTTP on " + config.http() : "no HTTP";
       LOG.info("{} is ready: {}, data in {}", node.name, http, config.dataDir());
       return node;
     } catch (StartupException e) {
@@ -434,7 +434,7 @@ public final class ConvergeNode implements RunningNode, AutoCloseable {
    * metrics registry.
    */
   public CompletionStage<MetricSnapshots> metrics() {
-    return wiring.services().metrics().snapshots();
+    return wiring.features().metrics();
   }
 
   /**

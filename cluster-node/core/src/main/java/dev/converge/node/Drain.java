@@ -1,8 +1,6 @@
 package dev.converge.node;
 
-import dev.converge.node.http.server.HttpApi;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
@@ -14,24 +12,22 @@ import java.util.concurrent.TimeoutException;
  * receive its writes.
  *
  * @param time for load balancers to notice; streams are ended one by one in its second half
- * @param http already reports that the node is not ready
+ * @param features their HTTP API already reports that the node is not ready
  * @param writes the writes that peers have not confirmed
  */
-record Drain(Duration time, Optional<HttpApi> http, PendingWrites writes) {
+record Drain(Duration time, NodeFeatures features, PendingWrites writes) {
   /**
    * Blocks until the node may stop.
    *
    * @param ended completes if the node cannot continue, which cuts the drain short
    */
   void await(Future<?> ended) throws InterruptedException {
-    http.ifPresent(HttpApi::leave);
+    features.leave();
     Duration half = time.dividedBy(2);
     try {
       ended.get(half.toNanos(), TimeUnit.NANOSECONDS);
     } catch (TimeoutException stillRunning) {
-      if (http.isPresent()) {
-        http.get().moveStreams(half);
-      }
+      features.moveStreams(half);
       writes.await();
     } catch (ExecutionException | CancellationException e) {
       // The node has ended as well.

@@ -5,17 +5,19 @@ import java.util.concurrent.CompletableFuture;
 /**
  * The started parts of a node, and the signals that end it.
  *
+ * <p>For Converge's own modules; not part of the API.
+ *
  * @param parts receives each part as it starts, so that a start that fails halfway can be undone
  * @param ended is completed when an essential part has ended
  * @param over see {@link ConvergeNode#over}
  */
-record Lifetime(
+public record Lifetime(
     StartedParts parts, CompletableFuture<Throwable> ended, CompletableFuture<Void> over) {
   Lifetime(StartedParts parts) {
     this(parts, new CompletableFuture<>(), new CompletableFuture<>());
   }
 
-  void add(String name, StartedParts.Stop stop) {
+  public void add(String name, StartedParts.Stop stop) {
     parts.add(name, stop);
   }
 }

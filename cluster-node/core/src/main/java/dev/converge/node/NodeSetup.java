@@ -4,13 +4,20 @@ import com.typesafe.config.Config;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.RegionSettings;
 import dev.converge.node.entity.HostedType;
+import dev.converge.node.storage.NodeStorage;
 import dev.converge.pekko.EntityType;
+import dev.converge.pekko.partition.PartitionId;
+import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.LongSupplier;
 
 /**
  * Everything that a node is started with.
+ *
+ * <p>For Converge's own modules; not part of the API.
  *
  * @param raw settings that override the node's own
  * @param ownTypes the program's entity types that only Java callers can use
@@ -19,7 +26,7 @@ import java.util.function.LongSupplier;
  * @param runsActorPlugins whether it joins the Pekko cluster for plugins
  * @param region present for a worker, whose {@code config} then has the region's name
  */
-record NodeSetup(
+public record NodeSetup(
     NodeConfig config,
     Config raw,
     List<EntityType<?, ?, ?>> ownTypes,
@@ -30,7 +37,38 @@ record NodeSetup(
     Optional<RegionSettings> region) {
 
   /** Returns the name of this process: the node's, or the worker's. */
-  String name() {
+  public String name() {
     return region.map(RegionSettings::worker).orElse(config.name());
+  }
+
+  /**
+   * Returns the directory in which a partition archives compacted events. On a worker, a relative
+   * path is below the shared directory, so that each host can erase from the whole archive.
+   */
+  Optional<Path> archive(PartitionId partition) {
+    return config
+        .entities()
+        .archive()
+        .map(archive -> region.map(it -> it.sharedDir().resolve(archive)).orElse(archive))
+        .map(archive -> NodeStorage.below(archive, partition));
+  }
+
+  /**
+   * Returns the archive directories of the partitions that contain this one at each lower count.
+   * Nothing records earlier counts, and a node that joined after a split may have kept its archive.
+   */
+  Set<Path> formerArchives(PartitionId partition) {
+    Set<Path> former = new HashSet<>();
+    for (int parts = 2; parts <= partition.count(); parts *= 2) {
+      archive(new PartitionId(partition.number() / parts, partition.count() / parts))
+          .ifPresent(former::add);
+    }
+    return former;
+  }
+
+  /** Returns a copy that serves neither HTTP nor devices. */
+  NodeSetup withoutHttp() {
+    return new NodeSetup(
+        config, raw, ownTypes, servedTypes, wallMillis, false, runsActorPlugins, region);
   }
 }

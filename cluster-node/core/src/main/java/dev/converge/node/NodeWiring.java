@@ -5,7 +5,6 @@ import dev.converge.node.config.NetworkConfig;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.PartitionSettings;
 import dev.converge.node.config.RetirementSettings;
-import dev.converge.node.http.auth.Exposure;
 import dev.converge.node.lifecycle.DataFolderLock;
 import dev.converge.node.lifecycle.OptionalLibrary;
 import dev.converge.node.lifecycle.StartupException;
@@ -15,14 +14,14 @@ import dev.converge.node.tracing.Telemetry;
 import dev.converge.pekko.partition.PartitionLayout;
 import dev.converge.pekko.threads.Scheduler;
 import io.opentelemetry.api.OpenTelemetry;
-import java.util.Optional;
 
 /**
- * The parts of a node, which start in the order of the components, followed by {@link HttpWiring}.
- * They stop in the reverse order, when {@link ConvergeNode} decides.
+ * The parts of a node, which start in the order of the components, with {@link NodeFeatures}
+ * between them. They stop in the reverse order, when {@link ConvergeNode} decides.
  */
 record NodeWiring(
     NodeSetup setup,
+    NodeFeatures features,
     NetworkConfig network,
     Lifetime lifetime,
     OpenTelemetry telemetry,
@@ -33,19 +32,16 @@ record NodeWiring(
     StartupWait startup) {
 
   /** Starts everything but the access for clients. */
-  static NodeWiring start(NodeSetup setup, RunState run, Lifetime lifetime)
+  static NodeWiring start(NodeSetup wanted, RunState run, Lifetime lifetime)
       throws StartupException {
+    NodeFeatures features = NodeFeatures.load(wanted, lifetime);
+    NodeSetup setup = features.setup();
     NodeConfig config = setup.config();
     Config raw = setup.raw();
     OptionalLibrary.requireFor(config, raw);
     NetworkConfig network = NetworkConfig.from(raw);
     PartitionLayout layout = PartitionSettings.from(raw, config);
-    if (setup.hasHttp()) {
-      Exposure.check(config);
-    } else if (config.edge().enabled() && config.edge().mqtt().isPresent()) {
-      throw new StartupException(
-          config.name() + " cannot start: converge.edge.mqtt needs the HTTP API, which is omitted");
-    }
+    features.check();
     RetirementSettings.check(raw); // an invalid value must stop the node, not one partition
     DataFolderLock lock = DataFolderLock.acquire(config.dataDir());
     lifetime.add("data directory lock", lock::close);
@@ -56,12 +52,14 @@ record NodeWiring(
     new DatabaseCheck(config, setup.region(), layout).require();
     StorageWiring storage =
         setup.region().isPresent()
-            ? StorageWiring.ofWorker(setup, network, layout, telemetry.api(), lifetime)
-            : StorageWiring.ofNode(setup, network, layout, telemetry.api(), lifetime);
-    TypeWiring types = TypeWiring.start(setup, storage.documents(), storage.partitions(), lifetime);
+            ? StorageWiring.ofWorker(setup, features, network, layout, telemetry.api(), lifetime)
+            : StorageWiring.ofNode(setup, features, network, layout, telemetry.api(), lifetime);
+    TypeWiring types =
+        TypeWiring.start(setup, storage.documents(), storage.partitions(), features, lifetime);
     ReplicationWiring replication =
-        ReplicationWiring.start(setup, network, storage, types, run, lifetime);
-    ServiceWiring services = ServiceWiring.start(setup, storage, types, replication, run, lifetime);
+        ReplicationWiring.start(setup, network, storage, types, run, features, lifetime);
+    ServiceWiring services =
+        ServiceWiring.start(setup, storage, types, replication, run, features, lifetime);
     storage
         .system()
         .getWhenTerminated()
@@ -76,10 +74,19 @@ record NodeWiring(
             storage.partitions(),
             replication.connections(),
             services.cluster(),
-            types.rules(),
+            features,
             Scheduler.on(storage.executor()));
     return new NodeWiring(
-        setup, network, lifetime, telemetry.api(), storage, types, replication, services, startup);
+        setup,
+        features,
+        network,
+        lifetime,
+        telemetry.api(),
+        storage,
+        types,
+        replication,
+        services,
+        startup);
   }
 
   /**
@@ -97,18 +104,11 @@ record NodeWiring(
             pendingWrites.report();
           }
         });
-    Optional<HttpWiring> http =
-        setup.hasHttp()
-            ? Optional.of(
-                HttpWiring.start(
-                    setup, storage, types, replication, services, telemetry, leave, lifetime))
-            : Optional.empty();
+    features.startHttp(storage, types, replication.entities(), services, telemetry, leave);
     startup.awaitWrites();
     startup.requireSameLayout();
-    if (http.isPresent()) {
-      http.get().connectMqtt(setup, storage.system(), services.metrics().sync(), lifetime);
-    }
-    return new Drain(setup.config().drainTime(), http.map(HttpWiring::api), pendingWrites);
+    features.connectMqtt(storage.system());
+    return new Drain(setup.config().drainTime(), features, pendingWrites);
   }
 
   /** Joins the region, and waits for a while until its partitions accept writes. */

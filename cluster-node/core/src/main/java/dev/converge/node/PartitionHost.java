@@ -113,8 +113,8 @@ final class PartitionHost implements Partition {
             replication,
             entities,
             config.entities().retention(),
-            FileWiring.archive(node.setup(), id),
-            FileWiring.formerArchives(node.setup(), id),
+            node.setup().archive(id),
+            node.setup().formerArchives(id),
             node.release(),
             node.shared());
     parts.add("housekeeping", housekeeping::close);

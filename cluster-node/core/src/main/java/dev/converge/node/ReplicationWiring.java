@@ -5,7 +5,6 @@ import dev.converge.node.cluster.ReleaseWatch;
 import dev.converge.node.config.DatabaseConfig;
 import dev.converge.node.config.NetworkConfig;
 import dev.converge.node.lifecycle.StartupException;
-import dev.converge.node.telemetry.TelemetryService;
 import dev.converge.pekko.Entities;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.NodeClock;
@@ -18,20 +17,18 @@ import dev.converge.pekko.threads.ThreadScheduler;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiPredicate;
 
 /**
  * The connections to a node's peers, and the replicas of its partitions with their entities.
  *
+ * <p>For Converge's own modules; not part of the API.
+ *
  * @param secret authenticates the nodes of the cluster to each other
  * @param clock the store's clock, which a single partition shares
- * @param readings archives telemetry before it is compacted, so it starts before the partitions
  */
-record ReplicationWiring(
-    PeerConnections connections,
-    Secret secret,
-    NodeClock clock,
-    Entities entities,
-    Optional<TelemetryService> readings) {
+public record ReplicationWiring(
+    PeerConnections connections, Secret secret, NodeClock clock, Entities entities) {
 
   private static final Duration WITNESS_INTERVAL = Duration.ofSeconds(1);
 
@@ -42,6 +39,7 @@ record ReplicationWiring(
       StorageWiring storage,
       TypeWiring types,
       RunState run,
+      NodeFeatures features,
       Lifetime lifetime)
       throws StartupException {
     LocalPartitions partitions = storage.partitions();
@@ -49,15 +47,13 @@ record ReplicationWiring(
     ConnectionSettings link = LinkAddresses.settings(setup.config(), network, setup.raw());
     PeerConnections connections =
         LinkWiring.connect(setup, storage.system(), partitions, link, lifetime.parts());
-    storage.shared().entities().deliverTo(types.webhooks());
     Optional<Entities> routed = routed(setup, storage, types.all());
     if (routed.isPresent()) {
       Entities all = routed.get();
       storage.shared().entities().routeBy(all::get, partitions.layout());
       lifetime.add("entity routing", () -> StartedParts.await(all.stop()));
     }
-    Optional<TelemetryService> readings =
-        FileWiring.startReadings(setup, partitions, types.hosted(), clock, lifetime);
+    BiPredicate<String, Long> release = features.beforePartitions(storage, types, clock);
     // The wall clock may have been set back since the last run.
     partitions.onOpen(partition -> clock.observe(partition.database().promise().time()));
     partitions.onOpen(ReleaseWatch::start);
@@ -73,7 +69,7 @@ record ReplicationWiring(
             clock,
             // A worker's partitions only move to another worker.
             () -> setup.region().isEmpty() && run.isLeaving ? run.departureLeft() : Duration.ZERO,
-            (key, position) -> readings.map(it -> it.release(key, position)).orElse(true)));
+            release));
     if (setup.config().database().kind() == DatabaseConfig.Kind.POSTGRESQL) {
       // A thread of its own, because a shared directory can stall.
       ThreadScheduler thread = new ThreadScheduler("converge-witness", 1, lifetime.ended());
@@ -84,7 +80,7 @@ record ReplicationWiring(
           () -> partitions.open().forEach(it -> ((PartitionHost) it).recordCommits()));
     }
     Entities entities = routed.orElseGet(() -> partitions.get(0).entities());
-    return new ReplicationWiring(connections, link.secret(), clock, entities, readings);
+    return new ReplicationWiring(connections, link.secret(), clock, entities);
   }
 
   /** Returns the entities of all partitions; empty if a single local one has them all. */

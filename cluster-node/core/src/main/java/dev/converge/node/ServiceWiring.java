@@ -4,15 +4,11 @@ import dev.converge.node.cluster.ClusterPlacement;
 import dev.converge.node.cluster.ClusterRuntime;
 import dev.converge.node.cluster.ReplicaCalls;
 import dev.converge.node.config.NodeConfig;
-import dev.converge.node.files.FileService;
 import dev.converge.node.health.Cause;
 import dev.converge.node.health.Health;
 import dev.converge.node.health.HealthMonitor;
 import dev.converge.node.health.StoreMemory;
 import dev.converge.node.index.IndexService;
-import dev.converge.node.metrics.NodeMetrics;
-import dev.converge.node.metrics.NodeStates;
-import dev.converge.node.metrics.RegionStates;
 import dev.converge.node.region.RegionMember;
 import dev.converge.node.storage.NodeStorage;
 import dev.converge.node.store.NodeStore;
@@ -20,23 +16,19 @@ import dev.converge.pekko.connection.AddressExchange;
 import dev.converge.pekko.connection.PeerConnections;
 import dev.converge.pekko.requests.NodeRequests;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
  * The services on top of a node's partitions, and the reports on all its parts.
  *
- * @param region present on a worker
+ * <p>For Converge's own modules; not part of the API.
  */
-record ServiceWiring(
+public record ServiceWiring(
     IndexService indexes,
-    Optional<FileService> files,
     NodeStore store,
     ClusterRuntime cluster,
     HealthMonitor monitor,
-    Supplier<Health> health,
-    NodeMetrics metrics,
-    Optional<RegionStates> region) {
+    Supplier<Health> health) {
 
   static ServiceWiring start(
       NodeSetup setup,
@@ -44,33 +36,23 @@ record ServiceWiring(
       TypeWiring types,
       ReplicationWiring replication,
       RunState run,
+      NodeFeatures features,
       Lifetime lifetime) {
     NodeConfig config = setup.config();
     LocalPartitions partitions = storage.partitions();
     PeerConnections connections = replication.connections();
     Optional<WorkerWiring> worker = storage.worker();
-    // Services register their metrics as they start, but a scrape needs all of them.
-    CompletableFuture<NodeStates> states = new CompletableFuture<>();
-    NodeMetrics metrics = new NodeMetrics(() -> states.join().collect());
-    metrics.addProjections(replication.entities().feed(), setup.wallMillis());
-    metrics.addSetAside(replication.entities()::setAside);
-    metrics.addPools(storage.shared().journals());
-    if (partitions instanceof WorkerPartitions hosted) {
-      metrics.addLeases(hosted.leases());
-    }
-    metrics.addLosses(partitions, setup.wallMillis());
-    IndexService indexes = IndexWiring.start(setup, storage, types, metrics, lifetime);
+    IndexService indexes = IndexWiring.start(setup, storage, types, lifetime);
+    features.startTimers(partitions, indexes);
     NodeRequests requests = new NodeRequests(partitions);
     AddressExchange addresses =
         AddressExchange.start(requests, requests::known, connections, lifetime.ended());
     lifetime.add("addresses", addresses::close);
 
     StoreMembers members = new StoreMembers(partitions::open);
-    Optional<FileService> files =
-        FileWiring.startAttachments(setup, partitions, types.hosted(), members, lifetime);
-    files.ifPresent(metrics::addFiles);
+    features.startAttachments(partitions, types, members::names);
     NodeStore store = StoreWiring.start(config, storage, replication, members, lifetime);
-    metrics.stuck().add(() -> StoreWiring.alarms(store));
+
     ClusterRuntime cluster =
         new ClusterRuntime(
             config,
@@ -120,19 +102,17 @@ record ServiceWiring(
                             readiness.isReached()
                                 ? Optional.empty()
                                 : Optional.of(Cause.STARTING)));
-    states.complete(
-        new NodeStates(config, partitions, worker.isPresent(), cluster, health, store::size));
-    Optional<RegionStates> region = Optional.empty();
-    if (worker.isPresent()) {
-      RegionMember member = worker.get().member();
-      ReplicaCalls.serve(member, partitions);
-      metrics.stuck().shareIn(member);
-      region =
-          Optional.of(
-              new RegionStates(
-                  config, setup.hasHttp(), member, partitions, cluster, health, store::size));
-      metrics.addRegion(region.get());
-    }
-    return new ServiceWiring(indexes, files, store, cluster, monitor, health, metrics, region);
+    Optional<RegionMember> member = worker.map(WorkerWiring::member);
+    member.ifPresent(it -> ReplicaCalls.serve(it, partitions));
+    ServiceWiring services = new ServiceWiring(indexes, store, cluster, monitor, health);
+    features.startMetrics(
+        storage,
+        replication.entities(),
+        services,
+        partitions instanceof WorkerPartitions hosted
+            ? Optional.of(hosted.leases())
+            : Optional.empty(),
+        member);
+    return services;
   }
 }

@@ -11,9 +11,13 @@ import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The running parts of a node, which stop in the reverse order of their start. Not thread-safe. */
-final class StartedParts {
-  static final Duration STEP_LIMIT = Duration.ofSeconds(5);
+/**
+ * The running parts of a node, which stop in the reverse order of their start. Not thread-safe.
+ *
+ * <p>For Converge's own modules; not part of the API.
+ */
+public final class StartedParts {
+  public static final Duration STEP_LIMIT = Duration.ofSeconds(5);
   private static final Logger LOG = LoggerFactory.getLogger(ConvergeNode.class);
 
   private final String node;
@@ -21,7 +25,7 @@ final class StartedParts {
 
   private record Part(String name, Stop stop) {}
 
-  interface Stop {
+  public interface Stop {
     void run() throws InterruptedException, ExecutionException, TimeoutException;
   }
 
@@ -53,7 +57,7 @@ final class StartedParts {
     }
   }
 
-  static void await(CompletionStage<?> stage)
+  public static void await(CompletionStage<?> stage)
       throws InterruptedException, ExecutionException, TimeoutException {
     stage.toCompletableFuture().get(STEP_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
   }

@@ -3,7 +3,6 @@ package dev.converge.node;
 import dev.converge.node.cluster.ClusterRuntime;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.lifecycle.StartupException;
-import dev.converge.node.security.access.AccessRules;
 import dev.converge.pekko.Partition;
 import dev.converge.pekko.Partitions;
 import dev.converge.pekko.connection.LayoutMismatch;
@@ -27,7 +26,7 @@ final class StartupWait {
   private final LocalPartitions partitions;
   private final PeerConnections connections;
   private final ClusterRuntime cluster;
-  private final AccessRules rules;
+  private final NodeFeatures features;
   private final Scheduler scheduler;
 
   StartupWait(
@@ -35,13 +34,13 @@ final class StartupWait {
       LocalPartitions partitions,
       PeerConnections connections,
       ClusterRuntime cluster,
-      AccessRules rules,
+      NodeFeatures features,
       Scheduler scheduler) {
     this.config = config;
     this.partitions = partitions;
     this.connections = connections;
     this.cluster = cluster;
-    this.rules = rules;
+    this.features = features;
     this.scheduler = scheduler;
   }
 
@@ -56,7 +55,7 @@ final class StartupWait {
         () ->
             !refusesWrites()
                 && !isForming(config, partitions, connections)
-                && !(config.peers().isEmpty() && rules.isLagging()));
+                && !(config.peers().isEmpty() && features.isLagging()));
   }
 
   /** Waits until a worker has joined its region or has failed. */

@@ -43,12 +43,14 @@ import org.slf4j.LoggerFactory;
  * The journals of a node's partitions, and the threads and the actor system that use them. No
  * partition is open yet.
  *
+ * <p>For Converge's own modules; not part of the API.
+ *
  * @param clusterJournal the persistence settings for the Pekko cluster of a plain node; empty
  *     unless all nodes share a journal
  * @param worker present if the node is a worker of a region
  */
 @SuppressWarnings("deprecation") // the wiring is deprecated for applications only
-record StorageWiring(
+public record StorageWiring(
     SharedResources shared,
     Incarnations incarnations,
     DocumentSettings documents,
@@ -61,6 +63,7 @@ record StorageWiring(
   /** Opens the journals of a node that hosts all its partitions. */
   static StorageWiring ofNode(
       NodeSetup setup,
+      NodeFeatures features,
       NetworkConfig network,
       PartitionLayout layout,
       OpenTelemetry telemetry,
@@ -76,7 +79,7 @@ record StorageWiring(
     lifetime.add("database", partitions::close);
     Config own = Entities.config(partitions.openJournals().get(0));
     Config journal = network.usesJdbcJournal() ? jdbcJournal(setup.config(), network) : own;
-    ActorSystem<Void> system = startSystem(setup, journal);
+    ActorSystem<Void> system = startSystem(features, journal);
     if (layout.isPartitioned()) {
       RootJournal root =
           new RootJournal(setup, shared.journals(), lifetime.over(), lifetime.ended());
@@ -111,6 +114,7 @@ record StorageWiring(
   /** Prepares a worker, which opens a journal when the region assigns its partition. */
   static StorageWiring ofWorker(
       NodeSetup setup,
+      NodeFeatures features,
       NetworkConfig network,
       PartitionLayout layout,
       OpenTelemetry telemetry,
@@ -127,7 +131,7 @@ record StorageWiring(
     WorkerPartitions partitions =
         leasing.createPartitions(journals::open, shared.journals(), lifetime);
     lifetime.add("database", partitions::close);
-    ActorSystem<Void> system = startSystem(setup, journal);
+    ActorSystem<Void> system = startSystem(features, journal);
     lifetime.add("node system", () -> terminate(system));
     RegionMember member =
         leasing.createMember(
@@ -145,7 +149,7 @@ record StorageWiring(
   }
 
   /** Returns the actor system's threads, for short tasks. */
-  Executor executor() {
+  public Executor executor() {
     return system.executionContext();
   }
 
@@ -170,11 +174,12 @@ record StorageWiring(
   }
 
   /** Starts the actor system; {@code journal} has the settings of its persistence plugins. */
-  private static ActorSystem<Void> startSystem(NodeSetup setup, Config journal) {
+  private static ActorSystem<Void> startSystem(NodeFeatures features, Config journal) {
     return ActorSystem.create(
         Behaviors.empty(),
         "node",
-        BootstrapSetup.create(ActorSettings.ofNode(setup.config(), setup.raw(), journal))
+        BootstrapSetup.create(
+                ActorSettings.ofNode(features.actorSettings(), features.setup().raw(), journal))
             .withClassloader(PekkoManifests.only()));
   }
 

@@ -3,7 +3,6 @@ package dev.converge.node;
 import dev.converge.node.cluster.Channels;
 import dev.converge.node.config.DatabaseConfig;
 import dev.converge.node.config.NodeConfig;
-import dev.converge.node.metrics.StuckWork;
 import dev.converge.node.storage.NodeStorage;
 import dev.converge.node.store.NodeStore;
 import dev.converge.node.store.ReplicatedStore;
@@ -33,14 +32,6 @@ final class StoreWiring {
     return storage.partitions().region().isPresent()
         ? startInRegion(config, storage, replication, lifetime)
         : NodeStore.of(startLocal(config, storage, replication, members, lifetime));
-  }
-
-  static List<StuckWork.Alarm> alarms(NodeStore store) {
-    String detail =
-        "the store ignores %s, whose clock at its start was behind the time of an earlier start. Correct its clock, and restart it";
-    return store.ignoredPeers().stream()
-        .map(peer -> new StuckWork.Alarm("store-peer-ignored", null, detail.formatted(peer)))
-        .toList();
   }
 
   private static ReplicatedStore startLocal(

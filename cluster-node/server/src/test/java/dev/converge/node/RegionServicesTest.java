@@ -454,7 +454,7 @@ class RegionServicesTest {
   void aRelativeArchiveIsBelowTheSharedDirectory() throws Exception {
     NodeSetup setup = ConvergeNode.builder(ConfigLoader.load(eu.configFile(1))).setup();
 
-    assertThat(FileWiring.archive(setup, eu.layout().id(3)))
+    assertThat(setup.archive(eu.layout().id(3)))
         .contains(eu.sharedDir().resolve("archive/partitions/3"));
   }
 

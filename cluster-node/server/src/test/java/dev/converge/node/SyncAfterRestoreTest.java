@@ -13,7 +13,7 @@ import dev.converge.node.cli.local.FreePorts;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.entity.CounterType;
-import dev.converge.node.storage.OfflineRestore;
+import dev.converge.node.features.OfflineRestore;
 import dev.converge.pekko.SessionToken;
 import java.net.URI;
 import java.net.http.HttpClient;

@@ -8,7 +8,7 @@ import dev.converge.node.backup.BackupContents;
 import dev.converge.node.cli.local.FreePorts;
 import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.config.LoadedConfig;
-import dev.converge.node.storage.OfflineRestore;
+import dev.converge.node.features.OfflineRestore;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

@@ -11,7 +11,7 @@ import dev.converge.multinode.suite.ConvergeTestNode;
 import dev.converge.multinode.suite.JsonHttp;
 import dev.converge.node.backup.BackupContents;
 import dev.converge.node.config.ConfigLoader;
-import dev.converge.node.storage.OfflineRestore;
+import dev.converge.node.features.OfflineRestore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

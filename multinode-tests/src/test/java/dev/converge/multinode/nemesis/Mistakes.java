@@ -7,7 +7,7 @@ import dev.converge.multinode.MultiNode;
 import dev.converge.multinode.suite.ConvergeTestNode;
 import dev.converge.node.backup.BackupContents;
 import dev.converge.node.config.ConfigLoader;
-import dev.converge.node.storage.OfflineRestore;
+import dev.converge.node.features.OfflineRestore;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;

@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.multinode.suite.Databases;
 import dev.converge.node.ConvergeNode;
 import dev.converge.node.backup.BackupContents;
-import dev.converge.node.storage.OfflineRestore;
+import dev.converge.node.features.OfflineRestore;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.nio.file.Files;

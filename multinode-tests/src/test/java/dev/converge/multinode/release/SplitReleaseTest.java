@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.node.ConvergeNode;
 import dev.converge.node.backup.BackupContents;
-import dev.converge.node.storage.OfflineRestore;
+import dev.converge.node.features.OfflineRestore;
 import dev.converge.pekko.partition.PartitionLayout;
 import java.nio.file.Path;
 import java.util.Optional;

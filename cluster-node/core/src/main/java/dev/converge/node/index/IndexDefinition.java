@@ -173,7 +173,7 @@ public final class IndexDefinition {
     return paths;
   }
 
-  boolean isText() {
+  public boolean isText() {
     return IndexColumn.areText(paths);
   }
 

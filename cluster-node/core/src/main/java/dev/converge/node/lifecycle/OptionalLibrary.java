@@ -11,6 +11,9 @@ import java.util.Optional;
  */
 public enum OptionalLibrary {
   BOUNCY_CASTLE("org.bouncycastle:bcpkix-jdk18on", "org.bouncycastle.openssl.PEMParser"),
+  LUCENE(
+      "org.apache.lucene:lucene-analysis-common",
+      "org.apache.lucene.analysis.core.KeywordTokenizer"),
   NETTY_HTTP2("io.netty:netty-codec-http2", "io.netty.handler.codec.http2.Http2FrameCodec"),
   NIMBUS("com.nimbusds:nimbus-jose-jwt", "com.nimbusds.jwt.SignedJWT"),
   OTEL_SDK(

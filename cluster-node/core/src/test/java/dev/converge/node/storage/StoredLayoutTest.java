@@ -111,7 +111,7 @@ class StoredLayoutTest {
     assertThatThrownBy(this::requireNoRestore)
         .hasMessageContaining("run converge restore-from again");
 
-    OfflineRestore.requireEmpty(config(), FOUR);
+    RestoreTarget.requireEmpty(config(), FOUR);
     RestoreMark.set(config(), FOUR);
     RestoreMark.clear(config(), FOUR);
     requireNoRestore();

@@ -13,8 +13,9 @@ import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.config.PartitionSettings;
 import dev.converge.node.config.RegionSettings;
+import dev.converge.node.features.OfflineRestore;
 import dev.converge.node.lifecycle.StartupException;
-import dev.converge.node.storage.OfflineRestore;
+import dev.converge.node.storage.RestoreTarget;
 import dev.converge.pekko.journal.JournalException;
 import dev.converge.pekko.partition.PartitionLayout;
 import java.io.IOException;
@@ -97,7 +98,7 @@ final class RestoreFromCommand implements Callable<Integer> {
     PartitionLayout layout = layout(PartitionSettings.from(loaded.raw()));
     try {
       if (!isDryRun) {
-        OfflineRestore.requireEmpty(node, layout);
+        RestoreTarget.requireEmpty(node, layout);
       }
       BackupContents backup = BackupCommand.contents(file);
       say(file + " contains " + backup.shown() + ".");

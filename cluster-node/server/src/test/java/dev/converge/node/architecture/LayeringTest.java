@@ -173,7 +173,7 @@ class LayeringTest {
   void only_the_wiring_asks_whether_a_node_is_a_worker() {
     noClasses()
         .that()
-        .haveNameNotMatching("dev.converge.(node.\\w*Wiring|pekko.Entities)(\\$.*)?")
+        .haveNameNotMatching("dev.converge.(node.(features.)?\\w*Wiring|pekko.Entities)(\\$.*)?")
         .should()
         .accessTargetWhere(
             target(owner(assignableTo(Partitions.class))).and(target(name("region"))))

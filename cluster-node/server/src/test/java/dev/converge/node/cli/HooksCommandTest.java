@@ -10,7 +10,7 @@ import dev.converge.node.NodeBuilder;
 import dev.converge.node.backup.BackupContents;
 import dev.converge.node.cli.local.FreePorts;
 import dev.converge.node.config.NodeConfig;
-import dev.converge.node.storage.OfflineRestore;
+import dev.converge.node.features.OfflineRestore;
 import dev.converge.pekko.Effect;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.FinalEvent;

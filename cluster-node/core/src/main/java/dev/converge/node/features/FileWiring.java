@@ -1,21 +1,19 @@
-package dev.converge.node;
+package dev.converge.node.features;
 
+import dev.converge.node.Lifetime;
+import dev.converge.node.NodeSetup;
 import dev.converge.node.cluster.NodeMembership;
 import dev.converge.node.config.FileSettings;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.files.FilePlacement;
 import dev.converge.node.files.FileService;
 import dev.converge.node.lifecycle.StartupException;
-import dev.converge.node.storage.NodeStorage;
 import dev.converge.node.telemetry.ColdLocations;
 import dev.converge.node.telemetry.TelemetryService;
 import dev.converge.pekko.NodeClock;
 import dev.converge.pekko.Partitions;
-import dev.converge.pekko.partition.PartitionId;
 import dev.converge.pekko.region.Region;
 import dev.converge.pekko.requests.NodeRequests;
-import java.nio.file.Path;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -50,7 +48,7 @@ final class FileWiring {
       NodeSetup setup,
       Partitions partitions,
       List<HostedType<?, ?, ?>> hosted,
-      StoreMembers members,
+      Supplier<Set<String>> members,
       Lifetime lifetime) {
     Optional<Region> region = partitions.region();
     Optional<FileService> files =
@@ -62,7 +60,7 @@ final class FileWiring {
             hosted,
             partitions,
             new NodeRequests(partitions),
-            region.isPresent() ? membersOf(region.get(), partitions) : members::names,
+            region.isPresent() ? membersOf(region.get(), partitions) : members,
             setup.wallMillis());
     files.ifPresent(service -> lifetime.add("files", service::close));
     return files;
@@ -75,31 +73,5 @@ final class FileWiring {
       Set<String> names = NodeMembership.inRegion(region, partitions).members();
       return known.updateAndGet(last -> names.isEmpty() ? last : Set.copyOf(names));
     };
-  }
-
-  /**
-   * Returns the directory in which a partition archives compacted events. On a worker, a relative
-   * path is below the shared directory, so that each host can erase from the whole archive.
-   */
-  static Optional<Path> archive(NodeSetup setup, PartitionId partition) {
-    return setup
-        .config()
-        .entities()
-        .archive()
-        .map(archive -> setup.region().map(it -> it.sharedDir().resolve(archive)).orElse(archive))
-        .map(archive -> NodeStorage.below(archive, partition));
-  }
-
-  /**
-   * Returns the archive directories of the partitions that contain this one at each lower count.
-   * Nothing records earlier counts, and a node that joined after a split may have kept its archive.
-   */
-  static Set<Path> formerArchives(NodeSetup setup, PartitionId partition) {
-    Set<Path> former = new HashSet<>();
-    for (int parts = 2; parts <= partition.count(); parts *= 2) {
-      archive(setup, new PartitionId(partition.number() / parts, partition.count() / parts))
-          .ifPresent(former::add);
-    }
-    return former;
   }
 }

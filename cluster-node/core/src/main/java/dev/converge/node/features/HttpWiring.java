@@ -1,5 +1,11 @@
-package dev.converge.node;
+package dev.converge.node.features;
 
+import dev.converge.node.Lifetime;
+import dev.converge.node.NodeSetup;
+import dev.converge.node.ServiceWiring;
+import dev.converge.node.StartedParts;
+import dev.converge.node.StorageWiring;
+import dev.converge.node.TypeWiring;
 import dev.converge.node.backup.NodeBackup;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.http.admin.AdminApi;
@@ -29,23 +35,23 @@ record HttpWiring(HttpApi api, Optional<DeviceServices> edge) {
 
   /** Starts to listen; {@code leave} begins an orderly stop. */
   static HttpWiring start(
-      NodeSetup setup,
+      FeatureWiring features,
       StorageWiring storage,
       TypeWiring types,
-      ReplicationWiring replication,
+      Entities entities,
       ServiceWiring services,
       OpenTelemetry telemetry,
       Runnable leave,
       Lifetime lifetime) {
+    NodeSetup setup = features.setup();
     NodeConfig config = setup.config();
     Partitions partitions = storage.partitions();
-    Entities entities = replication.entities();
     NodeStore store = services.store();
-    NodeMetrics metrics = services.metrics();
-    EdgeWiring devices = EdgeWiring.start(setup, storage, types, entities, services, lifetime);
+    NodeMetrics metrics = features.metrics;
+    EdgeWiring devices = EdgeWiring.start(features, storage, types, entities, services, lifetime);
     NodeBackup backup =
         new NodeBackup(
-            config.name(), partitions, store::export, services.files(), setup.wallMillis());
+            config.name(), partitions, store::export, features.files, setup.wallMillis());
     Optional<Region> region = partitions.region();
     AdminApi.Setup admin =
         new AdminApi.Setup(
@@ -59,14 +65,14 @@ record HttpWiring(HttpApi api, Optional<DeviceServices> edge) {
             leave);
     List<RouteGroup> routes =
         List.of(
-            new EntityApi(entities, partitions, services.indexes(), types.webhooks()),
-            new FileApi(services.files()),
+            new EntityApi(entities, partitions, services.indexes(), features.webhooks),
+            new FileApi(features.files),
             new StoreApi(store.data()),
             new StreamApi(entities, store.data()),
             region
-                .map(it -> AdminApi.inRegion(admin, it, services.region().orElseThrow()))
+                .map(it -> AdminApi.inRegion(admin, it, features.region.orElseThrow()))
                 .orElseGet(() -> AdminApi.local(admin)),
-            new EdgeApi(devices.edge(), replication.readings(), metrics.sync()));
+            new EdgeApi(devices.edge(), features.readings, metrics.sync()));
     HttpApi api =
         HttpApi.start(
             storage.system(),

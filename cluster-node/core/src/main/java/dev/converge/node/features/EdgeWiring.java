@@ -1,5 +1,10 @@
-package dev.converge.node;
+package dev.converge.node.features;
 
+import dev.converge.node.Lifetime;
+import dev.converge.node.NodeSetup;
+import dev.converge.node.ServiceWiring;
+import dev.converge.node.StorageWiring;
+import dev.converge.node.TypeWiring;
 import dev.converge.node.access.UserGroups;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.TimerSettings;
@@ -22,12 +27,13 @@ import java.util.Optional;
 /** The services for devices and users: the index of groups, and the gateway. */
 record EdgeWiring(UserGroups groups, Optional<DeviceServices> edge) {
   static EdgeWiring start(
-      NodeSetup setup,
+      FeatureWiring features,
       StorageWiring storage,
       TypeWiring types,
       Entities entities,
       ServiceWiring services,
       Lifetime lifetime) {
+    NodeSetup setup = features.setup();
     NodeConfig config = setup.config();
     Partitions partitions = storage.partitions();
     Optional<Region> region = partitions.region();
@@ -37,7 +43,7 @@ record EdgeWiring(UserGroups groups, Optional<DeviceServices> edge) {
             partitions,
             types.hosted(),
             types.indexes(),
-            types.rules(),
+            features.rules,
             ReservedGroups.of(storage.system().settings().config()),
             storage.executor(),
             lifetime.ended());
@@ -46,7 +52,7 @@ record EdgeWiring(UserGroups groups, Optional<DeviceServices> edge) {
             .map(it -> UserGroups.inRegion(ofGroups, it))
             .orElseGet(() -> UserGroups.local(ofGroups));
     lifetime.add("groups", groups::close);
-    AccessRules rules = types.rules();
+    AccessRules rules = features.rules;
     if (rules.types().stream()
         .flatMap(it -> rules.parent(it).stream())
         .anyMatch(Parent::cascades)) {
@@ -83,12 +89,12 @@ record EdgeWiring(UserGroups groups, Optional<DeviceServices> edge) {
             new NodeRequests(partitions),
             types.hosted(),
             EntityApi.conflicts(entities),
-            services.metrics().sync(),
+            features.metrics.sync(),
             MemoryBudget.of(storage.system().settings().config()),
             storage.executor(),
             lifetime.ended(),
             groups,
-            services.files().stream().mapToLong(it -> it.settings().maxSize()).findFirst());
+            features.files.stream().mapToLong(it -> it.settings().maxSize()).findFirst());
     DeviceServices edge =
         region
             .map(it -> DeviceServices.inRegion(parts, it, setup.wallMillis()))

@@ -1,4 +1,4 @@
-package dev.converge.node.storage;
+package dev.converge.node.features;
 
 import dev.converge.node.backup.BackupContents;
 import dev.converge.node.backup.BackupRestorer;
@@ -7,54 +7,21 @@ import dev.converge.node.backup.Split;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.RegionSettings;
 import dev.converge.node.lifecycle.StartupException;
+import dev.converge.node.storage.NodeStorage;
+import dev.converge.node.storage.RegionDatabases;
+import dev.converge.node.storage.RestoreTarget;
 import dev.converge.node.store.StoreDatabase;
 import dev.converge.pekko.partition.PartitionId;
 import dev.converge.pekko.partition.PartitionLayout;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Optional;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Restores a backup into a stopped, empty node. */
 public final class OfflineRestore {
   private OfflineRestore() {}
-
-  /**
-   * Checks that the node has no data, except that of an interrupted restore.
-   *
-   * @param layout the configured layout
-   * @throws StartupException if it has, or its database cannot be read
-   */
-  public static void requireEmpty(NodeConfig node, PartitionLayout layout) throws StartupException {
-    if (!isEmpty(node, layout)) {
-      throw new StartupException(
-          "Data of "
-              + node.name()
-              + " already exists in "
-              + NodeStorage.shown(node)
-              + (layout.isPartitioned() ? " or its partitions" : "")
-              + ". A backup can only be restored into an empty directory or database: move the"
-              + " existing data away, or configure another location. Nothing was changed.");
-    }
-  }
-
-  private static boolean isEmpty(NodeConfig node, PartitionLayout configured) {
-    Optional<PartitionLayout> stored = StoredLayout.read(node);
-    if (stored.isEmpty()) {
-      return NodeStorage.isEmpty(node) && hasNoJournals(node, configured);
-    }
-    // Without the mark, a restore may have been interrupted right after it stored the layout.
-    return RestoreMark.isSet(node)
-        || (hasNoJournals(node, stored.get()) && !LayoutLocation.of(node).hasStore());
-  }
-
-  private static boolean hasNoJournals(NodeConfig node, PartitionLayout layout) {
-    return IntStream.range(0, layout.count())
-        .allMatch(number -> NodeStorage.isEmpty(node, layout.id(number)));
-  }
 
   /**
    * Checks that the backup can be restored with the configured layout. A single partition has all
@@ -122,23 +89,15 @@ public final class OfflineRestore {
       @Nullable Instant until)
       throws StartupException, IOException {
     BackupRestorer restoring = BackupRestorer.prepare(file, backup, until);
-    try (OfflineAccess access = OfflineAccess.begin(node, region)) {
-      requireEmpty(node, layout);
-      if (region.isPresent()) {
-        access.place(region.get(), layout);
-      }
-      RestoreMark.set(node, layout);
-      Path files =
-          Files.createDirectories(region.map(RegionSettings::sharedDir).orElse(node.dataDir()));
-      BackupRestorer.Report report;
-      try (OfflineJournals journals =
-              OfflineJournals.open(node, layout, NodeStorage::openUnfinished);
-          RestoredStore store = region.isPresent() ? divided(node, layout) : whole(node)) {
-        report = restoring.into(layout, journals.databases(), store, files);
-      }
-      RestoreMark.clear(node, layout);
-      return report;
-    }
+    return RestoreTarget.fill(
+        node,
+        region,
+        layout,
+        (journals, files) -> {
+          try (RestoredStore store = region.isPresent() ? divided(node, layout) : whole(node)) {
+            return restoring.into(layout, journals, store, files);
+          }
+        });
   }
 
   private static RestoredStore whole(NodeConfig node) {

@@ -1,0 +1,279 @@
+package dev.converge.node.features;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import dev.converge.node.Lifetime;
+import dev.converge.node.NodeFeatures;
+import dev.converge.node.NodeSetup;
+import dev.converge.node.ServiceWiring;
+import dev.converge.node.StorageWiring;
+import dev.converge.node.TypeWiring;
+import dev.converge.node.config.InvalidConfigException;
+import dev.converge.node.config.NodeConfig;
+import dev.converge.node.config.RuleSettings;
+import dev.converge.node.config.TimerSettings;
+import dev.converge.node.config.WebhookSettings;
+import dev.converge.node.entity.HostedType;
+import dev.converge.node.files.FileService;
+import dev.converge.node.http.auth.Exposure;
+import dev.converge.node.http.server.HttpApi;
+import dev.converge.node.index.IndexDefinition;
+import dev.converge.node.index.IndexService;
+import dev.converge.node.lifecycle.StartupException;
+import dev.converge.node.metrics.NodeMetrics;
+import dev.converge.node.metrics.NodeStates;
+import dev.converge.node.metrics.RegionStates;
+import dev.converge.node.metrics.StuckWork;
+import dev.converge.node.region.PartitionLeases;
+import dev.converge.node.region.RegionMember;
+import dev.converge.node.security.access.AccessRules;
+import dev.converge.node.security.access.AccessRulesProvider;
+import dev.converge.node.store.NodeStore;
+import dev.converge.node.sync.registry.DeviceRegistry;
+import dev.converge.node.telemetry.TelemetryService;
+import dev.converge.node.timer.TimerIndexes;
+import dev.converge.node.timer.TimerPlacement;
+import dev.converge.node.timer.Timers;
+import dev.converge.node.webhook.Webhook;
+import dev.converge.pekko.Entities;
+import dev.converge.pekko.EntityType;
+import dev.converge.pekko.NodeClock;
+import dev.converge.pekko.Partitions;
+import io.opentelemetry.api.OpenTelemetry;
+import io.prometheus.metrics.model.snapshots.MetricSnapshots;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiPredicate;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.apache.pekko.actor.typed.ActorSystem;
+
+/** The features of one node, which {@link NodeFeatures#load} finds by the name of this class. */
+public final class FeatureWiring implements NodeFeatures {
+  private final NodeSetup setup;
+  private final Lifetime lifetime;
+
+  /** Services register their metrics as they start, but a scrape needs all of them. */
+  private final CompletableFuture<NodeStates> states = new CompletableFuture<>();
+
+  final NodeMetrics metrics = new NodeMetrics(() -> states.join().collect());
+
+  // Each is set once, by the thread that starts the node.
+  AccessRules rules = AccessRules.NONE;
+  List<Webhook> webhooks = List.of();
+  Optional<TelemetryService> readings = Optional.empty();
+  Optional<FileService> files = Optional.empty();
+  Optional<RegionStates> region = Optional.empty();
+  private TimerIndexes timers = new TimerIndexes(List.of());
+  private Optional<HttpWiring> http = Optional.empty();
+
+  public FeatureWiring(NodeSetup setup, Lifetime lifetime) {
+    this.setup = setup;
+    this.lifetime = lifetime;
+  }
+
+  @Override
+  public NodeSetup setup() {
+    return setup;
+  }
+
+  @Override
+  public void check() throws StartupException {
+    NodeConfig config = setup.config();
+    if (setup.hasHttp()) {
+      Exposure.check(config);
+    } else if (config.edge().enabled() && config.edge().mqtt().isPresent()) {
+      throw new StartupException(
+          config.name() + " cannot start: converge.edge.mqtt needs the HTTP API, which is omitted");
+    }
+  }
+
+  @Override
+  public Config actorSettings() {
+    return ConfigFactory.parseString(
+            "pekko.http.server { max-connections = "
+                + HttpApi.connections(setup.config())
+                + ", parsing.max-content-length = "
+                + setup.config().maxBodyBytes()
+                + " }")
+        .withFallback(ConfigFactory.parseResources("converge-http.conf"));
+  }
+
+  @Override
+  public void addServedTypes(List<HostedType<?, ?, ?>> served) {
+    TelemetryService.addType(served, setup.ownTypes());
+  }
+
+  /** Only HTTP callers and devices are subject to rules and schemas. */
+  @Override
+  public void startRules(
+      List<HostedType<?, ?, ?>> hosted, Function<Duration, BooleanSupplier> watchLag)
+      throws StartupException {
+    if (!setup.hasHttp()) {
+      return;
+    }
+    NodeConfig config = setup.config();
+    try {
+      RuleSettings settings = RuleSettings.from(setup.raw(), config);
+      if (!settings.access().isEmpty()) {
+        BooleanSupplier isLagging =
+            settings
+                .access()
+                .maxLag()
+                .filter(it -> !settings.access().rules().isEmpty())
+                .map(watchLag)
+                .orElse(() -> false);
+        rules =
+            AccessRulesProvider.load(settings)
+                .compile(settings, config.documents(), hosted, isLagging, setup.wallMillis());
+      }
+    } catch (InvalidConfigException e) {
+      throw new StartupException(config.name() + " cannot start: " + e.getMessage(), e);
+    }
+  }
+
+  @Override
+  public List<EntityType<?, ?, ?>> internalTypes() {
+    return List.of(DeviceRegistry.TYPE);
+  }
+
+  @Override
+  public List<IndexDefinition> declare(
+      List<EntityType<?, ?, ?>> all, List<HostedType<?, ?, ?>> hosted) {
+    timers = new TimerIndexes(all);
+    webhooks =
+        WebhookSettings.from(setup.raw()).stream().map(it -> new Webhook(it, hosted)).toList();
+    return timers.definitions();
+  }
+
+  /** Telemetry is archived before it is compacted. */
+  @Override
+  public BiPredicate<String, Long> beforePartitions(
+      StorageWiring storage, TypeWiring types, NodeClock clock) throws StartupException {
+    storage.shared().entities().deliverTo(webhooks);
+    readings =
+        FileWiring.startReadings(setup, storage.partitions(), types.hosted(), clock, lifetime);
+    return (key, position) -> readings.map(it -> it.release(key, position)).orElse(true);
+  }
+
+  @Override
+  public void startTimers(Partitions partitions, IndexService indexes) {
+    metrics.addIndexes(indexes);
+    if (!timers.isEmpty()) {
+      Timers firing =
+          new Timers(
+              timers,
+              indexes,
+              partitions.region().map(TimerPlacement::inRegion).orElse(TimerPlacement.LOCAL),
+              TimerSettings.from(setup.raw()),
+              metrics.registerTimers(),
+              setup.wallMillis(),
+              lifetime.ended());
+      lifetime.add("timers", firing::close);
+      firing.start(partitions);
+    }
+  }
+
+  @Override
+  public void startAttachments(
+      Partitions partitions, TypeWiring types, Supplier<Set<String>> members) {
+    files = FileWiring.startAttachments(setup, partitions, types.hosted(), members, lifetime);
+    files.ifPresent(metrics::addFiles);
+  }
+
+  @Override
+  public void startMetrics(
+      StorageWiring storage,
+      Entities entities,
+      ServiceWiring services,
+      Optional<PartitionLeases> leases,
+      Optional<RegionMember> member) {
+    Partitions partitions = storage.partitions();
+    NodeStore store = services.store();
+    metrics.addProjections(entities.feed(), setup.wallMillis());
+    metrics.addSetAside(entities::setAside);
+    metrics.addPools(storage.shared().journals());
+    leases.ifPresent(metrics::addLeases);
+    metrics.addLosses(partitions, setup.wallMillis());
+    metrics.stuck().add(() -> alarms(store));
+    states.complete(
+        new NodeStates(
+            setup.config(),
+            partitions,
+            member.isPresent(),
+            services.cluster(),
+            services.health(),
+            store::size));
+    member.ifPresent(metrics.stuck()::shareIn);
+    region =
+        member.map(
+            it ->
+                new RegionStates(
+                    setup.config(),
+                    setup.hasHttp(),
+                    it,
+                    partitions,
+                    services.cluster(),
+                    services.health(),
+                    store::size));
+    region.ifPresent(metrics::addRegion);
+  }
+
+  private static List<StuckWork.Alarm> alarms(NodeStore store) {
+    String detail =
+        "the store ignores %s, whose clock at its start was behind the time of an earlier start. Correct its clock, and restart it";
+    return store.ignoredPeers().stream()
+        .map(peer -> new StuckWork.Alarm("store-peer-ignored", null, detail.formatted(peer)))
+        .toList();
+  }
+
+  @Override
+  public void startHttp(
+      StorageWiring storage,
+      TypeWiring types,
+      Entities entities,
+      ServiceWiring services,
+      OpenTelemetry telemetry,
+      Runnable leave) {
+    if (setup.hasHttp()) {
+      http =
+          Optional.of(
+              HttpWiring.start(
+                  this, storage, types, entities, services, telemetry, leave, lifetime));
+    }
+  }
+
+  @Override
+  public boolean isLagging() {
+    return rules.isLagging();
+  }
+
+  @Override
+  public void connectMqtt(ActorSystem<Void> system) throws StartupException {
+    if (http.isPresent()) {
+      http.get().connectMqtt(setup, system, metrics.sync(), lifetime);
+    }
+  }
+
+  @Override
+  public CompletionStage<MetricSnapshots> metrics() {
+    return metrics.snapshots();
+  }
+
+  @Override
+  public void leave() {
+    http.ifPresent(it -> it.api().leave());
+  }
+
+  @Override
+  public void moveStreams(Duration time) throws InterruptedException {
+    if (http.isPresent()) {
+      http.get().api().moveStreams(time);
+    }
+  }
+}
