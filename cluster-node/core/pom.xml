@@ -41,6 +41,10 @@
     </dependency>
     <dependency>
       <groupId>dev.converge</groupId>
+      <artifactId>converge-node-store</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.converge</groupId>
       <artifactId>converge-edge-protocol</artifactId>
     </dependency>
     <dependency>

@@ -2,7 +2,6 @@ package dev.converge.node;
 
 import com.typesafe.config.Config;
 import dev.converge.node.actors.ActorCluster;
-import dev.converge.node.actors.EntitiesBinding;
 import dev.converge.node.cluster.ClusterView;
 import dev.converge.node.cluster.Faults;
 import dev.converge.node.config.LoadedConfig;
@@ -18,6 +17,7 @@ import dev.converge.node.lifecycle.StartupException;
 import dev.converge.node.replicator.Replicator;
 import dev.converge.node.store.DistributedData;
 import dev.converge.node.store.StoreException;
+import dev.converge.node.store.binding.EntitiesBinding;
 import dev.converge.pekko.Entities;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.IncompatibleDataException;

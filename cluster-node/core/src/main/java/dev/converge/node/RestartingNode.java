@@ -1,10 +1,10 @@
 package dev.converge.node;
 
 import com.typesafe.config.Config;
-import dev.converge.node.actors.EntitiesBinding;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.lifecycle.RunningNode;
 import dev.converge.node.lifecycle.StartupException;
+import dev.converge.node.store.binding.EntitiesBinding;
 import dev.converge.pekko.replication.MachineClock;
 import dev.converge.pekko.threads.Daemon;
 import java.util.ArrayList;

@@ -2,7 +2,7 @@ package dev.converge.projection.query;
 
 import com.typesafe.config.Config;
 import dev.converge.engine.fold.Folded;
-import dev.converge.node.actors.EntitiesBinding;
+import dev.converge.node.store.binding.EntitiesBinding;
 import dev.converge.pekko.Entities;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.javadsl.EventTags;

@@ -11,6 +11,7 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import dev.converge.edge.client.EdgeClient;
 import dev.converge.node.ConvergeNode;
 import dev.converge.node.cli.Main;
+import dev.converge.node.store.ReplicatedStore;
 import dev.converge.node.sync.mqtt.MqttGatewayProvider;
 import dev.converge.pekko.Entities;
 import dev.converge.pekko.EntityType;
@@ -26,6 +27,7 @@ class PackageCirclesTest {
         EntityType.class,
         Entities.class,
         EdgeClient.class,
+        ReplicatedStore.class,
         ConvergeNode.class,
         Main.class
       })
@@ -44,8 +46,17 @@ class PackageCirclesTest {
             resideInAPackage(parent + ".*")
                 .and(
                     resideOutsideOfPackages(
-                        "..journal.history", "..journal.tables", "..store.region")))
-        .check(classes(Entities.class, ConvergeNode.class, Main.class, MqttGatewayProvider.class));
+                        "..journal.history",
+                        "..journal.tables",
+                        "..store.binding",
+                        "..store.region")))
+        .check(
+            classes(
+                Entities.class,
+                ReplicatedStore.class,
+                ConvergeNode.class,
+                Main.class,
+                MqttGatewayProvider.class));
   }
 
   private static JavaClasses classes(Class<?>... ofModules) {

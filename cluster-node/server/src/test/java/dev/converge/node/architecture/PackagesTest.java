@@ -66,6 +66,9 @@ class PackagesTest {
     }
     assertThat(split)
         .containsExactly(
-            "dev.converge.node.entity", "dev.converge.pekko", "dev.converge.pekko.wire");
+            "dev.converge.node.cluster",
+            "dev.converge.node.entity",
+            "dev.converge.pekko",
+            "dev.converge.pekko.wire");
   }
 }

@@ -1,7 +1,5 @@
 package dev.converge.node.ddata;
 
-import dev.converge.node.actors.EntitiesBinding;
-import dev.converge.node.actors.EntitiesBinding.Node;
 import dev.converge.node.ddata.Replicator.Command;
 import dev.converge.node.ddata.Replicator.Delete;
 import dev.converge.node.ddata.Replicator.Get;
@@ -14,6 +12,8 @@ import dev.converge.node.ddata.Replicator.Update;
 import dev.converge.node.ddata.Translation.Existence;
 import dev.converge.node.replicator.ReplicatorSupport;
 import dev.converge.node.store.Consistency;
+import dev.converge.node.store.binding.EntitiesBinding;
+import dev.converge.node.store.binding.EntitiesBinding.Node;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Collections;

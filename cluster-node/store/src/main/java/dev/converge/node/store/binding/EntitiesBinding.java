@@ -1,4 +1,4 @@
-package dev.converge.node.actors;
+package dev.converge.node.store.binding;
 
 import dev.converge.node.store.DistributedData;
 import dev.converge.pekko.Entities;

@@ -1,8 +1,8 @@
 package dev.converge.node.ddata;
 
 import dev.converge.crdt.clock.HybridTimestamp;
-import dev.converge.node.actors.EntitiesBinding;
-import dev.converge.node.actors.EntitiesBinding.Node;
+import dev.converge.node.store.binding.EntitiesBinding;
+import dev.converge.node.store.binding.EntitiesBinding.Node;
 import dev.converge.pekko.NodeClock;
 import dev.converge.pekko.replication.MachineClock;
 import java.util.concurrent.CompletableFuture;
