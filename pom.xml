@@ -27,6 +27,7 @@
     <module>edge/client</module>
     <module>edge/android</module>
     <module>cluster-node/store</module>
+    <module>cluster-node/embedded</module>
     <module>cluster-node/core</module>
     <module>cluster-node/access</module>
     <module>cluster-node/embedding-tests</module>

@@ -57,6 +57,11 @@
       </dependency>
       <dependency>
         <groupId>dev.converge</groupId>
+        <artifactId>converge-node-embedded</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.converge</groupId>
         <artifactId>converge-node-core</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -45,6 +45,10 @@
     </dependency>
     <dependency>
       <groupId>dev.converge</groupId>
+      <artifactId>converge-node-embedded</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.converge</groupId>
       <artifactId>converge-edge-protocol</artifactId>
     </dependency>
     <dependency>

@@ -11,6 +11,7 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import dev.converge.edge.client.EdgeClient;
 import dev.converge.node.ConvergeNode;
 import dev.converge.node.cli.Main;
+import dev.converge.node.features.FeatureWiring;
 import dev.converge.node.store.ReplicatedStore;
 import dev.converge.node.sync.mqtt.MqttGatewayProvider;
 import dev.converge.pekko.Entities;
@@ -29,6 +30,7 @@ class PackageCirclesTest {
         EdgeClient.class,
         ReplicatedStore.class,
         ConvergeNode.class,
+        FeatureWiring.class,
         Main.class
       })
   void packages_of_a_module_form_no_circles(Class<?> ofModule) {
@@ -55,6 +57,7 @@ class PackageCirclesTest {
                 Entities.class,
                 ReplicatedStore.class,
                 ConvergeNode.class,
+                FeatureWiring.class,
                 Main.class,
                 MqttGatewayProvider.class));
   }
