@@ -40,7 +40,7 @@ import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The implementation of {@link DistributedData} on this node, which a {@link StoreSync}
+ * The implementation of {@link DistributedData} on this node, which a {@link StoreGossip}
  * synchronizes with the other nodes.
  *
  * <p>This object owns the data, which is unaffected by changes of connections or cluster systems.

@@ -2,7 +2,7 @@ package dev.converge.node.store;
 
 import dev.converge.crdt.ORMap;
 import dev.converge.crdt.Variant;
-import dev.converge.node.store.StoreSync.Outgoing;
+import dev.converge.node.store.StoreGossip.Outgoing;
 import dev.converge.node.store.bucket.BucketRange;
 import dev.converge.node.store.share.StoreResources;
 import dev.converge.node.store.sync.PushPause;
@@ -30,7 +30,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the {@link StoreSync} on its own serial executor, and delivers its messages and timers.
+ * Runs the {@link StoreGossip} on its own serial executor, and delivers its messages and timers.
  * Whenever a peer's connection changes, the peer is treated as new, so that messages in flight are
  * sent again. Thread-safe.
  */
@@ -44,7 +44,7 @@ public final class StoreLoop implements AutoCloseable {
   private static final StoreSerializer SERIALIZER = new StoreSerializer();
 
   private final LocalStore store;
-  private final StoreSync exchange;
+  private final StoreGossip exchange;
   private final Sender self;
   private final BucketRange buckets;
   private final SerialExecutor thread;
@@ -54,7 +54,7 @@ public final class StoreLoop implements AutoCloseable {
   private final AtomicBoolean isFlushScheduled = new AtomicBoolean();
 
   /** The saved writes and the quorums that the exchange has yet to see, in order. */
-  private final Queue<StoreSync.Input> inbox = new ConcurrentLinkedQueue<>();
+  private final Queue<StoreGossip.Input> inbox = new ConcurrentLinkedQueue<>();
 
   private final AtomicBoolean isDrainScheduled = new AtomicBoolean();
 
@@ -96,7 +96,7 @@ public final class StoreLoop implements AutoCloseable {
       StoreResources resources,
       CompletableFuture<Throwable> ended) {
     this.store = store;
-    this.exchange = new StoreSync(store, writer, nodes, resources.firstRequest());
+    this.exchange = new StoreGossip(store, writer, nodes, resources.firstRequest());
     this.buckets = resources.buckets();
     this.self = new Sender(writer.replica().name(), process, 0);
     this.thread = resources.exchange("converge-store-exchange", ended);
@@ -139,7 +139,7 @@ public final class StoreLoop implements AutoCloseable {
   /** Pushes saved writes to the peers. */
   public void push(List<Part> parts) {
     if (isStarted.get()) {
-      inbox.add(new StoreSync.Written(parts));
+      inbox.add(new StoreGossip.Written(parts));
       scheduleDrain();
     }
   }
@@ -147,9 +147,9 @@ public final class StoreLoop implements AutoCloseable {
   /** Registers a read or write that waits for other nodes. */
   public void await(Quorum quorum) {
     if (quorum.isRead()) {
-      execute(() -> step(new StoreSync.Await(quorum)));
+      execute(() -> step(new StoreGossip.Await(quorum)));
     } else {
-      inbox.add(new StoreSync.Await(quorum));
+      inbox.add(new StoreGossip.Await(quorum));
       isAwaited = true;
       scheduleDrain();
     }
@@ -196,7 +196,7 @@ public final class StoreLoop implements AutoCloseable {
           if (connectionId != null) {
             Sender from = new Sender(peer, message.from().process(), connectionId);
             try {
-              step(new StoreSync.Received(peer, new StoreMessage(from, message.body())));
+              step(new StoreGossip.Received(peer, new StoreMessage(from, message.body())));
             } catch (WireFormatException e) {
               LOG.error("cannot decode a store message from {}: {}", peer, e.getMessage());
             }
@@ -224,20 +224,20 @@ public final class StoreLoop implements AutoCloseable {
     Long before = connectionIds.remove(peer);
     if (transportTo(peer) != null) {
       connectionIds.put(peer, ++lastConnectionId);
-      step(new StoreSync.Up(peer, lastConnectionId));
+      step(new StoreGossip.Up(peer, lastConnectionId));
     } else if (before != null) {
-      step(new StoreSync.Down(peer, before));
+      step(new StoreGossip.Down(peer, before));
     }
   }
 
   private void drain() {
     isDrainScheduled.set(false);
     isAwaited = false;
-    List<StoreSync.Input> inputs = new ArrayList<>();
+    List<StoreGossip.Input> inputs = new ArrayList<>();
     int deltas = 0;
-    for (StoreSync.Input input = inbox.poll(); input != null; input = inbox.poll()) {
+    for (StoreGossip.Input input = inbox.poll(); input != null; input = inbox.poll()) {
       inputs.add(input);
-      deltas += input instanceof StoreSync.Written written ? written.parts().size() : 0;
+      deltas += input instanceof StoreGossip.Written written ? written.parts().size() : 0;
     }
     Duration pause = PushPause.afterSaved(deltas);
     if (!isPausing && !pause.isZero()) {
@@ -254,7 +254,7 @@ public final class StoreLoop implements AutoCloseable {
 
   private void tick() {
     thread.aligned(TICK, this::tick); // the partitions of a worker share one wake-up
-    step(StoreSync.Tick.TICK);
+    step(StoreGossip.Tick.TICK);
     hasMetPeers |= exchange.hasMetPeers();
     flush();
   }
@@ -281,7 +281,7 @@ public final class StoreLoop implements AutoCloseable {
       }
       if (!parts.isEmpty()) {
         owedPause = PushPause.afterUnsaved(parts.size(), thread.nanoTime() - start);
-        step(new StoreSync.Written(parts));
+        step(new StoreGossip.Written(parts));
       }
     }
   }
@@ -295,7 +295,7 @@ public final class StoreLoop implements AutoCloseable {
     return ByteString.fromArrayUnsafe(BucketCodec.encode(delta));
   }
 
-  private void step(StoreSync.Input input) {
+  private void step(StoreGossip.Input input) {
     deliver(exchange.step(input, thread.millis()));
   }
 

@@ -23,8 +23,8 @@ import java.util.List;
 import org.apache.pekko.util.ByteString;
 
 /**
- * The responding side of {@link StoreSync}, which serves the requests of a peer that lacks data. No
- * response depends on an earlier one, so it keeps no state for the peer. Not thread-safe.
+ * The responding side of {@link StoreGossip}, which serves the requests of a peer that lacks data.
+ * No response depends on an earlier one, so it keeps no state for the peer. Not thread-safe.
  */
 final class SyncResponder {
   private static final int MAX_MESSAGE_RUNS = 20_000;

@@ -7,7 +7,7 @@
  * over a fixed number of buckets. Each bucket is an {@code ORMap} with one causal context, so a
  * deleted key leaves no tombstone. Nodes compare and exchange <em>ranges of dots</em> from these
  * contexts, so deletions and values of any size are replicated in small messages. The local copy of
- * the buckets outlives the cluster's ActorSystem. {@code StoreSync} decides what to send, {@code
+ * the buckets outlives the cluster's ActorSystem. {@code StoreGossip} decides what to send, {@code
  * StoreLoop} sends it, and {@code StoreSaver} persists the buckets in a database.
  *
  * <p>The subpackages {@code type}, {@code bucket}, {@code sync} and {@code disk} are internal. They

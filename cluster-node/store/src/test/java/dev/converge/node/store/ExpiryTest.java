@@ -49,7 +49,7 @@ class ExpiryTest {
     final LocalStore store;
     final Writer writer;
     final KeyExpirer expirer;
-    final StoreSync exchange;
+    final StoreGossip exchange;
     boolean expires = true;
     int removals;
 
@@ -65,24 +65,24 @@ class ExpiryTest {
               new StoreExpiry(RULES, others));
       this.writer = new Writer(ReplicaId.of(name), new NodeClock(() -> now), 1 << 20);
       this.expirer = new KeyExpirer(store, writer, null, () -> now);
-      this.exchange = new StoreSync(store, writer, all.size());
+      this.exchange = new StoreGossip(store, writer, all.size());
     }
 
-    void step(StoreSync.Input input) {
-      for (StoreSync.Outgoing out : exchange.step(input, now)) {
+    void step(StoreGossip.Input input) {
+      for (StoreGossip.Outgoing out : exchange.step(input, now)) {
         StoreMessage message =
             new StoreMessage(new StoreMessage.Sender(name, 1 << 20, 1), out.body());
         flights.add(
             () -> {
               if (!cut.contains(name) && !cut.contains(out.peer())) {
-                node(out.peer()).step(new StoreSync.Received(name, message));
+                node(out.peer()).step(new StoreGossip.Received(name, message));
               }
             });
       }
     }
 
     void turn() {
-      step(StoreSync.Tick.TICK);
+      step(StoreGossip.Tick.TICK);
       if (expires) {
         int before = store.size();
         expirer.tick();
@@ -97,7 +97,7 @@ class ExpiryTest {
         }
       }
       if (!parts.isEmpty()) {
-        step(new StoreSync.Written(parts));
+        step(new StoreGossip.Written(parts));
       }
     }
 
@@ -131,7 +131,7 @@ class ExpiryTest {
     for (One one : nodes) {
       nodes.stream()
           .filter(other -> other != one)
-          .forEach(other -> one.step(new StoreSync.Up(other.name, 1)));
+          .forEach(other -> one.step(new StoreGossip.Up(other.name, 1)));
     }
     pass(Duration.ofSeconds(2));
   }

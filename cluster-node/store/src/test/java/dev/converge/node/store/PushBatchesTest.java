@@ -38,7 +38,7 @@ class PushBatchesTest {
 
   private final LocalStore here = store();
   private final LocalStore there = store();
-  private final StoreSync sync = new StoreSync(here, A, 2);
+  private final StoreGossip sync = new StoreGossip(here, A, 2);
 
   private static LocalStore store() {
     return new LocalStore(StoreLimits.DEFAULT, true, new Subscriptions(Runnable::run));
@@ -60,13 +60,13 @@ class PushBatchesTest {
     save(here);
   }
 
-  private List<StoreSync.Outgoing> receive(StoreMessage.Body body) {
+  private List<StoreGossip.Outgoing> receive(StoreMessage.Body body) {
     StoreMessage message = new StoreMessage(new StoreMessage.Sender("b", 0, 7), body);
-    return sync.step(new StoreSync.Received("b", message), 0);
+    return sync.step(new StoreGossip.Received("b", message), 0);
   }
 
   private void meet() {
-    sync.step(new StoreSync.Up("b", 7), 0);
+    sync.step(new StoreGossip.Up("b", 7), 0);
     receive(new StoreMessage.Equal(true));
   }
 

@@ -63,7 +63,7 @@ final class StoreSimulation {
     private final Disk disk = new Disk();
     private final Map<Integer, List<Runnable>> unsaved = new HashMap<>();
     LocalStore store = newStore();
-    @Nullable StoreSync exchange;
+    @Nullable StoreGossip exchange;
     private Writer writer;
     private StoreMessage.Sender self;
 
@@ -93,11 +93,11 @@ final class StoreSimulation {
           (index, state) -> store.load(index, BucketCodec.decode(BucketCodec.encode(state))));
       writer = newWriter();
       self = new StoreMessage.Sender(name, writer.life(), writer.life());
-      exchange = new StoreSync(store, writer, nodes.size());
+      exchange = new StoreGossip(store, writer, nodes.size());
       for (SimulatedNode other : nodes) {
         if (other != this && other.isUp()) {
-          step(new StoreSync.Up(other.name, other.self.system()));
-          other.step(new StoreSync.Up(name, self.system()));
+          step(new StoreGossip.Up(other.name, other.self.system()));
+          other.step(new StoreGossip.Up(name, self.system()));
         }
       }
     }
@@ -105,18 +105,18 @@ final class StoreSimulation {
     void kill() {
       for (SimulatedNode other : nodes) {
         if (other != this && random.nextBoolean()) {
-          other.step(new StoreSync.Down(name, self.system()));
+          other.step(new StoreGossip.Down(name, self.system()));
         }
       }
       exchange = null;
       unsaved.clear();
     }
 
-    void step(StoreSync.Input input) {
+    void step(StoreGossip.Input input) {
       if (exchange == null) {
         return;
       }
-      for (StoreSync.Outgoing outgoing : exchange.step(input, now)) {
+      for (StoreGossip.Outgoing outgoing : exchange.step(input, now)) {
         List<Integer> waits = new ArrayList<>(outgoing.whenSaved());
         waits.removeIf(bucket -> store.whenSaved(bucket).isDone());
         if (waits.isEmpty()) {
@@ -128,7 +128,7 @@ final class StoreSimulation {
       }
     }
 
-    private void send(StoreSync.Outgoing outgoing) {
+    private void send(StoreGossip.Outgoing outgoing) {
       messages++;
       byte[] bytes = SERIALIZER.toBinary(new StoreMessage(self, outgoing.body()));
       if (bytes.length > 2 << 20) {
@@ -144,7 +144,7 @@ final class StoreSimulation {
 
     /** Tells of what has changed, and saves it. */
     void flush() {
-      StoreSync present = exchange;
+      StoreGossip present = exchange;
       if (present == null || (!isDurable && !present.wantsWrites())) {
         return;
       }
@@ -172,7 +172,7 @@ final class StoreSimulation {
         }
       }
       if (!parts.isEmpty()) {
-        step(new StoreSync.Written(parts));
+        step(new StoreGossip.Written(parts));
       }
     }
 
@@ -287,12 +287,12 @@ final class StoreSimulation {
       for (Flight flight : due) {
         SimulatedNode to = node(flight.to());
         if (!cuts.contains(flight.from() + ">" + flight.to())) {
-          to.step(new StoreSync.Received(flight.from(), flight.message()));
+          to.step(new StoreGossip.Received(flight.from(), flight.message()));
         }
       }
       for (SimulatedNode node : nodes) {
         if (now % TICK < 6) {
-          node.step(StoreSync.Tick.TICK);
+          node.step(StoreGossip.Tick.TICK);
         }
         node.flush();
       }
@@ -323,7 +323,7 @@ final class StoreSimulation {
     for (SimulatedNode a : nodes) {
       for (SimulatedNode b : nodes) {
         if (a != b) {
-          a.step(new StoreSync.Up(b.name, b.self.system()));
+          a.step(new StoreGossip.Up(b.name, b.self.system()));
         }
       }
     }

@@ -14,10 +14,10 @@ import org.jspecify.annotations.Nullable;
  * Runs the first command of each new entity in a bulk write, and keeps none of these entities in
  * memory. Their turns run back to back, without a hand-off between threads. Thread-safe.
  *
- * <p>The command runs in an ordinary {@link EntityActor}, whose handle takes the key's slot as one
- * that is already leaving memory. So the rules for leaving entities settle every race: no second
- * actor starts, rows from peers reach the inbox, and later work waits in the {@link Registry},
- * which also gets back whatever the actor has not answered.
+ * <p>The command runs in an ordinary {@link EntityProcessor}, whose handle takes the key's slot as
+ * one that is already leaving memory. So the rules for leaving entities settle every race: no
+ * second actor starts, rows from peers reach the inbox, and later work waits in the {@link
+ * Registry}, which also gets back whatever the actor has not answered.
  */
 final class BulkCreations {
   /** The most turns before the thread is offered to other tasks. */

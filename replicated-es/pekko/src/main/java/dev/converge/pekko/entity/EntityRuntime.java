@@ -230,7 +230,7 @@ public final class EntityRuntime implements EntityHost {
     if (type == null) {
       throw new IllegalStateException("entity type not found for '" + key + "'");
     }
-    return EntityActor.create(type, Keys.idOf(key), this, handle, state);
+    return EntityProcessor.create(type, Keys.idOf(key), this, handle, state);
   }
 
   private void created(List<Registry.Stopped> entities) {

@@ -3,9 +3,9 @@
  * view of its rows, and appends its own.
  *
  * <p>{@link dev.converge.pekko.entity.EntityRuntime} passes rows, requests and frontiers to the
- * {@code EntityActor}s, which {@code Registry} starts and {@code EntityCache} evicts. The runtime
- * builds on the subpackages {@code command}, {@code storage} and {@code memory}. The subpackages
- * {@code hooks} and {@code repair} build on the runtime.
+ * {@code EntityProcessor}s, which {@code Registry} starts and {@code EntityCache} evicts. The
+ * runtime builds on the subpackages {@code command}, {@code storage} and {@code memory}. The
+ * subpackages {@code hooks} and {@code repair} build on the runtime.
  */
 @NullMarked
 package dev.converge.pekko.entity;

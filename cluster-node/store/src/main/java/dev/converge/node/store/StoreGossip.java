@@ -35,8 +35,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The protocol by which the nodes' stores converge. Writes are pushed immediately, and anti-entropy
- * repairs whatever a push has missed.
+ * The gossip protocol by which the nodes' stores converge. Writes are pushed immediately, and
+ * anti-entropy repairs whatever a push has missed.
  *
  * <table>
  * <caption>Anti-entropy, driven by the node that lacks data</caption>
@@ -58,7 +58,7 @@ import org.jspecify.annotations.Nullable;
  * <p>This is a state machine: it takes inputs and the time, updates the {@link LocalStore}, and
  * returns the messages to send. Not thread-safe.
  */
-final class StoreSync {
+final class StoreGossip {
   /** Time between two comparisons with a peer. */
   static final long COMPARE_MILLIS = 500;
 
@@ -198,12 +198,12 @@ final class StoreSync {
    *
    * @param nodes the number of configured nodes
    */
-  public StoreSync(LocalStore store, Writer writer, int nodes) {
+  public StoreGossip(LocalStore store, Writer writer, int nodes) {
     this(store, writer, nodes, 0);
   }
 
   /** Creates a state machine whose requests are numbered after {@code lastNumber}. */
-  StoreSync(LocalStore store, Writer writer, int nodes, long lastNumber) {
+  StoreGossip(LocalStore store, Writer writer, int nodes, long lastNumber) {
     this.lastNumber = lastNumber;
     this.store = store;
     this.writer = writer;

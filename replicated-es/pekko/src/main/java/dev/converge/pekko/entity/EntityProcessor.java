@@ -56,8 +56,8 @@ import org.slf4j.LoggerFactory;
  * <tr><td>any</td><td>failure of the journal, a damaged row, too many rows</td><td>stopped</td></tr>
  * </table>
  */
-final class EntityActor<C, E, S> implements Mailbox.Actor {
-  private static final Logger LOG = LoggerFactory.getLogger(EntityActor.class);
+final class EntityProcessor<C, E, S> implements Mailbox.Actor {
+  private static final Logger LOG = LoggerFactory.getLogger(EntityProcessor.class);
 
   private final EntityKind<C, E, S> kind;
   private final ReplicatedEntity<C, E, S> entity;
@@ -97,7 +97,7 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
   private record Storing<C, E, S>(
       WorkBatch<C, E, S> batch, boolean wantsFold, EntityMsg.@Nullable Hold hold) {}
 
-  private EntityActor(
+  private EntityProcessor(
       EntityType<C, E, S> type, String id, EntityHost host, EntityHandle handle, ActorState state) {
     this.entity = type.factory().apply(id);
     this.mayReplyFromHandler = entity.mayReplyFromHandler();
@@ -130,7 +130,7 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
   static <C, E, S> Mailbox.@Nullable Actor create(
       EntityType<C, E, S> type, String id, EntityHost host, EntityHandle handle, ActorState state) {
     try {
-      return new EntityActor<>(type, id, host, handle, state);
+      return new EntityProcessor<>(type, id, host, handle, state);
     } catch (Throwable e) {
       state.reason = EntityAlarms.codeFailed(handle.key, host, e);
       return null;
