@@ -29,7 +29,12 @@
   <dependencies>
     <dependency>
       <groupId>dev.converge</groupId>
-      <artifactId>converge-cluster-node</artifactId>
+      <artifactId>converge-node-core</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>ch.qos.logback</groupId>
+      <artifactId>logback-classic</artifactId>
+      <version>1.5.32</version>
     </dependency>
     <dependency>
       <groupId>org.junit.jupiter</groupId>
