@@ -31,6 +31,7 @@
     <module>cluster-node/core</module>
     <module>cluster-node/access</module>
     <module>cluster-node/embedding-tests</module>
+    <module>cluster-node/minimal-tests</module>
     <module>cluster-node/mqtt</module>
     <module>cluster-node/projection</module>
     <module>cluster-node/sharding</module>

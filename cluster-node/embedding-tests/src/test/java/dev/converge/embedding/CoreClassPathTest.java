@@ -6,10 +6,13 @@ import java.io.File;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -72,13 +75,47 @@ class CoreClassPathTest {
   @Test
   @Tag("integration")
   void nodesReplicateAndServeHttpOnExactlyThatClassPath(@TempDir Path directory) throws Exception {
+    runTwoNodes(classPath(), directory);
+  }
+
+  @Test
+  @Tag("integration")
+  void aShadedJarWithoutServiceFilesStillServesHttp(@TempDir Path directory) throws Exception {
+    Path shaded = directory.resolve("shaded.jar");
+    try (FileSystem jar =
+        FileSystems.newFileSystem(shaded, Map.of("create", true, "noCompression", true))) {
+      for (Path entry : entries()) {
+        try (FileSystem zip = Files.isDirectory(entry) ? null : FileSystems.newFileSystem(entry)) {
+          shade(zip == null ? entry : zip.getPath("/"), jar);
+        }
+      }
+    }
+    runTwoNodes(shaded.toString(), directory);
+  }
+
+  /** Concatenates the configuration files, as Pekko requires. */
+  private static void shade(Path root, FileSystem jar) throws IOException {
+    try (Stream<Path> files = Files.walk(root)) {
+      for (Path file : files.filter(Files::isRegularFile).toList()) {
+        Path copy = jar.getPath("/" + root.relativize(file));
+        Files.createDirectories(copy.getParent());
+        if (copy.toString().endsWith(".conf") && Files.exists(copy)) {
+          Files.writeString(copy, Files.readString(copy) + "\n" + Files.readString(file));
+        } else if (!copy.startsWith("/META-INF/services")) {
+          Files.write(copy, Files.readAllBytes(file));
+        }
+      }
+    }
+  }
+
+  private static void runTwoNodes(String classPath, Path directory) throws Exception {
     Path output = directory.resolve("output.txt");
     Process program =
         new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1",
                 "-cp",
-                classPath() + File.pathSeparator + "target/test-classes",
+                classPath + File.pathSeparator + "target/test-classes",
                 TwoNodes.class.getName(),
                 directory.toString())
             .redirectErrorStream(true)

@@ -38,7 +38,8 @@ final class TwoNodes {
           "/v1/data/online",
           "/v1/entities/sum/x",
           "/v1/nodes/b/status",
-          "/v1/openapi.json");
+          "/v1/openapi.json",
+          "/v1/status");
 
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
   private static final Duration POLL = Duration.ofMillis(20);
