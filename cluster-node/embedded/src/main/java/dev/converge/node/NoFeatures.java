@@ -1,6 +1,5 @@
 package dev.converge.node;
 
-import com.typesafe.config.ConfigFactory;
 import dev.converge.node.config.AccessSettings;
 import dev.converge.node.config.EdgeConfig;
 import dev.converge.node.config.FileSettings;
@@ -41,10 +40,7 @@ record NoFeatures(NodeSetup setup) implements NodeFeatures {
     refuse(
         config.access().tokensFile().isPresent() || config.access().jwt().isPresent(),
         "authentication");
-    FileSettings files = FileSettings.from(setup.raw());
-    refuse(
-        files.isEnabled() && !files.equals(FileSettings.from(ConfigFactory.empty())),
-        "converge.files");
+    refuse(FileSettings.from(setup.raw()).isEnabled(), "converge.files");
     try {
       refuse(!AccessSettings.from(setup.raw(), config).isEmpty(), "an access rule or a schema");
     } catch (InvalidConfigException e) {

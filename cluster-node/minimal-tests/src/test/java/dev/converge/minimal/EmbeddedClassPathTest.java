@@ -109,18 +109,21 @@ class EmbeddedClassPathTest {
   @ValueSource(
       strings = {
         "edge.max-writes = 7",
-        "files.max-size = 7M",
-        "webhooks.hook { url = \"http://127.0.0.1:1/\", types = [counter], secret-file = key }"
+        "files.enabled = on",
+        "webhooks.hook { url = \"http://127.0.0.1:1/\", types = [counter], secret-file = \"KEY\" }"
       })
-  void theSettingsOfAMissingFeatureAreRefused(String setting) {
-    assertThatThrownBy(() -> alone("converge." + setting).start()).hasMessageContaining(CORE);
+  void theSettingsOfAMissingFeatureAreRefused(String setting) throws IOException {
+    Path key = Files.writeString(directory.resolve("key"), "a".repeat(44));
+    assertThatThrownBy(() -> alone("converge." + setting.replace("KEY", key.toString())).start())
+        .hasMessageContaining(CORE);
   }
 
   @Test
   void aTextIndexNamesLucene() {
     assertThatThrownBy(
             () ->
-                alone("converge { documents.note {}, indexes.note.words.text = [title] }").start())
+                alone("converge { documents.note {}, indexes.note.words = [text(fields.title)] }")
+                    .start())
         .hasMessageContaining("lucene-analysis-common");
   }
 
