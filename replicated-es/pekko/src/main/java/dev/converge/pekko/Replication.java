@@ -343,6 +343,11 @@ public final class Replication implements AutoCloseable {
     }
 
     @Override
+    public void storing() {
+      late.membership().storing();
+    }
+
+    @Override
     public boolean tells(ReplicaId peer) {
       return late.membership().tells(peer);
     }

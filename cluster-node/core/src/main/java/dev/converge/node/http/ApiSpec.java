@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * The OpenAPI file {@code openapi.json}. Routes take their supported parameters and headers from
@@ -30,10 +31,18 @@ public final class ApiSpec {
   private static final String PARAMETERS = "parameters";
   private static final ObjectNode DOCUMENT = load();
 
+  /** By the method and pattern of a route; each conditional request needs its operation. */
+  private static final Map<List<String>, Optional<Operation>> OPERATIONS =
+      new ConcurrentHashMap<>();
+
   private ApiSpec() {}
 
   /** Returns the operation of a route, such as {@code GET /v1/data/{key}}, if the file has it. */
   public static Optional<Operation> operation(String method, String pattern) {
+    return OPERATIONS.computeIfAbsent(List.of(method, pattern), route -> find(method, pattern));
+  }
+
+  private static Optional<Operation> find(String method, String pattern) {
     JsonNode operation = DOCUMENT.path("paths").path(pattern).path(method.toLowerCase(Locale.ROOT));
     if (operation.isMissingNode()) {
       return Optional.empty();

@@ -75,6 +75,8 @@ final class Committer implements AutoCloseable {
   void submitted(Job job) {
     if (job instanceof Job.Store) {
       pace.peerArrived();
+    } else if (job instanceof Job.RaiseWatermark) {
+      pace.hurry();
     }
     pace.arrived();
     wake();

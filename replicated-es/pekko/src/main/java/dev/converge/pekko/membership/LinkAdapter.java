@@ -48,6 +48,14 @@ record LinkAdapter(MembershipContext context, Incarnation incarnation) implement
   }
 
   @Override
+  public void storing() {
+    Member member = incarnation.member();
+    if (member != null) {
+      member.progress().anticipateWatermark();
+    }
+  }
+
+  @Override
   public boolean tells(ReplicaId peer) {
     Member member = incarnation.member();
     return member != null && member.tells(peer);

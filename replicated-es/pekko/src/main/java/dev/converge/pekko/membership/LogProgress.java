@@ -138,6 +138,11 @@ final class LogProgress {
     watermarks.wanted(time, waiting);
   }
 
+  /** See {@link WatermarkPublisher#anticipate}. */
+  void anticipateWatermark() {
+    watermarks.anticipate();
+  }
+
   /** Applies the newest local watermark, whichever component stored it. */
   void refreshWatermark() {
     Promise newest = context.log.promise();

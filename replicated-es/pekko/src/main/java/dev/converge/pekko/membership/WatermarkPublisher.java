@@ -25,6 +25,9 @@ final class WatermarkPublisher {
   /** The times that nodes wait for, by their names. */
   private final Map<String, HybridTimestamp> waiting = new HashMap<>();
 
+  /** Whether a peer has requested an urgent watermark since the last one was anticipated. */
+  private boolean isInDemand;
+
   private boolean isStoringUrgent;
   private boolean planned;
   private boolean active;
@@ -62,6 +65,7 @@ final class WatermarkPublisher {
   void wanted(HybridTimestamp time, @Nullable String node) {
     stored(time);
     if (node != null) {
+      isInDemand |= !node.equals(context.self().name());
       waiting.merge(node, time, HybridTimestamp::max);
       publishIfUrgent();
     }
@@ -71,9 +75,24 @@ final class WatermarkPublisher {
   private void publishIfUrgent() {
     HybridTimestamp published = context.log.promise().time();
     waiting.entrySet().removeIf(it -> isSent(it.getKey(), it.getValue(), published));
-    if (!active || isStoringUrgent || waiting.isEmpty()) {
+    if (!waiting.isEmpty()) {
+      publishNow();
+    }
+  }
+
+  /** Stores a watermark beside a peer's rows, if its last ones needed one. That saves a flush. */
+  void anticipate() {
+    if (isInDemand) {
+      isInDemand = false;
+      publishNow();
+    }
+  }
+
+  private void publishNow() {
+    if (!active || isStoringUrgent) {
       return;
     }
+    HybridTimestamp published = context.log.promise().time();
     HybridTimestamp time = context.clock.promisable();
     isStoringUrgent = true;
     if (time.compareTo(published) <= 0) {

@@ -417,6 +417,7 @@ final class LinkMachine {
     List<LogRow> batch = now < storeAt ? null : receiver.batch();
     if (batch != null) {
       effects.store(batch, this::stored);
+      membership.storing();
     }
   }
 

@@ -29,6 +29,11 @@ public interface MembershipSide {
   /** Signals that the rows of a log after this one come from another peer or session. */
   default void continues(String peer, ReplicaId origin, long lsn) {}
 
+  /**
+   * Signals that rows of peers were just submitted, so that a write can still share their commit.
+   */
+  default void storing() {}
+
   /** Returns whether that replica is told what is stored here: false while it is fenced. */
   boolean tells(ReplicaId peer);
 

@@ -44,6 +44,7 @@ public final class CommitPace {
   private volatile Replicating replicating = new Replicating(0, 0);
   private volatile boolean isPeerWaiting;
   private volatile boolean isInRound;
+  private volatile boolean isHurried;
 
   /** The writers that have arrived since the last transaction took its own. */
   private final AtomicInteger arrivals = new AtomicInteger();
@@ -77,6 +78,14 @@ public final class CommitPace {
   }
 
   /**
+   * Ends any wait, because the writers that it expects are waiting for this commit. Thread-safe.
+   */
+  public void hurry() {
+    isHurried = true;
+    LockSupport.unpark(waiter);
+  }
+
+  /**
    * Waits for the time of the next transaction.
    *
    * @param isEnough whether it is to begin at once; asked now and then
@@ -96,13 +105,14 @@ public final class CommitPace {
       isInRound = false;
     }
     isPeerWaiting = false;
+    isHurried = false;
     arrivals.set(0);
   }
 
   private void await(int writers, long deadline, BooleanSupplier isEnough) {
     awaited = writers;
     for (long wait = deadline - System.nanoTime();
-        wait > 0 && arrivals.get() < writers && !isEnough.getAsBoolean();
+        wait > 0 && !isHurried && arrivals.get() < writers && !isEnough.getAsBoolean();
         wait = deadline - System.nanoTime()) {
       LockSupport.parkNanos(wait);
     }
