@@ -115,6 +115,30 @@ class DevicesWithNodeDownTest {
     }
   }
 
+  @Test
+  void aResentWriteIsRefusedOnceTheAbsentNodeIsReleased() throws Exception {
+    List<ConvergeNode> peers = new ArrayList<>();
+    try (RuledNode node =
+        new RuledNode(
+            folder,
+            "converge { partitions.count = 2, replicas { suspend-after = 10s, release-after = 10s } }\n")) {
+      peers.add(node.startPeer(folder, "second"));
+      peers.add(node.startPeer(folder, "third"));
+      Partition partition = node.node().partitions().of("j");
+      await().atMost(RuledNode.LIMIT).until(() -> partition.replicas().level() >= Forms.RELEASES);
+      peers.get(1).faults().cut(Set.of("ruled", "second"));
+      RuledDevice device = new RuledDevice("phone", route(folder.resolve("node.conf")), "job");
+      device.hello();
+      WriteItem empty =
+          device.item("cart", "j", "{'command':'checkout'}").withTried(System.currentTimeMillis());
+      assertThat(device.send(empty)).extracting(Verdict::rule).containsExactly(Verdict.HELD);
+      await().atMost(RuledNode.LIMIT).until(() -> partition.completeMillis() > empty.tried());
+      assertThat(device.write(empty)).extracting(Verdict::is).containsExactly(Is.REFUSED);
+    } finally {
+      peers.forEach(ConvergeNode::stop);
+    }
+  }
+
   private static RuledDevice.Route route(Path config) throws Exception {
     HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     URI sync =

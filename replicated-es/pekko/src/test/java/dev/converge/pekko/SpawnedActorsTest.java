@@ -721,6 +721,29 @@ class SpawnedActorsTest {
   }
 
   @Test
+  void the_node_warns_if_it_stops_an_actor_before_its_receive_timeout() {
+    EntityType<Do, Added, Long> waiting =
+        ReplicatedEventSourcing.actorType("waiting", (context, timers, it) -> new Sum(context, it));
+    var other =
+        cluster.start(
+            "n2",
+            new Entities.Settings(Duration.ofMillis(100), LIMIT, 100, 10, Duration.ZERO),
+            waiting);
+    LoggingTestKit.warn("receive timeout")
+        .expect(
+            kit.system(),
+            () ->
+                join(
+                    other
+                        .get(waiting, "a")
+                        .run(
+                            effect(
+                                sum ->
+                                    sum.context.setReceiveTimeout(
+                                        LIMIT.multipliedBy(10), add(1))))));
+  }
+
+  @Test
   void a_spawned_actor_takes_over_the_stash() {
     AtomicBoolean isOpen = new AtomicBoolean();
     for (long by : List.of(1L, 2L)) {

@@ -12,6 +12,7 @@ import dev.converge.client.ConvergeClient;
 import dev.converge.client.EntityClient;
 import dev.converge.node.lifecycle.ClockedCluster.Deployment;
 import dev.converge.node.testing.Requests.Response;
+import dev.converge.pekko.wire.Forms;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -145,6 +146,32 @@ class DescendantsTest {
       eraseAroundAnUnknownTask(cluster);
       erase(cluster);
       eraseLateArrivals(cluster);
+    }
+  }
+
+  @Test
+  void aCascadeContinuesOnceAnAbsentNodeIsReleased(@TempDir Path folder) throws Exception {
+    try (Accounts accounts = new Accounts(folder);
+        ClockedCluster cluster =
+            new ClockedCluster(folder, 3, TestClock.inThePast(), Lifecycle.SQLITE, accounts)) {
+      cluster.settings("converge.replicas { suspend-after = 10s, release-after = 10s }");
+      cluster.start(DEPLOYMENT, 0, 1, 2);
+      for (int node : cluster.running()) {
+        await("the format")
+            .until(
+                () ->
+                    cluster.get(node, "/v1/replicas").body().at("/forms/written").asInt()
+                        >= Forms.RELEASES);
+      }
+      cluster.stop(2);
+      put(cluster, "job/gone", "team", "north");
+      put(cluster, "task/gone", "job", "gone");
+      delete(cluster, "job/gone");
+      await("the release")
+          .until(() -> cluster.get(0, "/v1/replicas").body().findValue("released") != null);
+      assertThat(isDeleted(cluster, "task/gone")).isFalse();
+      cluster.pass(Duration.ofDays(31));
+      await("the cascade").until(() -> isDeleted(cluster, "task/gone"));
     }
   }
 

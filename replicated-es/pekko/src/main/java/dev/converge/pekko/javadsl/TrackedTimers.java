@@ -53,10 +53,12 @@ final class TrackedTimers {
 
   /** Cancels the timers, which a successor would start again on its recovery. */
   void dismiss(PersistenceId id) {
-    if ((keys.stream().anyMatch(timers::isTimerActive) || !context.getChildren().isEmpty())
+    if ((keys.stream().anyMatch(timers::isTimerActive)
+            || context.classicActorContext().receiveTimeout().isFinite()
+            || !context.getChildren().isEmpty())
         && WARNED.add(id.entityTypeHint())) {
       LOG.warn(
-          "the node stops its actor of {}, which is idle or replaced, so its timers are cancelled and its children stop; spawn the actor yourself, or use a durable timer. This is logged once for each type",
+          "the node stops its actor of {}, which is idle or replaced, so its timers are cancelled, its receive timeout ends and its children stop; spawn the actor yourself, or use a durable timer. This is logged once for each type",
           id.id());
     }
     timers.cancelAll();

@@ -6,11 +6,18 @@ import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.membership.Lineage;
+import dev.converge.node.changes.TimedPositions;
+import dev.converge.node.sync.partition.GatewayPartition;
+import dev.converge.node.sync.partition.HistoryCheck;
+import dev.converge.node.sync.partition.LogMatch;
 import dev.converge.pekko.SessionToken;
 import dev.converge.pekko.feed.FeedCursor;
 import dev.converge.pekko.feed.FeedPlace;
 import dev.converge.pekko.feed.ShortCursors;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** The stored forms of short cursors. */
@@ -52,5 +59,26 @@ class ShortPositionsTest {
         .hasSize(1_000)
         .containsAllEntriesOf(OLD.entries())
         .containsKey(new ReplicaId("b", 1_200));
+  }
+
+  /** The node's files are from before its predecessor's end, and rows 5 to 9 were written again. */
+  @Test
+  void aHistoryWhoseOnlyLogIsLostFindsTheReusedRowsOfThoseThatItOmits() {
+    ReplicaId former = OLD.entries().firstKey();
+    GatewayPartition restored =
+        (GatewayPartition)
+            Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {GatewayPartition.class},
+                (proxy, method, arguments) ->
+                    switch (method.getName()) {
+                      case "held" -> OLD.with(former, 9);
+                      case "finalTo" -> 2_000L;
+                      case "match" -> CompletableFuture.completedFuture(new LogMatch(4, true));
+                      default -> InvocationHandler.invokeDefault(proxy, method, arguments);
+                    });
+    TimedPositions stamp = new TimedPositions(LINEAGE.shorten(OLD.with(NEW, 3)), 1_000);
+    assertThat(HistoryCheck.ofRows(restored, stamp).toCompletableFuture().join().lost())
+        .isEqualTo(Map.of(NEW, 0L, former, 4L));
   }
 }
