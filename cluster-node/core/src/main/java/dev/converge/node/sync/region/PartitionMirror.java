@@ -72,7 +72,6 @@ final class PartitionMirror implements AutoCloseable {
   private volatile Map<ReplicaId, PartitionStatus.LogEnd> lineageLogs = Map.of();
 
   private volatile long lineageAt;
-  private volatile long openingWithoutTails;
 
   /** Whether the last call has failed. Requests do not wait then; the next poll retries. */
   private volatile boolean isDown;
@@ -202,9 +201,15 @@ final class PartitionMirror implements AutoCloseable {
         .handle((done, error) -> true);
   }
 
-  /** Falls back to the status that hosts of 0.5.0 serve, until the partition opens again. */
+  /**
+   * Uses the former status for a host of 0.5.0, also if the partition has only just moved there.
+   */
   private CompletionStage<Reply<WithTails>> status(PartitionStatus.Request request) {
-    if (request.opening() != 0 && request.opening() == openingWithoutTails) {
+    if (region.workers().stream()
+        .anyMatch(
+            it ->
+                it.partitions().contains(id.number())
+                    && !it.facts().containsKey(PartitionServices.STATUS_WITH_TAILS.name()))) {
       return statusWithoutTails(request);
     }
     return PartitionServices.STATUS_WITH_TAILS
@@ -214,7 +219,7 @@ final class PartitionMirror implements AutoCloseable {
               if (!(Failures.cause(error) instanceof CallException)) {
                 return CompletableFuture.failedFuture(error);
               }
-              openingWithoutTails = request.opening();
+
               return statusWithoutTails(request);
             });
   }

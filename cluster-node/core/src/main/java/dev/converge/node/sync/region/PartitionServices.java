@@ -208,6 +208,7 @@ public final class PartitionServices {
 
   /** Registers the services. */
   public void start(EntityCommands commands) {
+    region.publish(STATUS_WITH_TAILS.name(), () -> "served");
     serve(STATUS, this::status);
     serve(LINEAGE, (local, none) -> CompletableFuture.completedFuture(local.lineage()));
     serve(
