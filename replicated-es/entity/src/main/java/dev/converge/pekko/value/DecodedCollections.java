@@ -76,7 +76,13 @@ final class DecodedCollections {
     if (it.getClass() != LinkedHashMap.class) {
       return it instanceof LinkedHashMap; // a subclass usually evicts its eldest entry
     }
-    Map<Object, Object> probe = (Map<Object, Object>) ((LinkedHashMap<?, ?>) it).clone();
+    Map<Object, Object> probe;
+    try {
+      // R8 would bind a direct call to the protected method of a superclass.
+      probe = (Map<Object, Object>) Parts.cloned(it);
+    } catch (ReflectiveOperationException e) {
+      return true;
+    }
     probe.clear();
     List.of(1, 2, 1).forEach(key -> probe.put(key, key));
     return probe.keySet().iterator().next().equals(2);

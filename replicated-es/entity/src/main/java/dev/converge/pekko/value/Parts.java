@@ -206,7 +206,7 @@ final class Parts {
     return cell instanceof Cloneable ? cloned(cell) : SerialForm.of(cell).with(new Object[0]);
   }
 
-  private static Object cloned(Object value) throws ReflectiveOperationException {
+  static Object cloned(Object value) throws ReflectiveOperationException {
     Method clone = CLONES.get(value.getClass());
     if (clone == null) {
       clone = (value instanceof EnumSet ? EnumSet.class : value.getClass()).getMethod("clone");
