@@ -129,11 +129,20 @@ class DevicesWithNodeDownTest {
       peers.get(1).faults().cut(Set.of("ruled", "second"));
       RuledDevice device = new RuledDevice("phone", route(folder.resolve("node.conf")), "job");
       device.hello();
-      WriteItem empty =
-          device.item("cart", "j", "{'command':'checkout'}").withTried(System.currentTimeMillis());
-      assertThat(device.send(empty)).extracting(Verdict::rule).containsExactly(Verdict.HELD);
-      await().atMost(RuledNode.LIMIT).until(() -> partition.completeMillis() > empty.tried());
-      assertThat(device.write(empty)).extracting(Verdict::is).containsExactly(Is.REFUSED);
+      String add = "{'command':'add','item':'tea','quantity':1}";
+      device.write(device.item("cart", "j", add));
+      assertThat(
+              node.send(
+                      RuledNode.OPERATOR,
+                      "POST",
+                      "/v1/entities/cart/j",
+                      "{\"command\":\"checkout\"}")
+                  .statusCode())
+          .isEqualTo(200);
+      WriteItem late = device.item("cart", "j", add).withTried(System.currentTimeMillis());
+      assertThat(device.send(late)).extracting(Verdict::rule).containsExactly(Verdict.HELD);
+      await().atMost(RuledNode.LIMIT).until(() -> partition.completeMillis() > late.tried());
+      assertThat(device.write(late)).extracting(Verdict::is).containsExactly(Is.REFUSED);
     } finally {
       peers.forEach(ConvergeNode::stop);
     }
