@@ -177,7 +177,7 @@ class ReplicasAcceptanceTest extends Scenario {
     assertThat(readAfter(inStore, "500ms").status()).isEqualTo(503);
     retire(1, nameOf(3));
     awaitMembers("retired", epoch + 1, without(3), 1, 2);
-    assertThat(countAfter(seen, "later", "10s").status()).isEqualTo(200);
+    assertThat(countAfter(seen, "later", "10s").status()).isEqualTo(410);
     assertThat(readAfter(inStore, "10s").status()).isEqualTo(200);
 
     nodes.heal();
@@ -185,6 +185,7 @@ class ReplicasAcceptanceTest extends Scenario {
     nodes.awaitCounted("back", "a", 111, 1, 2, 3);
     nodes.awaitCounted("back", "only-there", 5, 1, 2, 3);
     awaitWrites("back", 3);
+    assertThat(countAfter(seen, "later", "10s").status()).isEqualTo(200);
     nodes.count(3, "a", 1_000);
     nodes.awaitCounted("the new incarnation writes", "a", 1_111, 1, 2, 3);
     awaitFinal("the new incarnation writes", "a", 1, 2, 3);
