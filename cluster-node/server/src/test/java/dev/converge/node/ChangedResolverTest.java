@@ -15,6 +15,7 @@ import dev.converge.node.config.NodeConfig.Peer;
 import dev.converge.node.config.NodeConfig.Resolver;
 import dev.converge.node.features.OfflineRestore;
 import dev.converge.node.json.Json;
+import dev.converge.node.testing.Waits;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -80,7 +81,9 @@ class ChangedResolverTest {
     restart(3, config(3, Resolver.MANUAL));
     Path backup = folder.resolve("backup");
     List<JsonNode> all = List.of(unnamed, mixed, manual);
-    await(() -> documents(3).equals(all));
+    Waits.await("the joined node")
+        .atMost(LIMIT)
+        .untilAsserted(() -> assertThat(documents(3)).isEqualTo(all));
     Files.write(backup, send(3, "/v1/backup", ""));
     stop();
 

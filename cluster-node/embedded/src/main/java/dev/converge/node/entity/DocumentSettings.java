@@ -144,7 +144,8 @@ public final class DocumentSettings {
       store(storedIn(log)).toCompletableFuture().join();
       peers.handle(NAME, request -> CompletableFuture.completedFuture(known.encode()));
       Executor later = Scheduler.on(executor).delayed(PAUSE);
-      learn(peers, () -> replicas.refusesWrites() == null, later);
+      // A node that has reached no peer also accepts writes, but may still join a cluster.
+      learn(peers, () -> replicas.set() != null && replicas.refusesWrites() == null, later);
     }
 
     private CompletionStage<Void> store(FirstSettings stored) {
