@@ -70,6 +70,18 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <dependency>
+      <!-- For free ports. -->
+      <groupId>dev.converge</groupId>
+      <artifactId>converge-node-embedded</artifactId>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
   </dependencies>
   <build>
     <plugins>
