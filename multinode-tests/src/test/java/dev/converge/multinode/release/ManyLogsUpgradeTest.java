@@ -38,9 +38,11 @@ class ManyLogsUpgradeTest {
   }
 
   private NodeConfig config(int node) {
+    NodeConfig forTours = new Members(folder).config(1);
     return group
         .config(node)
-        .documents(new Members(folder).config(1).documents())
+        .documents(forTours.documents())
+        .httpAccess(forTours.httpAccess())
         .dataDir(folder.resolve("node-" + node + "-" + disks[node]))
         .build();
   }
