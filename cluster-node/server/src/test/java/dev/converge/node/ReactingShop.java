@@ -59,6 +59,9 @@ final class ReactingShop {
           .onFinal("confirm", Place.class, (place, at) -> confirm(at))
           .onStored("receipt", Place.class, (place, at) -> receipt(at));
 
+  /** The orders whose confirmation has ended without a failure. */
+  final Set<String> succeeded = ConcurrentHashMap.newKeySet();
+
   private CompletionStage<?> receipt(ReactionContext<Integer> at) {
     calls.add("receipt " + at.id());
     return completedFuture(stored.add(at.id()));
@@ -68,7 +71,7 @@ final class ReactingShop {
     calls.add("confirm " + at.id());
     CompletionStage<Integer> total = at.run(OPEN, "total", new Confirm());
     if (!failing.contains(at.id())) {
-      return total;
+      return total.thenRun(() -> succeeded.add(at.id()));
     }
     return total.thenCompose(
         count -> CompletableFuture.<Integer>failedFuture(new IllegalStateException("no mailbox")));

@@ -169,16 +169,10 @@ class SuspendAfterTest {
       cluster
           .write(other, "counter/c?write=final&timeout=8s", json("{'command':'increment'}"))
           .expect(200);
-      shop.calls.clear();
       shop.failing.clear();
       await("the calls at another node")
           .until(
-              () ->
-                  shop.calls.stream()
-                          .filter(it -> it.startsWith("confirm " + failing))
-                          .distinct()
-                          .count()
-                      == ORDERS);
+              () -> shop.succeeded.stream().filter(it -> it.startsWith(failing)).count() == ORDERS);
       shop.calls.clear();
       cluster.start(deployment, node);
       awaitActive(0, 1, 2);
