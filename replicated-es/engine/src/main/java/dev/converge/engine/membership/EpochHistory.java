@@ -2,6 +2,7 @@ package dev.converge.engine.membership;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,12 +19,12 @@ public record EpochHistory(@Nullable RosterState checkpoint, List<Decision> deci
 
   /** Returns a history of changes that release no member. */
   public static EpochHistory of(List<EpochChange> changes) {
-    return new EpochHistory(null, changes.stream().map(Decision::of).toList());
+    return new EpochHistory(null, changes.stream().map(Decision::of).collect(Collectors.toList()));
   }
 
   /** Returns the changes after the checkpoint. Only the {@link Roster} knows of all. */
   public List<EpochChange> changes() {
-    return decisions.stream().map(Decision::change).toList();
+    return decisions.stream().map(Decision::change).collect(Collectors.toList());
   }
 
   /** Returns whether {@link #changes} alone describe it. */

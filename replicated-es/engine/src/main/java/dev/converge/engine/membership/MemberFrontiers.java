@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.NavigableSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /**
  * One node's view of finality and stability across membership changes; drives a {@link
@@ -220,7 +221,8 @@ public final class MemberFrontiers {
         stables.join(joiner, stables.vector());
       }
     }
-    List<ReplicaId> logs = known.stream().filter(log -> !roster.isRetired(log)).toList();
+    List<ReplicaId> logs =
+        known.stream().filter(log -> !roster.isRetired(log)).collect(Collectors.toList());
     logs.forEach(finals::reopen);
     for (ReplicaId log : logs) {
       Long cutOff = after.cutOffs().get(log);

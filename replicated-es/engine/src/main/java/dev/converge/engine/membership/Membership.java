@@ -336,7 +336,7 @@ public final class Membership {
         durable.first.members().stream()
             .filter(it -> !isOfBackup(it))
             .findFirst()
-            .orElseThrow()
+            .orElseThrow(() -> new IllegalStateException("a restored set has no restoring replica"))
             .incarnation();
     for (Map.Entry<ReplicaId, Long> entry : entries.entries().entrySet()) {
       ReplicaId origin = entry.getKey();

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.NavigableSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,7 +50,8 @@ public final class Roster {
               }
             });
     this.cutOffs = Collections.unmodifiableMap(ends);
-    this.suspended = Sets.of(set.members().stream().filter(ends::containsKey).toList());
+    this.suspended =
+        Sets.of(set.members().stream().filter(ends::containsKey).collect(Collectors.toList()));
     Map<ReplicaId, Long> gone = new TreeMap<>(ends);
     gone.entrySet().removeIf(end -> end.getValue() == 0 || set.contains(end.getKey()));
     this.retired = VersionVector.of(gone);
@@ -151,7 +153,7 @@ public final class Roster {
     return state.logs().entrySet().stream()
         .filter(it -> it.getValue().isSelfSponsored() && it.getValue().admittedIn() > epoch)
         .map(Map.Entry::getKey)
-        .toList();
+        .collect(Collectors.toList());
   }
 
   /** Returns the members that were admitted, also again, after an epoch. */
@@ -162,7 +164,7 @@ public final class Roster {
               EpochChange admission = seat(member).admission();
               return admission != null && admission.epoch() > epoch;
             })
-        .toList();
+        .collect(Collectors.toList());
   }
 
   /** Returns the logs that were suspended or retired after an earlier roster. */
@@ -173,7 +175,7 @@ public final class Roster {
                 !earlier.cutOffs.containsKey(log)
                     || reopenedIn(log) > earlier.set.epoch()
                     || isRetired(log) != earlier.isRetired(log))
-        .toList();
+        .collect(Collectors.toList());
   }
 
   /** Returns the epoch in which a member's log was last reopened; 0 if it never was. */
