@@ -56,7 +56,10 @@ class ResetTest {
       second.states = List.of(NodeStates.document("card", "a", 4, Map.of("title", "older")));
       second.sendsUnwritten = true;
       second.isThere = true;
-      phone.sync().exceptionallyCompose(offline -> phone.sync()).join();
+      // The first sync may join an attempt that began while the gateway was unreachable.
+      if (phone.sync().join().error() != null) {
+        assertThat(phone.sync().join().error()).isNull();
+      }
       assertThat(titles(phone)).containsExactly("older");
       assertThat(second.taken.get(0).seen()).isEqualTo(NodeStates.token(kept == null ? 8 : kept));
     }
