@@ -1,6 +1,7 @@
 package dev.converge.node.cli;
 
 import dev.converge.node.cli.local.ChildCommand;
+import dev.converge.node.cli.local.JitCompiler;
 import dev.converge.node.cli.local.LocalBroker;
 import dev.converge.node.cli.local.LocalCluster;
 import dev.converge.node.cli.local.LocalLayout;
@@ -11,6 +12,7 @@ import dev.converge.node.cli.local.LocalTopology;
 import dev.converge.node.lifecycle.StartupException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -137,6 +139,14 @@ final class LocalCommand implements Callable<Integer> {
               + " drops them. The password is read from CONVERGE_DATABASE_PASSWORD.")
   private @Nullable String database;
 
+  @Option(
+      names = "--compiler",
+      paramLabel = "quick|full",
+      description =
+          "The nodes' JIT compiler. The quick one warms up in seconds; the full one is faster"
+              + " after about a minute. Default: full if each node has two cores, otherwise quick.")
+  private @Nullable String compiler;
+
   LocalCommand(Class<?> mainClass) {
     this.mainClass = mainClass;
   }
@@ -145,6 +155,7 @@ final class LocalCommand implements Callable<Integer> {
   public Integer call() throws StartupException, InterruptedException {
     PrintWriter out = spec.commandLine().getOut();
     LocalLayout layout = layout();
+    ChildCommand command = command();
     if (mqttPort != null) {
       // The broker ends with this JVM.
       out.println("MQTT broker for devices listening at " + LocalBroker.start(mqttPort).url());
@@ -152,7 +163,7 @@ final class LocalCommand implements Callable<Integer> {
     LocalCluster cluster =
         LocalCluster.start(
             layout,
-            ChildCommand.of(mainClass.getName()),
+            command,
             fresh,
             line -> {
               out.println(line);
@@ -165,6 +176,20 @@ final class LocalCommand implements Callable<Integer> {
               + " see the output above and node.log in their data directories.");
     }
     return 0;
+  }
+
+  private ChildCommand command() {
+    ChildCommand command = ChildCommand.of(mainClass.getName());
+    if (compiler == null) {
+      return command;
+    }
+    return switch (compiler.toLowerCase(Locale.ROOT)) {
+      case "quick" -> command.with(JitCompiler.QUICK);
+      case "full" -> command.with(JitCompiler.FULL);
+      default ->
+          throw new ParameterException(
+              spec.commandLine(), "--compiler must be quick or full, but was '" + compiler + "'");
+    };
   }
 
   private LocalLayout layout() {

@@ -62,6 +62,24 @@ public record ChildCommand(String mainClass, List<String> jvmOptions) {
         mainClass, options.isEmpty() ? List.of() : List.of(options.split("\\s+")));
   }
 
+  /** Returns a copy whose nodes use this compiler, whatever the other options say. */
+  public ChildCommand with(JitCompiler compiler) {
+    List<String> options = new ArrayList<>(compiler.options());
+    jvmOptions.stream().filter(it -> !it.startsWith(JitCompiler.OPTION)).forEach(options::add);
+    return new ChildCommand(mainClass, options);
+  }
+
+  /** Returns whether the options, or those in the environment, select a compiler. */
+  boolean selectsCompiler() {
+    return (jvmOptions + inherited()).contains(JitCompiler.OPTION);
+  }
+
+  private static String inherited() {
+    return Stream.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS")
+        .map(name -> System.getenv().getOrDefault(name, ""))
+        .collect(Collectors.joining(" "));
+  }
+
   /**
    * Returns options for small, fast-starting JVMs that run side by side on a developer's machine.
    * An error of memory ends the process, and the supervisor starts it again. The JVM refuses two
@@ -115,11 +133,7 @@ public record ChildCommand(String mainClass, List<String> jvmOptions) {
   ProcessBuilder process(Path config, Path log, Path folder) {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    String inherited =
-        Stream.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS")
-            .map(name -> System.getenv().getOrDefault(name, ""))
-            .collect(Collectors.joining(" "));
-    command.addAll(defaults(Runtime.version().feature(), inherited));
+    command.addAll(defaults(Runtime.version().feature(), inherited()));
     String classes = System.getenv("CONVERGE_CLASS_ARCHIVE");
     if (classes != null) {
       boolean isCache = Runtime.version().feature() >= HAS_AOT_CACHE;

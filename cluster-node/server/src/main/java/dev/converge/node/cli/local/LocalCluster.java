@@ -90,15 +90,26 @@ public final class LocalCluster implements AutoCloseable {
     try {
       Optional<LocalSecurity> security =
           layout.isSecure() ? Optional.of(LocalSecurity.of(layout)) : Optional.empty();
+      ChildCommand chosen = withCompiler(command, layout.nodes(), console);
       LocalCluster cluster =
-          new LocalCluster(
-              layout, security, postgres, startUsers(layout), command, limits, console);
+          new LocalCluster(layout, security, postgres, startUsers(layout), chosen, limits, console);
       Daemon.thread("supervisor", cluster::supervise).start();
       return cluster;
     } catch (StartupException | RuntimeException e) {
       postgres.ifPresent(LocalPostgres::close);
       throw e;
     }
+  }
+
+  private static ChildCommand withCompiler(
+      ChildCommand command, int nodes, Consumer<String> console) {
+    if (command.selectsCompiler()) {
+      return command;
+    }
+    int cores = Runtime.getRuntime().availableProcessors();
+    JitCompiler compiler = JitCompiler.forMachine(cores, nodes);
+    console.accept(compiler.notice(cores));
+    return command.with(compiler);
   }
 
   private static Optional<DevUsers> startUsers(LocalLayout layout) throws StartupException {

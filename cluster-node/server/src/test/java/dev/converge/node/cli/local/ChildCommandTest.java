@@ -17,6 +17,24 @@ class ChildCommandTest {
   }
 
   @Test
+  void theFullCompilerNeedsTwoCoresForEachNode() {
+    assertThat(JitCompiler.forMachine(5, 3)).isEqualTo(JitCompiler.QUICK);
+    assertThat(JitCompiler.forMachine(6, 3)).isEqualTo(JitCompiler.FULL);
+    assertThat(JitCompiler.forMachine(2, 1)).isEqualTo(JitCompiler.FULL);
+  }
+
+  @Test
+  void aChosenCompilerReplacesTheLevelButNoOtherOption() {
+    String cache = "-XX:ReservedCodeCacheSize=64m";
+    ChildCommand command = new ChildCommand("Main", List.of("-XX:TieredStopAtLevel=1", cache));
+    assertThat(command.selectsCompiler()).isTrue();
+    assertThat(command.with(JitCompiler.FULL).jvmOptions())
+        .contains("-XX:TieredStopAtLevel=4")
+        .doesNotContain("-XX:TieredStopAtLevel=1")
+        .endsWith(cache);
+  }
+
+  @Test
   void theHeapIsKeptSmallUnlessItsOwnerSizesIt() {
     String initial = "-XX:InitialHeapSize=208m";
     assertThat(defaults(17, "-Xss1m")).contains("-Xmx512m", initial);
