@@ -121,6 +121,14 @@ final class GroupFollowers implements AutoCloseable {
     return follower;
   }
 
+  /** See {@link UserGroups#routed}. */
+  CompletableFuture<?> routed() {
+    return CompletableFuture.allOf(
+        followers.values().stream()
+            .map(GroupFollower::routed)
+            .toArray(CompletableFuture<?>[]::new));
+  }
+
   static PartitionUnavailableException unavailable(int partition) {
     return new PartitionUnavailableException(partition, "it is not open on this node");
   }

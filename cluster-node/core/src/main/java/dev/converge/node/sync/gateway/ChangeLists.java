@@ -6,6 +6,7 @@ import dev.converge.crdt.clock.VersionVector;
 import dev.converge.edge.protocol.Capabilities;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.node.access.GroupCheck;
+import dev.converge.node.access.UserGroups;
 import dev.converge.node.changes.KeyPage;
 import dev.converge.node.load.CallerScheduler;
 import dev.converge.node.metrics.SyncMetrics;
@@ -107,7 +108,10 @@ final class ChangeLists {
     }
   }
 
-  /** Makes a page in the caller's turn; defers it if the caller's other pages take too long. */
+  /**
+   * Makes a page in the caller's turn. Defers it if the caller's other pages take too long, or the
+   * index of groups lags: a new session would only add to the load.
+   */
   CompletionStage<Page> next(Request request) {
     SelectedPartitions wanted = request.wanted();
     Frame.Got got = request.got();
@@ -125,6 +129,7 @@ final class ChangeLists {
         .exceptionallyCompose(
             error ->
                 Failures.cause(error) instanceof CallerScheduler.NoTurnException
+                        || UserGroups.isLag(error)
                     ? completedFuture(Page.deferred(request.unchanged(wanted.finalTo()), 0))
                     : CompletableFuture.failedFuture(error));
   }

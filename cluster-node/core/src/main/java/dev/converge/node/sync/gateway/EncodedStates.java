@@ -193,7 +193,8 @@ final class EncodedStates {
     CompletableFuture<Encoded> result =
         throttle
             .run(1, () -> read(partition, type, Keys.idOf(key), level, code))
-            .thenApply(state -> state.orElseThrow(ReadDeferredException::new))
+            // The polls that wait for the state would otherwise run in the entity's turn.
+            .thenApplyAsync(state -> state.orElseThrow(ReadDeferredException::new), node.executor())
             .exceptionallyCompose(
                 error ->
                     isTransient(Failures.cause(error))

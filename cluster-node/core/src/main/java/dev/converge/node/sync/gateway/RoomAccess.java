@@ -2,6 +2,7 @@ package dev.converge.node.sync.gateway;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.edge.protocol.Frame;
+import dev.converge.node.access.UserGroups;
 import dev.converge.node.load.CallerQuota;
 import dev.converge.node.security.access.User;
 import dev.converge.node.sync.partition.GatewayNode;
@@ -54,6 +55,15 @@ final class RoomAccess {
               rooms.evict(open, room);
               retryLater(open, room, state);
               return new Frame.Peers(presence.type(), presence.id(), List.of(), true);
+            })
+        .exceptionallyCompose(
+            error -> {
+              if (!UserGroups.isLag(error)) {
+                return CompletableFuture.failedFuture(error);
+              }
+              retryLater(open, room, state);
+              return CompletableFuture.completedFuture(
+                  new Frame.Peers(presence.type(), presence.id(), List.of()));
             });
   }
 

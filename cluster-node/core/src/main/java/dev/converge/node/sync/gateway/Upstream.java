@@ -16,6 +16,8 @@ import dev.converge.node.sync.session.OpenSession;
 import dev.converge.pekko.SessionToken;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -52,7 +54,10 @@ final class Upstream {
     this.bytes = bytes;
     this.metrics = metrics;
     this.rounds =
-        new Rounds(() -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()), node::inNextRound);
+        new Rounds(
+            () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()),
+            node::inNextRound,
+            () -> node.rules().isEnabled() ? node.groups().routed() : CompletableFuture.allOf());
   }
 
   /**
@@ -106,7 +111,10 @@ final class Upstream {
     return rounds
         .join(open.id())
         .thenCompose(
-            start -> throttle.run(items.size(), () -> withinQuota(open, write, isDuplicate)))
+            mayStart ->
+                mayStart
+                    ? throttle.run(items.size(), () -> withinQuota(open, write, isDuplicate))
+                    : completedFuture(Optional.<List<Verdict>>empty()))
         .whenComplete((verdicts, error) -> reservation.release())
         .thenApply(verdicts -> verdicts.orElseGet(() -> deferred(items, isDuplicate)));
   }
