@@ -155,6 +155,11 @@ final class Compactor {
   private long compact(
       String id, Retention retention, SnapshotRule rule, @Nullable JournalArchive archive)
       throws SQLException {
+    // Every snapshot covers the first event, so none can be a base while that is retained.
+    if (events(reader.keys(id, 1, Long.MAX_VALUE, 1)).stream()
+        .anyMatch(key -> key.time().compareTo(retention.keepFrom()) >= 0)) {
+      return 0;
+    }
     List<Long> positions = snapshots.positions(id);
     LongSummaryStatistics free = new LongSummaryStatistics();
     PageAction survey =
@@ -164,7 +169,7 @@ final class Compactor {
                 .mapToLong(Key::position)
                 .forEach(free);
     long newest = positions.isEmpty() ? 0 : positions.get(0);
-    List<StoredRow> first = reader.keys(id, 1, newest);
+    List<StoredRow> first = reader.keys(id, 1, newest, Long.MAX_VALUE);
     survey.accept(events(first));
     // Of a long history, every round would otherwise read all rows of the retention period.
     List<StoredSnapshot> candidates =
@@ -260,7 +265,7 @@ final class Compactor {
   /** Visits an entity's events between two positions. All together may not fit in the heap. */
   private void forEachPage(String id, long from, long to, PageAction action) throws SQLException {
     for (long next = from; next <= to; ) {
-      List<StoredRow> rows = reader.keys(id, next, to);
+      List<StoredRow> rows = reader.keys(id, next, to, Long.MAX_VALUE);
       if (rows.isEmpty()) {
         return;
       }

@@ -175,12 +175,12 @@ final class LogReader {
   }
 
   /** Works like {@link #rows}, without the rows' contents. */
-  List<StoredRow> keys(String key, long from, long to) throws SQLException {
+  List<StoredRow> keys(String key, long from, long to, long limit) throws SQLException {
     return page(
         key,
         from,
         to,
-        PAGE,
+        limit,
         (connection, positions) ->
             queries.query(
                 connection, Columns.KEYS, at(backend), backend.array(connection, positions)));
