@@ -11,6 +11,8 @@ import dev.converge.pekko.replication.MachineClock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
 
 /**
@@ -30,6 +32,7 @@ public final class NodeBuilder {
   private LongSupplier wallMillis = MachineClock.SYSTEM;
   private boolean hasHttp = true;
   private boolean runsActorPlugins;
+  private CompletableFuture<?> prepared = CompletableFuture.allOf();
 
   NodeBuilder(NodeConfig config) {
     this.config = config;
@@ -102,6 +105,15 @@ public final class NodeBuilder {
   }
 
   /**
+   * Makes the node fail its readiness check until a stage has completed, normally or not, for
+   * example while the application warms up. The node replicates and serves requests meanwhile.
+   */
+  public NodeBuilder readyAfter(CompletionStage<?> preparation) {
+    prepared = preparation.toCompletableFuture();
+    return this;
+  }
+
+  /**
    * Starts the node.
    *
    * @throws StartupException if the node cannot start; anything already started is stopped
@@ -133,7 +145,8 @@ public final class NodeBuilder {
           wallMillis,
           hasHttp,
           runsActorPlugins,
-          region);
+          region,
+          prepared::isDone);
     } catch (IllegalArgumentException e) {
       throw new StartupException(config.name() + " cannot start: " + e.getMessage(), e);
     }

@@ -12,6 +12,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
@@ -25,6 +26,7 @@ import java.util.function.LongSupplier;
  * @param hasHttp whether the node serves HTTP and devices
  * @param runsActorPlugins whether it joins the Pekko cluster for plugins
  * @param region present for a worker, whose {@code config} then has the region's name
+ * @param isPrepared whether the program lets the node report that it is ready
  */
 public record NodeSetup(
     NodeConfig config,
@@ -34,7 +36,8 @@ public record NodeSetup(
     LongSupplier wallMillis,
     boolean hasHttp,
     boolean runsActorPlugins,
-    Optional<RegionSettings> region) {
+    Optional<RegionSettings> region,
+    BooleanSupplier isPrepared) {
 
   /** Returns the name of this process: the node's, or the worker's. */
   public String name() {
@@ -69,6 +72,14 @@ public record NodeSetup(
   /** Returns a copy that serves neither HTTP nor devices. */
   NodeSetup withoutHttp() {
     return new NodeSetup(
-        config, raw, ownTypes, servedTypes, wallMillis, false, runsActorPlugins, region);
+        config,
+        raw,
+        ownTypes,
+        servedTypes,
+        wallMillis,
+        false,
+        runsActorPlugins,
+        region,
+        isPrepared);
   }
 }

@@ -99,7 +99,7 @@ public record ServiceWiring(
                     .or(() -> worker.flatMap(WorkerWiring::absence))
                     .or(
                         () ->
-                            readiness.isReached()
+                            readiness.isReached() && setup.isPrepared().getAsBoolean()
                                 ? Optional.empty()
                                 : Optional.of(Cause.STARTING)));
     Optional<RegionMember> member = worker.map(WorkerWiring::member);

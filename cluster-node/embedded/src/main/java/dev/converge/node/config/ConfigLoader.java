@@ -202,6 +202,9 @@ public final class ConfigLoader {
             Duration.ZERO,
             Duration.ofMinutes(10),
             "must be a duration from 0s to 10m");
+    // Only validated here: the command "node" reads it.
+    node.duration(
+        "warm-up", Duration.ZERO, Duration.ofMinutes(5), "must be a duration from 0s to 5m");
     node.finish();
 
     Section httpSection = converge.section("http");

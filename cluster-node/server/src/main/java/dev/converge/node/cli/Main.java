@@ -21,7 +21,7 @@ public final class Main {
   /** The runner that starts the node of {@code converge node}. */
   private static final NodeRunner NODE =
       (config, raw) ->
-          ConvergeNode.builder(config).settings(raw).withActorPlugins().startRestarting();
+          WarmUp.start(ConvergeNode.builder(config).settings(raw).withActorPlugins(), config, raw);
 
   /** The commands whose arguments and output are users' data. */
   static final List<String> DATA_COMMANDS =

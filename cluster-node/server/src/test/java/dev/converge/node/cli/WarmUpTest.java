@@ -1,0 +1,132 @@
+package dev.converge.node.cli;
+
+import static dev.converge.node.testing.Waits.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.typesafe.config.ConfigFactory;
+import dev.converge.client.ConvergeClient;
+import dev.converge.node.ConvergeNode;
+import dev.converge.node.RestartingNode;
+import dev.converge.node.cli.local.FreePorts;
+import dev.converge.node.cli.local.TrainingCluster;
+import dev.converge.node.config.NodeConfig;
+import dev.converge.node.config.NodeConfig.Endpoint;
+import dev.converge.node.config.NodeConfig.Peer;
+import dev.converge.node.lifecycle.StartupException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class WarmUpTest {
+  private static final HttpClient HTTP = HttpClient.newHttpClient();
+
+  @TempDir Path folder;
+  private final int port = FreePorts.row(4, new Random());
+
+  @Test
+  void onlySettingsThatNameNothingOutsideTheProcessMayBeInherited() {
+    String settings =
+        """
+        converge { http.port = 1, log.level = WARN, region.name = eu, webhooks.a.url = x, nodes = 1 }
+        pekko.loglevel = INFO
+        """;
+    assertThat(WarmUp.unsafeKeys(ConfigFactory.parseString(settings)))
+        .containsExactly("converge.nodes", "converge.region.name", "converge.webhooks.a.url");
+  }
+
+  @Test
+  @Tag("integration")
+  void everyTrainingRequestSucceedsAndStrangersAreRefused() throws Exception {
+    Path directory = folder.resolve("training");
+    try (TrainingCluster cluster = TrainingCluster.start(ConvergeNode::start, directory)) {
+      AtomicInteger rounds = new AtomicInteger();
+      assertThat(cluster.train(() -> rounds.incrementAndGet() <= 40)).isEqualTo(4 * 40);
+      assertThat(get(cluster.url().resolve("/v1/data")).statusCode()).isEqualTo(401);
+    }
+    assertThat(directory).doesNotExist();
+  }
+
+  @Test
+  @Tag("integration")
+  void aNodeIsNotReadyWhileItWarmsUpUnlessItIsTheLastOne() throws Exception {
+    Path training = config(1).dataDir().resolve("warm-up");
+    ConvergeNode peer = ConvergeNode.builder(config(0)).start();
+    try (RestartingNode node = start("5m");
+        ConvergeClient client = ConvergeClient.of(url(1))) {
+      await("training").untilAsserted(() -> assertThat(training.resolve("training-2")).exists());
+      client.counter("own").increment(1).toCompletableFuture().join();
+      await("the peer").untilAsserted(() -> assertThat(readiness(0).statusCode()).isEqualTo(200));
+      assertThat(node.node().cluster().members()).hasSize(2);
+      assertThat(readiness(1).statusCode()).isEqualTo(503);
+
+      peer.stop();
+
+      awaitEnd(training);
+      assertThat(get(url(1).resolve("/v1/entities/counter")).body())
+          .contains("\"own\"")
+          .doesNotContainPattern("\"c\\d");
+    } finally {
+      peer.stop();
+    }
+  }
+
+  @Test
+  @Tag("integration")
+  @SuppressWarnings("try") // the nodes are used over HTTP
+  void theWarmUpEndsAtItsLimit() throws Exception {
+    try (ConvergeNode peer = ConvergeNode.builder(config(0)).start();
+        RestartingNode node = start("1s")) {
+      awaitEnd(config(1).dataDir().resolve("warm-up"));
+    }
+  }
+
+  private void awaitEnd(Path training) {
+    await("readiness").untilAsserted(() -> assertThat(readiness(1).statusCode()).isEqualTo(200));
+    await("the clean-up").untilAsserted(() -> assertThat(training).doesNotExist());
+  }
+
+  private RestartingNode start(String limit) throws StartupException {
+    return WarmUp.start(
+        ConvergeNode.builder(config(1)),
+        config(1),
+        ConfigFactory.parseString("converge.node.warm-up = " + limit));
+  }
+
+  private Peer peer(int index) {
+    return new Peer(
+        "node-" + index,
+        new Endpoint("127.0.0.1", port + 2 * index),
+        new Endpoint("127.0.0.1", port + 2 * index + 1));
+  }
+
+  private NodeConfig config(int index) {
+    Peer self = peer(index);
+    return NodeConfig.builder(self.name())
+        .dataDir(folder.resolve(self.name()))
+        .http(self.http())
+        .remote(self.remote())
+        .peers(List.of(peer(1 - index)))
+        .build();
+  }
+
+  private URI url(int index) {
+    return URI.create("http://" + peer(index).http());
+  }
+
+  private HttpResponse<String> readiness(int index) throws Exception {
+    return get(url(index).resolve("/health/ready"));
+  }
+
+  private static HttpResponse<String> get(URI url) throws Exception {
+    return HTTP.send(HttpRequest.newBuilder(url).build(), BodyHandlers.ofString());
+  }
+}
