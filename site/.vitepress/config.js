@@ -51,7 +51,7 @@ export default {
   vite: { build: { chunkSizeWarningLimit: 2000 } },
   themeConfig: {
     nav: [
-      { text: 'Get started', link: '/docs/new-project' },
+      { text: 'Get started', link: '/docs/first-entity' },
       { text: 'Manual', link: '/docs/' },
       { text: 'Examples', link: '/examples/' },
       { text: 'Java API', link: '/api/index.html', target: '_self' },
