@@ -342,7 +342,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }} is rejecting device messages: {{ $labels.code }}"
-          runbook: docs/sync-protocol.md#from-the-gateway
+          runbook: docs/fleets.md#monitoring
       - alert: ConvergeBrokerDisconnected
         expr: converge_sync_mqtt_connected == 0
         for: 1m

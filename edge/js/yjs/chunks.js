@@ -1,4 +1,4 @@
-// The chunks of a `ydoc`: their format, their pieces, and who compacts them. docs/rich-text.md describes the format.
+// The chunks of a `ydoc`: their format, their pieces, and who compacts them. edge/DESIGN.md describes the format.
 /** @import { Command, Model } from '../client/types.js' */
 /** @typedef {Map<string, string>} Chunks the Base64 of complete chunks, by id */
 /** @typedef {{ version: number, update: Uint8Array }} Part an update in Yjs's encoding 1 or 2 */

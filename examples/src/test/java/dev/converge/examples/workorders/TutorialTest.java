@@ -24,7 +24,6 @@ class TutorialTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "team-app",
         "access-rules",
         "attachments",
         "hooks",

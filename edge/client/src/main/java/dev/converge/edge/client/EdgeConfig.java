@@ -177,7 +177,7 @@ public record EdgeConfig(
   }
 
   /**
-   * Reads a JSON configuration file. See {@code docs/devices.md} for its fields.
+   * Reads a JSON configuration file. See {@code docs/java-devices.md} for its fields.
    *
    * @throws IllegalArgumentException if the file cannot be read or is invalid
    */
