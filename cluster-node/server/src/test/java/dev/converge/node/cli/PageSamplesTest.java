@@ -74,7 +74,7 @@ class PageSamplesTest {
             .untilAsserted(() -> converge("find", "order", index, "--url", url));
       }
       List<String> scripts = blocks("queries", "sh by hand");
-      assertThat(scripts).hasSize(3);
+      assertThat(scripts).hasSize(4);
       runCommands(scripts.get(0));
       assertThat(shell(scripts.get(1))).contains("\"o2\"").doesNotContain("\"o1\"", "\"o3\"");
       assertThat(shell(scripts.get(2)))
