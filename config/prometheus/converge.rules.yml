@@ -23,7 +23,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "Partition {{ $labels.partition }} on {{ $labels.instance }} is closed or rejects writes; run converge status for the cause"
-          runbook: docs/partitions.md#when-a-partition-is-unavailable
+          runbook: docs/regions.md#when-a-partition-is-unavailable
       - alert: ConvergeWorkerUnreachable
         expr: max by (region) (converge_region_workers{state="unreachable"}) > 0
         for: 1m
@@ -80,7 +80,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "The p99 request latency of {{ $labels.instance }} is {{ $value | humanizeDuration }}"
-          runbook: docs/operations.md#capacity-planning
+          runbook: docs/sizing.md
       - alert: ConvergeNobodySignsIn
         expr: |
           sum by (instance) (rate(converge_http_request_duration_seconds_count{status="401"}[5m]))

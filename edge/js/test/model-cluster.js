@@ -1,4 +1,4 @@
-// A model of three gateways, after docs/sync-protocol.md. Its one entity type, `tags`, lists the tags that were added.
+// A model of three gateways, after the sync protocol. Its one entity type, `tags`, lists the tags that were added.
 /** @import { Filter, Frame, Json, JsonObject } from '../client/types.js' */
 /** @typedef {number[]} Vector the position in each gateway's log */
 /** @typedef {{ origin: number, at: number, time: number, id: string, name: string, tag: string, batch?: string }} Event */

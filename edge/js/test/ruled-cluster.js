@@ -1,4 +1,4 @@
-// A model of a gateway with access rules, after docs/sync-protocol.md. A command with `readers` sets those of its entity.
+// A model of a gateway with access rules, after the sync protocol. A command with `readers` sets those of its entity.
 /** @import { Filter, Frame, JsonObject } from '../client/types.js' */
 /** @typedef {{ at: number, tags: string[], readers: string[], former: Set<string> }} Stored */
 /** @typedef {{ hello: Frame, sent: Map<string, string>, owesSums: boolean }} Session */

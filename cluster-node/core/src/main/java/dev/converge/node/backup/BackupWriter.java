@@ -17,7 +17,7 @@ import java.util.zip.DeflaterOutputStream;
 /**
  * Writes the backup format: an identifying line, then blocks. A block has a letter, the length of
  * its body (4 bytes), a CRC-32C of these and the body, and the body. The last one has the SHA-256
- * of all before it. See {@code docs/storage-formats.md}. Not thread-safe.
+ * of all before it. See {@code cluster-node/FORMATS.md}. Not thread-safe.
  */
 final class BackupWriter {
   static final byte[] FIRST_LINE = "converge backup 1\n".getBytes(StandardCharsets.US_ASCII);

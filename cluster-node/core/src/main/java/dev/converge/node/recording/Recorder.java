@@ -14,7 +14,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** The recordings of one gateway; {@code docs/storage-formats.md} has their format. Thread-safe. */
+/** The recordings of one gateway; {@code cluster-node/FORMATS.md} has their format. Thread-safe. */
 public final class Recorder {
   static final String FORMAT = "converge-sync-recording";
   static final int VERSION = 1;

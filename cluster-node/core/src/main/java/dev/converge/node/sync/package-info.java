@@ -1,5 +1,5 @@
 /**
- * Device sync on a node; {@code docs/sync-protocol.md} specifies the protocol. {@link
+ * Device sync on a node; {@code edge/protocol/PROTOCOL.md} specifies the protocol. {@link
  * dev.converge.node.sync.DeviceServices} assembles the subpackages, each of which uses only those
  * listed after it.
  *

@@ -10,7 +10,7 @@ import java.util.Base64;
  * {@link EntityState#patched}.
  *
  * @param base the token of the state to which the steps apply
- * @param steps a JSON array, as {@code docs/sync-protocol.md} describes it
+ * @param steps a JSON array, as {@code edge/protocol/PROTOCOL.md} describes it
  */
 public record StatePatch(String base, JsonNode steps) {
   static StatePatch between(String base, JsonNode before, JsonNode after, int form) {

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
-/** Deltas ({@code docs/sync-transports.md}) and digests ({@code docs/sync-protocol.md}). */
+/** Deltas and digests, as {@code edge/protocol/PROTOCOL.md} describes them. */
 class EncodingVectorsTest {
   @TestFactory
   List<DynamicTest> deltas() {

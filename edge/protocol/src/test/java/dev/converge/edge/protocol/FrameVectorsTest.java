@@ -11,7 +11,7 @@ import java.util.List;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 
-/** Messages as {@code docs/sync-protocol.md} describes them, whole and broken. */
+/** Messages as {@code edge/protocol/PROTOCOL.md} describes them, whole and broken. */
 class FrameVectorsTest {
   @TestFactory
   List<DynamicTest> messages() {

@@ -11,7 +11,7 @@ import java.util.function.LongSupplier;
 
 /**
  * Bounds the memory of an {@link IndexedFold} while its events cannot become final, as during an
- * outage. Single-threaded; internal to a node. Rule 13 of docs/guarantees.md has the proof.
+ * outage. Single-threaded; internal to a node. Rule 13 of replicated-es/PROOFS.md has the proof.
  *
  * <p>An <em>evicted</em> event is released although an earlier one may still arrive. That one then
  * {@linkplain IndexedFold#needsTail needs} a fold from an older snapshot.

@@ -14,7 +14,7 @@ import java.util.Set;
 /**
  * Omits retired logs from positions, {origin → LSN}, and restores them exactly. A replica that has
  * joined writes only after it has the rows that its {@link JoinRecord} holds, so any position in
- * its log <em>implies</em> these. The argument is rule 18 of docs/guarantees.md.
+ * its log <em>implies</em> these. The argument is rule 18 of replicated-es/PROOFS.md.
  *
  * <p>Immutable and thread-safe. For Converge's own modules; not part of the API.
  *

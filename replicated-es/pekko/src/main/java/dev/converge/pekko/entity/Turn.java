@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One linearizable command, from its first attempt to its final outcome. Its steps follow each
- * other, on any thread. The argument is rule 15 of docs/guarantees.md.
+ * other, on any thread. The argument is rule 15 of replicated-es/PROOFS.md.
  *
  * <table>
  * <caption>What follows an attempt</caption>

@@ -17,8 +17,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Finds out whether a member's database has lost commits, and then whether the member continues,
- * takes a {@linkplain Succession successor}, or ends; see rule 12 in docs/guarantees.md. Runs on
- * the loop.
+ * takes a {@linkplain Succession successor}, or ends; see rule 12 in replicated-es/PROOFS.md. Runs
+ * on the loop.
  */
 final class LossCheck {
   private static final Logger LOG = LoggerFactory.getLogger(LossCheck.class);

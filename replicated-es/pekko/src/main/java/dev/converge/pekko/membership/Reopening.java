@@ -12,9 +12,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A suspended member's side of reopening its log; see rule 17 in docs/guarantees.md. The members
- * may finalize anything before the sponsor's record, so the log must not grow between the request
- * and a watermark above that record. Runs on the loop.
+ * A suspended member's side of reopening its log; see rule 17 in replicated-es/PROOFS.md. The
+ * members may finalize anything before the sponsor's record, so the log must not grow between the
+ * request and a watermark above that record. Runs on the loop.
  *
  * <table>
  * <caption>Phases</caption>

@@ -20,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The way back for a replica whose log is closed; see rule 17 in docs/guarantees.md. Until a quorum
- * responds, the replica serves as in a network partition. Everything slow comes before the
+ * The way back for a replica whose log is closed; see rule 17 in replicated-es/PROOFS.md. Until a
+ * quorum responds, the replica serves as in a network partition. Everything slow comes before the
  * admission, so that finality does not wait for it. Runs on the loop.
  *
  * <table>

@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
  * member that may hold it. The replica must not extend that log, so it proposes to admit a new
  * incarnation of itself, the successor, which then continues on the same database. Nobody is
  * retired, so nothing that the unreachable member holds is cut off. See rule 12 in
- * docs/guarantees.md.
+ * replicated-es/PROOFS.md.
  *
  * <p>A replica whose database has lost commits takes the same way even if all members respond,
  * because clients may hold the positions that its log would reuse. If no other member can sponsor

@@ -24,8 +24,8 @@ import org.apache.pekko.actor.typed.ActorSystem;
 
 /**
  * {@code /v1/sync}: messages of devices by POST, over a WebSocket, or as Server-Sent Events; see
- * {@code docs/sync-protocol.md}. An anonymous caller could claim to be any device, so it is served
- * only from the same machine.
+ * {@code edge/protocol/PROTOCOL.md}. An anonymous caller could claim to be any device, so it is
+ * served only from the same machine.
  */
 final class SyncRoutes {
   private static final String SESSION = "X-Session-Id";

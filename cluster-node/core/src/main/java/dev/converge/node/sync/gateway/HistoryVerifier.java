@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Detects devices that hold events which the cluster has lost, and reports the remaining history to
- * them. See "Lost history" in {@code docs/sync-protocol.md}. Thread-safe.
+ * them. See "Lost history" in {@code edge/protocol/PROTOCOL.md}. Thread-safe.
  */
 final class HistoryVerifier {
   /** The response to a device that cannot be reset, and would never take an older state. */

@@ -25,8 +25,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The least gateway that holds to {@code docs/sync-protocol.md}. It refuses a picky command where
- * an odd number of writes is there, so that gateways disagree on that.
+ * The least gateway that holds to {@code edge/protocol/PROTOCOL.md}. It refuses a picky command
+ * where an odd number of writes is there, so that gateways disagree on that.
  */
 final class ModelGateway {
   private static final long REMEMBER = 30L * 86_400_000;

@@ -16,7 +16,7 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The stored progress of hooks, in named values of the journal; see docs/storage-formats.md. Reads
+ * The stored progress of hooks, in named values of the journal; see replicated-es/FORMATS.md. Reads
  * block on the database.
  */
 public final class HookMarks {

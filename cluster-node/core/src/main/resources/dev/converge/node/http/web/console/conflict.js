@@ -72,7 +72,7 @@ function Decision({ subject, conflict, events, waiting, onDecided }) {
   return panel(
     'conflict',
     ['Conflict requires manual resolution ', waiting > 1 && badge('bad', `1 of ${waiting}`)],
-    manualLink('operations.html#resolve-conflicts-manually', 'What each choice does'),
+    manualLink('entity-types.html#resolve-conflicts-manually', 'What each choice does'),
     h(
       'p',
       { class: 'notice warn' },

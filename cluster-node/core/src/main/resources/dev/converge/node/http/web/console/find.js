@@ -128,7 +128,7 @@ export function FindForm({ indexes, params }) {
         h('button', { type: 'submit', class: 'primary' }, 'Find'),
         params.index && h('a', { class: 'button', href: href('data', { type }) }, 'Show all'),
         isText(index.paths)
-          ? manualLink('search.html', 'About text search')
+          ? manualLink('queries.html#text-search', 'About text search')
           : manualLink('queries.html', 'About indexes'),
       ),
     ),

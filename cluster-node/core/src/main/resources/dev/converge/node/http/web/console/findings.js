@@ -27,7 +27,7 @@ const ALARMS = {
   'forked-membership': ['Members disagree on the replica set', 'troubleshooting.html#members-have-different-histories'],
   'events-ahead': ['Events are dated in the future', 'troubleshooting.html#events-are-dated-in-the-future'],
   'store-peer-ignored': ['The store ignores a peer', 'troubleshooting.html#the-store-ignores-a-peer'],
-  unrecovered: ['Some writes cannot be recovered', 'node-down.html#what-happens-to-a-tail'],
+  unrecovered: ['Some writes cannot be recovered', 'node-down.html#what-happens-to-unreplicated-writes'],
   hook: ['A final-event hook is failing', 'troubleshooting.html#a-hook-fails'],
   timer: ['has a stuck timer', 'troubleshooting.html#a-timer-is-stuck'],
   'timers-paused': ['Timers are paused', 'troubleshooting.html#clocks-are-skewed'],
@@ -84,7 +84,7 @@ function ofAlarm(node, server, { kind, detail, type, id, peer, partition, worker
     return fault(
       `Partition ${partition} is unavailable on ${node}`,
       detail,
-      'partitions.html#when-a-partition-is-unavailable',
+      'regions.html#when-a-partition-is-unavailable',
     );
   if (kind === 'disk-low')
     return warning(`The disk of ${server} is almost full`, detail, 'troubleshooting.html#the-disk-is-full');
@@ -133,7 +133,7 @@ function ofWarnings(nodes, areAboutTypes) {
   const texts = new Set(nodes.flatMap(chosen));
   const names = nodes.filter((node) => chosen(node).length > 0).map(({ name }) => name);
   const title = `Check the ${areAboutTypes ? 'entity types' : 'configuration'} of ${list(names)}`;
-  const manual = areAboutTypes ? 'states-and-events.html#warnings' : 'security.html';
+  const manual = areAboutTypes ? 'troubleshooting.html#a-node-warns-about-an-entity-type' : 'security.html';
   return texts.size > 0 ? [warning(title, `${[...texts].join('. ')}.`, manual)] : [];
 }
 
@@ -191,7 +191,7 @@ export function findingsOf(nodes, links, now, laggingSince) {
   ];
   if (conflicts > 0) {
     const detail = `${count(conflicts, 'entity needs', 'entities need')} a decision.`;
-    all.push(warning('Conflicts need manual resolution', detail, 'operations.html#resolve-conflicts-manually'));
+    all.push(warning('Conflicts need manual resolution', detail, 'entity-types.html#resolve-conflicts-manually'));
   }
   return [...all.filter(({ tone }) => tone === 'bad'), ...all.filter(({ tone }) => tone === 'warn')];
 }

@@ -235,7 +235,7 @@ export function ConflictsPage({ params }) {
     panel(
       'list',
       'Open conflicts',
-      manualLink('operations.html#resolve-conflicts-manually', 'What to do'),
+      manualLink('entity-types.html#resolve-conflicts-manually', 'What to do'),
       paged(answer, params, (page) => conflictList(cluster, page), 'No open conflicts.'),
     ),
   );
