@@ -11,6 +11,8 @@ import { fileURLToPath } from 'node:url';
 
 export const launcher = process.env.CONVERGE ?? fileURLToPath(new URL('../../converge', import.meta.url));
 export const folder = fs.mkdtempSync(path.join(os.tmpdir(), 'converge-documents-'));
+/** The full JIT compiler, whatever the number of cores. Unlike --compiler, this option also works for releases. */
+const LOCAL_OPTIONS = `-XX:TieredStopAtLevel=4 ${process.env.CONVERGE_JAVA_OPTS ?? ''}`;
 const agent = new http.Agent({ keepAlive: true });
 const children = new Set();
 
@@ -154,14 +156,14 @@ export async function start(name, command, args, env, isUp) {
 
 const isActive = async (url) => /"phase":"active"/.test(await request('GET', `${url}/v1/replicas`));
 
-/** Starts `converge local` with one node and its default JVM options, and any further options of both kinds. */
+/** Starts `converge local` with one node and the full compiler, and any further options of both kinds. */
 export async function startConverge({ name = 'converge', options = [], javaOptions = '', command = launcher } = {}) {
   const [httpPort, remotePort] = [await freePort(), await freePort()];
   const url = `http://127.0.0.1:${httpPort}`;
   const data = path.join(folder, name);
   const gcLog = path.join(folder, 'gc.log');
   const args = ['local', '--nodes', '1', '--data', data, '--http-port', httpPort, '--remote-port', remotePort];
-  const jvm = `${process.env.CONVERGE_JAVA_OPTS ?? ''} ${javaOptions} -Xlog:gc:file=${gcLog}::filecount=0`;
+  const jvm = `${LOCAL_OPTIONS} ${javaOptions} -Xlog:gc:file=${gcLog}::filecount=0`;
   const supervisor = await start(name, command, [...args, ...options], { CONVERGE_JAVA_OPTS: jvm }, () =>
     isActive(url),
   );
@@ -206,14 +208,12 @@ export async function startGuardedNode(heap, tokens, settings = '') {
   };
 }
 
-/** Starts `converge local` with three nodes and its default JVM options. */
+/** Starts `converge local` with three nodes and the full compiler. */
 export async function startCluster() {
   const [httpPort, remotePort] = [await freePorts(3), await freePorts(3)];
   const urls = [0, 1, 2].map((i) => `http://127.0.0.1:${httpPort + i}`);
   const args = ['local', '--data', path.join(folder, 'converge'), '--http-port', httpPort, '--remote-port', remotePort];
-  const env = {
-    CONVERGE_JAVA_OPTS: `${process.env.CONVERGE_JAVA_OPTS ?? ''} -Xlog:gc:file=${folder}/gc-%p.log::filecount=0`,
-  };
+  const env = { CONVERGE_JAVA_OPTS: `${LOCAL_OPTIONS} -Xlog:gc:file=${folder}/gc-%p.log::filecount=0` };
   const supervisor = await start('converge', launcher, args, env, async () =>
     (await Promise.all(urls.map(isActive))).every(Boolean),
   );

@@ -32,8 +32,7 @@ echo '| --- | --- | --- | --- | --- |'
 start_etcd
 
 start_converge default
-row_at_age "$commands" 30
-rows "$commands" '' $((warm > 33 ? warm - 33 : 1))
+rows "$commands" '' "$warm"
 etcd_rows
 create_keys
 rows 'increments of 100,000 keys' '' $((warm / 4))

@@ -1,15 +1,25 @@
 #!/usr/bin/env bash
-# How the rate of commands grows after the start of a local cluster, for comparing JVMs and their options, which
-# JAVA_HOME and CONVERGE_JAVA_OPTS select. To run several at once, give each its own PORT, 100 apart. Needs wrk.
+# The rate of commands to a local cluster with its default options, in steps of ten seconds from the moment that it is
+# ready, and then that of a new etcd cluster. Needs wrk and etcd.
 #
-#   benchmarks/http/cold-start.sh [NODES [SECONDS]]    by default 3 nodes, with a row every 30 of 120 seconds
+#   benchmarks/http/cold-start.sh [SECONDS [OPTION...]]    60 seconds by default; the options are for converge local
 set -euo pipefail
 cd "$(dirname "$0")/../.."
+COMPILER=default
 . benchmarks/http/common.sh
 
-commands='commands to 1,000 entities'
+steps() { # WORKLOAD
+  for age in $(seq 10 10 "$seconds"); do row "$1" ", until $age s" 32 10; done
+}
+
+seconds=${1:-60}
+start_converge cold "${@:2}"
+grep 'JIT compiler' "$folder/cold.log" || true
 echo '| | connections | a second | p50 / p99 | CPU µs each, all nodes |'
 echo '| --- | --- | --- | --- | --- |'
-start_converge cold --nodes "${1:-3}"
-for age in $(seq 30 30 "${2:-120}"); do row_at_age "$commands" "$age"; done
-row "$commands" ', afterwards' 256 6
+steps 'commands to 1,000 entities'
+kill $supervisor
+wait $supervisor || true
+start_etcd
+port=24791 servers=("${etcd[@]}")
+steps 'etcd: put'

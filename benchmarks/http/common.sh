@@ -2,11 +2,15 @@
 folder=$(mktemp -d)
 trap 'kill $(jobs -p) 2>/dev/null || true; wait; rm -rf "$folder"' EXIT
 
+# Nodes get the full JIT compiler, as in production, unless COMPILER is "default". Unlike --compiler, this option also works
+# for releases.
+[ "${COMPILER:-}" = default ] || export CONVERGE_JAVA_OPTS="-XX:TieredStopAtLevel=4 ${CONVERGE_JAVA_OPTS:-}"
+
 # Waits until the last background job has logged a text.
 await() { # TEXT LOG
   until grep -qs "$1" "$2"; do
     kill -0 $! || { cat "$2" >&2; exit 1; }
-    sleep 1
+    sleep 0.2
   done
 }
 
@@ -44,13 +48,6 @@ start_converge() { # NAME OPTIONS...
   port=${PORT:-24700}
   start "$1" --http-port "$port" --remote-port $((port + 50)) "${@:2}"
   mapfile -t servers < <(pgrep -f -- "--config $folder/$1")
-}
-
-# Loads the servers until they are nearly so many seconds old, and prints the row of the six seconds around that age.
-row_at_age() { # WORKLOAD AGE
-  local left=$(($2 - 3 - $(ps -o etimes= -p "${servers[0]}")))
-  load "$1" 32 $((left > 0 ? left : 1))
-  row "$1" ", $2 s after the start" 32 6
 }
 
 start_etcd() {

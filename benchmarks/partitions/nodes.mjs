@@ -96,12 +96,12 @@ async function startNode(self, all, partitions, server, command, { headers, env,
   const name = `${self.name}-${++started}`;
   const [data, config, gcLog] = [name, `${name}.conf`, `gc-${name}.log`].map((file) => path.join(folder, file));
   const converge = {
-    node: { name: self.name, 'data-dir': data },
     http: self.http,
     remote: self.remote,
     peers: all.filter((peer) => peer !== self),
     database: server?.settings,
     ...settings,
+    node: { ...settings.node, name: self.name, 'data-dir': data },
     partitions: partitions > 1 ? { count: partitions } : undefined,
   };
   fs.writeFileSync(config, JSON.stringify({ converge }));

@@ -1,55 +1,80 @@
-// Startup times of this checkout beside those of another commit, in alternating rounds with empty data directories.
-// Both are built and started once beforehand. Prints a table of medians.
+// Startup times of this checkout beside those of another commit, in alternating rounds. Both are built beforehand, and a
+// first round creates the data on which the others start. Prints a table of medians.
 //
-//   node benchmarks/startup/beside-release.mjs [COMMIT [ROUNDS]]    bf356546 (release 3) and 3 by default
+//   node benchmarks/startup/beside-release.mjs [COMMIT [ROUNDS]]    2e80fa0c (release 0.5.0) and 3 by default
 //
 // BASELINE names the launcher of an existing checkout, which saves building the commit.
+import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { checkOut, folder, freePorts, launcher, request, run, start, stopAll } from '../documents/servers.mjs';
 import { median } from '../statistics.mjs';
 
-const commit = process.argv[2] ?? 'bf356546';
+const commit = process.argv[2] ?? '2e80fa0c';
 const rounds = Number(process.argv[3] ?? 3);
 const NODES = 3;
+const port = await freePorts(3 * NODES);
+const file = (name) => fileURLToPath(new URL(name, import.meta.url));
+const jdk = (tool) => (process.env.JAVA_HOME ? path.join(process.env.JAVA_HOME, 'bin', tool) : tool);
 
-/** For each measure: the launcher's arguments, and the request that ends it by succeeding. */
+/** Compiles a program against a checkout. It is up when it has printed the result of its last write. */
+function program(command, directory, source) {
+  const classes = `${execFileSync(command, ['classpath']).toString().trim()}:${directory}`;
+  execFileSync(jdk('javac'), ['-proc:none', '-cp', classes, '-d', directory, source]);
+  return {
+    command: 'env',
+    args: ['-C', directory, jdk('java'), '-cp', classes, path.basename(source, '.java')],
+    isUp: async () => fs.readFileSync(path.join(folder, 'started.log'), 'utf8').includes('runs: '),
+  };
+}
+
+/** Each returns, for a launcher and a directory, the command and the condition that ends its start. */
 const MEASURES = {
-  '`converge local` until all nodes are ready': (data, port) => ({
-    args: ['local', '--data', data, '--http-port', port, '--remote-port', port + NODES],
+  '`converge local` until all nodes are ready': (command, directory) => ({
+    command,
+    args: ['local', '--data', directory, '--http-port', port, '--remote-port', port + NODES],
     isUp: async () => {
       for (let i = 0; i < NODES; i++) await request('GET', `http://127.0.0.1:${port + i}/health/ready`);
       return true;
     },
   }),
-  '`converge node` until the first write': (data, port) => {
-    const config = `${data}.conf`;
-    const node = { name: 'node-1', 'data-dir': data };
+  '`converge node` until the first write': (command, directory) => {
+    const config = `${directory}.conf`;
+    const node = { name: 'node-1', 'data-dir': directory };
     fs.writeFileSync(config, JSON.stringify({ converge: { node, http: { port }, remote: { port: port + 1 } } }));
     const url = `http://127.0.0.1:${port}/v1/entities/counter/first`;
-    return { args: ['node', '--config', config], isUp: () => request('POST', url, '{"command": "increment"}') };
+    return { command, args: ['node', '--config', config], isUp: () => request('POST', url, '{"command":"increment"}') };
+  },
+  "The README's program, compiled": (command, directory) => {
+    const source = path.join(directory, 'Visits.java');
+    fs.writeFileSync(source, execFileSync(file('../../.ci/blocks'), ['java', file('../../README.md')]));
+    return program(command, directory, source);
   },
 };
 
-async function seconds(command, measure) {
-  const port = await freePorts(3 * NODES);
-  const { args, isUp } = measure(path.join(folder, `data-${process.hrtime.bigint()}`), port);
-  const began = performance.now();
-  await start('converge', command, args, {}, isUp);
-  const elapsed = (performance.now() - began) / 1000;
-  await stopAll();
-  return elapsed;
+/** Returns the median seconds of each start. */
+async function measure(starts) {
+  const times = starts.map(() => []);
+  for (let round = 0; round <= rounds; round++) {
+    for (const [side, { command, args, isUp }] of starts.entries()) {
+      const began = performance.now();
+      await start('started', command, args, {}, isUp);
+      times[side].push((performance.now() - began) / 1000);
+      await stopAll();
+    }
+  }
+  return times.map((all) => median(all.slice(1)));
 }
 
 await run(async () => {
   const sides = [launcher, checkOut(commit)];
+  const directory = () => fs.mkdtempSync(path.join(folder, 'data-'));
   console.log(`| Seconds | This checkout | ${commit} | Ratio |\n| --- | --- | --- | --- |`);
-  for (const [name, measure] of Object.entries(MEASURES)) {
-    const times = sides.map(() => []);
-    for (let round = 0; round <= rounds; round++) {
-      for (const [side, command] of sides.entries()) times[side].push(await seconds(command, measure));
-    }
-    const [ours, theirs] = times.map((all) => median(all.slice(1)));
+  for (const [name, prepare] of Object.entries(MEASURES)) {
+    const [ours, theirs] = await measure(sides.map((command) => prepare(command, directory())));
     console.log(`| ${name} | ${ours.toFixed(1)} | ${theirs.toFixed(1)} | ${(ours / theirs).toFixed(2)} |`);
   }
+  const [pekko] = await measure([program(launcher, directory(), file('PekkoVisits.java'))]);
+  console.log(`| The same on Pekko Cluster, Distributed Data and Persistence JDBC | ${pekko.toFixed(1)} | | |`);
 });

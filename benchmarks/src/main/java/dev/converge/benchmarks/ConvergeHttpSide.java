@@ -3,6 +3,7 @@ package dev.converge.benchmarks;
 import dev.converge.node.cli.Main;
 import dev.converge.node.cli.local.ChildCommand;
 import dev.converge.node.cli.local.FreePorts;
+import dev.converge.node.cli.local.JitCompiler;
 import dev.converge.node.cli.local.LocalCluster;
 import dev.converge.node.cli.local.LocalLayout;
 import java.io.IOException;
@@ -39,7 +40,7 @@ final class ConvergeHttpSide implements HttpSide {
     this.cluster =
         LocalCluster.start(
             new LocalLayout(NODES, data, port, port + NODES, Optional.empty()),
-            new ChildCommand(Main.class.getName(), jvmOptions),
+            new ChildCommand(Main.class.getName(), jvmOptions).with(JitCompiler.FULL),
             true,
             line -> System.err.println("  " + line));
     if (!cluster.awaitUp(START_LIMIT)) {
