@@ -6,17 +6,22 @@ import dev.converge.pekko.FeedPageBuilder.Lookup;
 import dev.converge.pekko.FeedPageBuilder.Wanted;
 import dev.converge.pekko.feed.WholeBatches;
 import dev.converge.pekko.memory.DecodedSize;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits the heap and the concurrent look-ups of one page of the feed. The size of its rows does
- * not limit the heap, because decoded events and states can be many times larger. Thread-safe.
+ * Limits the heap, the time and the concurrent look-ups of one page of the feed. The size of its
+ * rows does not limit the heap, because decoded events and states can be many times larger.
+ * Thread-safe.
  */
 final class FeedPageBudget {
   private static final long MAX_EVENT_BYTES = 4L << 20;
@@ -28,14 +33,31 @@ final class FeedPageBudget {
   /** Thousands of entities at once would hold up the loads of all other requests. */
   private static final int LOOKUPS_AT_ONCE = 16;
 
+  /** A reader that times out gets nothing, so on a busy node it would never make progress. */
+  private static final Duration MAX_TIME = Duration.ofSeconds(2);
+
+  private final BooleanSupplier isLate;
   private final Queue<CompletableFuture<Void>> waiting = new ArrayDeque<>();
   private int running;
   private boolean isStarting;
   private long stateBytes;
   private long largestState;
 
-  FeedPageBudget(boolean needsStates) {
+  FeedPageBudget(boolean needsStates, BooleanSupplier isLate) {
+    this.isLate = isLate;
     this.largestState = needsStates ? UNKNOWN : 0;
+  }
+
+  /** Returns a test of whether a page that begins now has used up its time. */
+  static BooleanSupplier timer() {
+    long end = System.nanoTime() + MAX_TIME.toNanos();
+    return () -> System.nanoTime() - end > 0;
+  }
+
+  /** Returns the entities of the first event or batch, which a page needs however late it is. */
+  static Set<EntityKey> required(List<Wanted> rows) {
+    int count = WholeBatches.endAfter(1, rows.size(), i -> rows.get(i).batch());
+    return rows.subList(0, count).stream().map(Wanted::entity).collect(Collectors.toSet());
   }
 
   /** Returns the first rows that fit a page; at least one, if there is any. */
@@ -55,18 +77,19 @@ final class FeedPageBudget {
   }
 
   /**
-   * Looks an entity up, unless the states of others have filled the page before or meanwhile.
+   * Looks an entity up, unless the states of others have filled the page before or meanwhile, or
+   * the page is late and the entity is not {@linkplain #required required}.
    *
    * <p>A page ends at the first entity that has no room, so look-ups start in the order of the
    * calls. They overlap only while the states are known to be small. Otherwise a later entity could
    * take the room of an earlier one, and its fold would be wasted.
    */
-  CompletionStage<Lookup> lookUp(Supplier<CompletionStage<Lookup>> fold) {
+  CompletionStage<Lookup> lookUp(boolean isRequired, Supplier<CompletionStage<Lookup>> fold) {
     CompletableFuture<Void> turn = new CompletableFuture<>();
     CompletionStage<Lookup> result =
         turn.thenCompose(
                 start ->
-                    hasRoom()
+                    hasRoom() && (isRequired || !isLate.getAsBoolean())
                         ? fold.get().thenApply(this::counted)
                         : CompletableFuture.completedFuture(new Deferred()))
             .whenComplete((found, error) -> ended());

@@ -42,7 +42,7 @@ final class FeedPageBuilder {
    */
   record Known(Outcomes.Found<?> found, Map<Dot, ?> states, long stateBytes) implements Lookup {}
 
-  /** The page has no room for the entity's states, and ends before its first event. */
+  /** The page has no room or time for the entity, and ends before its first event. */
   record Deferred() implements Lookup {}
 
   /** The entity could not be read. */

@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -330,7 +331,8 @@ public final class FinalFeed {
     }
     Map<String, CompletionStage<Boolean>> elsewhere = new HashMap<>();
     Map<EntityKey, CompletableFuture<Lookup>> lookups = new HashMap<>();
-    FeedPageBudget budget = new FeedPageBudget(needsStates);
+    FeedPageBudget budget = new FeedPageBudget(needsStates, FeedPageBudget.timer());
+    Set<EntityKey> required = FeedPageBudget.required(wanted);
     dots.forEach(
         (entity, events) -> {
           String key = Keys.key(entity.type(), entity.id());
@@ -340,7 +342,9 @@ public final class FinalFeed {
                   ? elsewhere
                       .computeIfAbsent(entity.type(), type -> mayBeElsewhere(replica, type))
                       .thenApply(NotHosted::new)
-                  : budget.lookUp(() -> replica.lookUp(entity.type(), key, events, needsStates));
+                  : budget.lookUp(
+                      required.contains(entity),
+                      () -> replica.lookUp(entity.type(), key, events, needsStates));
           CompletableFuture<Lookup> result =
               lookup
                   .exceptionally(error -> new Failed(Failures.cause(error)))

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -141,8 +142,9 @@ final class FirstStatesReader {
     List<FirstStates.Entry> entries = new ArrayList<>();
     StatesCursor at = from;
     long bytes = 0;
+    BooleanSupplier isLate = FeedPageBudget.timer();
     for (String key : keys) {
-      if (bytes > MAX_BYTES) {
+      if (bytes > MAX_BYTES || (!entries.isEmpty() && isLate.getAsBoolean())) {
         return new FirstStates(entries, at.text(), false, null);
       }
       EntityKey entity = entityOf(key);

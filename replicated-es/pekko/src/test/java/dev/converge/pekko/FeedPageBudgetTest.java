@@ -15,7 +15,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class FeedPageBudgetTest {
-  private final FeedPageBudget budget = new FeedPageBudget(true);
+  private boolean isLate;
+  private final FeedPageBudget budget = new FeedPageBudget(true, () -> isLate);
   private int folds;
   private final CompletableFuture<Lookup> slowFold = new CompletableFuture<>();
   private final CompletableFuture<Lookup> first = lookUp(slowFold);
@@ -27,6 +28,7 @@ class FeedPageBudgetTest {
   private CompletableFuture<Lookup> lookUp(CompletableFuture<Lookup> fold) {
     return budget
         .lookUp(
+            false,
             () -> {
               folds++;
               return fold;
@@ -59,6 +61,18 @@ class FeedPageBudgetTest {
   }
 
   @Test
+  void aLatePageLooksUpOnlyTheEntitiesOfItsFirstBatch() {
+    var required = budget.lookUp(true, () -> CompletableFuture.completedFuture(states(0)));
+    CompletableFuture<Lookup> other = lookUpAtOnce(0);
+    isLate = true;
+    slowFold.complete(states(0));
+
+    assertThat(first).isCompletedWithValue(states(0));
+    assertThat(required).isCompletedWithValue(states(0));
+    assertThat(other).isCompletedWithValue(new Deferred());
+  }
+
+  @Test
   void aFailureOfTheFirstEntityDoesNotFailTheOthers() {
     CompletableFuture<Lookup> second = lookUpAtOnce(1);
     slowFold.completeExceptionally(new IllegalStateException("the fold failed"));
@@ -83,11 +97,12 @@ class FeedPageBudgetTest {
 
   @Test
   void withoutStatesSixteenLookUpsRunAtOnceAndAnyOfThemFreesTheNext() {
-    FeedPageBudget ofEvents = new FeedPageBudget(false);
+    FeedPageBudget ofEvents = new FeedPageBudget(false, () -> false);
     List<CompletableFuture<Lookup>> started = new ArrayList<>();
     for (int i = 0; i < 20; i++) {
       var unused =
           ofEvents.lookUp(
+              false,
               () -> {
                 started.add(new CompletableFuture<>());
                 return started.get(started.size() - 1);
