@@ -32,6 +32,7 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -108,6 +109,24 @@ class AgedClusterTest {
   @Tag("full")
   void onePartitionWithTheLogsOfTenYears() throws Exception {
     age(1, 0, 120, 1.2);
+    // In turns, so that warming up and background work affect both alike.
+    for (int round = 0; round < 3; round++) {
+      System.out.printf(
+          "CPU time of a command: %d us for the oldest entity, %d us for a new one%n",
+          cpuMicrosOfACommand(ids.get(0)), cpuMicrosOfACommand("new" + round));
+    }
+  }
+
+  /** Measures the whole process, which runs all three nodes and the client. */
+  private long cpuMicrosOfACommand(String id) {
+    int commands = 300;
+    Duration before = ProcessHandle.current().info().totalCpuDuration().orElseThrow();
+    for (int i = 0; i < commands; i++) {
+      cluster.write(i % 3, "counter/" + id, json("{'command':'increment'}")).expect(200);
+    }
+    cluster.replicate();
+    Duration after = ProcessHandle.current().info().totalCpuDuration().orElseThrow();
+    return after.minus(before).toNanos() / 1_000 / commands;
   }
 
   @Test
@@ -330,14 +349,29 @@ class AgedClusterTest {
   }
 
   private LogRow lastRow() {
+    return lastRow("counter", ids.get(0));
+  }
+
+  private LogRow lastRow(String type, String id) {
     List<LogRow> rows =
-        cluster
-            .node(2)
-            .partitions()
-            .get(0)
-            .database()
-            .entityRows("counter|" + ids.get(0), 0, increments);
+        cluster.node(2).partitions().of(id).database().entityRows(type + "|" + id, 0, increments);
     return rows.get(rows.size() - 1);
+  }
+
+  /** Returns the bytes that a row adds to a message, once every node has written to its entity. */
+  private int bytesOfARowOfANewEntity() {
+    String id = "%04d".formatted(increments);
+    for (int node : cluster.running()) {
+      cluster.write(node, "cart/" + id, json("{'command':'add','item':'tea'}")).expect(200);
+      cluster.replicate();
+    }
+    LogRow row = lastRow("cart", id);
+    return bytesOf(row.origin(), new PeerMessage.Rows(List.of(row), false))
+        - bytesOf(row.origin(), new PeerMessage.Rows(List.of(), false));
+  }
+
+  private static int bytesOf(ReplicaId sender, PeerMessage message) {
+    return PeerMessageCodec.encode(new PeerEnvelope(sender, 1, Forms.FIRST, message)).length;
   }
 
   private Map<String, Integer> sizes() throws Exception {
@@ -366,8 +400,7 @@ class AgedClusterTest {
             "device history", history.length(),
             "feed cursor", feedCursor.length(),
             "dependencies of a row", lastRow().after().entries().size(),
-            "heartbeat",
-                PeerMessageCodec.encode(new PeerEnvelope(log.self(), 1, Forms.FIRST, heartbeat))
-                    .length));
+            "row of a new entity", bytesOfARowOfANewEntity(),
+            "heartbeat", bytesOf(log.self(), heartbeat)));
   }
 }
