@@ -74,8 +74,9 @@ class PlugInTest {
           .cause()
           .isInstanceOfSatisfying(
               ProblemException.class, no -> assertThat(no.status()).isEqualTo(404))
-          .hasMessageContaining(
-              "entity type 'hall' not found; available types: [cart, claim, converge.telemetry, counter, list, text, value, ydoc]");
+          .hasMessageContainingAll(
+              "entity type 'hall' not found; available types: [cart, claim, converge.telemetry, counter, list, text, value, ydoc]",
+              "add it with NodeBuilder.serve");
       node.counter("c").increment(1).toCompletableFuture().join();
       assertThat(node.counter("c").get().toCompletableFuture().join().intValue()).isEqualTo(1);
     }

@@ -99,6 +99,7 @@ public final class HostedTypes {
         .orElseThrow(
             () ->
                 Problem.notFound(
-                    "entity type '" + name + "' not found; available types: " + types.keySet()));
+                    "entity type '%s' not found; available types: %s. A type that a node only hosts has no HTTP API; add it with NodeBuilder.serve"
+                        .formatted(name, types.keySet())));
   }
 }

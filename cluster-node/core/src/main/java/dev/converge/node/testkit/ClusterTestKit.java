@@ -131,7 +131,8 @@ public final class ClusterTestKit implements AutoCloseable {
 
   /**
    * Starts a cluster whose nodes {@linkplain NodeBuilder#host host} these types besides the
-   * built-in ones; see {@link Builder#start}.
+   * built-in ones; see {@link Builder#start}. The HTTP API responds with 404 for a hosted type. To
+   * reach one over HTTP, call {@link NodeBuilder#serve} in {@link Builder#configure(Consumer)}.
    */
   public static ClusterTestKit start(int nodes, EntityType<?, ?, ?>... types) {
     List<EntityType<?, ?, ?>> hosted = List.of(types);
