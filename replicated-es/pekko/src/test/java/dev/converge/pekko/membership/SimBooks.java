@@ -5,6 +5,7 @@ import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.membership.Decision;
 import dev.converge.engine.membership.EpochChange;
+import dev.converge.engine.membership.Lineage;
 import dev.converge.engine.membership.Membership;
 import dev.converge.engine.membership.ReplicaSet;
 import dev.converge.engine.membership.Roster;
@@ -263,6 +264,34 @@ final class SimBooks {
 
   int size() {
     return acknowledged.size();
+  }
+
+  /** Checks that a short session still selects each write of a retired log, or its copy. */
+  void sessions(SimDisk disk, Lineage lineage) {
+    acknowledged.forEach(
+        (request, ack) -> {
+          if (world.hasMistakes
+              || gone.contains(ack)
+              || !lineage.retired().contains(ack.origin())) {
+            return;
+          }
+          VersionVector write = VersionVector.empty().with(ack.origin(), ack.lsn());
+          for (VersionVector session : List.of(write, write.merge(disk.held))) {
+            VersionVector rows = lineage.expand(lineage.shortenSession(session));
+            require(
+                rows.covers(write) || selects(rows, disk, request),
+                "the short form of " + session + " omits " + request);
+          }
+        });
+  }
+
+  private static boolean selects(VersionVector rows, SimDisk disk, String request) {
+    return disk.arrivals.stream()
+        .anyMatch(
+            row ->
+                row.lsn() <= rows.get(row.origin())
+                    && row.entry() instanceof LogEntry.Event event
+                    && request.equals(event.record().originId()));
   }
 
   /** Checks at the end that no place in a log has two contents. */

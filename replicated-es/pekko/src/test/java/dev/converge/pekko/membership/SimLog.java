@@ -223,6 +223,7 @@ final class SimLog implements ReplicaLog {
   @Override
   public void setLineage(Lineage next) {
     lineage = next;
+    world.books().sessions(disk, next);
   }
 
   private LogRow own(LogEntry entry) {

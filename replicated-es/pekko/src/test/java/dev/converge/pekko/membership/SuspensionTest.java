@@ -278,11 +278,11 @@ class SuspensionTest extends SimScript {
 
   @ParameterizedTest
   @Tag("integration")
-  @CsvSource({"n3, true", "n3, false", "n1, true", "n2, true"})
-  void aNodeMayDieAtEveryPointOfAReturn(String victim, boolean hasTail) {
+  @CsvSource({"3, n3, true", "3, n3, false", "3, n1, true", "3, n2, true", "5, n3, true"})
+  void aNodeMayDieAtEveryPointOfAReturn(int size, String victim, boolean hasTail) {
     boolean isAfterTheReturn = false;
     for (int commits = 0; !isAfterTheReturn; commits++) {
-      form(3);
+      form(size);
       isolate("n3");
       if (hasTail) {
         write("n3");
