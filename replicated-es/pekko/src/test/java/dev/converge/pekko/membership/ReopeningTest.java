@@ -47,7 +47,8 @@ class ReopeningTest extends SimScript {
   @ValueSource(ints = {3, 5})
   void slowRestartsUnderLoadAddNoLogAndDoNotStopFinality(int size) {
     form(size);
-    for (int round = 0; round < 6; round++) {
+    int restarts = Boolean.getBoolean("tests.quick") ? 6 : 30;
+    for (int round = 0; round < restarts; round++) {
       SimNode node = faults.inUse().get(round % size);
       SimNode other = faults.inUse().get((round + 1) % size);
       node.stop();
@@ -60,7 +61,7 @@ class ReopeningTest extends SimScript {
       }
     }
     SimRun.converge(world, faults);
-    assertThat(world.books().reopenings).isEqualTo(6);
+    assertThat(world.books().reopenings).isEqualTo(restarts);
     assertThat(logs()).hasSize(size);
   }
 
@@ -109,6 +110,23 @@ class ReopeningTest extends SimScript {
     assertThat(world.books().predecessors).hasSize(1);
   }
 
+  @Test
+  void aLogThatDiffersBeforeItsCutOffIsNotReopened() {
+    form(5);
+    SimNode node = world.node("n3");
+    SimNode.Directory older = node.copyDirectory();
+    assertThat(finalizes("n3")).isTrue();
+    cutOff("n3");
+    node.putBack(older);
+    node.start();
+    await("writes at n3", () -> replicas("n3").refusesWrites() == null);
+    write("n3");
+    await("the suspension", () -> world.books().suspended().contains("n3"));
+    world.heal();
+    SimRun.converge(world, faults);
+    assertThat(world.books().reopenings).isZero();
+  }
+
   /** The clock of the returning node is behind, so a write before its record would be too early. */
   @ParameterizedTest
   @Tag("integration")
@@ -147,14 +165,19 @@ class ReopeningTest extends SimScript {
         load();
         pass(150);
       }
-      if (isCutOff && world.books().reopenings == 1 && replicas("n3").reopenedIn() == 0) {
-        SimDisk disk = world.node("n3").disk();
+      SimDisk disk = world.node("n3").disk();
+      if (world.books().reopenings == 1
+          && disk.arrivals.stream().noneMatch(ReopeningTest::reopens)) {
         assertThat(disk.held.get(disk.id)).as("rows of a log that waits for its record").isOne();
       }
       world.heal();
       SimRun.converge(world, faults);
       assertThat(world.books().comebacks).as("returns without the vote").isZero();
     }
+  }
+
+  private static boolean reopens(LogRow row) {
+    return row.entry() instanceof LogEntry.Join join && MembershipCodec.isReopening(join.encoded());
   }
 
   @Test
