@@ -58,6 +58,7 @@ final class Absence implements Resumption.Listener {
 
   void start() {
     unconfirmed.start();
+    reopening.withdrawIfOvertaken();
   }
 
   /** Returns whether this is the successor of a suspended member, and lacks its join record. */

@@ -147,12 +147,20 @@ final class Reopening {
         context.log.putState(STATE, next.encode()),
         stored -> {
           isStored = true;
-          if (isRequested() && epochs.roster().hasTail(context.log.held())) {
-            store(new Request(NONE, next.times())); // it was never sent
-          }
+          withdrawIfOvertaken();
           changed.run();
         },
         error -> context.later(context.settings.retryInterval(), () -> store(request)));
+  }
+
+  /**
+   * Withdraws a stored request if a write has committed just before it, and made a tail. Such a
+   * request was never sent. Call it at the start too, because a crash may have come in between.
+   */
+  void withdrawIfOvertaken() {
+    if (isRequested() && epochs.roster().hasTail(context.log.held())) {
+      store(new Request(NONE, request.times()));
+    }
   }
 
   /** Returns the times of the returns that have followed a failure. */

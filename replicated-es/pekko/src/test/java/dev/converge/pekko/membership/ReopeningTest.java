@@ -127,6 +127,24 @@ class ReopeningTest extends SimScript {
     assertThat(world.books().reopenings).isZero();
   }
 
+  /** A real journal may be committing a write when it is sealed; the simulated one never is. */
+  @Test
+  void aRequestThatAWriteHasOvertakenIsWithdrawnAfterACrash() {
+    form(3);
+    isolate("n3");
+    write("n3");
+    world.heal();
+    SimDisk disk = world.node("n3").disk();
+    await(
+        "the news of the suspension",
+        () -> MembershipCodec.durable(disk.states.get(Epochs.STATE)).history().epoch() == 1);
+    world.node("n3").crash();
+    disk.states.put(Reopening.STATE, new Reopening.Request(1, List.of()).encode());
+    world.node("n3").start();
+    await("the return", () -> isBack("n3"));
+    SimRun.converge(world, faults);
+  }
+
   /** The clock of the returning node is behind, so a write before its record would be too early. */
   @ParameterizedTest
   @Tag("integration")
