@@ -35,7 +35,10 @@ public final class NodeBuilder {
     this.config = config;
   }
 
-  /** Adds a type that is available only through {@link ConvergeNode#entities}. */
+  /**
+   * Adds a type that is available only through {@link ConvergeNode#entities}. Like a served type,
+   * it replaces the built-in type of its name.
+   */
   public NodeBuilder host(EntityType<?, ?, ?> type) {
     hosted.add(type);
     return this;

@@ -4,6 +4,7 @@ import dev.converge.node.cluster.Channels;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.RegionSettings;
 import dev.converge.node.entity.DocumentSettings;
+import dev.converge.node.entity.ReplacedTypes;
 import dev.converge.node.storage.CommitWitness;
 import dev.converge.node.storage.NodeStorage;
 import dev.converge.pekko.Entities;
@@ -66,6 +67,7 @@ final class PartitionHost implements Partition {
     this.id = id;
     this.parts = parts;
     database = home.database();
+    ReplacedTypes.check(database, node.types());
     // With one clock, a slow write would hold back the watermarks of all partitions.
     NodeClock clock = id.isWhole() ? node.clock() : new NodeClock(node.setup().wallMillis());
     PartitionTransport transport = Channels.entities(node.connections(), id);

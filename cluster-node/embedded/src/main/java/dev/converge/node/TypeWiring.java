@@ -18,8 +18,10 @@ import dev.converge.pekko.region.Region;
 import dev.converge.pekko.threads.ThreadScheduler;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -50,10 +52,14 @@ public record TypeWiring(
       throws StartupException {
     NodeConfig config = setup.config();
     ClassLoader plugins = Plugins.in(config.entities().plugins());
+    Set<String> custom = new HashSet<>();
+    setup.ownTypes().forEach(type -> custom.add(type.name()));
+    setup.servedTypes().forEach(type -> custom.add(type.type().name()));
     List<HostedType<?, ?, ?>> served =
         new ArrayList<>(
             documents.applyTo(
-                ReadyMadeTypes.with(config.documents(), plugins), nestedTypes(setup)));
+                ReadyMadeTypes.yielding(ReadyMadeTypes.with(config.documents(), plugins), custom),
+                nestedTypes(setup)));
     served.addAll(setup.servedTypes());
     features.addServedTypes(served);
     List<HostedType<?, ?, ?>> hosted =

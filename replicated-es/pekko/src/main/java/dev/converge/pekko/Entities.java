@@ -259,7 +259,10 @@ public final class Entities {
     Map<String, EntityType<?, ?, ?>> named = new TreeMap<>();
     for (EntityType<?, ?, ?> type : types) {
       if (named.put(type.name(), type) != null) {
-        throw new IllegalArgumentException("two entity types are named '" + type.name() + "'");
+        throw new IllegalArgumentException(
+            "two entity types are named '"
+                + type.name()
+                + "'; rename one of them in the code, a plugin or converge.documents");
       }
     }
     this.types = named;

@@ -39,7 +39,6 @@ public final class ConfigLoader {
   private static final String LOCAL_CLUSTER = "local-cluster.conf";
   private static final long KIB = 1024;
   private static final long MIB = 1024 * KIB;
-  private static final Set<String> READY_MADE_TYPES = Set.of("counter", "cart");
 
   private ConfigLoader() {}
 
@@ -427,8 +426,6 @@ public final class ConfigLoader {
             "must have a name of 1 to 64 characters of [a-z0-9-] that starts with a"
                 + " letter, not \""
                 + (type + '"'));
-      } else if (READY_MADE_TYPES.contains(type)) {
-        section.problem(type, "must be renamed; " + type + " is a built-in entity type");
       }
       DocumentTypeConfig policy =
           new DocumentTypeConfig(

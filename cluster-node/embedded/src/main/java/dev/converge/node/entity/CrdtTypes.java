@@ -15,6 +15,11 @@ import java.util.TreeSet;
 public final class CrdtTypes {
   private CrdtTypes() {}
 
+  static List<HostedType<?, ?, ?>> all() {
+    return List.of(
+        new ValueType(), new TextType(), new ListType(), new ClaimType(), new YDocType());
+  }
+
   /**
    * Adds the CRDT types that are configured and whose names are free.
    *
@@ -28,8 +33,7 @@ public final class CrdtTypes {
     hosted.forEach(type -> free.remove(type.type().name()));
     unserved.forEach(type -> free.remove(type.name()));
     List<HostedType<?, ?, ?>> all = new ArrayList<>(hosted);
-    for (HostedType<?, ?, ?> type :
-        List.of(new ValueType(), new TextType(), new ListType(), new ClaimType(), new YDocType())) {
+    for (HostedType<?, ?, ?> type : all()) {
       if (free.contains(type.type().name())) {
         all.add(type);
       }

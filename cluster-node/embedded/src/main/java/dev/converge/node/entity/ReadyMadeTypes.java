@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.ServiceConfigurationError;
 import java.util.ServiceLoader;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -14,13 +15,24 @@ import org.slf4j.LoggerFactory;
 /**
  * The entity types that a node serves: the built-in types, the document types declared in its
  * configuration, and custom types, which {@link ServiceLoader} discovers as {@link HostedType}
- * providers on the class path or in plugins.
+ * providers on the class path or in plugins. A document type or a custom type replaces the built-in
+ * type of its name.
  */
 public final class ReadyMadeTypes {
   private static final Logger LOG = LoggerFactory.getLogger(ReadyMadeTypes.class);
   private static final int MAX_FAILURES = 1_000;
 
+  static final List<HostedType<?, ?, ?>> BUILT_IN = List.of(new CounterType(), new CartType());
+
   private ReadyMadeTypes() {}
+
+  /** Returns {@code types} without the built-in ones whose names are among {@code taken}. */
+  public static List<HostedType<?, ?, ?>> yielding(
+      List<HostedType<?, ?, ?>> types, Set<String> taken) {
+    return types.stream()
+        .filter(type -> !BUILT_IN.contains(type) || !taken.contains(type.type().name()))
+        .toList();
+  }
 
   /**
    * Returns the built-in types, the given document types, and the custom types on the class path. A
@@ -44,7 +56,7 @@ public final class ReadyMadeTypes {
   static List<HostedType<?, ?, ?>> with(
       Map<String, DocumentTypeConfig> documents, ClassLoader plugins, Consumer<String> problems) {
     Map<String, HostedType<?, ?, ?>> types = new LinkedHashMap<>();
-    List.of(new CounterType(), new CartType()).forEach(type -> types.put(type.type().name(), type));
+    BUILT_IN.forEach(type -> types.put(type.type().name(), type));
     documents.forEach((name, rules) -> types.put(name, new DocumentType(name, policy(rules))));
     var own = ServiceLoader.load(HostedType.class, plugins).iterator();
     // Each failure goes past what failed, by the iterator's contract; bounded if one did not.
@@ -77,7 +89,9 @@ public final class ReadyMadeTypes {
   private static void add(
       HostedType<?, ?, ?> own, Map<String, HostedType<?, ?, ?>> types, Consumer<String> problems) {
     HostedType<?, ?, ?> other = types.putIfAbsent(own.type().name(), own);
-    if (other != null) {
+    if (other != null && BUILT_IN.contains(other)) {
+      types.put(own.type().name(), own);
+    } else if (other != null) {
       problems.accept(
           ("duplicate entity type name '" + own.type().name() + "': ")
               + (other.getClass().getName() + " is served and " + own.getClass().getName())

@@ -401,10 +401,9 @@ class ConfigLoaderTest {
   }
 
   @Test
-  void documentTypesDoNotShadowReadyMadeOnes() {
-    assertThat(rejected("converge { node.name = a, documents { cart {}, \"Big One\" {} } }"))
+  void documentTypesNeedValidNames() {
+    assertThat(rejected("converge { node.name = a, documents { \"Big One\" {} } }"))
         .contains(
-            "converge.documents.cart must be renamed",
             "converge.documents.\"Big One\" must have a name of 1 to 64 characters of [a-z0-9-]");
   }
 
