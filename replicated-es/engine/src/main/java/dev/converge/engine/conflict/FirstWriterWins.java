@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 final class FirstWriterWins<S, E> implements ConflictResolver<S, E> {
   private record Said<E>(Dot winner, String key, Decision<E> decision) {}
 
-  private final Function<? super E, String> key;
+  private final Function<? super E, @Nullable String> key;
 
   /**
    * The last answer. One event may come before thousands, which are all discarded for the same
@@ -20,13 +20,13 @@ final class FirstWriterWins<S, E> implements ConflictResolver<S, E> {
    */
   private volatile @Nullable Said<E> last;
 
-  FirstWriterWins(Function<? super E, String> key) {
+  FirstWriterWins(Function<? super E, @Nullable String> key) {
     this.key = key;
   }
 
   @Override
   public Set<String> conflictKeys(E event) {
-    return Set.of(key.apply(event));
+    return Keyed.keyOrNone(key.apply(event));
   }
 
   @Override

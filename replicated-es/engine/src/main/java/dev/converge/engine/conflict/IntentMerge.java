@@ -22,7 +22,11 @@ final class IntentMerge<S, E, T> implements ConflictResolver<S, E> {
       Function<? super E, List<ListEdit<T>>> edits,
       BiFunction<E, List<ListEdit<T>>, E> with) {
     this.list = list;
-    this.edits = edits;
+    this.edits =
+        event -> {
+          List<ListEdit<T>> given = edits.apply(event);
+          return given == null ? List.of() : given;
+        };
     this.with = with;
   }
 

@@ -1,7 +1,10 @@
 package dev.converge.engine.conflict;
 
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** A resolver put together from its parts. Its name says which policy it is, in error messages. */
 final class Keyed<S, E> implements ConflictResolver<S, E> {
@@ -24,6 +27,10 @@ final class Keyed<S, E> implements ConflictResolver<S, E> {
     this.readsState = readsState;
   }
 
+  static Set<String> keyOrNone(@Nullable String key) {
+    return key == null ? Set.of() : Set.of(key);
+  }
+
   /** Returns a resolver that looks at the rivals, not at the state. */
   static <S, E> ConflictResolver<S, E> of(
       String name,
@@ -43,7 +50,17 @@ final class Keyed<S, E> implements ConflictResolver<S, E> {
 
   @Override
   public Set<String> conflictKeys(E event) {
-    return keys.apply(event);
+    Set<String> all = keys.apply(event);
+    if (all == null) {
+      return Set.of();
+    }
+    // Not contains(null), which immutable and sorted sets reject.
+    for (String key : all) {
+      if (key == null) {
+        return all.stream().filter(Objects::nonNull).collect(Collectors.toSet());
+      }
+    }
+    return all;
   }
 
   @Override

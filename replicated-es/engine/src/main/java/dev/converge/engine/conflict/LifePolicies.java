@@ -6,6 +6,7 @@ import java.util.function.BiFunction;
 import java.util.function.BinaryOperator;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Deletions against updates, and creations against each other; see {@link Resolvers#deleteUpdate}
@@ -19,10 +20,12 @@ final class LifePolicies {
   private LifePolicies() {}
 
   static <S, E> ConflictResolver<S, E> deleteUpdate(
-      DeletePolicy policy, Function<? super E, String> key, Predicate<? super E> deletes) {
+      DeletePolicy policy,
+      Function<? super E, @Nullable String> key,
+      Predicate<? super E> deletes) {
     return Keyed.of(
         policy == DeletePolicy.DELETE_WINS ? "delete-wins" : "update-wins",
-        event -> Set.of(key.apply(event)),
+        event -> Keyed.keyOrNone(key.apply(event)),
         event -> Set.of(deletes.test(event) ? DELETE : UPDATE),
         conflict -> {
           E event = conflict.event().payload();
@@ -51,7 +54,9 @@ final class LifePolicies {
   }
 
   static <S, E> ConflictResolver<S, E> createCreate(
-      CreatePolicy policy, Function<? super E, String> key, Predicate<? super E> creates) {
+      CreatePolicy policy,
+      Function<? super E, @Nullable String> key,
+      Predicate<? super E> creates) {
     return createCreate(
         policy == CreatePolicy.MERGE ? "create-merge" : "create-first-wins",
         key,
@@ -65,7 +70,9 @@ final class LifePolicies {
   }
 
   static <S, E> ConflictResolver<S, E> createCreate(
-      Function<? super E, String> key, Predicate<? super E> creates, BinaryOperator<E> merge) {
+      Function<? super E, @Nullable String> key,
+      Predicate<? super E> creates,
+      BinaryOperator<E> merge) {
     return createCreate(
         "create-merge",
         key,
@@ -83,12 +90,12 @@ final class LifePolicies {
 
   private static <S, E> ConflictResolver<S, E> createCreate(
       String name,
-      Function<? super E, String> key,
+      Function<? super E, @Nullable String> key,
       Predicate<? super E> creates,
       BiFunction<Conflict<S, E>, Rival<E>, Decision<E>> judge) {
     return Keyed.of(
         name,
-        event -> Set.of(key.apply(event)),
+        event -> Keyed.keyOrNone(key.apply(event)),
         event -> creates.test(event) ? Set.of(CREATE) : Set.of(),
         conflict ->
             creates.test(conflict.event().payload())

@@ -1,5 +1,6 @@
 package dev.converge.engine.conflict;
 
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -17,6 +18,9 @@ import org.jspecify.annotations.Nullable;
  * Built-in resolvers for common conflict policies. All are thread-safe and produce human-readable
  * reasons. Except for {@link #custom}, they read only the rivals, not the state. Unless stated
  * otherwise, a decision costs O(keys · replicas · log n), regardless of the number of rivals.
+ *
+ * <p>An event whose key is null conflicts with nothing, and is applied. The same holds if its set
+ * of keys, its fields or its edits are null.
  *
  * <p>"Earlier" and "later" refer to the total order. A resolver decides on the later event and
  * cannot undo the earlier one, which has already been applied. For a later write to win, the event
@@ -50,10 +54,11 @@ public final class Resolvers {
    *
    * @param key returns the key that an event writes
    */
-  public static <S, E> ConflictResolver<S, E> lastWriterWins(Function<? super E, String> key) {
+  public static <S, E> ConflictResolver<S, E> lastWriterWins(
+      Function<? super E, @Nullable String> key) {
     return Keyed.of(
         "last-writer-wins",
-        event -> Set.of(key.apply(event)),
+        event -> Keyed.keyOrNone(key.apply(event)),
         event -> Set.of(),
         conflict -> {
           Optional<Rival<E>> newer = conflict.among().newerThan(conflict.event());
@@ -71,7 +76,8 @@ public final class Resolvers {
    *
    * @param key returns the key that an event claims
    */
-  public static <S, E> ConflictResolver<S, E> firstWriterWins(Function<? super E, String> key) {
+  public static <S, E> ConflictResolver<S, E> firstWriterWins(
+      Function<? super E, @Nullable String> key) {
     return new FirstWriterWins<>(key);
   }
 
@@ -101,8 +107,9 @@ public final class Resolvers {
   }
 
   private static <S, E> ConflictResolver<S, E> mergingFields(
-      Function<? super E, ? extends Map<String, ?>> fields,
+      Function<? super E, ? extends Map<String, ?>> given,
       @Nullable BiFunction<E, Set<String>, E> only) {
+    Function<E, Map<String, ?>> fields = event -> named(given.apply(event));
     return Keyed.of(
         "field-merge",
         event -> Set.copyOf(fields.apply(event).keySet()),
@@ -132,6 +139,20 @@ public final class Resolvers {
           }
           return Decision.apply(reason.toString());
         });
+  }
+
+  private static Map<String, ?> named(@Nullable Map<String, ?> fields) {
+    if (fields == null) {
+      return Map.of();
+    }
+    for (String name : fields.keySet()) {
+      if (name == null) {
+        Map<String, ?> others = new HashMap<>(fields);
+        others.remove(null);
+        return others;
+      }
+    }
+    return fields;
   }
 
   private static <E> boolean sets(
@@ -166,7 +187,7 @@ public final class Resolvers {
    * @param removes tests whether an event is a removal; all other events are additions
    */
   public static <S, E> ConflictResolver<S, E> addWins(
-      Function<? super E, String> element, Predicate<? super E> removes) {
+      Function<? super E, @Nullable String> element, Predicate<? super E> removes) {
     return SetPolicies.addWins(element, removes);
   }
 
@@ -177,7 +198,7 @@ public final class Resolvers {
    * @param removes tests whether an event is a removal; all other events are additions
    */
   public static <S, E> ConflictResolver<S, E> removeWins(
-      Function<? super E, String> element, Predicate<? super E> removes) {
+      Function<? super E, @Nullable String> element, Predicate<? super E> removes) {
     return SetPolicies.removeWins(element, removes);
   }
 
@@ -189,7 +210,9 @@ public final class Resolvers {
    * @param deletes tests whether an event is a deletion; all other events are updates
    */
   public static <S, E> ConflictResolver<S, E> deleteUpdate(
-      DeletePolicy policy, Function<? super E, String> key, Predicate<? super E> deletes) {
+      DeletePolicy policy,
+      Function<? super E, @Nullable String> key,
+      Predicate<? super E> deletes) {
     return LifePolicies.deleteUpdate(policy, key, deletes);
   }
 
@@ -201,7 +224,9 @@ public final class Resolvers {
    * @param creates tests whether an event is a creation
    */
   public static <S, E> ConflictResolver<S, E> createCreate(
-      CreatePolicy policy, Function<? super E, String> key, Predicate<? super E> creates) {
+      CreatePolicy policy,
+      Function<? super E, @Nullable String> key,
+      Predicate<? super E> creates) {
     return LifePolicies.createCreate(policy, key, creates);
   }
 
@@ -215,7 +240,9 @@ public final class Resolvers {
    *     the event to apply
    */
   public static <S, E> ConflictResolver<S, E> createCreate(
-      Function<? super E, String> key, Predicate<? super E> creates, BinaryOperator<E> merge) {
+      Function<? super E, @Nullable String> key,
+      Predicate<? super E> creates,
+      BinaryOperator<E> merge) {
     return LifePolicies.createCreate(key, creates, merge);
   }
 
@@ -228,10 +255,10 @@ public final class Resolvers {
    * @param priority returns an event's priority; use only a few distinct values
    */
   public static <S, E> ConflictResolver<S, E> byPriority(
-      Function<? super E, String> key, ToIntFunction<? super E> priority) {
+      Function<? super E, @Nullable String> key, ToIntFunction<? super E> priority) {
     return Keyed.of(
         "by-priority",
-        event -> Set.of(key.apply(event)),
+        event -> Keyed.keyOrNone(key.apply(event)),
         event -> Set.of(String.valueOf(priority.applyAsInt(event))),
         conflict -> {
           Rivals<E> rivals = conflict.among();

@@ -3,6 +3,7 @@ package dev.converge.engine.conflict;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** Additions against removals; see {@link Resolvers#addWins} and {@link Resolvers#removeWins}. */
 final class SetPolicies {
@@ -12,10 +13,10 @@ final class SetPolicies {
   private SetPolicies() {}
 
   static <S, E> ConflictResolver<S, E> addWins(
-      Function<? super E, String> element, Predicate<? super E> removes) {
+      Function<? super E, @Nullable String> element, Predicate<? super E> removes) {
     return Keyed.of(
         "add-wins",
-        event -> Set.of(element.apply(event)),
+        event -> Keyed.keyOrNone(element.apply(event)),
         event -> Set.of(removes.test(event) ? REMOVE : ADD),
         conflict -> {
           String what = element.apply(conflict.event().payload()) + ": ";
@@ -40,10 +41,10 @@ final class SetPolicies {
   }
 
   static <S, E> ConflictResolver<S, E> removeWins(
-      Function<? super E, String> element, Predicate<? super E> removes) {
+      Function<? super E, @Nullable String> element, Predicate<? super E> removes) {
     return Keyed.of(
         "remove-wins",
-        event -> Set.of(element.apply(event)),
+        event -> Keyed.keyOrNone(element.apply(event)),
         event -> Set.of(removes.test(event) ? REMOVE : ADD),
         conflict -> {
           String what = element.apply(conflict.event().payload()) + ": ";
