@@ -210,7 +210,7 @@ public abstract class Cbor<E> {
       return event;
     } catch (IOException e) {
       throw new WireException(
-          "cannot decode " + name() + ": " + e.getMessage() + graph.advice(), e);
+          "cannot decode " + name() + ": " + DecodingErrors.explain(e, bytes) + graph.advice(), e);
     }
   }
 

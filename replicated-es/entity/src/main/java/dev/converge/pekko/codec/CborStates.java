@@ -285,7 +285,12 @@ public abstract class CborStates<S> {
       return state;
     } catch (IOException e) {
       throw new WireException(
-          "cannot decode a state of type " + name() + ": " + e.getMessage() + graph.advice(), e);
+          "cannot decode a state of type "
+              + name()
+              + ": "
+              + DecodingErrors.explain(e, bytes)
+              + graph.advice(),
+          e);
     }
   }
 

@@ -139,7 +139,8 @@ public final class Schema<E> implements SnapshotCodec.Payloads<E> {
         LOG.warn(
             "an event of {} has the property {}, which is unknown to this code."
                 + " Entities of its type are not snapshotted past such events. If the"
-                + " property was removed deliberately, list it in @JsonIgnoreProperties",
+                + " property was removed deliberately, list it in @JsonIgnoreProperties; if it"
+                + " was renamed, keep its stored name with @JsonProperty. See docs/changing-types.md",
             Keys.shown(entity),
             skipped.get(0));
       }
@@ -167,8 +168,11 @@ public final class Schema<E> implements SnapshotCodec.Payloads<E> {
               + Keys.shown(entity)
               + " is intact, but the deployed code rejects it: "
               + e.getMessage()
-              + ". Deploy code that can read it: validate new input in onCommand instead"
-              + " of the event's constructor, and convert old events with an upcaster";
+              + ". Deploy code that can read it: keep the stored name of a renamed field with"
+              + " @JsonProperty, convert old events with an upcaster, and validate new input in"
+              + " onCommand instead of the event's constructor; see docs/changing-types.md. During"
+              + " development, you can instead delete the node's data directory"
+              + " (converge.node.data-dir)";
       throw new UnreadableException(why, new IncompatibleDataException(why, e));
     }
   }
