@@ -131,19 +131,20 @@ class LocalCommandProcessTest {
   }
 
   @Test
-  void aFolderInUseIsOneLineThatNamesTheProcess() throws Exception {
+  void aSecondClusterNamesTheSupervisorOfTheFirst() throws Exception {
     Launched first = local().awaitLine("The cluster is up");
 
     Launched second = local("--fresh");
 
     assertThat(second.awaitExit()).isEqualTo(1);
     assertThat(second.lines())
-        .containsExactly(
-            "The data directory "
-                + folder.resolve("node-1")
-                + " is in use by process "
-                + first.child("node-1").pid()
-                + ". Stop that process, or use another directory.");
+        .singleElement()
+        .asString()
+        .contains(
+            "A local cluster is already running in " + folder,
+            "process "
+                + first.child("node-1").parent().orElseThrow().pid()
+                + " at http://127.0.0.1:");
     assertThat(FakeNode.starts(folder.resolve("node-1"))).exists();
     first.signal("TERM");
     first.awaitExit();

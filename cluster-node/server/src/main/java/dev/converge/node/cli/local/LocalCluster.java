@@ -31,6 +31,7 @@ public final class LocalCluster implements AutoCloseable {
   private static final Duration PATIENCE_BEYOND_KILL = Duration.ofSeconds(5);
 
   private final LocalLayout layout;
+  private final SupervisorLock lock;
   private final ChildCommand command;
   private final Supervision.Limits limits;
   private final Consumer<String> console;
@@ -47,6 +48,7 @@ public final class LocalCluster implements AutoCloseable {
 
   private LocalCluster(
       LocalLayout layout,
+      SupervisorLock lock,
       Optional<LocalSecurity> security,
       Optional<LocalPostgres> postgres,
       Optional<DevUsers> users,
@@ -54,6 +56,7 @@ public final class LocalCluster implements AutoCloseable {
       Supervision.Limits limits,
       Consumer<String> console) {
     this.layout = layout;
+    this.lock = lock;
     this.postgres = postgres;
     this.users = users;
     this.command = command;
@@ -86,17 +89,20 @@ public final class LocalCluster implements AutoCloseable {
       Supervision.Limits limits,
       Consumer<String> console)
       throws StartupException {
-    Optional<LocalPostgres> postgres = Preflight.run(layout, fresh);
+    SupervisorLock lock = SupervisorLock.acquire(layout);
+    Optional<LocalPostgres> postgres = Optional.empty();
     try {
+      postgres = Preflight.run(layout, fresh);
       Optional<LocalSecurity> security =
           layout.isSecure() ? Optional.of(LocalSecurity.of(layout)) : Optional.empty();
       LocalCluster cluster =
           new LocalCluster(
-              layout, security, postgres, startUsers(layout), command, limits, console);
+              layout, lock, security, postgres, startUsers(layout), command, limits, console);
       Daemon.thread("supervisor", cluster::supervise).start();
       return cluster;
     } catch (StartupException | RuntimeException e) {
       postgres.ifPresent(LocalPostgres::close);
+      lock.close();
       throw e;
     }
   }
@@ -150,6 +156,7 @@ public final class LocalCluster implements AutoCloseable {
       Thread.currentThread().interrupt();
     }
     postgres.ifPresent(LocalPostgres::close);
+    lock.close();
   }
 
   private void supervise() {

@@ -107,7 +107,7 @@ final class Preflight {
     }
   }
 
-  private static void checkFolders(LocalLayout layout, boolean fresh) throws StartupException {
+  static void checkDataDirectory(LocalLayout layout) throws StartupException {
     try {
       Files.createDirectories(layout.data());
     } catch (IOException e) {
@@ -118,6 +118,10 @@ final class Preflight {
       throw new StartupException(
           "The data directory " + layout.data() + " is not writable. Choose another with --data.");
     }
+  }
+
+  private static void checkFolders(LocalLayout layout, boolean fresh) throws StartupException {
+    checkDataDirectory(layout);
     for (int n = 1; n <= layout.nodes(); n++) {
       DataFolderLock.acquire(layout.folder(n)).close();
     }
