@@ -4,6 +4,7 @@ import dev.converge.node.config.EntitiesConfig.Levels;
 import dev.converge.node.entity.DocumentType;
 import dev.converge.node.entity.GuardedType;
 import dev.converge.node.entity.HostedType;
+import dev.converge.node.store.StoreType;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Map;
@@ -95,10 +96,14 @@ public final class HostedTypes {
 
   /** Returns the type of that name. */
   public HostedType<?, ?, ?> named(String name) {
-    return find(name)
-        .orElseThrow(
-            () ->
-                Problem.notFound(
-                    "entity type '" + name + "' not found; available types: " + types.keySet()));
+    return find(name).orElseThrow(() -> notFound(name));
+  }
+
+  private Problem notFound(String name) {
+    return Problem.notFound(
+        ("entity type '" + name + "' not found; available types: " + types.keySet())
+            + (StoreType.names().contains(name)
+                ? ". For the store's type " + name + ", use /v1/data/{key} or converge data"
+                : ""));
   }
 }

@@ -10,7 +10,8 @@ import picocli.CommandLine.Model.UsageMessageSpec;
 
 /** The list of commands in {@code converge --help}, grouped by purpose. */
 final class CommandGroups {
-  private static final List<String> RUNNING = List.of("local", "node", "new", "example", "device");
+  private static final List<String> RUNNING =
+      List.of("local", "node", "new", "example", "device", "fault");
   private static final List<String> SHELL = List.of("completion", "help");
 
   private CommandGroups() {}

@@ -126,6 +126,11 @@ final class DataClient {
     return send(path, headers, body);
   }
 
+  /** Sends a write that other nodes cannot deduplicate, so at most one node may execute it. */
+  Response postOnce(RequestPath path, JsonNode body) throws UnavailableException {
+    return send(path, Map.of(), body);
+  }
+
   private Response send(RequestPath path, Map<String, String> headers, @Nullable JsonNode body)
       throws UnavailableException {
     boolean isWrite = body != null;
@@ -148,6 +153,9 @@ final class DataClient {
       } catch (IOException e) {
         mayBeCommitted |= isWrite && mayHaveArrived(e);
         causes.add(shown + " " + TerminalText.escape(String.valueOf(e.getMessage())));
+      }
+      if (mayBeCommitted && !headers.containsKey("Idempotency-Key")) {
+        break;
       }
       rotate();
     }

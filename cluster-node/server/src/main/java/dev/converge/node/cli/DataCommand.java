@@ -15,8 +15,8 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /**
- * The base of the commands that read and write entities. Standard output carries only data; notices
- * and errors go to standard error.
+ * The base of the commands that read and write entities or keys. Standard output carries only data;
+ * notices and errors go to standard error.
  */
 abstract class DataCommand implements Callable<Integer> {
   /** The entries in one request. Only one page is in memory at a time. */

@@ -25,7 +25,8 @@ public final class Main {
 
   /** The commands whose arguments and output are users' data. */
   static final List<String> DATA_COMMANDS =
-      List.of("get", "list", "find", "aggregate", "history", "run", "feed", "import", "export");
+      List.of(
+          "get", "list", "find", "aggregate", "history", "run", "feed", "import", "export", "data");
 
   private Main() {}
 
@@ -88,6 +89,7 @@ public final class Main {
           case "feed" -> new FeedCommand();
           case "import" -> new ImportCommand();
           case "export" -> new ExportCommand();
+          case "data" -> new StoreCommand();
           default -> throw new IllegalArgumentException(name + " is not a data command");
         };
     // An id such as -hello would otherwise be read as -h, and succeed by printing the help.
@@ -109,6 +111,7 @@ public final class Main {
     }
     line.addSubcommand(new StatusCommand());
     line.addSubcommand(new DeviceCommand());
+    line.addSubcommand(new FaultCommand());
     line.addSubcommand(new CertsCommand());
     line.addSubcommand(new ConfigCommand());
     line.addSubcommand(new ProbeCommand());
@@ -166,7 +169,10 @@ public final class Main {
   private static int refuse(ParameterException e, String[] args) {
     CommandLine line = e.getCommandLine();
     line.getErr().println(e.getMessage());
-    CommandLine.UnmatchedArgumentException.printSuggestions(e, line.getErr());
+    CommandHints.of(e)
+        .ifPresentOrElse(
+            line.getErr()::println,
+            () -> CommandLine.UnmatchedArgumentException.printSuggestions(e, line.getErr()));
     line.getErr().println("See: " + line.getCommandSpec().qualifiedName() + " --help");
     line.getErr().flush();
     return CommandLine.ExitCode.USAGE;

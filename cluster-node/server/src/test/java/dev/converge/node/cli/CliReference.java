@@ -5,7 +5,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
@@ -33,11 +32,8 @@ final class CliReference {
 
       <!-- Generated from the picocli commands by CliReferenceTest. Do not edit. -->
 
-      These commands read and write entities. The [command-line reference](cli.md) has all others, and the exit codes.
+      These commands read and write entities and the keys of the store. The [command-line reference](cli.md) has all others, and the exit codes.
       """;
-
-  private static final Set<String> DATA_COMMANDS =
-      Set.of("get", "list", "find", "aggregate", "history", "run", "feed", "import", "export");
 
   private static final String CONNECTION =
       """
@@ -132,7 +128,9 @@ final class CliReference {
   }
 
   private static boolean isForData(CommandSpec command) {
-    return command.parent().parent() == null && DATA_COMMANDS.contains(command.name());
+    return command.parent().parent() == null
+        ? Main.DATA_COMMANDS.contains(command.name())
+        : isForData(command.parent());
   }
 
   private String renderData(CommandSpec root) {

@@ -111,6 +111,11 @@ public final class NodeClient {
     return await(call(node, "POST", path, body));
   }
 
+  /** Deletes a resource; otherwise as {@link #get}. */
+  public Response delete(URI node, String path) throws IOException {
+    return await(call(node, "DELETE", path, null));
+  }
+
   /**
    * Streams the body of a response.
    *
