@@ -175,6 +175,30 @@
   </build>
   <profiles>
     <profile>
+      <!-- For the script run, which adds -Prun: of all modules' tests, only these are compiled. -->
+      <id>suite</id>
+      <properties>
+        <maven.test.skip>false</maven.test.skip>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-dependency-plugin</artifactId>
+            <executions>
+              <execution>
+                <phase>test-compile</phase>
+                <goals><goal>build-classpath</goal></goals>
+                <configuration>
+                  <outputFile>${project.build.directory}/suite.classpath</outputFile>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
       <!-- The long forms; each of their figures can be said on the command line, too. -->
       <id>full</id>
       <dependencies>
