@@ -1,21 +1,25 @@
 package dev.converge.node.cli.project;
 
 import dev.converge.node.cli.common.CommandFailedException;
-import java.io.File;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.text.Normalizer;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.zip.ZipEntry;
-import java.util.zip.ZipFile;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
- * A Maven project with the running Converge's jars in a repository of its own, so that it builds on
- * any machine although no public repository has them.
+ * A Maven project with Converge's jars and their sources in a repository of its own, so that it
+ * builds on any machine although no public repository has them.
  */
 final class MavenProject {
   /** The artifacts that have no jar to carry their POM. */
@@ -34,15 +38,19 @@ final class MavenProject {
         </repositories>
       """;
 
+  private static final Pattern ARTIFACT = Pattern.compile("<artifactId>(converge-[^<]+)");
+
   private final Path directory;
   private final String version;
 
-  private MavenProject(Path directory, String version) {
+  MavenProject(Path directory, String version) {
     this.directory = directory;
     this.version = version;
   }
 
-  static void create(String template, Path directory) throws IOException, CommandFailedException {
+  /** Returns the artifacts of the BOM that this installation lacks. */
+  static List<String> create(String template, Path directory)
+      throws IOException, CommandFailedException {
     String version = MavenProject.class.getPackage().getImplementationVersion();
     if (version == null) {
       throw new CommandFailedException(
@@ -54,11 +62,10 @@ final class MavenProject {
     MavenProject project = new MavenProject(directory, version);
     project.completePom();
     for (String artifact : POMS) {
-      project.add(artifact, "pom", Templates.read("poms/" + artifact + "/pom.xml"));
+      project.add(artifact, ".pom", Templates.read("poms/" + artifact + "/pom.xml"));
     }
-    for (String entry : System.getProperty("java.class.path").split(File.pathSeparator)) {
-      project.addIfLibrary(new File(entry));
-    }
+    String bom = new String(Templates.read("poms/converge-bom/pom.xml"), StandardCharsets.UTF_8);
+    return project.addLibraries(bom, Libraries.ofThisInstallation());
   }
 
   private void completePom() throws IOException {
@@ -81,23 +88,33 @@ final class MavenProject {
     return name.isEmpty() ? "app" : name;
   }
 
-  private void addIfLibrary(File file) throws IOException {
-    String artifact = file.getName().replace("-" + version + ".jar", "");
-    if (!file.isFile() || artifact.equals(file.getName()) || artifact.equals("converge-examples")) {
-      return;
-    }
-    try (ZipFile jar = new ZipFile(file)) {
-      ZipEntry pom = jar.getEntry("META-INF/maven/dev.converge/" + artifact + "/pom.xml");
-      if (pom != null) {
-        add(artifact, "pom", jar.getInputStream(pom).readAllBytes());
-        add(artifact, "jar", Files.readAllBytes(file.toPath()));
+  /** Adds the artifacts that a BOM lists, and returns those that were not found. */
+  List<String> addLibraries(String bom, Libraries libraries) throws IOException {
+    List<String> missing = new ArrayList<>();
+    Matcher listed = ARTIFACT.matcher(bom.substring(bom.indexOf("<dependencies>")));
+    while (listed.find()) {
+      String artifact = listed.group(1);
+      Optional<Path> jar = libraries.find(artifact + "-" + version + ".jar");
+      if (jar.isEmpty()) {
+        missing.add(artifact);
+        continue;
+      }
+      try (FileSystem content = FileSystems.newFileSystem(jar.get())) {
+        Path pom = content.getPath("META-INF/maven/dev.converge", artifact, "pom.xml");
+        add(artifact, ".pom", Files.readAllBytes(pom));
+      }
+      add(artifact, ".jar", Files.readAllBytes(jar.get()));
+      Optional<Path> sources = libraries.find(artifact + "-" + version + "-sources.jar");
+      if (sources.isPresent()) {
+        add(artifact, "-sources.jar", Files.readAllBytes(sources.get()));
       }
     }
+    return missing;
   }
 
-  private void add(String artifact, String extension, byte[] content) throws IOException {
+  private void add(String artifact, String suffix, byte[] content) throws IOException {
     Path home = directory.resolve(Path.of("vendor", "dev", "converge", artifact, version));
-    String name = artifact + "-" + version + "." + extension;
+    String name = artifact + "-" + version + suffix;
     Files.write(Files.createDirectories(home).resolve(name), content);
     try {
       byte[] checksum = MessageDigest.getInstance("SHA-1").digest(content);

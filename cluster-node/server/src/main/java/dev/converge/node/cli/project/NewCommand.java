@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
@@ -19,7 +20,7 @@ import picocli.CommandLine.Spec;
     name = "new",
     description = {
       "Create a project from a template.",
-      "The project has a test, and a copy of the Converge libraries that it needs."
+      "The project has a test, and a copy of the Converge libraries with their sources."
     },
     mixinStandardHelpOptions = true)
 public final class NewCommand implements Callable<Integer> {
@@ -44,14 +45,15 @@ public final class NewCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws CommandFailedException {
+    List<String> missing = List.of();
     try {
       if (!isVacant()) {
         throw new CommandFailedException(
             directory + " exists and is not an empty directory. Choose another name.");
       }
       switch (template) {
-        case JAVA -> MavenProject.create("java", directory);
-        case PEKKO -> MavenProject.create("pekko", directory);
+        case JAVA -> missing = MavenProject.create("java", directory);
+        case PEKKO -> missing = MavenProject.create("pekko", directory);
         case REACT -> createReact();
       }
     } catch (IOException e) {
@@ -60,6 +62,12 @@ public final class NewCommand implements Callable<Integer> {
               .formatted(directory, e));
     }
     PrintWriter out = spec.commandLine().getOut();
+    if (!missing.isEmpty()) {
+      out.printf(
+          "These optional libraries are not in vendor: %s. If you need one, create the project with"
+              + " the archive, or after running mvn -Prun package in the checkout.%n%n",
+          String.join(", ", missing));
+    }
     out.printf(
         "Created %s; its README.md describes the files. Run it with:%n%n  cd %s && %s%n",
         directory,
