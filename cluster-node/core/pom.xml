@@ -262,6 +262,23 @@
         <targetPath>dev/converge/node/http/manual</targetPath>
         <includes>
           <include>*.md</include>
+          <include>redirects.txt</include>
+        </includes>
+      </resource>
+      <resource>
+        <directory>../..</directory>
+        <targetPath>dev/converge/node/http/manual</targetPath>
+        <includes>
+          <include>CHANGELOG.md</include>
+        </includes>
+      </resource>
+      <resource>
+        <directory>../../docs/pictures</directory>
+        <targetPath>dev/converge/node/http/manual</targetPath>
+        <!-- Only those that the pages display; the others would add 2.5 MB to every node. -->
+        <includes>
+          <include>boards-description.png</include>
+          <include>console.png</include>
         </includes>
       </resource>
       <resource>

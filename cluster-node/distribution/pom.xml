@@ -21,9 +21,82 @@
       <artifactId>converge-examples</artifactId>
       <version>${project.version}</version>
     </dependency>
+    <!-- The artifacts of the BOM that the server does not run. Their scope keeps them out of lib; they go to sdk. -->
+    <dependency>
+      <groupId>dev.converge</groupId>
+      <artifactId>converge-distributed-data</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
+    <dependency>
+      <groupId>dev.converge</groupId>
+      <artifactId>converge-edge-android</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
+    <dependency>
+      <groupId>dev.converge</groupId>
+      <artifactId>converge-kafka</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
+    <dependency>
+      <groupId>dev.converge</groupId>
+      <artifactId>converge-multinode-tests</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
+    <dependency>
+      <groupId>dev.converge</groupId>
+      <artifactId>converge-spring-boot-starter</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
   </dependencies>
   <build>
     <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <version>3.1.0</version>
+        <executions>
+          <execution>
+            <id>manual-and-sdk</id>
+            <phase>prepare-package</phase>
+            <goals><goal>run</goal></goals>
+            <configuration>
+              <target>
+                <property name="generated" location="target/generated"/>
+                <delete dir="${generated}"/>
+                <java classname="dev.converge.node.http.admin.ManualExport" classpathref="maven.runtime.classpath"
+                      fork="true" failonerror="true">
+                  <arg file="../../docs"/>
+                  <arg file="${generated}/docs"/>
+                </java>
+                <copy todir="${generated}/sdk" flatten="true">
+                  <fileset dir="../..">
+                    <include name="*/target/converge-*-${project.version}-sources.jar"/>
+                    <include name="*/*/target/converge-*-${project.version}-sources.jar"/>
+                    <exclude name="benchmarks/"/>
+                    <exclude name="examples/"/>
+                    <exclude name="cluster-node/*-tests/"/>
+                  </fileset>
+                  <file file="${dev.converge:converge-distributed-data:jar}"/>
+                  <file file="${dev.converge:converge-edge-android:jar}"/>
+                  <file file="${dev.converge:converge-kafka:jar}"/>
+                  <file file="${dev.converge:converge-multinode-tests:jar}"/>
+                  <file file="${dev.converge:converge-spring-boot-starter:jar}"/>
+                </copy>
+              </target>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-assembly-plugin</artifactId>

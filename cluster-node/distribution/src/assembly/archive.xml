@@ -19,6 +19,9 @@
       <outputDirectory>conf</outputDirectory>
     </file>
     <file>
+      <source>src/README.md</source>
+    </file>
+    <file>
       <source>target/parts.cdx.json</source>
     </file>
     <file>
@@ -38,13 +41,17 @@
       <directory>../..</directory>
       <outputDirectory/>
       <includes>
-        <include>README.md</include>
-        <include>CHANGELOG.md</include>
         <include>LICENSE</include>
         <include>NOTICE</include>
-        <include>docs/**</include>
         <include>config/**</include>
       </includes>
+      <excludes>
+        <exclude>config/README.md</exclude>
+      </excludes>
+    </fileSet>
+    <fileSet>
+      <directory>target/generated</directory>
+      <outputDirectory/>
     </fileSet>
     <fileSet>
       <directory>src/kubernetes</directory>

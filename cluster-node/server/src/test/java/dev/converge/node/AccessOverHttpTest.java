@@ -271,6 +271,7 @@ class AccessOverHttpTest {
             "GET /console.js",
             "GET /console.css",
             "GET /console/{file}",
+            "GET /manual",
             "GET /manual/{file}",
             "GET /health/live",
             "GET /client/{file}",

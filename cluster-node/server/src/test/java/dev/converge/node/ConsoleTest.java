@@ -240,6 +240,8 @@ class ConsoleTest {
     assertThat(get("/manual/operations.html").body())
         .contains("href=\"security.html#tls\"")
         .doesNotContain("href=\"../");
+    assertThat(get("/manual/").headers().firstValue("Location")).contains("/manual/README.html");
+    assertThat(get("/manual/console.png").statusCode()).isEqualTo(200);
     assertThat(get("/manual/none.html").statusCode()).isEqualTo(404);
   }
 

@@ -51,7 +51,7 @@ class StrangerOverHttpTest {
           """
           GET /, GET /console.js, GET /console.css, GET /console/{file}, GET /manual/{file},
           GET /client/{file}, GET /notes, GET /notes/{file}, GET /health/live, GET /health/ready,
-          POST /v1/session, DELETE /v1/session, POST /v1/replicas/introduce
+          GET /manual, POST /v1/session, DELETE /v1/session, POST /v1/replicas/introduce
           """);
 
   /** Only a node with public links has these; see {@link SharingTest}. */

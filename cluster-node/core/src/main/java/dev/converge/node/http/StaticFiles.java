@@ -20,10 +20,16 @@ public final class StaticFiles {
   private static final Pattern NAME = Pattern.compile("[\\w-]{1,64}(\\.\\w{1,16}){1,2}");
   private static final Map<String, String> TYPES =
       Map.of(
-          "html", "text/html; charset=UTF-8",
-          "js", "application/javascript; charset=UTF-8",
-          "css", "text/css; charset=UTF-8",
-          "svg", "image/svg+xml");
+          "html",
+          "text/html; charset=UTF-8",
+          "js",
+          "application/javascript; charset=UTF-8",
+          "css",
+          "text/css; charset=UTF-8",
+          "png",
+          "image/png",
+          "svg",
+          "image/svg+xml");
 
   private final Function<String, Optional<byte[]>> contents;
   private final List<HttpHeader> headers;

@@ -3,9 +3,11 @@ package dev.converge.node.http.admin;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.converge.crdt.platform.Sha256;
+import dev.converge.node.http.Access;
 import dev.converge.node.http.Call;
 import dev.converge.node.http.Router;
 import dev.converge.node.http.StaticFiles;
+import dev.converge.node.http.message.HttpHeader;
 import dev.converge.node.http.message.HttpResponse;
 import java.util.Base64;
 import java.util.Map;
@@ -36,7 +38,18 @@ final class Console {
     ROOT.addTo(router, "/console.js");
     ROOT.addTo(router, "/console.css");
     new StaticFiles(Console::file, StaticFiles.ownOriginOnly()).addTo(router, "/console/{file}");
-    new StaticFiles(Manual::page, StaticFiles.ownOriginOnly()).addTo(router, "/manual/{file}");
+    new StaticFiles(Manual.BUNDLED::file, StaticFiles.ownOriginOnly())
+        .addTo(router, "/manual/{file}");
+    HttpHeader contents = new HttpHeader("Location", "/manual/README.html");
+    router.add(
+        "GET",
+        "/manual",
+        Access.OPEN,
+        call -> {
+          call.onlyQuery();
+          return CompletableFuture.completedFuture(
+              HttpResponse.create().withStatus(302).addHeader(contents));
+        });
   }
 
   private static Optional<byte[]> file(String name) {
