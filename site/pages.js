@@ -2,7 +2,7 @@
 // pages too, so the site needs no hosted repository.
 import { cpSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, extname, join, posix } from 'node:path';
-import { FILES, ROOT, read, TARGET } from './repository.js';
+import { FILES, REDIRECTS, ROOT, read, TARGET } from './repository.js';
 
 const PAGES = join(TARGET, 'pages');
 const BINARY = /\.(png|svg|jpg|gif|gz|zip|jar|xlsx)$/;
@@ -62,11 +62,19 @@ function listing(path) {
 
 rmSync(PAGES, { recursive: true, force: true });
 include('README.md');
+for (const [old, target, anchor] of REDIRECTS) {
+  const page = include(target).replace(/\.md$/, '.html');
+  const url = posix.relative('/docs', page) + anchor;
+  write(
+    `public/${old.replace(/\.md$/, '.html')}`,
+    `<!DOCTYPE html>\n<meta http-equiv="refresh" content="0; url=${url}">\n<title>Moved</title>\n<a href="${url}">This page has moved.</a>\n`,
+  );
+}
 for (const [path, url] of urls) {
   if (BINARY.test(path)) {
     cpSync(join(ROOT, path), join(PAGES, 'public', url));
   } else if (path.endsWith('.md')) {
-    write(url, markdown(path));
+    write(url, (path.startsWith('docs/') ? '' : '---\nsearch: false\n---\n\n') + markdown(path));
   } else {
     const head = `---\nsearch: false\naside: false\nnext: false\n---\n\n# ${posix.basename(path)}\n\n\`${path}\``;
     write(url, `${head}\n\n${FILES.includes(path) ? source(path) : listing(path)}\n`);

@@ -4,9 +4,10 @@ import assert from 'node:assert/strict';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
+import { pathToFileURL } from 'node:url';
 import { preview } from 'vite';
 import { newProfile, openPage } from '../edge/js/test/fixture.js';
-import { FILES, read, TARGET } from './repository.js';
+import { FILES, REDIRECTS, read, TARGET } from './repository.js';
 
 const HTML = join(TARGET, 'html');
 const SCREENSHOTS = process.env.SCREENSHOTS ?? join(TARGET, 'screenshots');
@@ -53,6 +54,22 @@ test('the sidebar has every page of the manual', () => {
   const manual = FILES.filter((file) => /^docs\/(?!README).*\.md$/.test(file));
   assert.deepEqual(
     manual.filter((file) => !sidebar.includes(file.replace(/md$/, 'html'))),
+    [],
+  );
+});
+
+test('every merged page redirects', () => {
+  for (const [old] of REDIRECTS) assert.match(pages.get(old.replace(/md$/, 'html')), /http-equiv="refresh"/);
+});
+
+test('the search finds only the manual', async () => {
+  const chunks = join(HTML, 'assets/chunks');
+  const chunk = readdirSync(chunks).find((file) => file.startsWith('@localSearchIndex'));
+  const { default: index } = await import(pathToFileURL(join(chunks, chunk)).href);
+  const found = Object.values(JSON.parse(index).documentIds);
+  assert.ok(found.length > 0);
+  assert.deepEqual(
+    found.filter((url) => !url.startsWith(`${base}docs/`)),
     [],
   );
 });
