@@ -15,8 +15,8 @@ import org.slf4j.LoggerFactory;
 /**
  * The entity types that a node serves: the built-in types, the document types declared in its
  * configuration, and custom types, which {@link ServiceLoader} discovers as {@link HostedType}
- * providers on the class path or in plugins. A document type or a custom type replaces the built-in
- * type of its name.
+ * providers on the class path or in plugins. A document type replaces the built-in type of its
+ * name.
  */
 public final class ReadyMadeTypes {
   private static final Logger LOG = LoggerFactory.getLogger(ReadyMadeTypes.class);
@@ -90,7 +90,12 @@ public final class ReadyMadeTypes {
       HostedType<?, ?, ?> own, Map<String, HostedType<?, ?, ?>> types, Consumer<String> problems) {
     HostedType<?, ?, ?> other = types.putIfAbsent(own.type().name(), own);
     if (other != null && BUILT_IN.contains(other)) {
-      types.put(own.type().name(), own);
+      // Released nodes serve the built-in type beside such a plugin, and may have its events.
+      problems.accept(
+          ("duplicate entity type name '"
+                  + own.type().name()
+                  + "': a plugin cannot replace this built-in type; rename ")
+              + (own.getClass().getName() + "'s type, or pass it to NodeBuilder.serve"));
     } else if (other != null) {
       problems.accept(
           ("duplicate entity type name '" + own.type().name() + "': ")

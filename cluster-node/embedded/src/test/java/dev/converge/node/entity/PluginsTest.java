@@ -64,7 +64,11 @@ class PluginsTest {
 
   /** As a user builds it: compiled against what the node has, and packed. */
   private void jar(String service) throws IOException {
-    Path source = Files.writeString(folder.resolve("Seats.java"), SOURCE);
+    jar(service, SOURCE);
+  }
+
+  private void jar(String service, String code) throws IOException {
+    Path source = Files.writeString(folder.resolve("Seats.java"), code);
     Path classes = Files.createDirectories(folder.resolve("classes"));
     int result =
         Objects.requireNonNull(ToolProvider.getSystemJavaCompiler())
@@ -139,6 +143,14 @@ class PluginsTest {
                 problem -> assertThat(problem).contains("duplicate entity type name 'seats'")))
         .extracting(type -> type.getClass().getSimpleName())
         .containsExactly("CounterType", "CartType", "DocumentType");
+  }
+
+  @Test
+  void aPluginLeavesTheBuiltInCartInPlace() throws IOException {
+    jar("seats.Seats", SOURCE.replace("of(\"seats\"", "of(\"cart\""));
+    assertThat(problems()).singleElement().asString().contains("cannot replace this built-in");
+    assertThat(ReadyMadeTypes.with(Map.of(), Plugins.in(folder.resolve("plugins"))))
+        .isEqualTo(ReadyMadeTypes.BUILT_IN);
   }
 
   @Test
