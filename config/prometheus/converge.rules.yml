@@ -80,7 +80,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "The p99 request latency of {{ $labels.instance }} is {{ $value | humanizeDuration }}"
-          runbook: docs/sizing.md#sizing
+          runbook: docs/troubleshooting.md#a-node-is-overloaded
       - alert: ConvergeNobodySignsIn
         expr: |
           sum by (instance) (rate(converge_http_request_duration_seconds_count{status="401"}[5m]))
