@@ -112,7 +112,7 @@ final class ConfigurationPage {
               "Whether the parent's readers count [besides the entity's own](parents.md#sharing-within-a-tree)."),
           Map.entry(
               "documents.NAME.on-parent-deleted",
-              "Whether the children of a [deleted parent](parents.md#deleted-parents) are only hidden, or also deleted."),
+              "Whether the children of a [deleted parent](parents.md#deleting-descendants) are only hidden, or also deleted."),
           Map.entry("webhooks.NAME.url", "The receiver of the events."),
           Map.entry("webhooks.NAME.types", "The types whose events are sent."),
           Map.entry(
