@@ -2,6 +2,7 @@ package dev.converge.node.cli;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigResolveOptions;
 import dev.converge.node.ConvergeNode;
 import dev.converge.node.NodeBuilder;
 import dev.converge.node.RestartingNode;
@@ -76,7 +77,11 @@ final class WarmUp {
 
   /** Returns the settings that could lead a temporary node to a real database or endpoint. */
   static List<String> unsafeKeys(Config shared) {
-    return shared.withOnlyPath("converge").resolve().entrySet().stream()
+    return shared
+        .withOnlyPath("converge")
+        .resolve(ConfigResolveOptions.defaults().setAllowUnresolved(true))
+        .entrySet()
+        .stream()
         .map(Map.Entry::getKey)
         .filter(key -> !HARMLESS.matcher(key).matches())
         .sorted()

@@ -36,7 +36,7 @@ class WarmUpTest {
   void onlySettingsThatNameNothingOutsideTheProcessMayBeInherited() {
     String settings =
         """
-        converge { http.port = 1, log.level = WARN, region.name = eu, webhooks.a.url = x, nodes = 1 }
+        converge { http.port = 1, log.level = WARN, region.name = eu, webhooks.a.url = ${elsewhere}, nodes = 1 }
         pekko.loglevel = INFO
         """;
     assertThat(WarmUp.unsafeKeys(ConfigFactory.parseString(settings)))
