@@ -143,7 +143,7 @@ final class LocalCommand implements Callable<Integer> {
       names = "--compiler",
       paramLabel = "quick|full",
       description =
-          "The nodes' JIT compiler. The quick one warms up in seconds; the full one is faster"
+          "The nodes' JIT compiler. The quick one warms up far sooner; the full one is faster"
               + " after about a minute. Default: full if each node has two cores, otherwise quick.")
   private @Nullable String compiler;
 

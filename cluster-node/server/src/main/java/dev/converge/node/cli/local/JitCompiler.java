@@ -4,7 +4,7 @@ import java.util.List;
 
 /** The JIT compilers that the nodes of a local cluster can run with. */
 public enum JitCompiler {
-  /** C1 alone, which reaches its best speed within seconds. */
+  /** C1 alone, which reaches its best speed far sooner. */
   QUICK(1),
 
   /** C1 and C2, which is faster after it has spent a minute of CPU time on each node. */
