@@ -398,6 +398,9 @@ final class LinkMachine {
     }
     peer.sender.acked(ownLsn, now);
     membership.told(from, progress.epoch(), progress.confirmed(), progress.promises());
+    if (sendable < last) {
+      sendIfDue(now);
+    }
     pump(peer, now);
     plan(now);
   }
@@ -463,10 +466,23 @@ final class LinkMachine {
     if (own >= MANY) {
       busyUntil = now + GATHERING;
     }
-    if (!isNodeBusy && (now >= busyUntil || now - gathersSince >= GATHERING)) {
+    sendIfDue(now);
+    store(now);
+  }
+
+  /**
+   * Delays own rows while every peer still owes an acknowledgement, as in Nagle's algorithm. Many
+   * small commits then cost a slow peer one of its own, and a fast peer gets each at once.
+   */
+  private void sendIfDue(long now) {
+    boolean mayGather = now < busyUntil || peers.values().stream().allMatch(this::isBehind);
+    if (!isNodeBusy && (!mayGather || now - gathersSince >= GATHERING)) {
       sendGathered(now);
     }
-    store(now);
+  }
+
+  private boolean isBehind(Peer peer) {
+    return !peer.peering.isUp() || peer.sender.acked() < sendable;
   }
 
   /** Sends delayed rows at once, because a caller is waiting for replication. */

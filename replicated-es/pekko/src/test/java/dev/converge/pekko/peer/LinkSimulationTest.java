@@ -201,6 +201,29 @@ class LinkSimulationTest {
     }
   }
 
+  @Test
+  void small_commits_share_a_message_only_while_all_peers_are_slow() {
+    for (int slowPeers = 1; slowPeers <= 2; slowPeers++) {
+      LinkWorld world = calm(3, LinkSettings.DEFAULT);
+      world.most = 1;
+      for (int i = 0; i < 3; i++) {
+        world.node(i).commitDelay = i >= 3 - slowPeers ? 50 : 1;
+      }
+      world.sent.clear();
+      for (int i = 0; i < 40; i++) {
+        world.node(0).commit(1);
+        world.run(5);
+        if (slowPeers == 1) {
+          assertThat(world.node(1).log.held()).isEqualTo(world.node(0).log.held());
+        }
+      }
+      if (slowPeers == 2) {
+        assertThat(world.sent.get("Rows")).isLessThanOrEqualTo(2 * 20);
+      }
+      assertThat(world.runUntilEqual(200)).isTrue();
+    }
+  }
+
   /** The one that is greeted last passes over the rows that the other sends at once. */
   @Test
   void what_two_wrote_in_turn_gets_to_a_third_soon_after_a_cut() {
