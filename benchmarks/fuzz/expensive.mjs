@@ -2,10 +2,11 @@
 // while a second client works as usual. Fails if the node ends, logs an error or fails a request of that client.
 //
 //   node benchmarks/fuzz/expensive.mjs [--seconds 600] [--seed N] [--max-p99 MILLISECONDS] [--writer] [--only KIND]
-//     [--verbose]
+//     [--verbose] [--in-turn]
 //
 // The callers are a device that may not write and a narrow token of the role read; --writer adds one of the role write.
-// The seed fixes the sequence of bursts, but not their timing.
+// The seed fixes the sequence of bursts, but not their timing. --in-turn sends one kind after the other, and prints the
+// delays that each causes.
 import { once } from 'node:events';
 import { setTimeout as pause } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
@@ -20,6 +21,7 @@ import { hello, MESSAGES, REQUESTS, seeded, subscriptions } from './requests.mjs
 const BURSTS_AT_ONCE = 2;
 const CONNECTIONS = [1, 8, 64, 64, 300];
 const FLOOD = 2500;
+const RECOVERY_MILLIS = 500;
 
 const { values: options } = parseArgs({
   options: {
@@ -29,8 +31,11 @@ const { values: options } = parseArgs({
     writer: { type: 'boolean' },
     only: { type: 'string' },
     verbose: { type: 'boolean' },
+    'in-turn': { type: 'boolean' },
   },
 });
+/** The kind and the start of each burst. */
+const begun = [];
 
 /** Each kind of burst returns what its connections send. */
 function kindsOfBurst(url, deviceToken) {
@@ -73,7 +78,8 @@ async function fuzz(node, deviceToken, random, until) {
   const kinds = kindsOfBurst(url, deviceToken);
   let bursts = 0;
   for (; performance.now() < until && node.isAlive(); bursts++) {
-    const [kind, draw] = random.pick(kinds);
+    const [kind, draw] = options['in-turn'] ? kinds[bursts % kinds.length] : random.pick(kinds);
+    begun.push({ kind, at: performance.now() });
     // The device may use nothing but /v1/sync.
     const isSync = / by |sockets|sync/.test(kind);
     const isWrite = /batch|command|operations/.test(kind);
@@ -88,8 +94,20 @@ async function fuzz(node, deviceToken, random, until) {
     for (const connection of connections) send(connection, { ...burst, reads });
     await pause(millis);
     for (const { socket } of connections) socket.destroy();
+    if (options['in-turn']) await pause(RECOVERY_MILLIS);
   }
   return bursts;
+}
+
+function reportKinds(calls) {
+  const delays = new Map(begun.map(({ kind }) => [kind, []]));
+  for (const { sent, millis } of calls) delays.get(begun.findLast(({ at }) => at <= sent)?.kind)?.push(millis);
+  console.log("| Burst | The second client's requests | p50 ms | p99 ms |\n| --- | --- | --- | --- |");
+  for (const [kind, millis] of delays) {
+    millis.sort((a, b) => a - b);
+    const [p50, p99] = [0.5, 0.99].map((share) => Math.round(percentile(millis, share)));
+    console.log(`| ${kind} | ${millis.length} | ${p50} | ${p99} |`);
+  }
 }
 
 function report(node, bursts, calls) {
@@ -128,7 +146,7 @@ await run(async () => {
   const second = new Worker(new URL('second-client.mjs', import.meta.url), { workerData: { url: node.url, millis } });
   await once(second, 'message');
   second.on('message', (call) => {
-    calls.push(call);
+    calls.push({ ...call, sent: performance.now() - call.millis });
     if (options.verbose && (call.failure || call.millis > 1000) && node.isAlive()) {
       console.log(
         `${process.uptime().toFixed(1)}   second client: ${call.path} ${Math.round(call.millis)} ms ${call.failure ?? ''}`,
@@ -137,10 +155,11 @@ await run(async () => {
   });
   const ended = once(second, 'exit');
   const until = performance.now() + millis;
-  const fuzzers = range(BURSTS_AT_ONCE, (i) =>
+  const fuzzers = range(options['in-turn'] ? 1 : BURSTS_AT_ONCE, (i) =>
     fuzz(node, deviceToken, seeded(options.seed * BURSTS_AT_ONCE + i), until),
   );
   const bursts = (await Promise.all(fuzzers)).reduce((a, b) => a + b);
   if (node.isAlive()) await ended;
+  if (options['in-turn']) reportKinds(calls);
   report(node, bursts, calls);
 });
