@@ -22,11 +22,11 @@ final class FileMetrics {
     gauge(
         "converge_files_used_bytes",
         "Size of the complete and partial files on this node.",
-        files.statistics()::usedBytes);
+        () -> files.statistics().usedBytes());
     gauge(
         "converge_files_quota_bytes",
         "Size of all files above which this node rejects uploads.",
-        files.settings()::quota);
+        () -> files.settings().quota());
     counter(
         "converge_files_received_bytes",
         "File content that this node has received.",

@@ -41,7 +41,7 @@ class NodeMetricsTest {
   private final NodeMetrics metrics =
       new NodeMetrics(() -> CompletableFuture.completedFuture(state));
 
-  private static NodeState state(long written, long acknowledged) {
+  static NodeState state(long written, long acknowledged) {
     PeerStatus peer =
         new PeerStatus(
             "node-2",
