@@ -13,6 +13,7 @@ import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.netty.util.concurrent.EventExecutor;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
@@ -21,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -59,7 +61,7 @@ final class Sockets {
 
   private synchronized EventLoopGroup acceptor() {
     if (acceptor == null) {
-      acceptor = threads("converge-peers-accept", 1);
+      acceptor = threads("converge-peers-accept", 1, group -> unbind());
     }
     return acceptor;
   }
@@ -67,18 +69,29 @@ final class Sockets {
   private synchronized EventLoopGroup workers() {
     if (workers == null) {
       int half = Runtime.getRuntime().availableProcessors() / 2;
-      workers = threads("converge-peers", Math.max(1, Math.min(half, MAX_THREADS)));
+      workers = threads("converge-peers", Math.max(1, Math.min(half, MAX_THREADS)), this::stop);
     }
     return workers;
   }
 
   /** The replacement of this class is not in Netty 4.1, which an application may have selected. */
   @SuppressWarnings("deprecation")
-  private EventLoopGroup threads(String name, int count) {
+  private EventLoopGroup threads(String name, int count, Consumer<EventLoopGroup> stop) {
     EventLoopGroup group =
         new io.netty.channel.nio.NioEventLoopGroup(count, new DefaultThreadFactory(name, true));
-    system.registerOnTermination((Runnable) () -> group.shutdownGracefully(0, 0, TimeUnit.SECONDS));
+    system.registerOnTermination((Runnable) () -> stop.accept(group));
     return group;
+  }
+
+  /**
+   * Stops the workers. Netty warns of each accepted socket that reaches a stopping thread, so the
+   * ports close first, and each thread stops only after the sockets that are in its queue.
+   */
+  private void stop(EventLoopGroup group) {
+    unbind();
+    for (EventExecutor thread : group) {
+      thread.execute(() -> thread.shutdownGracefully(0, 0, TimeUnit.SECONDS));
+    }
   }
 
   /** Connects to an address; the handler hears of it if that fails. */

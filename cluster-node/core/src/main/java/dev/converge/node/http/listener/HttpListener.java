@@ -21,6 +21,7 @@ import io.netty.handler.codec.http.HttpResponseEncoder;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.timeout.IdleStateHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.FastThreadLocalThread;
 import java.io.IOException;
 import java.time.Duration;
@@ -91,6 +92,7 @@ public final class HttpListener {
 
   private final Channel server;
   private volatile @Nullable Duration stoppingWithin;
+  private volatile boolean isEnding;
 
   /**
    * Listens.
@@ -286,7 +288,7 @@ public final class HttpListener {
    */
   public CompletionStage<?> stop(Duration limit) {
     stoppingWithin = limit;
-    if (workers.isShuttingDown()) {
+    if (isEnding) {
       return CompletableFuture.allOf();
     }
     // The port is free only once the selector has dropped its channel.
@@ -300,8 +302,19 @@ public final class HttpListener {
         });
   }
 
+  /**
+   * Ends the threads. Netty warns of each accepted socket that reaches a stopping worker, so the
+   * port closes first, and each worker stops only after the sockets that are in its queue.
+   */
   private void endThreads() {
-    acceptor.shutdownGracefully(0, 0, TimeUnit.SECONDS);
-    workers.shutdownGracefully(0, 0, TimeUnit.SECONDS);
+    isEnding = true;
+    acceptor
+        .shutdownGracefully(0, 0, TimeUnit.SECONDS)
+        .addListener(
+            unbound -> {
+              for (EventExecutor worker : workers) {
+                worker.execute(() -> worker.shutdownGracefully(0, 0, TimeUnit.SECONDS));
+              }
+            });
   }
 }

@@ -5,6 +5,9 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import com.typesafe.config.ConfigFactory;
 import dev.converge.node.cli.local.FreePorts;
 import dev.converge.node.config.TlsConfig;
@@ -15,6 +18,7 @@ import dev.converge.node.http.message.MediaTypes;
 import dev.converge.node.security.CaCertificates;
 import dev.converge.node.security.CertificateAuthority;
 import dev.converge.node.security.NodeTls;
+import io.netty.bootstrap.ServerBootstrap;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.FilterOutputStream;
@@ -59,6 +63,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.LoggerFactory;
 
 /** Connections as clients on real sockets see them, with and without TLS. */
 @Timeout(90)
@@ -114,6 +119,7 @@ class HttpListenerTest {
     final String protocol;
     final HttpListener listener;
     volatile boolean isFull;
+    volatile Runnable onAccept = () -> {};
 
     Server(ActorSystem on, String protocol) throws IOException {
       this.protocol = protocol;
@@ -171,6 +177,7 @@ class HttpListenerTest {
 
     @Override
     public boolean isFull() {
+      onAccept.run();
       return isFull;
     }
 
@@ -363,6 +370,44 @@ class HttpListenerTest {
         }
         server.slow.complete(text("done"));
         assertThat(List.of(nextBody(busy), nextBody(next))).containsOnly("done");
+      }
+    }
+  }
+
+  @Test
+  void socketsThatWaitForABusyThreadCauseNoWarningWhenTheSystemEnds() throws Exception {
+    Logger log = (Logger) LoggerFactory.getLogger(ServerBootstrap.class);
+    ListAppender<ILoggingEvent> warnings = new ListAppender<>();
+    warnings.start();
+    log.addAppender(warnings);
+    ActorSystem ending = system("");
+    CompletableFuture<Thread> busy = new CompletableFuture<>();
+    CompletableFuture<Void> resume = new CompletableFuture<>();
+    List<Socket> callers = new ArrayList<>();
+    try (Server server = new Server(ending, PLAIN)) {
+      server.onAccept =
+          () -> {
+            busy.complete(Thread.currentThread());
+            resume.join();
+          };
+      // More sockets than threads, so that some wait in a queue.
+      for (int i = 0; i < Runtime.getRuntime().availableProcessors() + 16; i++) {
+        callers.add(server.connect());
+      }
+      Thread worker = busy.get();
+
+      ending.terminate();
+      ending.getWhenTerminated().toCompletableFuture().get();
+      resume.complete(null);
+
+      worker.join();
+      assertThat(warnings.list).isEmpty();
+    } finally {
+      resume.complete(null);
+      ending.terminate();
+      log.detachAppender(warnings);
+      for (Socket caller : callers) {
+        caller.close();
       }
     }
   }
