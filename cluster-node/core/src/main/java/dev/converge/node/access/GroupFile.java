@@ -9,6 +9,8 @@ import dev.converge.pekko.journal.JournalGroup;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
@@ -21,7 +23,8 @@ import java.util.stream.Stream;
  *
  * <p>An entry carries the number of the <em>step</em> in which its entity last changed, and each
  * step the log positions that it reached. A cursor from any node thus maps to the last step that it
- * covers. An entry whose entity has left the group stays for a while, with the time of that.
+ * covers. An entry whose entity has left the group stays for a while, with the time of that. Steps
+ * that only mark entries are {@linkplain #defer deferred} until the next transaction.
  *
  * <p>Any thread may call {@link #read}; the other methods are for one thread at a time. All but the
  * getters block.
@@ -105,6 +108,7 @@ final class GroupFile implements AutoCloseable {
   /** The last request for a scrub that is met, but still stored; 0 if there is none. */
   private final AtomicLong scrubbed = new AtomicLong();
 
+  private volatile DeferredMarks deferred = new DeferredMarks();
   private Progress progress;
   private GroupStep marked = new GroupStep(true);
   private BiConsumer<GroupStep, VersionVector> onStep = (step, upTo) -> {};
@@ -225,6 +229,7 @@ final class GroupFile implements AutoCloseable {
         tables.write(
             connection -> {
               try (StatementCache sql = new StatementCache(connection)) {
+                deferred.store(sql);
                 change.apply(new GroupWrites(sql, before.step() + 1, changes, marked));
                 VersionVector upTo = before.upTo().merge(reached);
                 boolean isMarked = before.isMarked() || !changes.groups().isEmpty();
@@ -243,8 +248,41 @@ final class GroupFile implements AutoCloseable {
                     sql, new Progress(upTo, buildAfter, step, isMarked && !endsStep, grantedAt));
               }
             });
+    deferred = new DeferredMarks();
     report(before, changes.groups());
     return changes;
+  }
+
+  /**
+   * Works like a {@link #write} that only marks entities as changed, but keeps the step in memory.
+   * The stored progress stays behind with it, so the logs repeat the step after a crash.
+   *
+   * @param unchanged returns the present groups of the entities; empty if marks are not enough
+   * @return empty if it has done nothing, and the caller has to write
+   */
+  Optional<GroupChanges> defer(
+      VersionVector reached, Query<Optional<Map<String, Set<String>>>> unchanged)
+      throws SQLException {
+    Progress before = progress;
+    if (before.step() == 0 || before.isMarked() || before.upTo().covers(reached)) {
+      return Optional.empty(); // the steps of a build or a repair span transactions
+    }
+    Map<String, Set<String>> changed = read(unchanged).orElse(null);
+    if (changed == null || !deferred.hasRoom(changed)) {
+      return Optional.empty();
+    }
+    GroupChanges changes = new GroupChanges();
+    changed.values().forEach(changes.groups()::addAll);
+    changed.forEach(marked::changed);
+    VersionVector upTo = before.upTo().merge(reached);
+    long step = before.step();
+    if (!changes.groups().isEmpty()) {
+      step++;
+      deferred.add(step, upTo, changed);
+    }
+    progress = new Progress(upTo, before.buildAfter(), step, false, before.grantedAt());
+    report(before, changes.groups());
+    return Optional.of(changes);
   }
 
   /** Sets the receiver of each advance of {@link #upTo}, and tells it the present position. */
@@ -319,10 +357,12 @@ final class GroupFile implements AutoCloseable {
 
   /** Runs queries on one snapshot of the file; fails once the file is closed. */
   <T> T read(Query<T> query) throws SQLException {
+    // Taken before the snapshot, which therefore has all marks that these lack.
+    DeferredMarks marks = deferred;
     return tables.read(
         connection -> {
           try (StatementCache sql = new StatementCache(connection)) {
-            return query.run(new GroupReads(sql));
+            return query.run(new GroupReads(sql, marks));
           }
         });
   }

@@ -7,8 +7,10 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
@@ -19,6 +21,7 @@ import java.util.function.BiConsumer;
  */
 final class GroupReads {
   private final StatementCache sql;
+  private final DeferredMarks deferred;
 
   /**
    * The groups that documents grant to a user.
@@ -37,8 +40,9 @@ final class GroupReads {
     }
   }
 
-  GroupReads(StatementCache sql) {
+  GroupReads(StatementCache sql, DeferredMarks deferred) {
     this.sql = sql;
+    this.deferred = deferred;
   }
 
   Links links() {
@@ -87,6 +91,19 @@ final class GroupReads {
     return found;
   }
 
+  /** Returns the groups that an entity grants, by user, even if they are hidden. */
+  Map<String, Set<String>> grantedBy(String source) throws SQLException {
+    Map<String, Set<String>> grants = new HashMap<>();
+    sql.query(
+        "SELECT user_id, grp FROM granted WHERE source = ?",
+        row -> {
+          grants.computeIfAbsent(row.getString(1), user -> new HashSet<>()).add(row.getString(2));
+          return true;
+        },
+        source);
+    return grants;
+  }
+
   /** Returns a new set of the groups that an entity is in. */
   Set<String> readers(String key) throws SQLException {
     return sql.texts("SELECT grp FROM entry WHERE entity = ? AND left_at = 0", key);
@@ -101,6 +118,10 @@ final class GroupReads {
       }
     }
     return outside;
+  }
+
+  boolean isUnreadable(String key) throws SQLException {
+    return sql.number("SELECT 1 FROM unreadable WHERE entity = ?", key) > 0;
   }
 
   /** Returns a page of the entities whose state could not be read in full. */
@@ -166,10 +187,10 @@ final class GroupReads {
       throws SQLException {
     long last = sql.number("SELECT max(number) FROM step");
     long covered = lastCovered(position, last);
+    List<String> found = deferred.changed(groups, position, want);
     if (covered == last) {
-      return KeyPage.EMPTY;
+      return KeyPage.first(found, after, limit);
     }
-    List<String> found = new ArrayList<>();
     for (String group : groups) {
       int full = found.size() + limit;
       sql.query(

@@ -9,7 +9,6 @@ import dev.converge.node.entity.Document.Status;
 import dev.converge.node.index.IndexDefinition;
 import dev.converge.node.security.access.AccessRules;
 import dev.converge.node.security.access.AccessRules.Parent;
-import dev.converge.node.security.access.Chain;
 import dev.converge.node.security.access.Chain.Link;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.EntityUnavailableException;
@@ -27,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
@@ -55,21 +55,6 @@ final class GroupUpdater implements Updater {
   /** Far longer than a session can be silent. A new session compares sums instead. */
   private static final Duration DEPARTURES_KEPT = Duration.ofHours(1);
 
-  /**
-   * The result of the rules for a state.
-   *
-   * @param link null if the state cannot be read
-   * @param passed see {@link PassedLinks}
-   * @param sortKeys by the id of each index of its type
-   */
-  private record Judged(
-      String key,
-      @Nullable Link link,
-      Set<Link> passed,
-      Map<String, Set<String>> grants,
-      boolean isComplete,
-      Map<String, List<byte[]>> sortKeys) {}
-
   private final GroupFile file;
   private final Partition partition;
   private final AccessRules rules;
@@ -78,6 +63,7 @@ final class GroupUpdater implements Updater {
   private final BooleanSupplier isWanted;
   private final Consumer<GroupChanges> listener;
   private final PassedLinks passedLinks;
+  private final VersionVector heldAtOpening;
 
   /** The last unreadable entity that this process has tried again; null once it has tried all. */
   private @Nullable String retriedTo = "";
@@ -95,7 +81,7 @@ final class GroupUpdater implements Updater {
    *
    * @param types the types that have rules, by name
    * @param indexes their sorted indexes, by id
-   * @param listener is notified of each transaction, after its commit
+   * @param listener is notified of each update, once it can be read
    */
   GroupUpdater(
       GroupFile file,
@@ -113,6 +99,7 @@ final class GroupUpdater implements Updater {
     this.isWanted = isWanted;
     this.listener = listener;
     this.passedLinks = new PassedLinks(file, partition, rules);
+    this.heldAtOpening = partition.database().held();
   }
 
   GroupFile file() {
@@ -156,6 +143,10 @@ final class GroupUpdater implements Updater {
     String tried = retriedTo;
     if (tried != null) {
       KeyPage page = file.read(reads -> reads.unreadable(tried, PAGE));
+      if (!page.keys().isEmpty() && !file.upTo().covers(heldAtOpening)) {
+        // Cursors from before a crash cover the repeated steps, and would miss marks in them.
+        return Remaining.REQUIRED;
+      }
       update(page.keys(), Map.of(), file.upTo());
       retriedTo = page.end();
     }
@@ -280,13 +271,21 @@ final class GroupUpdater implements Updater {
       file.skipTo(reached);
       return;
     }
+    if (erased.isEmpty()) {
+      Optional<GroupChanges> deferred =
+          file.defer(reached, reads -> Judged.groupsIfStored(judged, rules, reads));
+      if (deferred.isPresent()) {
+        listener.accept(deferred.get());
+        return;
+      }
+    }
     listener.accept(
         file.write(
             reached,
             buildAfter,
             writes -> {
               for (Judged entity : judged) {
-                store(entity, writes);
+                hasPlanned |= entity.store(rules, writes);
               }
               if (!erased.isEmpty()) {
                 writes.requireScrub();
@@ -357,29 +356,6 @@ final class GroupUpdater implements Updater {
           id,
           e.toString());
       return new Judged(key, null, Set.of(), Map.of(), false, sortKeys(type, null, false));
-    }
-  }
-
-  private void store(Judged entity, GroupWrites writes) throws SQLException {
-    String type = Keys.typeOf(entity.key());
-    writes.setUnreadable(entity.key(), !entity.isComplete());
-    writes.sortKeys().set(entity.key(), entity.sortKeys());
-    if (rules.grantingTypes().contains(type)) {
-      writes.grant(entity.key(), entity.grants());
-    }
-    Link link = entity.link();
-    if (link == null) {
-      // The former readers of an unreadable entity are notified of its problem.
-      writes.setReaders(entity.key(), writes.readers(entity.key()));
-    } else if (rules.isParent(type) || rules.parent(type).isPresent()) {
-      boolean grants = rules.grantingTypes().contains(type);
-      boolean showedChildren = grants && writes.showsChildren(link.key());
-      hasPlanned |= writes.setLink(link, entity.passed(), rules.hasOwnReadersBelow(type));
-      if (grants) {
-        writes.hideGrants(link.key(), rules.grantingTypes(), showedChildren);
-      }
-    } else {
-      writes.setReaders(entity.key(), Chain.of(link).readers());
     }
   }
 

@@ -9,7 +9,6 @@ import java.nio.charset.CharsetEncoder;
 import java.sql.SQLException;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 /** The changes of one transaction of a {@link GroupFile}. Not thread-safe. */
 final class GroupWrites {
   private final StatementCache sql;
+  private final GroupReads reads;
   private final long step;
   private final GroupChanges changes;
   private final GroupStep marked;
@@ -31,6 +31,7 @@ final class GroupWrites {
 
   GroupWrites(StatementCache sql, long step, GroupChanges changes, GroupStep marked) {
     this.sql = sql;
+    this.reads = new GroupReads(sql, new DeferredMarks()); // a transaction stores those first
     this.step = step;
     this.changes = changes;
     this.marked = marked;
@@ -47,7 +48,7 @@ final class GroupWrites {
 
   /** Returns the groups that an entity is in. */
   Set<String> readers(String key) throws SQLException {
-    return new GroupReads(sql).readers(key);
+    return reads.readers(key);
   }
 
   /**
@@ -68,7 +69,7 @@ final class GroupWrites {
             found.parent(),
             found.inherits());
     Links links = new Links(sql);
-    // Most writes keep the link, and need only this statement.
+    // A write that keeps the link needs only this statement.
     Set<String> kept = passed.isEmpty() ? links.markIfLinked(link, step) : Set.of();
     Link old = kept.isEmpty() ? links.of(key) : link;
     if (link.equals(old) && passed.isEmpty()) {
@@ -205,14 +206,7 @@ final class GroupWrites {
 
   /** Replaces the groups that an entity grants, by user. */
   void grant(String source, Map<String, Set<String>> grants) throws SQLException {
-    Map<String, Set<String>> before = new HashMap<>();
-    sql.query(
-        "SELECT user_id, grp FROM granted WHERE source = ?",
-        row -> {
-          before.computeIfAbsent(row.getString(1), user -> new HashSet<>()).add(row.getString(2));
-          return true;
-        },
-        source);
+    Map<String, Set<String>> before = reads.grantedBy(source);
     Set<String> users = storable(grants.keySet());
     users.addAll(before.keySet());
     for (String user : users) {

@@ -105,7 +105,7 @@ final class SortKeys {
     String id = Keys.idOf(entity);
     for (Map.Entry<String, List<byte[]>> index : byIndex.entrySet()) {
       long number = numberOf(index.getKey());
-      for (byte[] key : index.getValue().size() > MAX_KEYS ? UNSORTED : index.getValue()) {
+      for (byte[] key : bounded(index.getValue())) {
         if (!former.remove(new SortKey(number, key))) {
           sql.update("REPLACE INTO sort_key VALUES (?, ?, ?)", entity, number, key);
           sql.update(
@@ -131,6 +131,20 @@ final class SortKeys {
           id,
           entity);
     }
+  }
+
+  /** Returns whether {@link #set} would change nothing. */
+  boolean has(String entity, Map<String, List<byte[]>> byIndex) throws SQLException {
+    Set<SortKey> keys = new TreeSet<>(SortKey.ORDER);
+    for (Map.Entry<String, List<byte[]>> index : byIndex.entrySet()) {
+      long number = numberOf(index.getKey());
+      bounded(index.getValue()).forEach(key -> keys.add(new SortKey(number, key)));
+    }
+    return byIndex.isEmpty() || keys.equals(keysOf(entity));
+  }
+
+  private static List<byte[]> bounded(List<byte[]> keys) {
+    return keys.size() > MAX_KEYS ? UNSORTED : keys;
   }
 
   private Set<SortKey> keysOf(String entity) throws SQLException {
