@@ -28,7 +28,8 @@ final class Preflight {
 
   /**
    * Checks settings, folders and ports, forgets the data if asked to, and writes each node's
-   * configuration. The data is forgotten only when everything else is right.
+   * configuration. The data is forgotten only when everything else is right. The caller holds the
+   * {@link SupervisorLock}, which has checked the data directory itself.
    *
    * @return the PostgreSQL server that was started for regions without a database
    */
@@ -121,7 +122,6 @@ final class Preflight {
   }
 
   private static void checkFolders(LocalLayout layout, boolean fresh) throws StartupException {
-    checkDataDirectory(layout);
     for (int n = 1; n <= layout.nodes(); n++) {
       DataFolderLock.acquire(layout.folder(n)).close();
     }
