@@ -18,11 +18,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /** The {@link GroupFile} of one opening of a partition. Thread-safe. */
@@ -32,12 +29,6 @@ final class GroupFollower extends JournalFollower<GroupUpdater> {
 
   /** While devices wait for changes, commits are collected only this long. */
   private static final Duration LIVE_PAUSE = Duration.ofMillis(10);
-
-  /** The message of a request that the index has not caught up with, although it advances. */
-  static final String LAGS = "this node's index of access groups lags behind its writes; retry";
-
-  /** An index that lags and has not advanced for so long is stuck, and callers should leave. */
-  private static final long STUCK_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   private static final Duration LIMIT = Duration.ofSeconds(3);
   private static final long REPORT_WAIT_MILLIS = 100;
@@ -49,10 +40,7 @@ final class GroupFollower extends JournalFollower<GroupUpdater> {
   private final Map<String, IndexDefinition> indexes;
   private final GroupNotifier notifier;
   private final GrantingRows granting;
-
-  /** When a request first timed out after the latest step. */
-  private final AtomicReference<OptionalLong> behindSince =
-      new AtomicReference<>(OptionalLong.empty());
+  private final GroupLag lag = new GroupLag(System::nanoTime);
 
   GroupFollower(
       Setup setup,
@@ -83,7 +71,7 @@ final class GroupFollower extends JournalFollower<GroupUpdater> {
     notifier.reopened();
     file.onStep(
         (step, upTo) -> {
-          behindSince.set(OptionalLong.empty());
+          lag.stepped();
           notifier.stepped(partition().id().number(), step, upTo);
         });
     return new GroupUpdater(
@@ -126,9 +114,8 @@ final class GroupFollower extends JournalFollower<GroupUpdater> {
             isReached -> {
               VersionVector now = reached();
               if (!isReached || now == null) {
-                throw isWorking() && !isStuck()
-                    ? new EntityUnavailableException(LAGS, null)
-                    : unavailable(null);
+                lag.timedOut();
+                throw isWorking() && !lag.isStuck() ? GroupLag.failure() : unavailable(null);
               }
               LocalRef.requireConfirmed(journal);
               return now;
@@ -139,19 +126,10 @@ final class GroupFollower extends JournalFollower<GroupUpdater> {
     return reached() != null && failure().isEmpty() && journal.missingData() == null;
   }
 
-  private boolean isStuck() {
-    long now = System.nanoTime();
-    OptionalLong since = behindSince.updateAndGet(it -> it.isEmpty() ? OptionalLong.of(now) : it);
-    return now - since.orElseThrow() > STUCK_NANOS;
-  }
-
   /** Unlike {@link #catchUp}, this does not hurry the index, and ignores one that nobody needs. */
   CompletableFuture<?> routed() {
     return isWorking() && notifier.isAwaited()
-        ? notifier
-            .router(partition().id().number())
-            .reach(journal.held())
-            .completeOnTimeout(null, LIMIT.toNanos(), TimeUnit.NANOSECONDS)
+        ? lag.await(() -> notifier.router(partition().id().number()).reach(journal.held()), LIMIT)
         : CompletableFuture.allOf();
   }
 

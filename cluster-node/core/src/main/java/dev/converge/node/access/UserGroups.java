@@ -20,6 +20,7 @@ import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.Partitions;
 import dev.converge.pekko.partition.PartitionLayout;
 import dev.converge.pekko.region.Region;
+import dev.converge.pekko.remote.LagException;
 import dev.converge.pekko.threads.Failures;
 import dev.converge.pekko.threads.Polling;
 import dev.converge.pekko.wire.Keys;
@@ -141,9 +142,8 @@ public final class UserGroups implements AutoCloseable {
 
   /** Returns whether a request has failed only because an index that is working lags behind. */
   public static boolean isLag(Throwable error) {
-    // Between workers, nothing but the message tells the causes apart.
     return Failures.cause(error) instanceof EntityUnavailableException unavailable
-        && GroupFollower.LAGS.equals(unavailable.getMessage());
+        && unavailable.getCause() instanceof LagException;
   }
 
   /** Returns what decides whether a caller may see the result of a read. */

@@ -76,6 +76,8 @@ public final class WireFailures {
       return "wire";
     } else if (error instanceof TimeoutException) {
       return "timeout";
+    } else if (error instanceof LagException) {
+      return "lag";
     }
     return Stream.of(RelayedFailures.values())
         .filter(kind -> kind.includes(error))
@@ -97,6 +99,7 @@ public final class WireFailures {
       case "fold" -> FoldException.relayed(message, Wire.DOT.read(in), cause);
       case "code" ->
           new UserCodeException(message, cause == null ? CallException.failed(message) : cause);
+      case "lag" -> new LagException(message);
       case "gone" -> new FeedGoneException(message);
       case "journal" -> new JournalException(message, cause);
       case "wire" -> new WireException(message, cause);

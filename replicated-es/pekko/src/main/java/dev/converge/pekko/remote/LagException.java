@@ -1,0 +1,15 @@
+package dev.converge.pekko.remote;
+
+/**
+ * The cause of a failure that will pass, because derived data is catching up with the journal. It
+ * keeps its class between workers.
+ *
+ * <p>For Converge's own modules; not part of the API.
+ */
+public final class LagException extends RuntimeException {
+  private static final long serialVersionUID = 1L;
+
+  public LagException(String message) {
+    super(message);
+  }
+}
