@@ -62,8 +62,7 @@ final class RoomAccess {
                 return CompletableFuture.failedFuture(error);
               }
               retryLater(open, room, state);
-              return CompletableFuture.completedFuture(
-                  new Frame.Peers(presence.type(), presence.id(), List.of()));
+              return CompletableFuture.completedFuture(rooms.shownTo(open, room));
             });
   }
 

@@ -232,6 +232,11 @@ public final class Rooms {
     return changes;
   }
 
+  /** Returns the others in a room if the session is a member, and nobody otherwise. */
+  public Frame.Peers shownTo(OpenSession session, String room) {
+    return roomsOf(session).contains(room) ? others(session, room) : frame(room, List.of());
+  }
+
   private Frame.Peers others(OpenSession session, String room) {
     Map<String, Peer> all = new TreeMap<>();
     synchronized (this) {

@@ -60,6 +60,15 @@ class RoomsTest {
   }
 
   @Test
+  void onlyAMemberIsShownTheOthersWithoutJoining() {
+    OpenSession anna = session("anna");
+    join(session("ben"), "n", "b");
+    assertThat(rooms.shownTo(anna, Keys.key("note", "n"))).isEqualTo(benWith());
+    join(anna, "n", "a");
+    assertThat(rooms.shownTo(anna, Keys.key("note", "n"))).isEqualTo(benWith("b"));
+  }
+
+  @Test
   void aDeviceWhoseStateDoesNotFitTheMemorySeesTheRoomWithoutBeingSeen() {
     OpenSession anna = session("anna");
     join(session("ben"), "n", "b");
