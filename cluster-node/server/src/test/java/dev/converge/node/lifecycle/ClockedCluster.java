@@ -393,10 +393,19 @@ public final class ClockedCluster implements AutoCloseable {
   }
 
   Response postAs(String user, int node, String path, JsonNode body) {
+    return postJson(requestAs(user, node, path), body);
+  }
+
+  /** Sends frames in an existing session. */
+  Response syncAs(String user, int node, String session, JsonNode frames) {
+    return postJson(requestAs(user, node, "/v1/sync").header("X-Session-Id", session), frames);
+  }
+
+  private Response postJson(HttpRequest.Builder request, JsonNode body) {
     clock.advance(Duration.ofMillis(1));
     Response response =
         send(
-            requestAs(user, node, path)
+            request
                 .header("Content-Type", "application/json")
                 .POST(BodyPublishers.ofByteArray(Json.write(body))));
     acknowledge(response.context());

@@ -45,12 +45,7 @@ class IndexLagUnderRulesTest {
     try (Accounts accounts = new Accounts(folder);
         ClockedCluster cluster =
             new ClockedCluster(folder, 1, TestClock.inThePast(), Lifecycle.SQLITE, accounts)) {
-      cluster.start(
-          new Deployment(
-              Deployment.BUILT_IN.offers(),
-              node -> node.serve(memos).settings(ConfigFactory.parseString(SETTINGS))),
-          0);
-      await("the index").until(() -> sync(cluster, POLL) instanceof Frame.Changes);
+      start(cluster);
       try {
         holdIndex(cluster);
         JsonNode member = json("{'command':'patch','fields':{'user':'ada','team':'red'}}");
@@ -74,6 +69,42 @@ class IndexLagUnderRulesTest {
     }
   }
 
+  /** The three requests outlast a periodic review of the rooms, which must not end the session. */
+  @Test
+  void aMemberOfARoomKeepsItsSessionAndItsPeers(@TempDir Path folder) throws Exception {
+    try (Accounts accounts = new Accounts(folder);
+        ClockedCluster cluster =
+            new ClockedCluster(folder, 1, TestClock.inThePast(), Lifecycle.SQLITE, accounts)) {
+      start(cluster);
+      JsonNode member = json("{'command':'patch','fields':{'user':'ada','team':'red'}}");
+      cluster.write(0, "member/ada", member).expect(200);
+      Frame join = new Frame.Presence("member", "ada", Json.object());
+      send(cluster, "", hello("ada-phone"), join);
+      List<Frame> joined = send(cluster, "", hello("ada"), join);
+      Frame.Peers peers = (Frame.Peers) joined.get(joined.size() - 1);
+      assertThat(peers.peers()).hasSize(1);
+      String session = ((Frame.Welcome) joined.get(0)).sync();
+      try {
+        holdIndex(cluster);
+        cluster.write(0, "member/again", member).expect(200);
+        for (int request = 0; request < 3; request++) {
+          assertThat(send(cluster, session, join)).contains(peers);
+        }
+      } finally {
+        released.complete(null);
+      }
+    }
+  }
+
+  private void start(ClockedCluster cluster) {
+    cluster.start(
+        new Deployment(
+            Deployment.BUILT_IN.offers(),
+            node -> node.serve(memos).settings(ConfigFactory.parseString(SETTINGS))),
+        0);
+    await("the index").until(() -> sync(cluster, POLL) instanceof Frame.Changes);
+  }
+
   /** Writes without HTTP, so that only the index renders the state. */
   private void holdIndex(ClockedCluster cluster) {
     memos.onState(
@@ -89,13 +120,23 @@ class IndexLagUnderRulesTest {
 
   /** Returns the response to a frame in a new session. */
   private static Frame sync(ClockedCluster cluster, Frame frame) {
+    List<Frame> frames = send(cluster, "", hello("ada"), frame);
+    return frames.get(frames.size() - 1);
+  }
+
+  private static Frame hello(String device) {
     List<Filter> want = List.of(Filter.all("memo", ""));
     Set<String> can = Set.of(Capabilities.GROUPS);
-    Frame hello =
-        new Frame.Hello(1, 1, "ada", "r", "", Map.of(), want, new TreeSet<>(), 0, 0, 0, 0, can);
-    JsonNode message = Json.read(FrameCodec.write(List.of(hello, frame)));
-    JsonNode response = cluster.postAs("ada", 0, "/v1/sync", message).expect(200).body();
-    List<Frame> frames = FrameCodec.read(Json.write(response), Limits.DEFAULT);
-    return frames.get(frames.size() - 1);
+    return new Frame.Hello(1, 1, device, "r", "", Map.of(), want, new TreeSet<>(), 0, 0, 0, 0, can);
+  }
+
+  private static List<Frame> send(ClockedCluster cluster, String session, Frame... frames) {
+    JsonNode message = Json.read(FrameCodec.write(List.of(frames)));
+    var sent =
+        session.isEmpty()
+            ? cluster.postAs("ada", 0, "/v1/sync", message)
+            : cluster.syncAs("ada", 0, session, message);
+    JsonNode response = sent.expect(200).body();
+    return FrameCodec.read(Json.write(response), Limits.DEFAULT);
   }
 }

@@ -129,7 +129,8 @@ final class RoomAccess {
                 if (!may) {
                   suspend(open, room);
                 }
-              } else if (!(Failures.cause(error) instanceof ReadDeferredException)) {
+              } else if (!(Failures.cause(error) instanceof ReadDeferredException)
+                  && !UserGroups.isLag(error)) {
                 sessions.end(open, UNCHECKED);
               }
             });
