@@ -114,8 +114,11 @@ final class GroupFollower extends JournalFollower<GroupUpdater> {
             isReached -> {
               VersionVector now = reached();
               if (!isReached || now == null) {
+                if (!isWorking()) {
+                  throw unavailable(null);
+                }
                 lag.timedOut();
-                throw isWorking() && !lag.isStuck() ? GroupLag.failure() : unavailable(null);
+                throw lag.isStuck() ? unavailable(null) : GroupLag.failure();
               }
               LocalRef.requireConfirmed(journal);
               return now;
