@@ -62,8 +62,7 @@ final class RoomAccess {
                 return CompletableFuture.failedFuture(error);
               }
               retryLater(open, room, state);
-              return CompletableFuture.completedFuture(
-                  new Frame.Peers(presence.type(), presence.id(), List.of()));
+              return CompletableFuture.completedFuture(rooms.shownTo(open, room));
             });
   }
 
@@ -130,7 +129,8 @@ final class RoomAccess {
                 if (!may) {
                   suspend(open, room);
                 }
-              } else if (!(Failures.cause(error) instanceof ReadDeferredException)) {
+              } else if (!(Failures.cause(error) instanceof ReadDeferredException)
+                  && !UserGroups.isLag(error)) {
                 sessions.end(open, UNCHECKED);
               }
             });
