@@ -102,6 +102,7 @@ final class GroupFile implements AutoCloseable {
   private final DerivedTables tables;
   private final String owner;
   private final Supplier<VersionVector> held;
+  private final VersionVector heldAtOpening;
 
   private final int format;
 
@@ -110,6 +111,7 @@ final class GroupFile implements AutoCloseable {
 
   private volatile DeferredMarks deferred = new DeferredMarks();
   private Progress progress;
+  private VersionVector heldAtReplay = VersionVector.empty();
   private GroupStep marked = new GroupStep(true);
   private BiConsumer<GroupStep, VersionVector> onStep = (step, upTo) -> {};
 
@@ -131,8 +133,9 @@ final class GroupFile implements AutoCloseable {
       throws SQLException {
     this.owner = self.name() + '~' + self.incarnation() + ' ' + rules;
     this.held = held;
+    this.heldAtOpening = held.get();
     this.format = indexes.isEmpty() ? FORMAT : FORMAT_WITH_KEYS;
-    this.progress = new Progress(held.get(), "", 0, false, VersionVector.empty());
+    this.progress = new Progress(heldAtOpening, "", 0, false, VersionVector.empty());
     this.tables =
         new DerivedTables(
             in(directory),
@@ -240,7 +243,8 @@ final class GroupFile implements AutoCloseable {
                         && (before.step() == 0 || !upTo.equals(before.upTo()));
                 long step = before.step() + (endsStep ? 1 : 0);
                 if (endsStep) {
-                  sql.update("INSERT INTO step VALUES (?, ?)", step, SessionToken.of(upTo).text());
+                  String end = SessionToken.of(endOfStep(before, upTo)).text();
+                  sql.update("INSERT INTO step VALUES (?, ?)", step, end);
                 }
                 VersionVector grantedAt =
                     changes.users().isEmpty() ? before.grantedAt() : held.get();
@@ -278,11 +282,23 @@ final class GroupFile implements AutoCloseable {
     long step = before.step();
     if (!changes.groups().isEmpty()) {
       step++;
-      deferred.add(step, upTo, changed);
+      deferred.add(step, endOfStep(before, upTo), changed);
     }
     progress = new Progress(upTo, before.buildAfter(), step, false, before.grantedAt());
     report(before, changes.groups());
     return Optional.of(changes);
+  }
+
+  /**
+   * Returns the positions that a cursor needs to cover a new step. Cursors from before a crash
+   * cover the repeated rows, but maybe not the states that were read for them, and the later row
+   * would not mark a departure or the descendants again. Each step must also cover the one before.
+   */
+  private VersionVector endOfStep(Progress before, VersionVector upTo) {
+    if (!before.upTo().covers(heldAtOpening)) {
+      heldAtReplay = held.get();
+    }
+    return upTo.merge(heldAtReplay);
   }
 
   /** Sets the receiver of each advance of {@link #upTo}, and tells it the present position. */

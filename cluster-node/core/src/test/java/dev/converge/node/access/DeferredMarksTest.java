@@ -110,6 +110,25 @@ class DeferredMarksTest {
   }
 
   @Test
+  void aCursorFromBeforeACrashGetsAMoveThatTheReplayFindsEarly() throws Exception {
+    try (GroupFile file = open("own")) {
+      write(file, ++held, note("note|1"));
+      assertThat(defer(file, ++held, note("note|1"))).isPresent();
+      file.skipTo(at(++held)); // a device gets the cursor 3
+    }
+    try (GroupFile file = open("own")) {
+      held++; // moves the note, and the replay of row 2 reads that state already
+      Link link = new Link("note|1", Status.LIVE, Set.of("b"), null);
+      Judged moved = new Judged("note|1", link, Set.of(), Map.of(), true, Map.of());
+      write(file, 2, moved);
+      assertThat(defer(file, 3, moved)).isPresent();
+      write(file, 4, moved);
+      assertThat(changed(file, "a", 3, "", 10).keys()).containsExactly("note|1");
+      assertThat(changed(file, "a", 4, "", 10).keys()).isEmpty();
+    }
+  }
+
+  @Test
   void marksAreBoundedAndOutlastAFailedTransaction() throws Exception {
     Judged note = note("note|1");
     try (GroupFile file = open("own")) {

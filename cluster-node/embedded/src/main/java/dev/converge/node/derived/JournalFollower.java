@@ -84,6 +84,7 @@ public abstract class JournalFollower<U extends Updater> implements StateReader.
 
   // Guarded by this.
   private final Set<String> repaired = new HashSet<>();
+  private VersionVector heldAtOpening = VersionVector.empty();
   private boolean hasTakenOver;
   private long savedAt;
 
@@ -245,15 +246,21 @@ public abstract class JournalFollower<U extends Updater> implements StateReader.
       reached = null;
       file.discard();
     }
+    if (file.current() == null) {
+      heldAtOpening = batch.to();
+    }
     U updater = file.open();
     if (!follow(updater, batch)) {
       file.invalidate("events were compacted before they were indexed");
       return true;
     }
-    updater.update(repaired, Map.of(), updater.upTo());
-    repaired.clear();
+    // A repair has no row, so cursors from before a crash would cover it during the replay.
+    if (updater.upTo().covers(heldAtOpening)) {
+      updater.update(repaired, Map.of(), updater.upTo());
+      repaired.clear();
+    }
     Remaining remaining = updater.build();
-    if (remaining != Remaining.REQUIRED) {
+    if (remaining != Remaining.REQUIRED && repaired.isEmpty()) {
       reached = new Progress(updater.upTo(), batch.invalidations());
     }
     long now = worker.nanoTime();
