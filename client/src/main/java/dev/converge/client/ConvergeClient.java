@@ -440,8 +440,9 @@ public final class ConvergeClient implements AutoCloseable {
       HttpClient client = client();
       Nodes known = new Nodes(nodes, System.nanoTime());
       HostSearch search = new HostSearch(client, known, workers, limits.attempt());
+      Exchanges exchanges = Exchanges.of(client, http == null);
       return new ConvergeClient(
-          new Transport(known, search, client, limits, keys, token, onConnect), new Session());
+          new Transport(known, search, exchanges, limits, keys, token, onConnect), new Session());
     }
 
     private HttpClient client() {

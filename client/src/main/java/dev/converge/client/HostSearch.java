@@ -2,8 +2,8 @@ package dev.converge.client;
 
 import java.net.URI;
 import java.net.http.HttpClient;
+import java.net.http.HttpHeaders;
 import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.Collection;
@@ -48,13 +48,12 @@ final class HostSearch {
   }
 
   /** Records what a response says about its sender. */
-  void learn(Nodes.Node from, HttpResponse<?> response) {
-    String run = response.headers().firstValue(Request.RUN).orElse("");
+  void learn(Nodes.Node from, HttpHeaders headers) {
+    String run = headers.firstValue(Request.RUN).orElse("");
     if (!run.isEmpty()) {
       nodes.runs(from, run);
     }
-    response
-        .headers()
+    headers
         .firstValue(Placement.HEADER)
         .ifPresentOrElse(
             header -> hosts.responded(from, header, run, System.nanoTime()),
@@ -88,7 +87,7 @@ final class HostSearch {
         .whenComplete(
             (response, error) -> {
               if (error == null) {
-                learn(node, response);
+                learn(node, response.headers());
               } else {
                 LOG.debug("Not sending requests directly to {}: {}", node, error.toString());
                 hosts.lost(node);

@@ -3,9 +3,6 @@ package dev.converge.client;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CancellationException;
@@ -236,8 +233,7 @@ final class Request {
       answer.completeExceptionally(e);
       return;
     }
-    CompletableFuture<HttpResponse<String>> exchange =
-        transport.http().sendAsync(request, BodyHandlers.ofString(StandardCharsets.UTF_8));
+    CompletableFuture<Exchanges.Response> exchange = transport.exchanges().send(request);
     underWay = exchange;
     if (isStopped()) {
       stop();
@@ -322,9 +318,9 @@ final class Request {
     after(at, Outcome.of(cause), isCutShort && before != null ? before : cause);
   }
 
-  private void came(Nodes.Node at, HttpResponse<String> response, List<String> tokens) {
+  private void came(Nodes.Node at, Exchanges.Response response, List<String> tokens) {
     long now = System.nanoTime();
-    transport.search().learn(at, response);
+    transport.search().learn(at, response.headers());
     int status = response.statusCode();
     if (status < 300 || (status == 404 && orMissing)) {
       transport.nodes().answered(at, now);

@@ -25,7 +25,7 @@ final class Transport {
    */
   private static final String ANY_ENTITY = "/v1/entities/counter/-";
 
-  private final HttpClient http;
+  private final Exchanges exchanges;
   private final Supplier<String> keys;
   private final Supplier<String> token;
   private final Consumer<URI> onConnect;
@@ -43,13 +43,13 @@ final class Transport {
   Transport(
       Nodes nodes,
       HostSearch search,
-      HttpClient http,
+      Exchanges exchanges,
       Limits limits,
       Supplier<String> keys,
       Supplier<String> token,
       Consumer<URI> onConnect) {
     this(
-        http,
+        exchanges,
         keys,
         token,
         onConnect,
@@ -61,7 +61,7 @@ final class Transport {
   }
 
   private Transport(
-      HttpClient http,
+      Exchanges exchanges,
       Supplier<String> keys,
       Supplier<String> token,
       Consumer<URI> onConnect,
@@ -70,7 +70,7 @@ final class Transport {
       HostSearch search,
       Pace pace,
       UnderWay underWay) {
-    this.http = http;
+    this.exchanges = exchanges;
     this.keys = keys;
     this.token = token;
     this.onConnect = onConnect;
@@ -114,7 +114,7 @@ final class Transport {
 
   /** Returns a copy with other limits. */
   Transport with(Limits other) {
-    return new Transport(http, keys, token, onConnect, other, nodes, search, pace, underWay);
+    return new Transport(exchanges, keys, token, onConnect, other, nodes, search, pace, underWay);
   }
 
   String newKey() {
@@ -158,7 +158,11 @@ final class Transport {
   }
 
   HttpClient http() {
-    return http;
+    return exchanges.http();
+  }
+
+  Exchanges exchanges() {
+    return exchanges;
   }
 
   Limits limits() {
