@@ -9,8 +9,9 @@
     <maven.compiler.release>17</maven.compiler.release>
     <maven.compiler.parameters>true</maven.compiler.parameters>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <!-- Newer JDKs warn without these options, and older ones ignore them. -->
+    <!-- Tests end before the second JIT compiler pays off. Newer JDKs warn without the other options. -->
     <argLine>
+      -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m
       -XX:+IgnoreUnrecognizedVMOptions --sun-misc-unsafe-memory-access=allow
       --enable-native-access=ALL-UNNAMED --enable-final-field-mutation=ALL-UNNAMED
     </argLine>

@@ -1,5 +1,7 @@
 package dev.converge.node.cli;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.converge.client.ConvergeClient;
 import dev.converge.client.ProblemException;
 import dev.converge.client.StoreClient.Operation;
@@ -14,6 +16,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -35,7 +38,15 @@ final class PrepareCommand implements Callable<Integer> {
   private static final List<String> READ =
       List.of("/v1/entities/counter/a/history", "/v1/data", "/v1/cluster", "/metrics", "/");
 
+  private static final ObjectMapper JSON = new ObjectMapper();
+
   private static final int KEEPS_PROFILES = 25;
+
+  /** Enough concurrent requests to reach the code that batches, replicates and waits. */
+  private static final int ROUNDS = 50;
+
+  private static final int CLUSTER_POLLS = 50;
+  private static final long POLL_MILLIS = 200;
 
   @Option(
       names = "--training",
@@ -51,9 +62,11 @@ final class PrepareCommand implements Callable<Integer> {
   }
 
   @Override
-  public Integer call() throws IOException, StartupException {
+  public Integer call() throws IOException, StartupException, InterruptedException {
     try (TrainingCluster cluster =
         TrainingCluster.start(runner, Files.createTempDirectory("converge-prepare-"))) {
+      AtomicInteger rounds = new AtomicInteger(ROUNDS);
+      cluster.train(() -> rounds.getAndDecrement() > 0);
       use(cluster);
       if (Runtime.version().feature() >= KEEPS_PROFILES) {
         long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(training);
@@ -63,7 +76,7 @@ final class PrepareCommand implements Callable<Integer> {
     return 0;
   }
 
-  private static void use(TrainingCluster cluster) {
+  private static void use(TrainingCluster cluster) throws IOException, InterruptedException {
     try (ConvergeClient client =
         ConvergeClient.builder().nodes(List.of(cluster.url())).token(cluster.token()).build()) {
       load(client.counter("a").increment(1));
@@ -71,7 +84,17 @@ final class PrepareCommand implements Callable<Integer> {
       for (String path : READ) {
         load(client.send("GET", path, null, BodyHandlers.discarding()));
       }
+      // A node joins the Pekko cluster just when its first requests need the CPU.
+      for (int i = 0; i < CLUSTER_POLLS && !hasPekkoCluster(client); i++) {
+        Thread.sleep(POLL_MILLIS);
+      }
     }
+  }
+
+  private static boolean hasPekkoCluster(ConvergeClient client) throws IOException {
+    var response = client.send("GET", "/v1/cluster", null, BodyHandlers.ofString());
+    JsonNode members = JSON.readTree(response.toCompletableFuture().join().body()).path("actors");
+    return members.findValuesAsText("status").equals(List.of("Up", "Up"));
   }
 
   /** Ignores a rejection, for example on a nearly full disk: the archive is still useful. */
