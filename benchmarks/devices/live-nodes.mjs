@@ -8,10 +8,11 @@ import { startNodes } from '../partitions/nodes.mjs';
 import { LiveDevice } from './live-device.mjs';
 import { TEAM } from './live-fleet.mjs';
 
-/** The main options that `converge local` gives to nodes that share a machine, and shorter pauses. */
+/** The main options that `converge local` gives to nodes that share a machine. */
 const JVM =
   '-XX:G1HeapRegionSize=4m -XX:FreqInlineSize=70 -XX:InlineSmallCode=500 -XX:MaxInlineLevel=6 ' +
-  '-XX:Tier4InvocationThreshold=3000 -XX:Tier4LoadFeedback=20 -XX:MaxGCPauseMillis=50';
+  '-XX:Tier4InvocationThreshold=3000 -XX:Tier4LoadFeedback=20';
+const REGION_BYTES = 4 << 20;
 const CAPABILITIES = ['batches', 'delta', 'groups', 'history', 'patch', 'problems'];
 const BATCH = 200;
 const DOCUMENTS = {
@@ -52,6 +53,16 @@ async function fill(nodes, devices) {
   }
 }
 
+/** Returns the bytes that the nodes have allocated and promoted until their last collections, in whole regions. */
+function collected(nodes) {
+  const log = nodes.map((node) => node.gcLog()).join('');
+  const sum = (pattern, of) =>
+    [...log.matchAll(pattern)].reduce((total, [, before, after]) => total + Math.max(0, of(before, after)), 0);
+  const allocated = sum(/Eden regions: (\d+)->(\d+)/g, (before, after) => before - after);
+  const promoted = sum(/Old regions: (\d+)->(\d+)/g, (before, after) => after - before);
+  return [allocated * REGION_BYTES, promoted * REGION_BYTES];
+}
+
 export async function startFleetNodes(command, options) {
   const issuer = options.rules === 'on' ? await startIssuer() : undefined;
   const settings = { documents: DOCUMENTS, env: { JAVA_TOOL_OPTIONS: JVM }, ...(issuer && guarded(issuer)) };
@@ -62,6 +73,7 @@ export async function startFleetNodes(command, options) {
   return {
     isJvm: true,
     pids: () => nodes.map((node) => node.pid()),
+    collected: () => collected(nodes),
     open(team, index, fleet) {
       const { port } = new URL(nodes[opened++ % nodes.length].url);
       const want = [{ type: 'profile', prefix: issuer ? '' : `${team.name}/`, where: { 'fields.active': true } }];

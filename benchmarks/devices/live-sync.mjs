@@ -5,7 +5,7 @@
 //   node benchmarks/devices/live-sync.mjs [OPTION=VALUE...]
 //
 //   sides=checkout,release   also hocuspocus, which belongs beside nodes=1
-//   release=64047ab4         BASELINE names the launcher of an existing checkout, which saves building it
+//   release=2e80fa0c         BASELINE names the launcher of an existing checkout, which saves building it
 //   devices=5000 nodes=3
 //   rules=on                 a user for each device, whose documents inherit their readers from a parent
 //   push=on                  the capability of that name
@@ -22,7 +22,7 @@ import { startFleetNodes } from './live-nodes.mjs';
 
 const options = {
   sides: 'checkout,release',
-  release: '64047ab4',
+  release: '2e80fa0c',
   devices: 5000,
   nodes: 3,
   rules: 'on',
@@ -67,17 +67,18 @@ function liveHeap(pid) {
 }
 
 /** Runs `load`, waits for its writes to show, and returns the figures. */
-async function measure(fleet, pids, load) {
+async function measure(fleet, side, load) {
+  const pids = side.pids();
   const total = (of) => pids.reduce((sum, pid) => sum + of(pid), 0);
-  const times = () => [total(cpu), total(compilers), cpu(process.pid)];
+  const times = () => [total(cpu), total(compilers), cpu(process.pid), ...(side.collected?.() ?? [0, 0])];
   const [before, written, began] = [times(), fleet.counts.written, performance.now()];
   await load();
   if (!(await fleet.reaches('shown', fleet.counts.written))) fleet.problem('writes did not reach their teams');
   const writes = fleet.counts.written - written;
-  const [nodes, jit, devices] = times().map((time, i) => (time - before[i]) / writes);
+  const [nodes, jit, devices, allocated, promoted] = times().map((time, i) => (time - before[i]) / writes);
   const sorted = Float64Array.from(fleet.latencies).sort();
   const [p50, p99] = [0.5, 0.99].map((share) => percentile(sorted, share));
-  return { rate: (writes * 1000) / (performance.now() - began), p50, p99, nodes, jit, devices };
+  return { rate: (writes * 1000) / (performance.now() - began), p50, p99, nodes, jit, devices, allocated, promoted };
 }
 
 async function idleCores(pids) {
@@ -87,8 +88,8 @@ async function idleCores(pids) {
   return (used() - before) / IDLE_SECONDS / 1e6;
 }
 
-const cells = ({ rate, p50, p99, nodes, jit, devices }) =>
-  [rate, p50, p99, nodes, jit, devices].map((figure) => Math.round(figure)).join(' | ');
+const cells = ({ rate, p50, p99, nodes, jit, devices, allocated, promoted }) =>
+  [rate, p50, p99, nodes, jit, devices, allocated, promoted].map((figure) => Math.round(figure)).join(' | ');
 
 /** Returns the highest rate that `isMet`, to within 10%; 0 if there is none. */
 async function search(first, isMet) {
@@ -130,11 +131,11 @@ async function measureSide(name) {
   let warm = { rate: 200 };
   for (let left = options.warmup; left > 0; left -= 10) {
     // Without a backlog, since writes that pile up are sent and delivered together, by other code.
-    warm = await measure(fleet, pids, () => fleet.write(5000, Math.min(10, left), options.devices / 25));
+    warm = await measure(fleet, side, () => fleet.write(5000, Math.min(10, left), options.devices / 25));
     console.error(`${name} | warm-up | ${cells(warm)}`);
   }
   async function isMet(rate) {
-    const figures = await measure(fleet, pids, () => fleet.write(rate, options.seconds));
+    const figures = await measure(fleet, side, () => fleet.write(rate, options.seconds));
     console.log(`| ${name} | ${rate} | ${cells(figures)} |`);
     return figures.p99 < P99 && fleet.counts.shown === fleet.counts.written;
   }
@@ -160,8 +161,8 @@ async function measureSide(name) {
 await run(async () => {
   const names = options.sides.split(',');
   if (!names.every((name) => name in SIDES)) throw new Error(`the sides are ${Object.keys(SIDES)}`);
-  console.log('| Side | Offered/s | Shown/s | p50 ms | p99 ms | Servers, µs per write | Of that, JIT | Devices, µs |');
-  console.log('| --- | --- | --- | --- | --- | --- | --- | --- |');
+  const costs = 'Servers, µs per write | Of that, JIT | Devices, µs | Bytes allocated | Promoted';
+  console.log(`| Side | Offered/s | Shown/s | p50 ms | p99 ms | ${costs} |\n${'| --- '.repeat(10)}|`);
   const results = [];
   for (const name of names) results.push(await measureSide(name));
   if (results.some((it) => it.hasFailed)) throw new Error('Devices had problems');

@@ -106,7 +106,7 @@ async function startNode(self, all, partitions, server, command, { headers, env,
   };
   fs.writeFileSync(config, JSON.stringify({ converge }));
   const url = `http://127.0.0.1:${self.http.port}`;
-  const options = `-Xmx512m -XX:+UseG1GC -Xlog:gc:file=${gcLog}::filecount=0 ${process.env.CONVERGE_JAVA_OPTS ?? ''}`;
+  const options = `-Xmx512m -XX:+UseG1GC -Xlog:gc,gc+heap:file=${gcLog}::filecount=0 ${process.env.CONVERGE_JAVA_OPTS ?? ''}`;
   const isActive = async () => /"phase":"active"/.test(await request('GET', `${url}/v1/replicas`, undefined, headers));
   const isUp = async () => (await request('GET', `${url}/health/ready`)) && isActive();
   const launch = (log) =>
@@ -123,6 +123,7 @@ async function startNode(self, all, partitions, server, command, { headers, env,
     },
     /** Returns the CPU time of the node and of its database server, in microseconds. */
     cpu: () => cpuOfTree(child.pid) + (server?.cpu() ?? 0),
+    gcLog: () => fs.readFileSync(gcLog, 'utf8'),
     threads: () => fs.readdirSync(`/proc/${child.pid}/task`).length,
     /** Forces a full collection, and returns the MB of heap that it leaves. */
     heap: () => collectedHeap(child.pid, gcLog),
