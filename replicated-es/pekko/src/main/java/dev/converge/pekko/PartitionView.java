@@ -3,6 +3,7 @@ package dev.converge.pekko;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.pekko.threads.Failures;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -69,6 +70,9 @@ interface PartitionView {
   /** Returns the results of stages in their order, or the failure of one. */
   static <T> CompletionStage<List<T>> all(Stream<? extends CompletionStage<T>> stages) {
     List<CompletableFuture<T>> all = stages.map(CompletionStage::toCompletableFuture).toList();
+    if (all.size() == 1) {
+      return all.get(0).thenApply(Collections::singletonList);
+    }
     return CompletableFuture.allOf(all.toArray(CompletableFuture<?>[]::new))
         .thenApply(done -> all.stream().map(CompletableFuture::join).toList());
   }

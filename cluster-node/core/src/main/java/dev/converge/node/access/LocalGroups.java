@@ -7,12 +7,12 @@ import dev.converge.node.access.GroupReads.Grants;
 import dev.converge.node.changes.TimedPositions;
 import dev.converge.node.index.SortedCandidates;
 import dev.converge.pekko.Partitions;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.stream.IntStream;
 
 /** The groups of a node that hosts all its partitions. Thread-safe; nothing blocks. */
 final class LocalGroups implements GroupIndex {
@@ -54,11 +54,13 @@ final class LocalGroups implements GroupIndex {
 
   @Override
   public CompletionStage<Grants> grants(String user) {
-    List<GroupFollower> all = IntStream.range(0, partitionCount).mapToObj(followers::of).toList();
-    return CompletableFuture.allOf(
-            all.stream()
-                .map(one -> one.catchUpWithGrants().toCompletableFuture())
-                .toArray(CompletableFuture[]::new))
+    List<GroupFollower> all = new ArrayList<>(partitionCount);
+    CompletableFuture<?>[] caughtUp = new CompletableFuture<?>[partitionCount];
+    for (int i = 0; i < partitionCount; i++) {
+      all.add(followers.of(i));
+      caughtUp[i] = all.get(i).catchUpWithGrants().toCompletableFuture();
+    }
+    return CompletableFuture.allOf(caughtUp)
         .thenCompose(
             done -> {
               long version = notifier.grantsVersion();

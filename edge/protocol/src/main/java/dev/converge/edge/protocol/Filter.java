@@ -94,12 +94,20 @@ public record Filter(
       for (String field : condition.getKey().split("\\.", -1)) {
         found = found.path(field);
       }
-      String text = found.isMissingNode() ? "null" : CanonicalJson.text(found);
-      if (condition.getValue().stream().map(CanonicalJson::text).noneMatch(text::equals)) {
+      if (!isAnyOf(found, condition.getValue())) {
         return false;
       }
     }
     return true;
+  }
+
+  private static boolean isAnyOf(JsonNode found, List<JsonNode> values) {
+    // Most conditions are such, and each state is tested once for each device.
+    if ((found.isTextual() || found.isBoolean()) && values.contains(found)) {
+      return true;
+    }
+    String text = found.isMissingNode() ? "null" : CanonicalJson.text(found);
+    return values.stream().map(CanonicalJson::text).anyMatch(text::equals);
   }
 
   /** Returns whether it names this entity. */
