@@ -1,7 +1,7 @@
 // Startup times of this checkout beside those of another commit, in alternating rounds. Both are built beforehand, and a
 // first round creates the data on which the others start. Prints a table of medians.
 //
-//   node benchmarks/startup/beside-release.mjs [COMMIT [ROUNDS]]    2e80fa0c (release 0.5.0) and 3 by default
+//   node benchmarks/startup/beside-release.mjs [COMMIT [ROUNDS [PATTERN]]]    2e80fa0c (release 0.5.0), 3 and all rows
 //
 // BASELINE names the launcher of an existing checkout, which saves building the commit.
 import { execFileSync } from 'node:child_process';
@@ -19,14 +19,21 @@ const file = (name) => fileURLToPath(new URL(name, import.meta.url));
 const jdk = (tool) => (process.env.JAVA_HOME ? path.join(process.env.JAVA_HOME, 'bin', tool) : tool);
 
 /** Compiles a program against a checkout. It is up when it has printed the result of its last write. */
-function program(command, directory, source) {
+function program(command, directory, source, usesLauncher = false) {
   const classes = `${execFileSync(command, ['classpath']).toString().trim()}:${directory}`;
   execFileSync(jdk('javac'), ['-proc:none', '-cp', classes, '-d', directory, source]);
+  const java = usesLauncher ? [`CONVERGE_CLASSPATH=${directory}`, command, 'java'] : [jdk('java'), '-cp', classes];
   return {
     command: 'env',
-    args: ['-C', directory, jdk('java'), '-cp', classes, path.basename(source, '.java')],
+    args: ['-C', directory, ...java, path.basename(source, '.java')],
     isUp: async () => fs.readFileSync(path.join(folder, 'started.log'), 'utf8').includes('runs: '),
   };
+}
+
+function visits(command, directory, usesLauncher) {
+  const source = path.join(directory, 'Visits.java');
+  fs.writeFileSync(source, execFileSync(file('../../.ci/blocks'), ['java', file('../../README.md')]));
+  return program(command, directory, source, usesLauncher);
 }
 
 /** Each returns, for a launcher and a directory, the command and the condition that ends its start. */
@@ -46,11 +53,10 @@ const MEASURES = {
     const url = `http://127.0.0.1:${port}/v1/entities/counter/first`;
     return { command, args: ['node', '--config', config], isUp: () => request('POST', url, '{"command":"increment"}') };
   },
-  "The README's program, compiled": (command, directory) => {
-    const source = path.join(directory, 'Visits.java');
-    fs.writeFileSync(source, execFileSync(file('../../.ci/blocks'), ['java', file('../../README.md')]));
-    return program(command, directory, source);
-  },
+  "The README's program, compiled, with `java -cp`": (command, directory) => visits(command, directory, false),
+  // Release 0.5.0 has no such command.
+  "The README's program, compiled, with `converge java`": (command, directory) =>
+    visits(command, directory, command === launcher),
 };
 
 /** Returns the median seconds of each start. */
@@ -71,7 +77,7 @@ await run(async () => {
   const sides = [launcher, checkOut(commit)];
   const directory = () => fs.mkdtempSync(path.join(folder, 'data-'));
   console.log(`| Seconds | This checkout | ${commit} | Ratio |\n| --- | --- | --- | --- |`);
-  for (const [name, prepare] of Object.entries(MEASURES)) {
+  for (const [name, prepare] of Object.entries(MEASURES).filter(([row]) => row.match(process.argv[4] ?? ''))) {
     const [ours, theirs] = await measure(sides.map((command) => prepare(command, directory())));
     console.log(`| ${name} | ${ours.toFixed(1)} | ${theirs.toFixed(1)} | ${(ours / theirs).toFixed(2)} |`);
   }

@@ -38,7 +38,9 @@ final class CliReference {
   private static final String CONNECTION =
       """
 
-      The launcher script also provides `converge classpath`, which prints the class path for running your own programs.
+      The launcher script has two more commands for your own programs. `converge java Program.java` runs one with Converge's
+      class path, the options that newer JDKs need, and the [class data archive](install.md#archive), which halves the time
+      that an embedded node takes to start. `converge classpath` prints the class path.
 
       ## Connection options
 

@@ -115,6 +115,14 @@ class ConvergeScriptTest {
   }
 
   @Test
+  void aUsersProgramGetsTheOptionsButKeepsItsCollector() throws Exception {
+    assertThat(run(25, options("-Xmx3g"), "java"))
+        .contains("--enable-native-access=ALL-UNNAMED")
+        .endsWith("-Xmx3g")
+        .doesNotContain("-XX:+UseSerialGC");
+  }
+
+  @Test
   void finalFieldsCanBeSetWhereJavaGuardsThem() throws Exception {
     String flag = "--enable-final-field-mutation=ALL-UNNAMED";
     assertThat(run(25, Map.of(), "node")).doesNotContain(flag);
