@@ -104,14 +104,6 @@ export function resident(pid) {
   return Number(/VmRSS:\s*(\d+)/.exec(fs.readFileSync(`/proc/${pid}/status`, 'utf8'))[1]) / 1024;
 }
 
-async function freePort() {
-  const server = net.createServer().listen(0, '127.0.0.1');
-  await once(server, 'listening');
-  const { port } = server.address();
-  await new Promise((resolve) => server.close(resolve));
-  return port;
-}
-
 /** Returns the first of some consecutive free ports, below those that the system gives to connections. */
 export async function freePorts(count) {
   const isFree = (port) =>
@@ -158,7 +150,8 @@ const isActive = async (url) => /"phase":"active"/.test(await request('GET', `${
 
 /** Starts `converge local` with one node and the full compiler, and any further options of both kinds. */
 export async function startConverge({ name = 'converge', options = [], javaOptions = '', command = launcher } = {}) {
-  const [httpPort, remotePort] = [await freePort(), await freePort()];
+  const httpPort = await freePorts(2);
+  const remotePort = httpPort + 1;
   const url = `http://127.0.0.1:${httpPort}`;
   const data = path.join(folder, name);
   const gcLog = path.join(folder, 'gc.log');
@@ -179,7 +172,8 @@ export async function startConverge({ name = 'converge', options = [], javaOptio
  * @param tokens lines of its file of tokens
  */
 export async function startGuardedNode(heap, tokens, settings = '') {
-  const [httpPort, remotePort] = [await freePort(), await freePort()];
+  const httpPort = await freePorts(2);
+  const remotePort = httpPort + 1;
   const url = `http://127.0.0.1:${httpPort}`;
   const [config, tokensFile, gcLog] = ['node.conf', 'tokens.conf', 'gc.log'].map((name) => path.join(folder, name));
   fs.writeFileSync(tokensFile, tokens.join('\n'));
@@ -247,7 +241,8 @@ export async function startCluster() {
 
 /** Starts an empty node with the JVM options of `first`; returns when it has joined and holds all data. */
 export async function joinConverge(first) {
-  const [httpPort, remotePort] = [await freePort(), await freePort()];
+  const httpPort = await freePorts(2);
+  const remotePort = httpPort + 1;
   const url = `http://127.0.0.1:${httpPort}`;
   const config = path.join(folder, 'node-2.conf');
   const at = (port) => `{ host = 127.0.0.1, port = ${port} }`;
@@ -276,7 +271,7 @@ export async function startCouchDb(name) {
       .find(fs.existsSync);
   if (!command) throw new Error('couchdb is not on the PATH; set COUCHDB to its bin/couchdb');
   const defaults = path.join(path.dirname(fs.realpathSync(command)), '../etc/default.ini');
-  const port = await freePort();
+  const port = await freePorts(1);
   const [data, ini, vmArgs] = ['', '.ini', '.args'].map((suffix) => path.join(folder, name + suffix));
   fs.writeFileSync(vmArgs, '-kernel error_logger silent\n-sasl sasl_error_logger false\n+SDio 16\n+Bd -noinput\n');
   fs.writeFileSync(
