@@ -11,6 +11,7 @@
 //   push=on                  the capability of that name
 //   warmup=150 seconds=20    the latter for each rate
 //   rates=search             or a list, such as 2000,500
+//   overload=on              then offers three times the highest rate that was shown
 //   restart=on               ends with killing a node of the checkout while devices write
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
@@ -30,6 +31,7 @@ const options = {
   warmup: 150,
   seconds: 20,
   rates: 'search',
+  overload: 'on',
   restart: 'on',
 };
 for (const [name, value] of process.argv.slice(2).map((option) => option.split('='))) {
@@ -134,9 +136,11 @@ async function measureSide(name) {
     warm = await measure(fleet, side, () => fleet.write(5000, Math.min(10, left), options.devices / 25));
     console.error(`${name} | warm-up | ${cells(warm)}`);
   }
+  const shown = [warm.rate];
   async function isMet(rate) {
     const figures = await measure(fleet, side, () => fleet.write(rate, options.seconds));
     console.log(`| ${name} | ${rate} | ${cells(figures)} |`);
+    shown.push(figures.rate);
     return figures.p99 < P99 && fleet.counts.shown === fleet.counts.written;
   }
   let best = 0;
@@ -146,6 +150,11 @@ async function measureSide(name) {
     `${best} writes/s with a p99 under ${P99} ms`,
     `${(await idleCores(pids)).toFixed(2)} cores when idle`,
   ];
+  if (options.overload === 'on' && side.isJvm) {
+    const peak = Math.max(...shown);
+    await isMet(Math.round(3 * peak));
+    lines.push(`${(shown.at(-1) / peak).toFixed(2)} of the peak under overload`);
+  }
   if (options.restart === 'on' && name === 'checkout') {
     const seconds = await restart(fleet, side, Math.max(LOWEST_RATE, best / 2));
     lines.push(`all devices current ${seconds.toFixed(1)} s after a killed node was ready again`);

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Commands to a cluster of each of several builds. They take short turns, so that a change in the machine's speed
-# affects all of them. Prints each build's median turn, by rate, of those after the warm-up. Needs wrk.
+# affects all of them. Prints each build's median turn, by rate, of those after the warm-up. Needs wrk
+# and etcd, which takes turns too.
 #
 #   benchmarks/http/in-turns.sh LAUNCHER...    absolute paths of the script converge in each checkout
 #
@@ -11,7 +12,7 @@ cd "$(dirname "$0")/../.."
 
 workloads=('commands to 1,000 entities' 'commands, write=majority') builds=("$@") ports=() pids=()
 for i in "${!builds[@]}"; do
-  CONVERGE=${builds[i]} PORT=$((24700 + 100 * i)) start_converge "build-$i" --nodes "${NODES:-3}"
+  CONVERGE=${builds[i]} PORT=$((24900 + 100 * i)) start_converge "build-$i" --nodes "${NODES:-3}"
   ports+=("$port") pids+=("${servers[*]}")
 done
 # Also in turns, because an idle node gives up its entities and its heap.
@@ -20,7 +21,12 @@ for _ in $(seq $((${WARM:-150} / 10))); do
     for workload in "${workloads[@]}"; do load "$workload" 32 5; done
   done
 done
+start_etcd
 for _ in 1 2 3 4 5; do
+  for connections in 32 256; do
+    port=24791 servers=("${etcd[@]}")
+    row 'etcd: put' '' $connections 3 >>"$folder/turns-etcd-$connections"
+  done
   for w in "${!workloads[@]}"; do
     for connections in 32 256; do
       for i in "${!builds[@]}"; do

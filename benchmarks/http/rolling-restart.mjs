@@ -25,6 +25,8 @@ const [warmUp = setting('warm-up'), loadSeconds = 120] = process.argv.slice(2);
 class Balancer {
   latencies = [];
   failures = [];
+  /** The node that has just become ready, and the latencies of its requests. */
+  newest = { url: '', latencies: [] };
   #ready;
   #sent = 0;
 
@@ -42,6 +44,7 @@ class Balancer {
     const counter = `${url}/v1/entities/counter/c${Math.floor(Math.random() * 1000)}`;
     await request('POST', counter, '{"command":"increment"}').catch((error) => this.failures.push(error.message));
     this.latencies.push(performance.now() - due);
+    if (url === this.newest.url) this.newest.latencies.push(performance.now() - due);
   }
 
   /** Returns the commands per second that are completed if each caller waits for its response. */
@@ -69,17 +72,23 @@ class Balancer {
       }
     }
     await Promise.all([done, ...open]);
-    const sorted = Float64Array.from(this.latencies).sort();
+    this.print(name, this.latencies);
+  }
+
+  print(name, latencies) {
+    const sorted = Float64Array.from(latencies).sort();
     const [p50, p99, max] = [0.5, 0.99, 1].map((share) => percentile(sorted, share).toFixed(1));
     console.log(`| ${name} | ${sorted.length} | ${this.failures.length} | ${p50} | ${p99} | ${max} |`);
   }
 }
 
-async function restartAll(nodes) {
+async function restartAll(nodes, newest) {
   for (const node of nodes) {
     await node.stop('SIGTERM');
     await node.startAgain();
+    newest.url = node.url;
     await pause(1000 * BETWEEN_SECONDS);
+    newest.url = '';
   }
 }
 
@@ -97,6 +106,7 @@ await run(async () => {
   console.log(`| At ${rate} commands/s, warm-up = ${warmUp} | Requests | Failed | p50 ms | p99 ms | Maximum |`);
   console.log('| --- | --- | --- | --- | --- | --- |');
   await balancer.row('Steady', rate, pause(1000 * STEADY_SECONDS));
-  await balancer.row('Rolling restart', rate, restartAll(nodes));
+  await balancer.row('Rolling restart', rate, restartAll(nodes, balancer.newest));
+  balancer.print(`Of these, to a node in its first ${BETWEEN_SECONDS} s`, balancer.newest.latencies);
   if (balancer.failures.length > 0) throw new Error(`Requests have failed, such as: ${balancer.failures[0]}`);
 });
