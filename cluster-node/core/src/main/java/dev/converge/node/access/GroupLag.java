@@ -3,6 +3,7 @@ package dev.converge.node.access;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.remote.LagException;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -41,7 +42,7 @@ final class GroupLag {
   }
 
   boolean isStuck() {
-    OptionalLong since = behindSince.get();
+    OptionalLong since = Objects.requireNonNull(behindSince.get());
     return since.isPresent() && nanoTime.getAsLong() - since.getAsLong() > STUCK_AFTER.toNanos();
   }
 

@@ -46,7 +46,7 @@ class SocketsTest {
                   });
       // More sockets than threads on any machine, so that some wait in a queue.
       for (int i = 0; i < 32; i++) {
-        callers.add(new Socket(InetAddress.getByName("127.0.0.1"), port));
+        callers.add(new Socket(InetAddress.getLoopbackAddress(), port));
       }
       await().atMost(LIMIT).until(() -> !busy.isEmpty());
 
