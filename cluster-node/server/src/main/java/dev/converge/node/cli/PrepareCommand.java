@@ -1,6 +1,5 @@
 package dev.converge.node.cli;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.converge.client.ConvergeClient;
 import dev.converge.client.ProblemException;
@@ -8,9 +7,12 @@ import dev.converge.client.StoreClient.Operation;
 import dev.converge.node.cli.local.TrainingCluster;
 import dev.converge.node.lifecycle.NodeRunner;
 import dev.converge.node.lifecycle.StartupException;
+import dev.converge.pekko.threads.Polling;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionException;
@@ -45,8 +47,8 @@ final class PrepareCommand implements Callable<Integer> {
   /** Enough concurrent requests to reach the code that batches, replicates and waits. */
   private static final int ROUNDS = 50;
 
-  private static final int CLUSTER_POLLS = 50;
-  private static final long POLL_MILLIS = 200;
+  private static final Duration CLUSTER_TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration POLL = Duration.ofMillis(200);
 
   @Option(
       names = "--training",
@@ -62,7 +64,7 @@ final class PrepareCommand implements Callable<Integer> {
   }
 
   @Override
-  public Integer call() throws IOException, StartupException, InterruptedException {
+  public Integer call() throws IOException, StartupException {
     try (TrainingCluster cluster =
         TrainingCluster.start(runner, Files.createTempDirectory("converge-prepare-"))) {
       AtomicInteger rounds = new AtomicInteger(ROUNDS);
@@ -76,7 +78,7 @@ final class PrepareCommand implements Callable<Integer> {
     return 0;
   }
 
-  private static void use(TrainingCluster cluster) throws IOException, InterruptedException {
+  private static void use(TrainingCluster cluster) {
     try (ConvergeClient client =
         ConvergeClient.builder().nodes(List.of(cluster.url())).token(cluster.token()).build()) {
       load(client.counter("a").increment(1));
@@ -85,16 +87,23 @@ final class PrepareCommand implements Callable<Integer> {
         load(client.send("GET", path, null, BodyHandlers.discarding()));
       }
       // A node joins the Pekko cluster just when its first requests need the CPU.
-      for (int i = 0; i < CLUSTER_POLLS && !hasPekkoCluster(client); i++) {
-        Thread.sleep(POLL_MILLIS);
-      }
+      long deadline = System.nanoTime() + CLUSTER_TIMEOUT.toNanos();
+      load(Polling.until(() -> hasPekkoCluster(client), POLL, deadline));
     }
   }
 
-  private static boolean hasPekkoCluster(ConvergeClient client) throws IOException {
-    var response = client.send("GET", "/v1/cluster", null, BodyHandlers.ofString());
-    JsonNode members = JSON.readTree(response.toCompletableFuture().join().body()).path("actors");
-    return members.findValuesAsText("status").equals(List.of("Up", "Up"));
+  private static CompletionStage<Boolean> hasPekkoCluster(ConvergeClient client) {
+    return client
+        .send("GET", "/v1/cluster", null, BodyHandlers.ofString())
+        .thenApply(response -> statusesOfActors(response.body()).equals(List.of("Up", "Up")));
+  }
+
+  private static List<String> statusesOfActors(String cluster) {
+    try {
+      return JSON.readTree(cluster).path("actors").findValuesAsText("status");
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   /** Ignores a rejection, for example on a nearly full disk: the archive is still useful. */
