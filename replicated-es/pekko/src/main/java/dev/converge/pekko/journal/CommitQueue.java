@@ -123,6 +123,13 @@ final class CommitQueue implements AutoCloseable {
     return lostCommits;
   }
 
+  /** See {@link LogTransaction#requireAllCommits}. Only a server can lose commits while open. */
+  void requireAllCommits() throws SQLException {
+    if (isAtServer) {
+      sql.requireAllCommits();
+    }
+  }
+
   /** See {@link JournalDatabase#failure}. */
   @Nullable CommitFailure failure() {
     CommitFailure known = failure;

@@ -407,13 +407,14 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
   @Override
   public List<LogRow> entityRows(String key, long afterPosition, int maxRows, long maxBytes) {
     return mayHave(key)
-        ? read("the rows of " + key, () -> reader.entityRows(key, afterPosition, maxRows, maxBytes))
+        ? readCurrent(
+            "the rows of " + key, () -> reader.entityRows(key, afterPosition, maxRows, maxBytes))
         : List.of();
   }
 
   @Override
   public List<LogRow> entityRowsAt(String key, long[] positions) {
-    return read("the rows of " + key, () -> reader.entityRowsAt(key, positions));
+    return readCurrent("the rows of " + key, () -> reader.entityRowsAt(key, positions));
   }
 
   @Override
@@ -719,8 +720,8 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
   /**
    * Completes when the database is found to have lost acknowledged commits, after a failover to a
    * lagging standby or its replacement by an old copy. From then on, only {@linkplain #putState
-   * named values} are written, and {@link #held} reports the remaining rows. Completes on a journal
-   * thread, so do not block.
+   * named values} are written, entities cannot be read, and {@link #held} reports the remaining
+   * rows. Completes on a journal thread, so do not block.
    */
   public CompletionStage<Void> wentBack() {
     return commits.lostCommits();
@@ -733,6 +734,17 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
 
   <T> T read(String what, JournalConnections.Query<T> query) {
     return connections.read(what, query);
+  }
+
+  /** Runs a query whose caller cannot tell from the result that commits are missing. */
+  <T> T readCurrent(String what, JournalConnections.Query<T> query) {
+    return read(
+        what,
+        () -> {
+          T result = query.run();
+          commits.requireAllCommits();
+          return result;
+        });
   }
 
   public JournalConnections connections() {
@@ -762,7 +774,7 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
    * @param limit at least 1
    */
   public List<String> persistenceIds(String prefix, String after, int limit) {
-    return read("the persistence ids", () -> reader.persistenceIds(prefix, after, limit));
+    return readCurrent("the persistence ids", () -> reader.persistenceIds(prefix, after, limit));
   }
 
   /**

@@ -46,7 +46,7 @@ import org.sqlite.SQLiteException;
  * <p>{@link #commit} runs a transaction for this journal alone. {@link SharedTransaction} runs the
  * same steps, {@link #plan} and {@link #committed}, for several.
  *
- * <p>Used by one thread; every method blocks on the database.
+ * <p>Used by one thread, unless a method says otherwise; every method blocks on the database.
  */
 final class LogTransaction {
   private static final Logger LOG = LoggerFactory.getLogger(LogTransaction.class);
@@ -79,7 +79,7 @@ final class LogTransaction {
   /** The last head known to be committed. */
   private LogHead known;
 
-  private long commits;
+  private volatile long commits;
 
   /** True if a commit failed with an unknown outcome. */
   private boolean doubtful;
@@ -87,7 +87,7 @@ final class LogTransaction {
   /** The last commit count for which {@link #replicate} has succeeded. */
   private long replicated = -1;
 
-  private boolean lostCommits;
+  private volatile boolean lostCommits;
   private volatile boolean isSealed;
 
   /** Set by any thread. */
@@ -393,8 +393,7 @@ final class LogTransaction {
   /** Checks the owner, and reads the journal's state again if it may differ from the known one. */
   private void catchUp(Connection connection, Connection driver, HeadRow row) throws SQLException {
     boolean isNew = isNew(driver);
-    long owner = ownership.owner();
-    boolean isOlder = row.owner() < owner || (row.owner() == owner && row.commits() < commits);
+    boolean isOlder = row.isBefore(ownership.owner(), commits);
     if (isNew || doubtful || isOlder || row.commits() != commits) {
       if (isNew && writing.turns().isAtServer()) {
         replicas.reload(connection);
@@ -533,6 +532,23 @@ final class LogTransaction {
    */
   boolean hasLostCommits() {
     return lostCommits;
+  }
+
+  /**
+   * Checks that the database has all acknowledged commits. A reader may reach a lagging standby
+   * before the committer does, and behind a pooler even on an old connection. For any thread.
+   *
+   * @throws JournalException if commits are missing
+   */
+  void requireAllCommits() throws SQLException {
+    long owner = ownership.owner();
+    long acknowledged = commits;
+    try (Connection connection = database.pool().getConnection()) {
+      // The flag is read last, because the committer sets it before it adopts the older numbers.
+      if (HeadRow.read(connection, HeadRow.SELECT).isBefore(owner, acknowledged) || lostCommits) {
+        throw new JournalException(WENT_BACK, null);
+      }
+    }
   }
 
   /**

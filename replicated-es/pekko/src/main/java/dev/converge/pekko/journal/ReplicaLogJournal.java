@@ -198,6 +198,6 @@ public final class ReplicaLogJournal extends AsyncWriteJournal {
   private <T> Future<T> query(CompletionStage<JournalDatabase> ready, Query<T> query) {
     return FutureConverters.asScala(
         ready.thenApplyAsync(
-            opened -> opened.read("the journal", () -> query.on(opened)), blocking));
+            opened -> opened.readCurrent("the journal", () -> query.on(opened)), blocking));
   }
 }

@@ -11,9 +11,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.typesafe.config.ConfigFactory;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Props;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -51,6 +56,49 @@ class LostCommitsTest {
       // What the end of this incarnation is noted with.
       await(database.putState("over", new byte[] {1}));
       assertThat(place.number("SELECT \"next_lsn\" FROM \"log_head\"")).isEqualTo(16);
+    }
+  }
+
+  @Test
+  void anEntityIsNotReadWithoutItsLostEvents() throws Exception {
+    TestDatabase place = server();
+    try (JournalDatabase database = place.open()) {
+      writeEvents(database, 1, 3);
+      long[] positions = {database.entityRows("entity-3", 0, 10).get(0).position()};
+      List<ThrowingCallable> reads =
+          List.of(
+              () -> database.entityRows("entity-3", 0, 10),
+              () -> database.entityRowsAt("entity-3", positions),
+              () -> database.persistenceIds("entity-", "", 10));
+      place.loseCommits(1);
+      // The committer checks only once a second, so the readers meet the loss first.
+      reads.forEach(it -> assertThatThrownBy(it).hasMessageContaining("has lost commits"));
+      await(database.wentBack());
+      await(database.putState("over", new byte[] {1}));
+      reads.forEach(it -> assertThatThrownBy(it).hasMessageContaining("has lost commits"));
+    }
+  }
+
+  @Test
+  void aPersistentActorDoesNotRecoverAfterALoss() throws Exception {
+    TestDatabase place = server();
+    try (JournalDatabase database = place.open()) {
+      ActorSystem<Void> system =
+          ActorSystem.create(
+              Behaviors.empty(),
+              "test",
+              database.pluginConfig().withFallback(ConfigFactory.load()));
+      try {
+        JournalBinding.of(system.classicSystem()).bind(database);
+        writeEvents(database, 1, 3);
+        place.loseCommits(1);
+        RestartedActorTest.Notes notes = new RestartedActorTest.Notes("notes");
+        system.systemActorOf(notes, "notes", Props.empty());
+        assertThatThrownBy(() -> await(notes.recovered)).hasMessageContaining("has lost commits");
+      } finally {
+        system.terminate();
+        await(system.getWhenTerminated());
+      }
     }
   }
 

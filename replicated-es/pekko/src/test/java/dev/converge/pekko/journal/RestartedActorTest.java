@@ -17,6 +17,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.pattern.Patterns;
 import org.apache.pekko.persistence.typed.PersistenceId;
 import org.apache.pekko.persistence.typed.RecoveryCompleted;
+import org.apache.pekko.persistence.typed.RecoveryFailed;
 import org.apache.pekko.persistence.typed.javadsl.CommandHandler;
 import org.apache.pekko.persistence.typed.javadsl.EventHandler;
 import org.apache.pekko.persistence.typed.javadsl.EventSourcedBehavior;
@@ -35,7 +36,7 @@ class RestartedActorTest {
   private ActorSystem<Void> system;
 
   /** Writes what it is told; its state is all of that. */
-  private static final class Notes extends EventSourcedBehavior<String, String, String> {
+  static final class Notes extends EventSourcedBehavior<String, String, String> {
     final CompletableFuture<String> recovered = new CompletableFuture<>();
 
     Notes(String id) {
@@ -61,6 +62,8 @@ class RestartedActorTest {
     public SignalHandler<String> signalHandler() {
       return newSignalHandlerBuilder()
           .onSignal(RecoveryCompleted.instance(), recovered::complete)
+          .onSignal(
+              RecoveryFailed.class, (state, it) -> recovered.completeExceptionally(it.failure()))
           .build();
     }
   }

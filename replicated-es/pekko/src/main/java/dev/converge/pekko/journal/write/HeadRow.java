@@ -55,6 +55,11 @@ public record HeadRow(
     return new Object[] {commits, head.nextPosition(), head.nextLsn(), head.watermark().packed()};
   }
 
+  /** Returns whether this row lacks the claim of an owner, or one of its commits. */
+  public boolean isBefore(long knownOwner, long knownCommits) {
+    return owner < knownOwner || (owner == knownOwner && commits < knownCommits);
+  }
+
   /** Reads the ends of the other logs, and returns the complete head. */
   public LogHead complete(Connection connection, ReplicaId self, ReplicaTable replicas)
       throws SQLException {
