@@ -334,13 +334,14 @@ final class BoardHistory implements AutoCloseable {
     if (verdict.rule().equals("not-loaded")) {
       return present != null && !sawLife;
     }
+    // A patch can create a deleted document again, and then sets no new life.
+    boolean sawDeleted = write.seen().path("deleted").asBoolean();
     // The document was deleted or created while the author saw it otherwise.
     boolean isConcurrent =
-        present != null && (present.isDeleted() || !present.get("life").equals(write.life()));
+        present != null
+            && (present.isDeleted() || sawDeleted || !present.get("life").equals(write.life()));
     boolean sawDocument =
-        !write.life().isEmpty()
-            || write.seen().path("deleted").asBoolean()
-            || write.seen().path("fields").has("board");
+        !write.life().isEmpty() || sawDeleted || write.seen().path("fields").has("board");
     return isConcurrent
         && sawDocument
         && verdict.rule().matches("delete-wins|first-wins|concurrent|no-effect|not-allowed");
