@@ -52,6 +52,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -390,12 +391,14 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
    */
   @Override
   public List<LogRow> log(ReplicaId origin, long after, int maxRows, long maxBytes) {
-    return read("the log of " + origin, () -> reader.log(origin, after, maxRows, maxBytes));
+    return readCurrent(
+        "the log of " + origin, () -> reader.log(origin, after, maxRows, maxBytes), List::isEmpty);
   }
 
   @Override
   public Optional<LogRow> row(ReplicaId origin, long lsn) {
-    return read("row " + lsn + " of " + origin, () -> reader.row(origin, lsn));
+    return readCurrent(
+        "row " + lsn + " of " + origin, () -> reader.row(origin, lsn), Optional::isEmpty);
   }
 
   /** {@inheritDoc} A damaged row is as in {@link #log}. */
@@ -691,12 +694,12 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
    * payloads.
    */
   public SortedMap<Long, TimeSpan> spans(ReplicaId origin, long from, long to, int stretch) {
-    return read("the timestamps of " + origin, () -> times.spans(origin, from, to, stretch));
+    return readCurrent("the timestamps of " + origin, () -> times.spans(origin, from, to, stretch));
   }
 
   /** Counts a log's rows strictly between two LSNs. O(rows). */
   public long count(ReplicaId origin, long after, long before) {
-    return read("the rows of " + origin, () -> times.count(origin, after, before));
+    return readCurrent("the rows of " + origin, () -> times.count(origin, after, before));
   }
 
   /**
@@ -720,8 +723,8 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
   /**
    * Completes when the database is found to have lost acknowledged commits, after a failover to a
    * lagging standby or its replacement by an old copy. From then on, only {@linkplain #putState
-   * named values} are written, entities cannot be read, and {@link #held} reports the remaining
-   * rows. Completes on a journal thread, so do not block.
+   * named values} are written, reads that could miss a row fail, and {@link #held} reports the
+   * remaining rows. Completes on a journal thread, so do not block.
    */
   public CompletionStage<Void> wentBack() {
     return commits.lostCommits();
@@ -738,11 +741,19 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
 
   /** Runs a query whose caller cannot tell from the result that commits are missing. */
   <T> T readCurrent(String what, JournalConnections.Query<T> query) {
+    return readCurrent(what, query, result -> true);
+  }
+
+  /** Saves the check, a second query, for results that missing commits cannot have changed. */
+  private <T> T readCurrent(
+      String what, JournalConnections.Query<T> query, Predicate<T> mayBeIncomplete) {
     return read(
         what,
         () -> {
           T result = query.run();
-          commits.requireAllCommits();
+          if (mayBeIncomplete.test(result)) {
+            commits.requireAllCommits();
+          }
           return result;
         });
   }

@@ -53,7 +53,13 @@ final class JournalTransfer {
               + " restart the transfer");
     }
     exportedAt = System.nanoTime() | 1;
-    return connections.read("the stored data", () -> export.page(cursor, commits.head(), maxBytes));
+    return connections.read(
+        "the stored data",
+        () -> {
+          ReplicaLog.ExportPage page = export.page(cursor, commits.head(), maxBytes);
+          commits.requireAllCommits(); // or the export would claim rows that it lacks
+          return page;
+        });
   }
 
   /** Returns whether a replica is reading an export, so that nothing may be deleted. */

@@ -41,6 +41,18 @@ class LostCommitsTest {
     }
   }
 
+  /** The committer checks only once a second, so the readers meet the loss first. */
+  private static void assertRefused(JournalDatabase database, ThrowingCallable... reads) {
+    assertThat(reads).allSatisfy(LostCommitsTest::assertReportsLoss);
+    await(database.wentBack());
+    await(database.putState("over", new byte[] {1}));
+    assertThat(reads).allSatisfy(LostCommitsTest::assertReportsLoss);
+  }
+
+  private static void assertReportsLoss(ThrowingCallable read) {
+    assertThatThrownBy(read).hasMessageContaining("has lost commits");
+  }
+
   @Test
   void aDatabaseThatLacksConfirmedCommitsIsWrittenToNoMore() throws Exception {
     TestDatabase place = server();
@@ -65,17 +77,46 @@ class LostCommitsTest {
     try (JournalDatabase database = place.open()) {
       writeEvents(database, 1, 3);
       long[] positions = {database.entityRows("entity-3", 0, 10).get(0).position()};
-      List<ThrowingCallable> reads =
-          List.of(
-              () -> database.entityRows("entity-3", 0, 10),
-              () -> database.entityRowsAt("entity-3", positions),
-              () -> database.persistenceIds("entity-", "", 10));
       place.loseCommits(1);
-      // The committer checks only once a second, so the readers meet the loss first.
-      reads.forEach(it -> assertThatThrownBy(it).hasMessageContaining("has lost commits"));
-      await(database.wentBack());
-      await(database.putState("over", new byte[] {1}));
-      reads.forEach(it -> assertThatThrownBy(it).hasMessageContaining("has lost commits"));
+      assertRefused(
+          database,
+          () -> database.entityRows("entity-3", 0, 10),
+          () -> database.entityRowsAt("entity-3", positions),
+          () -> database.persistenceIds("entity-", "", 10));
+    }
+  }
+
+  /** Feeds, hooks and indexes would take an empty result for compacted rows, and skip them. */
+  @Test
+  void lostRowsAreNotReportedAsAbsent() throws Exception {
+    TestDatabase place = server();
+    try (JournalDatabase database = place.open()) {
+      writeEvents(database, 1, 3);
+      assertThat(database.log(SELF, 3, 10, Long.MAX_VALUE)).isEmpty();
+      assertThat(database.row(SELF, 4)).isEmpty();
+      place.loseCommits(1);
+      assertRefused(
+          database,
+          () -> database.log(SELF, 2, 10, Long.MAX_VALUE),
+          () -> database.row(SELF, 3),
+          () -> database.spans(SELF, 1, 3, 10),
+          () -> database.count(SELF, 0, 4));
+    }
+  }
+
+  /** A backup or a joining replica would claim the log positions of rows that it lacks. */
+  @Test
+  void anExportDoesNotContinueAfterALoss() throws Exception {
+    TestDatabase place = server();
+    try (JournalDatabase database = place.open()) {
+      writeEvents(database, 1, 3);
+      byte[] cursor = database.exportPage(new byte[0], 1).cursor();
+      assertThat(cursor).isNotEmpty();
+      place.loseCommits(1);
+      assertRefused(
+          database,
+          () -> database.exportPage(cursor, 1 << 20),
+          () -> database.exportPage(new byte[0], 1 << 20));
     }
   }
 
