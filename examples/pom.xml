@@ -168,6 +168,10 @@
           <!-- The examples mostly wait for their nodes, so run the tests in two JVMs. -->
           <forkCount>${tests.forks}</forkCount>
           <argLine>${waiting.jvm}</argLine>
+          <systemPropertyVariables>
+            <!-- As in ./converge example. -->
+            <converge.log.level>WARN</converge.log.level>
+          </systemPropertyVariables>
           <environmentVariables>
             <!-- These nodes run for only seconds, too briefly to benefit from the C2 compiler. -->
             <CONVERGE_JAVA_OPTS>-XX:TieredStopAtLevel=1</CONVERGE_JAVA_OPTS>

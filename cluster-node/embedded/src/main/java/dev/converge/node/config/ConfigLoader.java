@@ -37,6 +37,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class ConfigLoader {
   private static final String LOCAL_CLUSTER = "local-cluster.conf";
+  private static final String LOG_LEVEL = "converge.log.level";
   private static final long KIB = 1024;
   private static final long MIB = 1024 * KIB;
 
@@ -142,6 +143,11 @@ public final class ConfigLoader {
       raw = overrides.withFallback(said).withFallback(ReferenceSettings.DEFAULTS).resolve();
     } catch (ConfigException e) {
       throw unreadable(source, e);
+    }
+    // The settings of an actor system include the system properties, and this one is for the log.
+    if (raw.hasPath(LOG_LEVEL)
+        && raw.getValue(LOG_LEVEL).origin().description().equals("system properties")) {
+      raw = raw.withoutPath("converge.log");
     }
     List<Problem> problems = new ArrayList<>();
     ConfigValue root = raw.root().get("converge");

@@ -440,6 +440,20 @@ class ConfigLoaderTest {
         .isEqualTo(Map.of("converge", Map.of("http", Map.of("port", "9001"))));
   }
 
+  /** The settings of an actor system include the system properties. */
+  @Test
+  void theLogLevelIsAcceptedOnlyAsASystemProperty() throws Exception {
+    Config node = ConfigFactory.parseString("converge.node.name = a");
+    Map<String, String> level = Map.of("converge.log.level", "WARN");
+    String properties = ConfigFactory.systemProperties().origin().description();
+
+    Config withProperty = ConfigFactory.parseMap(level, properties).withFallback(node);
+    assertThat(ConfigLoader.load(withProperty).node().name()).isEqualTo("a");
+    Config inFile = ConfigFactory.parseMap(level, "application.conf").withFallback(node);
+    assertThatThrownBy(() -> ConfigLoader.load(inFile))
+        .hasMessageContaining("converge.log is not a known key");
+  }
+
   @Test
   void overridesWinOverTheFile() throws Exception {
     LoadedConfig loaded =
