@@ -30,6 +30,7 @@ import dev.converge.node.features.OfflineRestore;
 import dev.converge.node.json.Json;
 import dev.converge.node.testing.Requests.Response;
 import dev.converge.node.testkit.NodeGroup;
+import dev.converge.pekko.EntityType;
 import dev.converge.pekko.SessionToken;
 import java.net.URI;
 import java.net.URLEncoder;
@@ -456,6 +457,15 @@ public final class ClockedCluster implements AutoCloseable {
   /** Runs a command as made from the state that {@code context} names. */
   public Response write(int node, String entity, JsonNode command, String context) {
     return post(node, "/v1/entities/" + entity + "?seen=context", command, context);
+  }
+
+  /** Runs a command without HTTP, and waits for it. */
+  @SuppressWarnings("unchecked") // the caller knows the type's commands
+  <C> void run(int node, String type, String id, C command) {
+    clock.advance(Duration.ofMillis(1));
+    var entities = node(node).entities();
+    var ref = entities.get((EntityType<C, ?, ?>) entities.hostedTypes().get(type), id);
+    acknowledge(ref.run(command).toCompletableFuture().join().token().text());
   }
 
   /** Runs many commands on one entity, in one request. */

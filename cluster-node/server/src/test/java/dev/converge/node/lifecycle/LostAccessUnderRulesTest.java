@@ -16,6 +16,7 @@ import dev.converge.edge.protocol.Limits;
 import dev.converge.edge.protocol.Verdict;
 import dev.converge.edge.protocol.WriteItem;
 import dev.converge.edge.protocol.WriteName;
+import dev.converge.node.entity.Document;
 import dev.converge.node.json.Json;
 import dev.converge.node.lifecycle.ClockedCluster.Deployment;
 import dev.converge.node.testing.Requests.Response;
@@ -119,7 +120,7 @@ class LostAccessUnderRulesTest {
   }
 
   private void leave(String team) {
-    cluster.write(0, "member/" + me + team, json("{'command':'delete'}")).expect(200);
+    cluster.run(0, "member", me + team, new Document.Command.Delete());
   }
 
   private String id(String name) {
@@ -131,7 +132,7 @@ class LostAccessUnderRulesTest {
   }
 
   private void put(String name, String team, String up, String text) {
-    cluster.write(0, path("memo/" + id(name)), command(team, up, text)).expect(200);
+    cluster.run(0, "memo", id(name), new Memos.Memo(team, id(up), text, text.length()));
   }
 
   /** Creates memos that are in the same order by id and by size. The first has the user's name. */
@@ -150,7 +151,10 @@ class LostAccessUnderRulesTest {
     interruptWith(memos::onState, writes);
   }
 
-  /** Makes the next read of the memo with the user's name wait for some writes. */
+  /**
+   * Makes the next read of the memo with the user's name wait for some writes. They must not use
+   * HTTP, because the read may hold the node's only I/O thread.
+   */
   private void interruptWith(BiConsumer<String, Runnable> trigger, Runnable writes) {
     // The indexes render states too, so they must have caught up.
     for (String query : List.of("", "&index=by-size", "&index=words&search=plain")) {

@@ -10,9 +10,10 @@ import java.util.List;
 
 /**
  * An entity type that a node serves over HTTP, with the JSON representations of its commands,
- * states and events. Implementations must be stateless. A custom implementation needs a no-argument
- * constructor, and must be listed in {@code META-INF/services} of a jar in the node's {@code
- * plugins} directory or on its class path.
+ * states and events. Implementations must be stateless and must not block, because they may run on
+ * a thread that serves other requests. A custom implementation needs a no-argument constructor, and
+ * must be listed in {@code META-INF/services} of a jar in the node's {@code plugins} directory or
+ * on its class path.
  *
  * @param <C> the command type
  * @param <E> the event type
