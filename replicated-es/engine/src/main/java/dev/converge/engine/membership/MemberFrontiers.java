@@ -112,7 +112,8 @@ public final class MemberFrontiers {
    */
   public void joined(JoinRecord record) {
     if (known.add(record.joiner()) && !isOver) {
-      finals.join(record.joiner(), record.time());
+      HybridTimestamp start = record.time();
+      finals.join(record.joiner(), mayBeInTail(record) ? start.max(finals.time()) : start);
       // A returning member still has to fetch some of its sponsor's rows.
       stables.join(record.joiner(), record.holds().meet(stables.vector()));
       Long cutOff = roster.cutOffs().get(record.joiner());
@@ -121,6 +122,17 @@ public final class MemberFrontiers {
       }
       settle();
     }
+  }
+
+  /**
+   * A returning node is not fenced, so it may have stored a record beyond the sponsor's cut-off. It
+   * never becomes active with such a journal, so its final time is never used.
+   */
+  private boolean mayBeInTail(JoinRecord record) {
+    Admission admission = record.change().admission();
+    return !roster.isActive(self)
+        && admission != null
+        && roster.cutOffs().containsKey(admission.sponsor());
   }
 
   /** Handles the record of a reopened log from its sponsor's log. Idempotent. */

@@ -111,6 +111,27 @@ class MemberFrontiersTest {
   }
 
   @Test
+  void aReturningNodeMayHaveARecordFromTheTailOfItsSponsor() {
+    ReplicaId fourth = new ReplicaId("node-4", 1);
+    EpochChange admission = Roster.decision(1, Change.admit(fourth, R2), VersionVector.empty());
+    EpochChange suspension =
+        Roster.decision(2, Change.suspend(List.of(R2, R3)), VersionVector.empty());
+    MemberFrontiers successor = new MemberFrontiers(R3_AGAIN, THREE);
+    for (MemberFrontiers frontiers : List.of(successor, node)) {
+      frontiers.began(admission);
+      frontiers.promised(R1, new Promise(0, at(80)));
+      frontiers.began(suspension);
+    }
+    JoinRecord record = new JoinRecord(admission, at(60), VersionVector.empty());
+
+    successor.joined(record);
+    successor.received(R2, 1);
+
+    assertThat(successor.finalTime()).isEqualTo(HybridTimestamp.ZERO);
+    assertThatThrownBy(() -> node.joined(record)).hasMessageContaining("are already final");
+  }
+
+  @Test
   void aRecordBelowWhatIsFinalIsRefused() {
     allPromise(0, 50);
     EpochChange change = replaced(0, vector(0, 0, 0));
