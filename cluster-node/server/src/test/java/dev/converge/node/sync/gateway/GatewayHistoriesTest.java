@@ -349,20 +349,24 @@ class GatewayHistoriesTest {
           wait,
           () -> {
             List<Frame> frames = post(phone, name, bytes, 4);
-            frames.forEach(
-                frame -> {
-                  if (frame instanceof Frame.Welcome welcome) {
-                    sessions.put(name, welcome.sync());
-                  }
-                });
             if (TRACED) {
               System.out.println(now + " " + name + " " + sent + " -> " + frames);
             }
-            travel(0, () -> to(phone, new Input.Received(link, frames)));
+            travel(0, () -> receive(phone, link, frames));
           });
       if (happens(trouble / 4)) {
         later(random.nextInt(2_000), () -> to(phone, new Input.Lost(link, "cut", 0)));
       }
+    }
+
+    /** A transport uses the session of the welcome that the device gets, not that of a copy. */
+    private void receive(SimulatedPhone phone, long link, List<Frame> frames) {
+      for (Frame frame : frames) {
+        if (frame instanceof Frame.Welcome welcome) {
+          sessions.putIfAbsent(link(phone, link), welcome.sync());
+        }
+      }
+      to(phone, new Input.Received(link, frames));
     }
 
     /**
