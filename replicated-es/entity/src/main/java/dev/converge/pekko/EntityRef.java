@@ -53,8 +53,9 @@ public interface EntityRef<C, E, S> {
    *
    * @return the response. Fails with {@link CommandRefusedException} if the entity rejects the
    *     command, with {@link WriteLevelNotReachedException} if it is committed locally but does not
-   *     reach enough replicas in time, and with {@link EntityUnavailableException} if it could not
-   *     be run or its outcome is unknown
+   *     reach enough replicas in time, with {@link WriteOutcomeUnknownException} if it may or may
+   *     not take effect, and with another {@link EntityUnavailableException} if it could not be
+   *     run. Every failure but the second and the third proves that this call has no effect
    */
   CompletionStage<EntityAnswer<S>> run(C command, RunOptions options);
 

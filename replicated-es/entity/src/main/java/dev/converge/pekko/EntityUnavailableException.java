@@ -4,9 +4,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Thrown when an entity cannot respond: its journal failed, it is overloaded, the node does not
- * accept writes now, or the request timed out. A command may or may not have been written. Retrying
- * with the same {@linkplain RunOptions#request request id} is safe; retrying without one may apply
- * the command twice.
+ * accept writes now, or the request timed out. A write that fails with it has no effect, unless it
+ * is a {@link WriteOutcomeUnknownException}. That says nothing about earlier calls with the same
+ * {@linkplain RunOptions#request request id}.
  */
 public class EntityUnavailableException extends RuntimeException {
   private static final long serialVersionUID = 1L;

@@ -64,7 +64,7 @@ final class BatchService {
         .list();
   }
 
-  /** Calls the host. A batch with a request id is idempotent, so it may be sent again. */
+  /** Calls the host. */
   CompletionStage<LocalBatch.Outcome> call(
       int partition, List<Batch.Part<?, ?>> parts, RunOptions options) {
     List<Typed<Object>> commands =
@@ -72,11 +72,7 @@ final class BatchService {
             .map(it -> new Typed<Object>(it.type().name(), it.id(), it.command()))
             .toList();
     return calls
-        .call(
-            partition,
-            options.request() == null ? service : service.withDelivery(Delivery.REPEATABLE),
-            options.limit(),
-            new Request(commands, options))
+        .write(partition, service, options, new Request(commands, options))
         .thenApply(
             response -> {
               Refusal refusal = response.refusal();

@@ -368,8 +368,9 @@ public final class Entities {
    * @param options apply to every part. A request id makes the whole batch idempotent
    * @return fails with a {@link BatchRefusedException} if a part is rejected, with a {@link
    *     WriteLevelNotReachedException} that has the first part's response if the batch is committed
-   *     but has not reached its write level, and with an {@link EntityUnavailableException} if the
-   *     outcome is unknown
+   *     but has not reached its write level, with a {@link WriteOutcomeUnknownException} if the
+   *     outcome is unknown, and with another {@link EntityUnavailableException} if it could not be
+   *     run
    * @throws IllegalArgumentException if the batch is empty or too large, has two commands for one
    *     entity, or spans partition keys
    */
@@ -381,7 +382,12 @@ public final class Entities {
         .handle(
             (outcome, error) -> {
               if (error != null) {
-                throw new CompletionException(unwrapped(error));
+                Throwable cause = unwrapped(error);
+                throw new CompletionException(
+                    cause instanceof WriteOutcomeUnknownException
+                        ? new WriteOutcomeUnknownException(
+                            String.valueOf(cause.getMessage()), options.request(), cause.getCause())
+                        : cause);
               }
               if (outcome.late() != null) {
                 throw new WriteLevelNotReachedException(outcome.late(), outcome.answers().get(0));

@@ -3,6 +3,8 @@ package dev.converge.pekko;
 import dev.converge.crdt.binary.BinaryReader;
 import dev.converge.crdt.binary.BinaryWriter;
 import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.pekko.entity.command.WriteProgress;
+import dev.converge.pekko.region.CallException;
 import dev.converge.pekko.region.Region;
 import dev.converge.pekko.region.Region.Delivery;
 import dev.converge.pekko.remote.ErrorMapping;
@@ -19,6 +21,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicIntegerArray;
@@ -101,8 +104,7 @@ final class PartitionCalls {
   private static Throwable lost(Service<?, ?> service, int partition, Throwable cause) {
     return cause instanceof EntityUnavailableException
         ? cause
-        : new EntityUnavailableException(
-            cause.getMessage() + "; the outcome of the request is unknown", null);
+        : new EntityUnavailableException(String.valueOf(cause.getMessage()), cause);
   }
 
   Partitions partitions() {
@@ -162,6 +164,51 @@ final class PartitionCalls {
    */
   <Q, R> CompletionStage<R> call(
       int partition, Service<Q, R> service, @Nullable Duration limit, Q request) {
+    return send(partition, service.withTimeout(limit(limit).plus(service.timeout())), request);
+  }
+
+  /**
+   * Sends a write to a partition's host. One with a request id follows a host that is lost or
+   * closes, but then only the entity's own response says anything about the first attempt.
+   */
+  <Q, R> CompletionStage<R> write(
+      int partition, Service<Q, R> service, RunOptions options, Q request) {
+    long start = System.nanoTime();
+    Duration limit = limit(options.limit());
+    return call(partition, service, limit, request)
+        .exceptionallyCompose(
+            error -> {
+              Throwable first = WriteProgress.ofRemote(error, options.request());
+              Duration spent = Duration.ofNanos(System.nanoTime() - start);
+              boolean isLost =
+                  Failures.cause(error).getCause() instanceof CallException call
+                      && call.isUnanswered();
+              if (!(first instanceof WriteOutcomeUnknownException)
+                  || options.request() == null
+                  || (!isLost && spent.compareTo(limit) >= 0)) {
+                return CompletableFuture.failedFuture(first);
+              }
+              Duration left = limit.plus(service.timeout()).minus(spent);
+              return send(
+                      partition,
+                      service.withDelivery(Delivery.REPEATABLE).withTimeout(left),
+                      request)
+                  .exceptionallyCompose(
+                      again ->
+                          CompletableFuture.failedFuture(
+                              isVerdict(Failures.cause(again)) ? again : first));
+            });
+  }
+
+  /** Returns whether an entity has rejected a request that it did not find among its events. */
+  private static boolean isVerdict(Throwable cause) {
+    return cause instanceof CommandRefusedException
+        || cause instanceof PreconditionFailedException
+        || cause instanceof RequestReusedException
+        || cause instanceof EntityErasedException;
+  }
+
+  private <Q, R> CompletionStage<R> send(int partition, Service<Q, R> service, Q request) {
     Map<String, String> trace = new HashMap<>();
     W3CTraceContextPropagator.getInstance()
         .inject(Context.current(), trace, (same, name, value) -> trace.put(name, value));
@@ -169,7 +216,6 @@ final class PartitionCalls {
         new Header(service.delivery() != Delivery.ONCE, knownReplicas.get(partition), trace);
     BinaryWriter out = service.request().write(HEADER.write(new BinaryWriter(), header), request);
     return service
-        .withTimeout(limit(limit).plus(service.timeout()))
         .send(region, partition, out.toByteArray())
         .thenApply(bytes -> read(partition, service, request, Wire.reader(bytes)));
   }
@@ -183,10 +229,7 @@ final class PartitionCalls {
     try {
       return service.read(request, in);
     } catch (WireException e) {
-      throw new EntityUnavailableException(
-          "a value could not be sent between workers, so the outcome of the request is unknown: "
-              + e.getMessage(),
-          e);
+      throw unsendable(e);
     }
   }
 
@@ -211,7 +254,7 @@ final class PartitionCalls {
           Q request = service.request().read(in);
           return handler
               .apply(host, request)
-              .thenApplyAsync(it -> service.result(response(host, header), request, it), executor);
+              .thenApplyAsync(it -> encode(service, response(host, header), request, it), executor);
         };
     return Failures.attempt(trace.wrapSupplier(respond))
         .exceptionally(
@@ -220,8 +263,33 @@ final class PartitionCalls {
                 throw new PartitionUnavailableException(
                     call.partition(), "it closed during the request");
               }
-              return service.failure(() -> response(host, header), error);
+              // A stopped component can throw anything.
+              boolean isOfClosing =
+                  hasClosed(partition)
+                      && !isVerdict(Failures.cause(error))
+                      && !(Failures.cause(error) instanceof EntityUnavailableException);
+              return service.failure(
+                  () -> response(host, header),
+                  isOfClosing
+                      ? new EntityUnavailableException(
+                          "partition " + call.partition() + " closed during the request", error)
+                      : error);
             });
+  }
+
+  /** A write has run by now, so a failure must not look like one of its handler. */
+  private static <Q, R> byte[] encode(
+      Service<Q, R> service, BinaryWriter header, Q request, R result) {
+    try {
+      return service.result(header, request, result);
+    } catch (RuntimeException e) {
+      throw service.delivery() == Delivery.ONCE ? unsendable(e) : e;
+    }
+  }
+
+  private static EntityUnavailableException unsendable(RuntimeException cause) {
+    return new EntityUnavailableException(
+        "a value could not be sent between workers: " + cause.getMessage(), cause);
   }
 
   /** Begins the response to a request. */

@@ -17,7 +17,6 @@ import dev.converge.pekko.entity.RoutedRef;
 import dev.converge.pekko.entity.command.CommandGuard;
 import dev.converge.pekko.entity.command.Guardable;
 import dev.converge.pekko.entity.command.OrderedRef;
-import dev.converge.pekko.region.Region.Delivery;
 import dev.converge.pekko.remote.CommandQueues.Queued;
 import dev.converge.pekko.remote.Empty;
 import dev.converge.pekko.remote.EntityVersion;
@@ -72,12 +71,12 @@ final class RegionRef<C, E, S> implements Guardable<C, E, S>, OrderedRef<C> {
     return route.calls().call(route.number(), service, limit, new Request<>(type.name(), id, body));
   }
 
-  /** A write with a request id is idempotent, so it may be sent again. */
   private <B> CompletionStage<Attempt<S>> write(
       Service<Request<B>, Attempt<S>> service, B body, RunOptions options) {
-    Service<Request<B>, Attempt<S>> chosen =
-        options.request() == null ? service : service.withDelivery(Delivery.REPEATABLE);
-    return call(chosen, options.limit(), body).thenApply(this::received);
+    return route
+        .calls()
+        .write(route.number(), service, options, new Request<>(type.name(), id, body))
+        .thenApply(this::received);
   }
 
   private Attempt<S> received(Attempt<S> attempt) {

@@ -231,7 +231,7 @@ class LinearizableTypesTest {
               () -> done(account.run(add(type + "-split-" + node, -7), named.withLimit(BRIEFLY))))
           .cause()
           .isInstanceOf(EntityUnavailableException.class)
-          .hasMessageContaining("outcome of the linearizable command is unknown");
+          .hasMessageContaining("the outcome is unknown: the linearizable command was not decided");
       await("the tentative events").until(() -> done(account.get()).state().balance() == 3);
       assertThat(done(account.get()).isFinal()).isFalse();
     }

@@ -93,7 +93,8 @@ final class ActorDirectory {
   CompletionStage<?> tell(String key, Object command) {
     Request request = new Request(command, false);
     deliver(key, request);
-    return request.response;
+    return request.response.exceptionallyCompose(
+        error -> CompletableFuture.failedFuture(request.failure(error)));
   }
 
   private Consumer<Request> forwarderTo(String key) {

@@ -6,6 +6,7 @@ import dev.converge.pekko.ActorClasses;
 import dev.converge.pekko.Effect;
 import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.entity.command.CommandRequest;
+import dev.converge.pekko.entity.command.WriteProgress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -86,12 +87,15 @@ public interface ActorLink {
     /** Whether it was sent to an actor's own address, and so waits for an unavailable node. */
     public final boolean isFromMailbox;
 
+    final WriteProgress progress;
+
     /** Creates the request for a message from an actor. */
     public Request(Object command, boolean isFromMailbox) {
       this.command = command;
       this.options = null;
       this.response = new CompletableFuture<>();
       this.isFromMailbox = isFromMailbox;
+      this.progress = new WriteProgress();
     }
 
     Request(EntityMsg.Run run) {
@@ -99,6 +103,12 @@ public interface ActorLink {
       this.options = run.request();
       this.response = run.response();
       this.isFromMailbox = false;
+      this.progress = run.progress();
+    }
+
+    /** Returns the exception for the sender of a message that has failed. */
+    public Throwable failure(Throwable error) {
+      return progress.failure(error, null);
     }
 
     /** Returns whether the command resets the receive timeout. */

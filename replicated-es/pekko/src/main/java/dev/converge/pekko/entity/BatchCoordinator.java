@@ -183,6 +183,13 @@ final class BatchCoordinator {
         wait.whenComplete((done, error) -> retryUnless(error));
         return;
       }
+      for (int i = 0; i < all.size(); i++) {
+        if (!hold(i).progress().begin()) {
+          minting.run();
+          undecided(all, i, abandoned());
+          return;
+        }
+      }
       results = decider.apply();
     } catch (Throwable e) {
       minting.run();
@@ -225,6 +232,7 @@ final class BatchCoordinator {
       isDecided = false;
     }
     for (int i = 0; i < all.size(); i++) {
+      hold(i).progress().undo();
       all.get(i).actor().accept(new EntityMsg.Released(i == part ? need : null));
     }
     if (need == null) {
@@ -274,9 +282,10 @@ final class BatchCoordinator {
       return;
     }
     // Nothing is stored. The next attempt has new times, or finds the entity that is erased.
-    for (HeldEntity<?, ?, ?> entity : all) {
-      entity.live().spoil();
-      entity.release();
+    for (int i = 0; i < all.size(); i++) {
+      hold(i).progress().undo();
+      all.get(i).live().spoil();
+      all.get(i).release();
     }
     if (wasRejected && error instanceof FencedException) {
       String why = "the journal rejected the batch twice as too old; the node may have been paused";

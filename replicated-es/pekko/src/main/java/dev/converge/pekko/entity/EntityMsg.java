@@ -7,6 +7,7 @@ import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.entity.command.CommandRequest;
 import dev.converge.pekko.entity.command.EventRecovery;
 import dev.converge.pekko.entity.command.LiveEntity;
+import dev.converge.pekko.entity.command.WriteProgress;
 import dev.converge.pekko.entity.memory.RefoldNeededException;
 import dev.converge.pekko.entity.storage.JournalFold;
 import dev.converge.pekko.wire.EventRecord;
@@ -35,11 +36,8 @@ public sealed interface EntityMsg {
     /** Returns the request's id and its sender's context. */
     CommandRequest request();
 
-    /**
-     * Returns the flag that is set when the journal refuses the write as too old; it is retried
-     * once.
-     */
-    AtomicBoolean fenced();
+    /** Returns how far the write has got; all its executions share it. */
+    WriteProgress progress();
   }
 
   /**
@@ -51,7 +49,7 @@ public sealed interface EntityMsg {
       Object command,
       CommandRequest request,
       CompletableFuture<EntityAnswer<Object>> response,
-      AtomicBoolean fenced)
+      WriteProgress progress)
       implements Write {}
 
   /**
@@ -65,7 +63,7 @@ public sealed interface EntityMsg {
       Choice<Object> choice,
       CommandRequest request,
       CompletableFuture<EntityAnswer<Object>> response,
-      AtomicBoolean fenced)
+      WriteProgress progress)
       implements Write {}
 
   /**
@@ -79,8 +77,18 @@ public sealed interface EntityMsg {
       OriginId name,
       EventRecovery.Past past,
       CompletableFuture<EntityAnswer<Object>> response,
-      AtomicBoolean fenced)
+      AtomicBoolean unused,
+      WriteProgress progress)
       implements Write {
+    Recover(
+        List<EventRecord> former,
+        OriginId name,
+        EventRecovery.Past past,
+        CompletableFuture<EntityAnswer<Object>> response,
+        AtomicBoolean unused) {
+      this(former, name, past, response, unused, new WriteProgress());
+    }
+
     @Override
     public CommandRequest request() {
       return new CommandRequest(name, null, null);
@@ -105,8 +113,8 @@ public sealed interface EntityMsg {
     }
 
     @Override
-    public AtomicBoolean fenced() {
-      return write.fenced();
+    public WriteProgress progress() {
+      return write.progress();
     }
   }
 

@@ -9,12 +9,14 @@ import dev.converge.engine.event.ReplicatedEvent;
 import dev.converge.engine.fold.Folded;
 import dev.converge.engine.fold.IndexedFold;
 import dev.converge.pekko.EntityAnswer;
+import dev.converge.pekko.EntityErasedException;
 import dev.converge.pekko.EntityRef.Outcome;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.SessionToken;
 import dev.converge.pekko.WriteLevelNotReachedException;
 import dev.converge.pekko.entity.command.LiveEntity;
+import dev.converge.pekko.entity.command.WriteProgress;
 import dev.converge.pekko.entity.memory.EntityMemory;
 import dev.converge.pekko.entity.storage.HistoryFold.Position;
 import dev.converge.pekko.entity.storage.PastEvent;
@@ -26,12 +28,13 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * One wait for the final outcome of a committed command. It waits until the command's events are
@@ -39,6 +42,8 @@ import org.jspecify.annotations.Nullable;
  * execution of the request counts, it does the same for that one.
  */
 final class FinalWrite<C, E, S> {
+  private static final Logger LOG = LoggerFactory.getLogger(FinalWrite.class);
+
   private final EntityRuntime runtime;
   private final EntityType<C, E, S> type;
   private final String key;
@@ -244,10 +249,19 @@ final class FinalWrite<C, E, S> {
               + " idempotency key to learn its outcome",
           written);
     }
-    return cause instanceof EntityUnavailableException
-        ? new WriteLevelNotReachedException(
-            "the write is committed, but its final outcome is unknown: " + cause.getMessage(),
-            written)
-        : new CompletionException(cause);
+    return committed(cause, written);
+  }
+
+  /** Returns the exception for a committed command whose final outcome cannot be read. */
+  static RuntimeException committed(Throwable cause, EntityAnswer<?> written) {
+    if (cause instanceof EntityErasedException || cause instanceof WriteLevelNotReachedException) {
+      return (RuntimeException) cause;
+    }
+    if (!(cause instanceof EntityUnavailableException)) {
+      LOG.warn("cannot read the final outcome of a command to '{}'", written.id(), cause);
+    }
+    return new WriteLevelNotReachedException(
+        "the write is committed, but its final outcome is unknown: " + WriteProgress.reason(cause),
+        written);
   }
 }

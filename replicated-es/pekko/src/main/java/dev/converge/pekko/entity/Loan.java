@@ -14,7 +14,6 @@ import dev.converge.pekko.wire.Keys;
 import io.opentelemetry.api.trace.Span;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -51,7 +50,7 @@ final class Loan {
             request.command,
             attempt == null ? options : options.as(attempt),
             response,
-            new AtomicBoolean());
+            request.progress);
     this.hold = new EntityMsg.Hold(run, true, this::taken);
     response.whenComplete((answer, error) -> releaseIfWaiting());
   }
@@ -116,6 +115,7 @@ final class Loan {
       need = e;
     } catch (Throwable e) {
       live.spoil();
+      hold.progress().undo();
       response.completeExceptionally(e);
     }
     live.handleWith(null);
@@ -146,7 +146,7 @@ final class Loan {
     if (error instanceof FencedException) {
       entity.live().spoil();
       entity.release();
-      if (hold.fenced().compareAndSet(false, true)) {
+      if (hold.progress().mayRetryAfterFence()) {
         start();
       } else {
         fail("the journal rejected the write twice as too old; the node may have been paused");

@@ -5,15 +5,18 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.converge.crdt.platform.Sha256;
 import dev.converge.engine.event.OriginId;
 import dev.converge.pekko.EntityAnswer;
+import dev.converge.pekko.EntityErasedException;
 import dev.converge.pekko.EntityRef;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.RunOptions;
 import dev.converge.pekko.WriteLevelNotReachedException;
+import dev.converge.pekko.WriteOutcomeUnknownException;
 import dev.converge.pekko.batch.Batch;
 import dev.converge.pekko.batch.BatchRefusedException;
 import dev.converge.pekko.entity.command.CommandGuard;
 import dev.converge.pekko.entity.command.Guardable;
+import dev.converge.pekko.entity.command.WriteProgress;
 import dev.converge.pekko.partition.PartitionId;
 import dev.converge.pekko.partition.PartitionLayout;
 import dev.converge.pekko.threads.Failures;
@@ -22,6 +25,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -137,8 +141,8 @@ public final class LocalBatch {
   /**
    * Runs parts that have passed {@link #check}.
    *
-   * @return fails with a {@link BatchRefusedException} if this attempt has written nothing, and
-   *     otherwise with an {@link EntityUnavailableException}
+   * @return fails with a {@link BatchRefusedException} or an {@link EntityUnavailableException} if
+   *     this attempt has written nothing, unless that is a {@link WriteOutcomeUnknownException}
    */
   public static CompletionStage<Outcome> run(
       EntityRuntime runtime, PartitionId partition, List<Part<?, ?, ?>> parts) {
@@ -175,8 +179,16 @@ public final class LocalBatch {
         () -> part.write().apply(ref.inBatch(write -> coordinator.submit(index, write))));
   }
 
-  private static BatchRefusedException refused(int part, String key, Throwable error) {
+  /** Returns why a part has failed. Only the coordinator knows what that means for the batch. */
+  private static Throwable ofPart(Throwable error) {
     Throwable cause = Failures.cause(error);
+    return cause instanceof WriteOutcomeUnknownException
+        ? Objects.requireNonNullElse(cause.getCause(), cause)
+        : cause;
+  }
+
+  private static BatchRefusedException refused(int part, String key, Throwable error) {
+    Throwable cause = ofPart(error);
     return new BatchRefusedException(
         part,
         Keys.shown(key),
@@ -190,6 +202,8 @@ public final class LocalBatch {
       CompletableFuture<Outcome> outcome) {
     List<EntityAnswer<?>> answers = new ArrayList<>();
     String late = null;
+    Throwable failure = null;
+    boolean mayBeStored = false;
     for (CompletableFuture<? extends EntityAnswer<?>> result : results) {
       Throwable error = result.handle((answer, e) -> e == null ? null : Failures.cause(e)).join();
       if (error instanceof WriteLevelNotReachedException notReached) {
@@ -198,14 +212,23 @@ public final class LocalBatch {
       } else if (error == null) {
         answers.add(result.join());
       } else {
-        outcome.completeExceptionally(
-            new EntityUnavailableException(
-                "either all or none of the batch is stored; repeat it with the same idempotency key: "
-                    + error.getMessage(),
-                error));
-        return;
+        failure = failure == null ? error : failure;
+        mayBeStored |=
+            error instanceof WriteOutcomeUnknownException || error instanceof EntityErasedException;
       }
     }
-    outcome.complete(new Outcome(answers, late));
+    if (failure == null) {
+      outcome.complete(new Outcome(answers, late));
+    } else if (mayBeStored || !answers.isEmpty()) {
+      outcome.completeExceptionally(
+          new WriteOutcomeUnknownException(
+              "either all or none of the batch is stored; repeat it with the same idempotency key: "
+                  + WriteProgress.reason(ofPart(failure)),
+              null,
+              failure));
+    } else {
+      outcome.completeExceptionally(
+          new EntityUnavailableException(WriteProgress.reason(failure), failure));
+    }
   }
 }

@@ -4,6 +4,7 @@ import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.engine.event.OriginId;
 import dev.converge.engine.fold.Folded;
 import dev.converge.engine.fold.HistoryPage;
 import dev.converge.pekko.Choice;
@@ -20,13 +21,16 @@ import dev.converge.pekko.RunOptions;
 import dev.converge.pekko.SessionToken;
 import dev.converge.pekko.WriteLevel;
 import dev.converge.pekko.WriteLevelNotReachedException;
+import dev.converge.pekko.WriteOutcomeUnknownException;
 import dev.converge.pekko.entity.command.BulkRef;
 import dev.converge.pekko.entity.command.CommandGuard;
 import dev.converge.pekko.entity.command.CommandRequest;
 import dev.converge.pekko.entity.command.FormatNeededException;
 import dev.converge.pekko.entity.command.Guardable;
+import dev.converge.pekko.entity.command.IssuedKey;
 import dev.converge.pekko.entity.command.LiveEntity;
 import dev.converge.pekko.entity.command.OrderedRef;
+import dev.converge.pekko.entity.command.WriteProgress;
 import dev.converge.pekko.entity.storage.HistoryFold.Position;
 import dev.converge.pekko.entity.storage.PastEvent;
 import dev.converge.pekko.journal.MissingData;
@@ -48,7 +52,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -140,7 +143,7 @@ public final class LocalRef<C, E, S>
   public CompletionStage<EntityAnswer<S>> run(C command, RunOptions options) {
     return write(
         options,
-        (request, response) -> new EntityMsg.Run(command, request, response, new AtomicBoolean()));
+        (request, response, progress) -> new EntityMsg.Run(command, request, response, progress));
   }
 
   /**
@@ -169,8 +172,8 @@ public final class LocalRef<C, E, S>
     Predicate<EntityAnswer<?>> untyped = present -> condition.test(typed(present));
     return write(
         options,
-        (request, response) ->
-            new EntityMsg.Run(command, request.onlyIf(untyped), response, new AtomicBoolean()));
+        (request, response, progress) ->
+            new EntityMsg.Run(command, request.onlyIf(untyped), response, progress));
   }
 
   @Override
@@ -181,9 +184,9 @@ public final class LocalRef<C, E, S>
         () ->
             write(
                 options,
-                (request, response) ->
+                (request, response, progress) ->
                     new EntityMsg.Decide(
-                        conflict, (Choice<Object>) choice, request, response, new AtomicBoolean()));
+                        conflict, (Choice<Object>) choice, request, response, progress));
     return attempt
         .get()
         .exceptionallyCompose(
@@ -194,28 +197,66 @@ public final class LocalRef<C, E, S>
                     : CompletableFuture.failedFuture(error));
   }
 
+  /** Creates the message of a write. */
+  private interface Message {
+    EntityMsg.Write of(
+        CommandRequest request,
+        CompletableFuture<EntityAnswer<Object>> response,
+        WriteProgress progress);
+  }
+
+  private CompletionStage<EntityAnswer<S>> write(RunOptions options, Message message) {
+    Deadline deadline = new Deadline(options.limit());
+    IssuedKey issued = IssuedKey.in(options);
+    if (issued == null) {
+      return write(options, options.request(), deadline, message);
+    }
+    return new IssuedRetry(runtime, type, key, issued, options.author(), deadline.limit)
+        .original()
+        .exceptionallyCompose(
+            error ->
+                CompletableFuture.failedFuture(
+                    Failures.cause(error) instanceof EntityErasedException
+                        ? error
+                        : WriteProgress.unknown(error, options.request())))
+        .thenCompose(
+            original ->
+                original.isPresent()
+                    ? awaitReplication(
+                        this.<EntityAnswer<S>>typed(original.get()), options.level(), deadline)
+                    : write(issued.retry(options), options.request(), deadline, message));
+  }
+
+  /**
+   * Runs a write, whose progress explains any failure.
+   *
+   * @param name the request id as the caller knows it
+   */
   private CompletionStage<EntityAnswer<S>> write(
-      RunOptions options,
-      BiFunction<CommandRequest, CompletableFuture<EntityAnswer<Object>>, EntityMsg.Write>
-          message) {
+      RunOptions options, @Nullable OriginId name, Deadline deadline, Message message) {
     String why = runtime.parts().replicas().refusesWrites();
     if (why != null) {
       return CompletableFuture.failedFuture(new EntityUnavailableException(why, null));
     }
     Span span = runtime.traces().command(type.name(), id);
-    CompletionStage<EntityAnswer<S>> response = write(options, span, message);
+    WriteProgress progress = new WriteProgress();
+    CompletionStage<EntityAnswer<S>> response =
+        afterSession(
+                options, span, deadline, (request, result) -> message.of(request, result, progress))
+            .exceptionallyCompose(
+                error -> CompletableFuture.failedFuture(progress.failure(error, name)));
     return span == null
         ? response
         : response.whenComplete(
             (done, error) -> WriteTraces.end(span, error == null ? null : Failures.cause(error)));
   }
 
-  private CompletionStage<EntityAnswer<S>> write(
+  private CompletionStage<EntityAnswer<S>> afterSession(
       RunOptions options,
       @Nullable Span span,
+      Deadline deadline,
       BiFunction<CommandRequest, CompletableFuture<EntityAnswer<Object>>, EntityMsg.Write>
           message) {
-    Deadline deadline = new Deadline(options.limit());
     SessionToken token = options.seen();
     VersionVector sent = token == null ? null : SessionWait.rowsOf(runtime, partition, token);
     if (sent != null && runtime.parts().replicas().isGivenUp(sent)) {
@@ -265,7 +306,7 @@ public final class LocalRef<C, E, S>
     return new EntityUnavailableException(
         "the write is stored on this node, but the node has stopped accepting writes ("
             + refusal
-            + "); check later whether the write took effect",
+            + ")",
         null);
   }
 
@@ -335,7 +376,15 @@ public final class LocalRef<C, E, S>
             error -> // another request erased it first
             known()
                     .<CompletionStage<Erasure>>map(CompletableFuture::completedFuture)
-                    .orElseGet(() -> CompletableFuture.failedFuture(error)));
+                    .orElseGet(
+                        () ->
+                            CompletableFuture.failedFuture(
+                                Failures.cause(error).getClass() == EntityUnavailableException.class
+                                    ? new WriteOutcomeUnknownException(
+                                        Failures.cause(error).getMessage() + "; repeat the erasure",
+                                        null,
+                                        error)
+                                    : error)));
   }
 
   private CompletionStage<Erasure> awaitReplication(
@@ -346,8 +395,8 @@ public final class LocalRef<C, E, S>
           .handle(
               (reached, error) -> {
                 if (error != null) {
-                  throw new EntityUnavailableException(
-                      "the entity is erased on this node and the erasure will be replicated; within "
+                  throw erasedHere(
+                      "within "
                           + deadline.limit.toMillis()
                           + " ms it did not become final, which needs every replica that is not suspended",
                       error);
@@ -357,19 +406,21 @@ public final class LocalRef<C, E, S>
     }
     ReplicaId by = erasure.dot().replica();
     VersionVector rows = VersionVector.empty().with(by, runtime.log().held().get(by));
-    return awaitReplication(
-        erasure,
-        rows,
-        level,
-        deadline,
-        (reason, error) ->
-            new EntityUnavailableException(
-                "the entity is erased on this node and the erasure will be replicated; " + reason,
-                error));
+    return awaitReplication(erasure, rows, level, deadline, LocalRef::erasedHere);
+  }
+
+  private static RuntimeException erasedHere(String reason, Throwable error) {
+    return new WriteOutcomeUnknownException(
+        "the entity is erased on this node and the erasure will be replicated; " + reason,
+        null,
+        error);
   }
 
   private CompletionStage<EntityAnswer<S>> awaitReplication(
       EntityAnswer<S> response, WriteLevel level, Deadline deadline) {
+    if (level instanceof WriteLevel.Local) {
+      return CompletableFuture.completedFuture(response);
+    }
     if (level.isFinal()) {
       return awaitOutcome(response, deadline.left()).thenApply(Outcome::answer);
     }
@@ -661,7 +712,7 @@ public final class LocalRef<C, E, S>
             (value, error) -> {
               if (error instanceof TimeoutException) {
                 throw new EntityUnavailableException(
-                    "the outcome of the linearizable command is unknown after %d ms; %s. Repeat it with the same idempotency key"
+                    "the linearizable command was not decided within %d ms; %s"
                         .formatted(deadline.limit.toMillis(), FinalReads.NEEDS_ALL),
                     error);
               }

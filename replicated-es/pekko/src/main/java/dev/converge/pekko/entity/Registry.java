@@ -377,7 +377,7 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
     for (EntityMsg.Work work : state.committing) {
       if (work instanceof EntityMsg.Write write
           && state.fenced
-          && !write.fenced().compareAndSet(false, true)) {
+          && !write.progress().mayRetryAfterFence()) {
         refuse(
             work, "the journal rejected the write twice as too old; the node may have been paused");
       } else {

@@ -12,7 +12,6 @@ import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.OpenConflict;
 import dev.converge.pekko.ReadLevel;
 import dev.converge.pekko.RunOptions;
-import dev.converge.pekko.WriteLevelNotReachedException;
 import dev.converge.pekko.entity.command.BulkRef;
 import dev.converge.pekko.entity.command.CommandGuard;
 import dev.converge.pekko.entity.command.Guardable;
@@ -138,11 +137,7 @@ public final class RoutedRef<C, E, S>
   public static <A> CompletionStage<A> committed(EntityAnswer<?> written, CompletionStage<A> wait) {
     return wait.exceptionallyCompose(
         error ->
-            CompletableFuture.failedFuture(
-                Failures.cause(error) instanceof EntityUnavailableException why
-                    ? new WriteLevelNotReachedException(
-                        "the final outcome is unknown: " + why.getMessage(), written)
-                    : error));
+            CompletableFuture.failedFuture(FinalWrite.committed(Failures.cause(error), written)));
   }
 
   @Override

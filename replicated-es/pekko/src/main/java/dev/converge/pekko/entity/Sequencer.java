@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
@@ -73,10 +72,9 @@ final class Sequencer {
     runtime.give(
         key,
         write instanceof EntityMsg.Decide it
-            ? new EntityMsg.Decide(
-                it.conflict(), it.choice(), request, response, new AtomicBoolean())
+            ? new EntityMsg.Decide(it.conflict(), it.choice(), request, response, write.progress())
             : new EntityMsg.Run(
-                ((EntityMsg.Run) write).command(), request, response, new AtomicBoolean()));
+                ((EntityMsg.Run) write).command(), request, response, write.progress()));
     runtime.backlog().add(1);
     response.whenComplete((answer, error) -> runtime.backlog().finish(1));
     return response;
@@ -175,6 +173,6 @@ final class Sequencer {
     synchronized (this) {
       lanes.values().forEach(lane -> all.addAll(lane.turns));
     }
-    all.forEach(turn -> turn.unknown("the replica has stopped"));
+    all.forEach(turn -> turn.abort("the replica has stopped"));
   }
 }

@@ -7,6 +7,7 @@ import dev.converge.pekko.EntityErasedException;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.entity.command.Attempt;
+import dev.converge.pekko.entity.command.WriteProgress;
 import dev.converge.pekko.threads.Failures;
 import dev.converge.pekko.wire.Forms;
 import dev.converge.pekko.wire.Keys;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -230,20 +232,21 @@ final class Turn {
             fail(erased);
           } else {
             Throwable cause = Failures.cause(error);
-            unknown(Objects.requireNonNullElse(cause.getMessage(), "the entity did not respond"));
+            abort(
+                cause instanceof TimeoutException
+                    ? "the entity did not respond"
+                    : WriteProgress.reason(cause));
             onEnd.run();
           }
         },
         runtime.executor());
   }
 
-  /** Fails a command that may still take effect. A waiting one then ends when it starts. */
-  void unknown(String why) {
+  /** Fails a command without a decision. A waiting one then ends when it starts. */
+  void abort(String why) {
     result.completeExceptionally(
         new EntityUnavailableException(
-            "the outcome of the command to %s is unknown (%s); repeat it with the same idempotency key"
-                .formatted(Keys.shown(key), why),
-            null));
+            "the command to %s was not decided (%s)".formatted(Keys.shown(key), why), null));
   }
 
   private void fail(Throwable why) {

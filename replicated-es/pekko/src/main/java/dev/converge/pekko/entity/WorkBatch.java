@@ -155,7 +155,7 @@ final class WorkBatch<C, E, S> {
 
   private void write(EntityMsg.Write write, Supplier<CommandResult<S>> decide) {
     Attempt attempt = write.request().attempt();
-    if (attempt != null && attempt.isAbandoned()) {
+    if ((attempt != null && attempt.isAbandoned()) || !write.progress().begin()) {
       write.response().cancel(false);
       return;
     } else if (attempt != null) {
@@ -165,8 +165,10 @@ final class WorkBatch<C, E, S> {
     try {
       decided = decide.get();
     } catch (RefoldNeededException e) {
+      write.progress().undo();
       throw e;
     } catch (Throwable e) {
+      write.progress().undo();
       if (attempt != null) {
         attempt.refused();
       }
@@ -176,6 +178,7 @@ final class WorkBatch<C, E, S> {
     if (attempt != null) {
       attempt.created(live, decided.events().size());
     }
+    write.progress().decided(decided);
     add(write, decided);
   }
 

@@ -228,7 +228,7 @@ final class ActorSession implements ActorLink.Actor {
     request.response.whenComplete(
         (answer, error) -> {
           if (error != null) {
-            FailureReports.report(system, new CommandFailed(id, message, error));
+            FailureReports.report(system, new CommandFailed(id, message, request.failure(error)));
           }
         });
     return request;

@@ -7,8 +7,8 @@ package dev.converge.pekko.javadsl;
  *
  * @param persistenceId the entity
  * @param command the command
- * @param cause one of the exceptions of {@link dev.converge.pekko.EntityRef#run(Object)}. After an
- *     {@link dev.converge.pekko.EntityUnavailableException} for a timeout, the command may still be
- *     committed and reply
+ * @param cause one of the exceptions of {@link dev.converge.pekko.EntityRef#run(Object)}. After a
+ *     {@link dev.converge.pekko.WriteOutcomeUnknownException}, the command may still be committed
+ *     and reply
  */
 public record CommandFailed(PersistenceId persistenceId, Object command, Throwable cause) {}

@@ -4,7 +4,9 @@ import com.fasterxml.jackson.databind.JavaType;
 import dev.converge.pekko.EntityRef;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.TypeCodecs;
+import dev.converge.pekko.WriteOutcomeUnknownException;
 import dev.converge.pekko.codec.Cbor;
+import dev.converge.pekko.entity.command.WriteProgress;
 import dev.converge.pekko.remote.CommandQueues.Queued;
 import dev.converge.pekko.threads.Failures;
 import dev.converge.pekko.wire.ReplyRefs;
@@ -137,6 +139,8 @@ public final class ReplyRelay<C> {
       }
     }
     return call.apply(new Group<>(this, encoded))
+        .exceptionallyCompose(
+            error -> CompletableFuture.failedFuture(WriteProgress.ofRemote(error, null)))
         .thenAccept(
             results -> {
               for (int i = 0; i < sent.size(); i++) {
@@ -153,7 +157,7 @@ public final class ReplyRelay<C> {
         Address to = addresses.get(reply.address());
         ((ActorRef<Object>) to.ref()).tell(format(to.messages()).decode(reply.message()));
       }
-      return result.failure().orElse(null);
+      return result.failure().map(it -> WriteProgress.ofRemote(it, null)).orElse(null);
     } catch (RuntimeException e) {
       return replyLost(e);
     }
@@ -164,9 +168,10 @@ public final class ReplyRelay<C> {
   }
 
   private EntityUnavailableException replyLost(RuntimeException cause) {
-    return new EntityUnavailableException(
+    return new WriteOutcomeUnknownException(
         "a command of entity type '%s' has run, but its reply cannot be sent between workers: %s"
             .formatted(type, cause.getMessage()),
+        null,
         cause);
   }
 

@@ -7,6 +7,7 @@ import dev.converge.pekko.Board;
 import dev.converge.pekko.entity.command.CommandRequest;
 import dev.converge.pekko.entity.command.HistoryNode;
 import dev.converge.pekko.entity.command.WaitingLimit;
+import dev.converge.pekko.entity.command.WriteProgress;
 import dev.converge.pekko.entity.memory.EntityMemory;
 import dev.converge.pekko.entity.memory.FoldLimits;
 import dev.converge.pekko.replication.ReplicaState.Frontier;
@@ -15,7 +16,6 @@ import dev.converge.pekko.wire.LoggedEvent;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -30,7 +30,7 @@ class DeferredEventsTest {
   private final PostponedWork postponed = new PostponedWork(WaitingLimit.DEFAULT);
   private final EntityMsg.Work write =
       new EntityMsg.Run(
-          COMMAND, CommandRequest.PLAIN, new CompletableFuture<>(), new AtomicBoolean());
+          COMMAND, CommandRequest.PLAIN, new CompletableFuture<>(), new WriteProgress());
   private HistoryNode here;
   private HistoryNode there;
 

@@ -3,10 +3,10 @@ package dev.converge.pekko.entity;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.pekko.entity.command.CommandRequest;
+import dev.converge.pekko.entity.command.WriteProgress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
@@ -16,7 +16,7 @@ class InboxTest {
 
   private static EntityMsg.Run command(int number) {
     return new EntityMsg.Run(
-        number, CommandRequest.PLAIN, new CompletableFuture<>(), new AtomicBoolean());
+        number, CommandRequest.PLAIN, new CompletableFuture<>(), new WriteProgress());
   }
 
   @Test
