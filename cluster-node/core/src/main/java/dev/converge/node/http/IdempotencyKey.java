@@ -3,7 +3,10 @@ package dev.converge.node.http;
 import com.typesafe.config.Config;
 import dev.converge.edge.protocol.WriteName;
 import dev.converge.engine.event.OriginId;
+import dev.converge.node.http.message.HttpHeader;
+import dev.converge.node.http.message.HttpRequest;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** The key under which a client repeats a write to an entity or to the store. */
 public final class IdempotencyKey {
@@ -21,6 +24,11 @@ public final class IdempotencyKey {
   /** Returns the request's {@code Idempotency-Key}, if it has one. */
   public static Optional<OriginId> of(Call call) {
     return call.header(HEADER).map(key -> parse("header '" + HEADER + "'", key));
+  }
+
+  /** Returns the header as the client has sent it, which need not be valid. */
+  public static @Nullable String given(HttpRequest request) {
+    return request.getHeader(HEADER).map(HttpHeader::value).orElse(null);
   }
 
   /** Parses an idempotency key; the quoted form of a structured field means the same key. */

@@ -25,6 +25,7 @@ import dev.converge.pekko.PreconditionFailedException;
 import dev.converge.pekko.RequestReusedException;
 import dev.converge.pekko.StaleContextException;
 import dev.converge.pekko.WriteLevelNotReachedException;
+import dev.converge.pekko.WriteOutcomeUnknownException;
 import dev.converge.pekko.feed.FeedGoneException;
 import dev.converge.pekko.membership.MembershipException;
 import dev.converge.pekko.threads.Failures;
@@ -88,6 +89,15 @@ public final class Problem extends RuntimeException {
   public Problem withHeader(HttpHeader header) {
     headers.add(header);
     return this;
+  }
+
+  boolean has(String member) {
+    return extensions.has(member);
+  }
+
+  /** Tells the client that it can send the same request again. */
+  Problem retrySoon() {
+    return hasHeader(RETRY_SOON) ? this : withHeader(RETRY_SOON);
   }
 
   public boolean hasHeader(HttpHeader header) {
@@ -170,7 +180,7 @@ public final class Problem extends RuntimeException {
 
   /**
    * Works like {@link #of} for the failure of a command, where an unknown exception is that of the
-   * command handler. The entity has logged it.
+   * command handler, which the entity has logged. After a commit, entities throw only known ones.
    */
   public static Problem ofCommand(Throwable error) {
     Throwable e = Failures.cause(error);
@@ -219,6 +229,13 @@ public final class Problem extends RuntimeException {
       return erased
           .erasure()
           .map(erasure -> problem.with("erased", Responses.erased(erasure, erased.node())))
+          .orElse(problem);
+    }
+    if (e instanceof WriteOutcomeUnknownException unknown) {
+      Problem problem = new Problem(ProblemType.NO_ANSWER, String.valueOf(e.getMessage()));
+      return unknown
+          .requestId()
+          .map(key -> problem.with(WriteOutcomes.KEY, TextNode.valueOf(key.value())))
           .orElse(problem);
     }
     if (e instanceof EntityUnavailableException

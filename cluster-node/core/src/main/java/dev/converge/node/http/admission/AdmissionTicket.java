@@ -4,11 +4,13 @@ import dev.converge.node.http.Accept;
 import dev.converge.node.http.Caching;
 import dev.converge.node.http.Call;
 import dev.converge.node.http.CallerShare;
+import dev.converge.node.http.IdempotencyKey;
 import dev.converge.node.http.Problem;
 import dev.converge.node.http.ProblemType;
 import dev.converge.node.http.RequestBody;
 import dev.converge.node.http.Router;
 import dev.converge.node.http.Workload;
+import dev.converge.node.http.WriteOutcomes;
 import dev.converge.node.http.message.HttpRequest;
 import dev.converge.node.http.message.HttpResponse;
 import dev.converge.node.load.CallerQuota;
@@ -196,9 +198,12 @@ public final class AdmissionTicket {
       Problem problem =
           request.method().equals("GET")
               ? noRoom
-              : new Problem(
-                  ProblemType.NO_ANSWER,
-                  "the request was executed, but its response was dropped: " + noRoom.getMessage());
+              : WriteOutcomes.stated(
+                  new Problem(
+                      ProblemType.NO_ANSWER,
+                      "the request was executed, but its response was dropped: "
+                          + noRoom.getMessage()),
+                  IdempotencyKey.given(request));
       return Caching.applied(request, problem.response());
     }
   }

@@ -204,7 +204,15 @@ final class BatchRoute {
                 Failures.cause(error) instanceof BatchRefusedException refused
                     ? parts.get(refused.part()).refused(refused.part(), refused.getCause())
                     : CompletableFuture.failedFuture(error))
-        .thenCompose(outcome -> respond(call, parts, outcome));
+        .thenCompose(
+            outcome ->
+                Failures.attempt(() -> respond(call, parts, outcome))
+                    .exceptionally(
+                        error -> {
+                          boolean isStored =
+                              outcome.answers().stream().anyMatch(it -> !it.written().isEmpty());
+                          throw EntityWrites.afterwards(isStored, error);
+                        }));
   }
 
   private List<Part<?, ?, ?>> parse(Call call) {

@@ -22,11 +22,9 @@ import dev.converge.node.json.Json;
 import dev.converge.node.security.access.User;
 import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityRef;
-import dev.converge.pekko.PartitionUnavailableException;
 import dev.converge.pekko.ReadLevel;
 import dev.converge.pekko.RepairReport;
 import dev.converge.pekko.SessionToken;
-import dev.converge.pekko.threads.Failures;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -91,12 +89,7 @@ public final class EntityRoutes {
             Access.WRITE,
             host,
             call -> writes.run(call, types.of(call)))
-        .add(
-            "GET",
-            "/v1/entities/{type}/{id}",
-            Access.READ,
-            reader,
-            call -> get(call, types.of(call)))
+        .add("GET", "/v1/entities/{type}/{id}", Access.READ, reader, this::get)
         .add(
             "GET",
             "/v1/entities/{type}/{id}/history",
@@ -135,6 +128,13 @@ public final class EntityRoutes {
                 call -> export(call, types.of(call), to)));
   }
 
+  /** Clients merge their tokens at a counter, also if this node serves no type of that name. */
+  private CompletionStage<HttpResponse> get(Call call) {
+    return isMerge(call) && types.find(call.key("type")).isEmpty()
+        ? merged(call)
+        : get(call, types.of(call));
+  }
+
   private <C, E, S> CompletionStage<HttpResponse> get(Call call, HostedType<C, E, S> type) {
     call.onlyQuery("read", "consistency", "timeout");
     EntityRef<C, E, S> ref = ref(type, call.key("id"));
@@ -152,7 +152,8 @@ public final class EntityRoutes {
             .thenApply(
                 answer ->
                     Responses.seen(call, shown(type, answer), answer.token(), entities::shorten));
-    return isMerge ? response.exceptionallyCompose(error -> mergeOnly(call, error)) : response;
+    // Neither a closed partition nor a custom type of that name may stop a session.
+    return isMerge ? response.exceptionallyCompose(error -> merged(call)) : response;
   }
 
   private <S> HttpResponse shown(HostedType<?, ?, S> type, EntityAnswer<S> answer) {
@@ -167,14 +168,6 @@ public final class EntityRoutes {
     Map<String, String> path = call.path();
     return ClientContext.isMergeTarget(path.getOrDefault("type", ""), path.getOrDefault("id", ""))
         && ClientContext.isFull(call);
-  }
-
-  /** Merges the tokens without the entity, so that one closed partition does not stop a session. */
-  private CompletionStage<HttpResponse> mergeOnly(Call call, Throwable error) {
-    if (!(Failures.cause(error) instanceof PartitionUnavailableException)) {
-      return CompletableFuture.failedFuture(error);
-    }
-    return merged(call);
   }
 
   private CompletionStage<HttpResponse> merged(Call call) {

@@ -17,6 +17,7 @@ import dev.converge.node.http.Preconditions;
 import dev.converge.node.http.Problem;
 import dev.converge.node.http.Responses;
 import dev.converge.node.http.UnderReplicatedWrite;
+import dev.converge.node.http.WriteOutcomes;
 import dev.converge.node.http.auth.ScopeCheck;
 import dev.converge.node.http.entity.GuardedWrites.Result;
 import dev.converge.node.http.message.HttpResponse;
@@ -170,20 +171,25 @@ final class EntityWrites {
     CompletionStage<Result<S>> written = guarded.run(call, type, id, options, write);
     return written.handle(
         (result, error) -> {
-          if (error == null) {
-            return Responses.seen(
-                call, response(call, type, result), result.answer().token(), entities::shorten);
-          }
-          EntityAnswer<S> late = late(error);
-          if (late == null || !UnderReplicatedWrite.isAccepted(call)) {
+          EntityAnswer<S> answer = error == null ? result.answer() : late(error);
+          if (answer == null || (error != null && !UnderReplicatedWrite.isAccepted(call))) {
             throw Problem.ofCommand(error);
           }
-          return Responses.seen(
-              call,
-              UnderReplicatedWrite.accepted(call, rendered(call, type, late)),
-              late.token(),
-              entities::shorten);
+          try {
+            HttpResponse response =
+                error == null
+                    ? response(call, type, result)
+                    : UnderReplicatedWrite.accepted(call, rendered(call, type, answer));
+            return Responses.seen(call, response, answer.token(), entities::shorten);
+          } catch (RuntimeException e) {
+            throw afterwards(!answer.written().isEmpty(), e);
+          }
         });
+  }
+
+  /** Returns the problem for a command that has succeeded, but whose response has failed. */
+  static Problem afterwards(boolean isStored, Throwable failure) {
+    return isStored ? WriteOutcomes.done(failure) : Problem.of(failure);
   }
 
   private <S> HttpResponse response(Call call, HostedType<?, ?, S> type, Result<S> result) {
@@ -232,7 +238,9 @@ final class EntityWrites {
     }
     List<JsonNode> commands = Batches.of(call, "commands", MAX_BATCH);
     if (call.partition().isPresent()) {
-      return runAll(call, type, execution, commands).thenApply(SplitBatch::response);
+      return runAll(call, type, execution, commands)
+          .thenApply(SplitBatch::response)
+          .exceptionally(WriteOutcomes::throwUnknown);
     }
     CompletionStage<List<Done>> results =
         split.isNeeded()
@@ -250,7 +258,9 @@ final class EntityWrites {
                             "command " + i,
                             commands.get(i))))
             : runAll(call, type, execution, commands);
-    return results.thenApply(done -> batchResponse(call, done));
+    return results
+        .thenApply(done -> batchResponse(call, done))
+        .exceptionally(WriteOutcomes::throwUnknown);
   }
 
   private static CompletionStage<List<Done>> all(List<CompletableFuture<Done>> results) {
@@ -325,7 +335,7 @@ final class EntityWrites {
       ScopeCheck.entity(call.who(), type.type().name(), id);
       // A state needs no key, because restoring it again changes nothing.
       boolean isState = fields.has("state") && !fields.has("body");
-      Optional<OriginId> key =
+      Optional<OriginId> name =
           fields.has("key") && !isState
               ? Optional.of(IdempotencyKey.parse("field 'key' of " + where, fields.text("key")))
               : Optional.empty();
@@ -336,7 +346,7 @@ final class EntityWrites {
               ? ExportedStates.restoration(call, type, body)
               : command(type, "'body' of " + where, body);
       RunOptions options =
-          EntityLevels.named(type.type(), execution.options(), key, body, hasOwnKeys(call));
+          EntityLevels.named(type.type(), execution.options(), name, body, hasOwnKeys(call));
       written =
           writes.run(
               call,
@@ -347,22 +357,31 @@ final class EntityWrites {
     } catch (RuntimeException e) {
       written = CompletableFuture.failedFuture(e);
     }
+    String key = node.path("key").textValue();
     return written.handle(
         (result, error) -> {
-          if (error == null) {
-            Supplier<ObjectNode> shown = shown(call, type, result.answer(), budget, outcome);
-            // Only a reference to the decision is kept, not to the state.
-            Decision<?> decision = result.decision();
-            return new Done(
-                () -> EntityJson.decided(shown.get(), decision), result.answer().token(), false);
+          EntityAnswer<S> answer = error == null ? result.answer() : late(error);
+          if (answer == null || (error != null && !UnderReplicatedWrite.isAccepted(call))) {
+            ObjectNode problem = WriteOutcomes.stated(Problem.ofCommand(error), key).json();
+            return new Done(() -> problem, answer == null ? null : answer.token(), answer != null);
           }
-          EntityAnswer<S> late = late(error);
-          if (late != null && UnderReplicatedWrite.isAccepted(call)) {
-            Supplier<ObjectNode> shown = shown(call, type, late, budget, outcome);
-            return new Done(() -> UnderReplicatedWrite.marked(shown.get()), late.token(), true);
-          }
-          ObjectNode problem = Problem.ofCommand(error).json();
-          return new Done(() -> problem, late == null ? null : late.token(), late != null);
+          Supplier<ObjectNode> shown = shown(call, type, answer, budget, outcome);
+          // Only references to these are kept, not to the state.
+          Decision<?> decision = error == null ? result.decision() : null;
+          boolean isLate = error != null;
+          boolean isStored = !answer.written().isEmpty();
+          return new Done(
+              () -> {
+                try {
+                  return isLate
+                      ? UnderReplicatedWrite.marked(shown.get())
+                      : EntityJson.decided(shown.get(), decision);
+                } catch (RuntimeException e) {
+                  return WriteOutcomes.stated(afterwards(isStored, e), key).json();
+                }
+              },
+              answer.token(),
+              isLate);
         });
   }
 

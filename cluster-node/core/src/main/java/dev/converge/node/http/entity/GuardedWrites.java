@@ -20,6 +20,7 @@ import dev.converge.pekko.HistoryGivenUpException;
 import dev.converge.pekko.RunOptions;
 import dev.converge.pekko.WriteLevel;
 import dev.converge.pekko.WriteLevelNotReachedException;
+import dev.converge.pekko.entity.RoutedRef;
 import dev.converge.pekko.entity.command.BulkRef;
 import dev.converge.pekko.threads.Failures;
 import io.opentelemetry.context.Context;
@@ -117,9 +118,9 @@ final class GuardedWrites {
    */
   private <S> CompletionStage<Result<S>> awaitFinal(
       Call call, EntityType<?, ?, S> type, EntityAnswer<S> written, @Nullable Duration limit) {
-    return entities
-        .get(type, written.id())
-        .awaitOutcome(written, limit)
+    return RoutedRef.committed(
+            written,
+            Failures.attempt(() -> entities.get(type, written.id()).awaitOutcome(written, limit)))
         .exceptionallyCompose(
             error ->
                 CompletableFuture.failedFuture(

@@ -10,9 +10,9 @@ import com.fasterxml.jackson.databind.util.RawValue;
 import dev.converge.crdt.binary.BinaryReader;
 import dev.converge.crdt.binary.BinaryWriter;
 import dev.converge.crdt.binary.DecodingLimits;
-import dev.converge.engine.fold.UserCodeException;
 import dev.converge.node.http.Call;
 import dev.converge.node.http.Problem;
+import dev.converge.node.http.WriteOutcomes;
 import dev.converge.node.http.entity.EntityWrites.Done;
 import dev.converge.node.http.forwarding.Forwarding;
 import dev.converge.node.http.message.HttpResponse;
@@ -86,7 +86,11 @@ final class SplitBatch {
         .send(call, partition, Json.write(body), isRepeatable)
         .thenApply(
             reply -> reply.status() == 200 ? read(reply.body()) : failed(own.size(), reply.json()))
-        .exceptionally(error -> failed(own.size(), Problem.of(error).json()))
+        .exceptionally(
+            error ->
+                own.stream()
+                    .map(position -> failed(Problem.of(error), commands.get(position)))
+                    .toList())
         .toCompletableFuture();
   }
 
@@ -112,23 +116,20 @@ final class SplitBatch {
     return Collections.nCopies(count, new Done(() -> problem, null, false));
   }
 
+  private static Done failed(Problem problem, JsonNode command) {
+    ObjectNode json = WriteOutcomes.stated(problem, command.path("key").textValue()).json();
+    return new Done(() -> json, null, false);
+  }
+
   /** Returns the response of a host to its part of a batch. */
   static HttpResponse response(List<Done> results) {
     BinaryWriter out = new BinaryWriter().writeVarint(results.size());
     for (Done done : results) {
       SessionToken token = done.token();
-      out.writeBytes(Json.show(shown(done))).writeBoolean(done.late());
+      out.writeBytes(Json.show(done.shown().get())).writeBoolean(done.late());
       out.writeString(token == null ? "" : token.text());
     }
     return HttpResponse.create().withBody(MediaTypes.OCTET_STREAM, out.toByteArray());
-  }
-
-  private static JsonNode shown(Done done) {
-    try {
-      return done.shown().get();
-    } catch (UserCodeException e) {
-      return Problem.of(e).json();
-    }
   }
 
   private static List<Done> read(byte[] bytes) {

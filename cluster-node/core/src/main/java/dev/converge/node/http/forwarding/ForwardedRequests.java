@@ -4,6 +4,7 @@ import dev.converge.node.http.Call;
 import dev.converge.node.http.NumbersAsText;
 import dev.converge.node.http.Problem;
 import dev.converge.node.http.Router;
+import dev.converge.node.http.WriteOutcomes;
 import dev.converge.node.http.admission.AdmissionControl;
 import dev.converge.node.http.admission.AdmissionTicket;
 import dev.converge.node.http.message.HttpRequest;
@@ -53,15 +54,17 @@ public final class ForwardedRequests implements Service.Handler<RequestEnvelope,
         .thenCompose(it -> admitted(it, partition))
         .thenCompose(response -> worker.bodies().begin(response, envelope.caller()))
         .exceptionallyCompose(
-            error -> worker.bodies().begin(problem(error, partition), envelope.caller()));
+            error -> worker.bodies().begin(problem(error, envelope, partition), envelope.caller()));
   }
 
-  private static HttpResponse problem(Throwable error, int partition) {
+  private HttpResponse problem(Throwable error, RequestEnvelope envelope, int partition) {
     if (Failures.cause(error) instanceof PartitionUnavailableException closed
         && closed.partition() == partition) {
       throw closed; // nothing was executed, so the request follows the partition
     }
-    return Problem.of(error).response();
+    return WriteOutcomes.of(
+            error, routes.get(envelope.method() + " " + envelope.pattern()), envelope.request())
+        .response();
   }
 
   private CompletionStage<HttpResponse> admitted(RequestEnvelope envelope, int partition) {

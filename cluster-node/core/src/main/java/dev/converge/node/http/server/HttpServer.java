@@ -4,12 +4,14 @@ import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.http.Caching;
 import dev.converge.node.http.Call;
 import dev.converge.node.http.CallerShare;
+import dev.converge.node.http.IdempotencyKey;
 import dev.converge.node.http.Problem;
 import dev.converge.node.http.ProblemType;
 import dev.converge.node.http.RequestBody;
 import dev.converge.node.http.RequestSpans;
 import dev.converge.node.http.ResponseTap;
 import dev.converge.node.http.Router;
+import dev.converge.node.http.WriteOutcomes;
 import dev.converge.node.http.admission.AdmissionControl;
 import dev.converge.node.http.admission.AdmissionTicket;
 import dev.converge.node.http.admission.Connections;
@@ -124,7 +126,13 @@ public final class HttpServer {
     public HttpResponse timedOut(HttpRequest request) {
       String detail =
           "the request timed out but may still complete; check its outcome before you retry";
-      return guard.share(request, new Problem(ProblemType.NO_ANSWER, detail).response());
+      Problem problem = new Problem(ProblemType.NO_ANSWER, detail);
+      return guard.share(
+          request,
+          (request.method().equals("GET")
+                  ? problem
+                  : WriteOutcomes.stated(problem, IdempotencyKey.given(request)))
+              .response());
     }
 
     @Override
@@ -172,7 +180,12 @@ public final class HttpServer {
       pending = refused(request, e);
     }
     return pending
-        .exceptionally(error -> Problem.of(error).response())
+        .exceptionally(
+            error -> {
+              Router.Match match = state.match;
+              return WriteOutcomes.of(error, match == null ? null : match.route(), request)
+                  .response();
+            })
         .thenApply(response -> ResponseTap.pass(request, state.match, response))
         .thenApply(response -> ticket.send(request, Caching.applied(request, response)))
         .thenApply(response -> guard.share(request, placement.apply(run.signed(response))))

@@ -1,11 +1,16 @@
 package dev.converge.node.http.store;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import dev.converge.crdt.platform.Sha256;
 import dev.converge.engine.event.OriginId;
 import dev.converge.node.http.Call;
 import dev.converge.node.http.IdempotencyKey;
 import dev.converge.node.http.NumbersAsText;
+import dev.converge.node.http.Problem;
+import dev.converge.node.http.ProblemType;
 import dev.converge.node.http.UnderReplicatedWrite;
+import dev.converge.node.http.WriteOutcomes;
 import dev.converge.node.http.message.Body;
 import dev.converge.node.http.message.HttpResponse;
 import dev.converge.node.json.BadInputException;
@@ -21,6 +26,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,20 +54,40 @@ public final class RequestMemory {
   CompletionStage<HttpResponse> once(
       Call call, BiFunction<Call, RecentRequests.@Nullable Name, CompletionStage<Outcome>> run) {
     Optional<OriginId> header = IdempotencyKey.of(call);
-    if (header.isEmpty()) {
-      return run.apply(call, null).thenApply(Outcome::response);
+    if (header.isPresent()) {
+      var name = name(call, header.get().value());
+      return once(
+          call, name, () -> run.apply(call, name).exceptionally(error -> unknown(call, error)));
     }
+    return run.apply(call, null)
+        .thenCompose(
+            outcome ->
+                outcome.key() == null
+                    ? completedFuture(outcome.response())
+                    : once(call, name(call, outcome.key()), () -> completedFuture(outcome)));
+  }
+
+  private static RecentRequests.Name name(Call call, String key) {
     String caller = call.who().name();
-    var name =
-        new RecentRequests.Name(
-            caller.length() + " " + caller + header.get().value(), fingerprint(call));
+    return new RecentRequests.Name(caller.length() + " " + caller + key, fingerprint(call));
+  }
+
+  /** An unexpected failure may have followed the write, so its retry must not run. */
+  private static Outcome unknown(Call call, Throwable error) {
+    Problem problem = StoreProblems.of(error);
+    if (!problem.is(ProblemType.INTERNAL)) {
+      throw problem;
+    }
+    return Outcome.done(
+        WriteOutcomes.stated(problem, IdempotencyKey.given(call.request())).response());
+  }
+
+  private CompletionStage<HttpResponse> once(
+      Call call, RecentRequests.Name name, Supplier<CompletionStage<Outcome>> run) {
     return recent
         .once(
             name,
-            late ->
-                late == null
-                    ? run.apply(call, name)
-                    : Objects.requireNonNull(late.again()).apply(call),
+            late -> late == null ? run.get() : Objects.requireNonNull(late.again()).apply(call),
             outcome -> size(call, outcome))
         .handle(StoreProblems.orElse(Outcome::response));
   }

@@ -8,11 +8,13 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.crdt.causal.CausalCrdt;
 import dev.converge.node.http.Batches;
 import dev.converge.node.http.Call;
+import dev.converge.node.http.IdempotencyKey;
 import dev.converge.node.http.NumbersAsText;
 import dev.converge.node.http.Problem;
 import dev.converge.node.http.ProblemType;
 import dev.converge.node.http.Responses;
 import dev.converge.node.http.UnderReplicatedWrite;
+import dev.converge.node.http.WriteOutcomes;
 import dev.converge.node.http.auth.ScopeCheck;
 import dev.converge.node.http.message.HttpResponse;
 import dev.converge.node.json.BadInputException;
@@ -31,6 +33,8 @@ import dev.converge.node.store.Takeover;
 import dev.converge.node.store.region.RecentRequests.Name;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -139,13 +143,21 @@ final class StoreWrites {
               : Responses.afterWrite(call, result);
       return Outcome.done(Responses.seen(call, response, seen));
     }
+    String key = retryKey(call);
     HttpResponse response =
         isAccepted(call, done.late())
             ? UnderReplicatedWrite.accepted(call, result)
-            : StoreProblems.of(done.late()).response();
+            : WriteOutcomes.stated(StoreProblems.of(done.late()), key).response();
     return new Outcome(
         Responses.seen(call, response, seen),
+        key,
         next -> done.again(next).thenApply(it -> outcome(next, it)));
+  }
+
+  /** Returns the key with which a retry waits again for an unfinished request. */
+  private static String retryKey(Call call) {
+    return Objects.requireNonNullElseGet(
+        IdempotencyKey.given(call.request()), () -> UUID.randomUUID().toString());
   }
 
   /** A write that is not saved is never acknowledged, whatever the client accepts. */
@@ -203,7 +215,8 @@ final class StoreWrites {
     } catch (RuntimeException e) {
       result = CompletableFuture.failedFuture(e);
     }
-    return result.exceptionally(error -> WriteResult.problem(StoreProblems.of(error)));
+    return result.exceptionally(
+        error -> WriteResult.problem(WriteOutcomes.stated(StoreProblems.of(error), null)));
   }
 
   /**
@@ -214,16 +227,15 @@ final class StoreWrites {
     ObjectNode body = Json.object();
     ArrayNode shown = body.putArray("results");
     StoreSession here = StoreSession.EMPTY;
-    boolean isLate = false;
+    String key = results.stream().anyMatch(it -> it.late() != null) ? retryKey(call) : null;
     boolean allSucceeded = true;
     List<ObjectNode> withValues = ShownValues.results(call, results);
     for (int i = 0; i < results.size(); i++) {
       WriteResult done = results.get(i);
       boolean isProblem =
           done.key() == null || (done.late() != null && !isAccepted(call, done.late()));
-      isLate |= done.late() != null;
       allSucceeded &= !isProblem;
-      shown.add(shown(done, withValues.get(i), isProblem));
+      shown.add(shown(done, withValues.get(i), isProblem, key));
       if (done.key() != null) {
         here = here.merge(store.seen(done.key()));
       }
@@ -231,14 +243,18 @@ final class StoreWrites {
     HttpResponse response = allSucceeded ? Responses.afterWrite(call, body) : Responses.json(body);
     return new Outcome(
         here.isEmpty() ? response : Responses.seen(call, response, here),
-        isLate ? next -> again(next, results).thenApply(them -> outcome(next, them)) : null);
+        key,
+        key == null ? null : next -> again(next, results).thenApply(them -> outcome(next, them)));
   }
 
-  private static JsonNode shown(WriteResult done, ObjectNode result, boolean isProblem) {
+  private static JsonNode shown(
+      WriteResult done, ObjectNode result, boolean isProblem, @Nullable String key) {
     if (done.late() == null) {
       return result;
     }
-    return isProblem ? StoreProblems.of(done.late()).json() : UnderReplicatedWrite.marked(result);
+    return isProblem
+        ? WriteOutcomes.stated(StoreProblems.of(done.late()), key).json()
+        : UnderReplicatedWrite.marked(result);
   }
 
   /** Waits again for all writes in parallel, since their order is already fixed. */

@@ -36,6 +36,7 @@ import dev.converge.pekko.RequestReusedException;
 import dev.converge.pekko.RunOptions;
 import dev.converge.pekko.SessionToken;
 import dev.converge.pekko.StaleContextException;
+import dev.converge.pekko.WriteLevelNotReachedException;
 import dev.converge.pekko.threads.Failures;
 import java.util.List;
 import java.util.Optional;
@@ -446,6 +447,7 @@ public final class EntityCommands implements Commands {
         || cause instanceof EntityDamagedException
         || cause instanceof FoldException
         || cause instanceof HistoryGivenUpException
+        || cause instanceof WriteLevelNotReachedException
         || !(cause instanceof RuntimeException);
   }
 }
