@@ -1,6 +1,7 @@
 package dev.converge.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -10,7 +11,8 @@ import java.util.Optional;
  *
  * @param entity the entity after the command; see {@link #isStateOmitted}
  * @param problem the reason why the command failed. If {@link ProblemException#stands} is true, the
- *     command was committed, but on fewer replicas than requested
+ *     command was committed, but on fewer replicas than requested. If {@link
+ *     ProblemException#isOutcomeUnknown} is true, it may still take effect
  */
 public record BatchResult(Optional<Entity> entity, Optional<ProblemException> problem) {
   /**
@@ -22,15 +24,26 @@ public record BatchResult(Optional<Entity> entity, Optional<ProblemException> pr
     return entity.isPresent() && entity.get().state().isMissingNode();
   }
 
-  static List<BatchResult> of(JsonNode results) {
+  /**
+   * Parses the results of a request.
+   *
+   * @param commands the commands as they were sent
+   */
+  static List<BatchResult> of(Request.Answer answer, JsonNode commands) {
     List<BatchResult> all = new ArrayList<>();
-    for (JsonNode one : results) {
-      all.add(
-          one.has("status")
-              ? new BatchResult(
-                  Optional.empty(),
-                  Optional.of(new ProblemException(one.path("status").asInt(), one)))
-              : new BatchResult(Optional.of(Entity.of(one)), Optional.empty()));
+    for (JsonNode one : answer.body().path("results")) {
+      if (!one.has("status")) {
+        all.add(new BatchResult(Optional.of(Entity.of(one)), Optional.empty()));
+        continue;
+      }
+      ObjectNode document = (ObjectNode) one;
+      ProblemException problem = new ProblemException(one.path("status").asInt(), document);
+      if (!problem.stands() && (answer.followsLostAttempt() || problem.isOutcomeUnknown())) {
+        document
+            .put("writeOutcome", "unknown")
+            .set("idempotencyKey", commands.path(all.size()).get("key"));
+      }
+      all.add(new BatchResult(Optional.empty(), Optional.of(problem)));
     }
     return all;
   }

@@ -38,6 +38,11 @@ final class Course {
     this.kind = kind;
   }
 
+  /** Records that the request may have been executed, whatever later attempts show. */
+  void mayHaveRun() {
+    mayCount = changes();
+  }
+
   /** Returns whether each attempt is bound to one run of a node. */
   boolean isForOneRun() {
     return kind == Kind.KNOWN_AT_ONE_NODE;
@@ -66,8 +71,7 @@ final class Course {
     }
     if (kind != Kind.KNOWN_AT_ONE_NODE) {
       return switch (outcome) {
-        case INVALID -> Next.FAIL;
-        case REFUSED -> mayHaveCounted ? Next.UNKNOWN : Next.FAIL;
+        case INVALID, REFUSED -> mayHaveCounted ? Next.UNKNOWN : Next.FAIL;
         default -> Next.ELSEWHERE;
       };
     }
@@ -75,7 +79,9 @@ final class Course {
       case NOT_DONE -> mayHaveCounted ? Next.SAME_RUN : Next.ELSEWHERE;
       case LOST -> knowsRun ? Next.SAME_RUN : Next.UNKNOWN;
       case OTHER_RUN -> mayHaveCounted ? Next.UNKNOWN : Next.AFRESH;
-      default -> Next.FAIL;
+      // The same run would have repeated its response to an attempt that it had executed.
+      case REFUSED -> Next.FAIL;
+      default -> mayHaveCounted ? Next.UNKNOWN : Next.FAIL;
     };
   }
 }

@@ -103,24 +103,19 @@ public final class EntityClient {
    * entity run in order, and commands for different entities run concurrently. A failed command
    * does not stop the following ones.
    *
-   * @param write the consistency level for every command. Set idempotency keys on each {@link
-   *     Queued} instead
+   * @param write the consistency level for every command. Its idempotency key, if any, names the
+   *     commands that have none of their own, by their position; use it to repeat a call that has
+   *     failed with an {@link OutcomeUnknownException}
    * @return the result of each command
-   * @throws IllegalArgumentException if {@code write} has an idempotency key
    */
   public CompletionStage<List<BatchResult>> batch(List<Queued> commands, Write write) {
-    if (write.key().isPresent()) {
-      throw new IllegalArgumentException(
-          "a batch needs one idempotency key per command; set it on Queued, not on Write");
-    }
+    String prefix = write.key().orElseGet(transport::newKey);
     ObjectNode body = Json.MAPPER.createObjectNode();
     ArrayNode all = body.putArray("commands");
     for (Queued one : commands) {
       String key = one.idempotencyKey();
-      all.addObject()
-          .put("id", one.id())
-          .put("key", key == null ? transport.newKey() : key)
-          .set("body", one.command().body());
+      String name = key == null ? prefix + "/" + all.size() : key;
+      all.addObject().put("id", one.id()).put("key", name).set("body", one.command().body());
     }
     return Later.map(
         transport
@@ -129,9 +124,9 @@ public final class EntityClient {
             .level(write.level())
             .body(body)
             .after(session)
-            .repeatable()
+            .keyOfCommands(prefix)
             .send(),
-        answer -> BatchResult.of(answer.body().path("results")));
+        answer -> BatchResult.of(answer, all));
   }
 
   /** Reads the entity, including every change that this session has observed. */

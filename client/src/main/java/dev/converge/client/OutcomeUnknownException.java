@@ -5,8 +5,10 @@ package dev.converge.client;
  * client could not confirm the outcome. A write that fails with any other {@link NoAnswerException}
  * was not executed.
  *
- * <p>An entity command can safely be retried on any node with the same {@link #idempotencyKey}. A
- * store operation cannot; read the key to determine the outcome first.
+ * <p>Repeat the call with {@link Write#key} and the {@link #idempotencyKey}; it then takes effect
+ * once. Every node recognizes the key of an entity command. That of a store operation is known only
+ * to the node that has received it, for 10 minutes, so repeat it with the same client. If that node
+ * has restarted, the outcome stays unknown.
  */
 public final class OutcomeUnknownException extends NoAnswerException {
   private static final long serialVersionUID = 1L;

@@ -6,17 +6,23 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
  * An error response from a node, in the form of a problem document (RFC 9457). {@link #getMessage}
  * contains the status and the detail.
  *
- * <p>Status 503 means that no node could complete the request in time. For a write, {@link #stands}
- * reports whether it was committed nevertheless.
+ * <p>Status 503 means that no node could complete the request in time. A write that fails with this
+ * exception has had no effect, unless {@link #stands} is true. If that cannot be proved, the call
+ * fails with an {@link OutcomeUnknownException} instead. The results of a bulk request say so with
+ * {@link #isOutcomeUnknown}.
  */
 public final class ProblemException extends RuntimeException {
   private static final long serialVersionUID = 1L;
+
+  private static final Set<String> NOT_EXECUTED =
+      Set.of("/problems/starting", "/problems/damaged", "/problems/code-failed");
 
   private final int status;
   private final String title;
@@ -74,6 +80,28 @@ public final class ProblemException extends RuntimeException {
    */
   public boolean stands() {
     return document().path("stands").asBoolean();
+  }
+
+  /**
+   * Returns whether a command of a bulk request may or may not take effect. Repeat it with its
+   * {@link #idempotencyKey}.
+   */
+  public boolean isOutcomeUnknown() {
+    JsonNode outcome = document().path("writeOutcome");
+    if (outcome.isTextual()) {
+      return outcome.asText().equals("unknown");
+    }
+    // Nodes up to 0.6.0 and proxies do not state the outcome.
+    return status >= 500
+        && status != 501
+        && status != 507
+        && !stands()
+        && !NOT_EXECUTED.contains(type());
+  }
+
+  /** Returns the idempotency key of a write that is committed, or whose outcome is unknown. */
+  public Optional<String> idempotencyKey() {
+    return Optional.ofNullable(document().path("idempotencyKey").textValue());
   }
 
   /** Returns the position of the command because of which a {@link Batch} failed, from 0. */

@@ -9,6 +9,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +30,9 @@ final class Request {
   /** The default time for which a node may wait for others. */
   private static final Duration WAIT_FOR_OTHERS = Duration.ofSeconds(10);
 
+  /** The longest timeout that a node accepts. */
+  private static final long MAX_TIMEOUT_MILLIS = 60_000;
+
   /**
    * The limit on meeting another run: behind an address with several nodes, a run may never be
    * reached again.
@@ -41,6 +45,7 @@ final class Request {
   private final String query;
   private String body = "";
   private String key = "";
+  private boolean isKeyInHeader = true;
   private @Nullable Session session;
   private boolean isAfterSession;
   private String context = "";
@@ -60,6 +65,10 @@ final class Request {
   private int repetitions;
   private int lost;
   private int otherRuns;
+
+  /** The node that has responded without naming its run. */
+  private Nodes.@Nullable Node unnamed;
+
   private @Nullable ProblemException standing;
 
   /** The reason why the latest attempt failed. */
@@ -71,8 +80,10 @@ final class Request {
    * @param body missing if it has none
    * @param by who gave it
    * @param context what it shows, for the node; empty if it does not say
+   * @param followsLostAttempt whether an earlier attempt may have been executed
    */
-  record Answer(int status, JsonNode body, Nodes.Node by, String context) {}
+  record Answer(
+      int status, JsonNode body, Nodes.Node by, String context, boolean followsLostAttempt) {}
 
   Request(Transport transport, String method, String path, String query) {
     this.transport = transport;
@@ -107,6 +118,12 @@ final class Request {
     return this;
   }
 
+  /** Sets the key from which those of the commands in the body are derived. */
+  Request keyOfCommands(String name) {
+    isKeyInHeader = false;
+    return key(name);
+  }
+
   /** Marks the request as a write that is safe to repeat. */
   Request repeatable() {
     course = new Course(Course.Kind.KNOWN_EVERYWHERE);
@@ -117,6 +134,12 @@ final class Request {
   Request keyAtOneNode(String name) {
     key = name;
     course = new Course(Course.Kind.KNOWN_AT_ONE_NODE);
+    UnknownWrites.Receiver earlier = transport.unknownWrites().of(name);
+    if (earlier != null) {
+      node = earlier.node();
+      run = earlier.run();
+      course.mayHaveRun();
+    }
     return this;
   }
 
@@ -219,6 +242,10 @@ final class Request {
     Nodes.Node asked = node;
     if (asked == null) {
       asked = choose(System.nanoTime());
+      if (course.isForOneRun() && asked.run().isEmpty() && asked != unnamed) {
+        learnRun(asked);
+        return;
+      }
       node = asked;
       run = otherRuns < MOST_OTHER_RUNS ? asked.run() : "";
     }
@@ -230,9 +257,35 @@ final class Request {
     try {
       request = httpRequest(at, tokens, limit);
     } catch (RuntimeException e) {
-      answer.completeExceptionally(e);
+      fail(e);
       return;
     }
+    exchange(
+        request,
+        limit,
+        response -> came(at, response, tokens),
+        error -> failed(at, error, Outcome.of(error)));
+  }
+
+  /** Without the id of a node's run, no retry of a store write would be safe. */
+  private void learnRun(Nodes.Node at) {
+    Duration limit = transport.limits().attempt(lost++);
+    exchange(
+        HttpRequest.newBuilder(Transport.at(at.url(), "/health/live")).timeout(limit).build(),
+        limit,
+        response -> {
+          unnamed = at;
+          transport.search().learn(at, response.headers());
+          attempt();
+        },
+        error -> failed(at, error, Outcome.NOT_DONE));
+  }
+
+  private void exchange(
+      HttpRequest request,
+      Duration limit,
+      Consumer<Exchanges.Response> onResponse,
+      Consumer<Throwable> onFailure) {
     CompletableFuture<Exchanges.Response> exchange = transport.exchanges().send(request);
     underWay = exchange;
     if (isStopped()) {
@@ -245,12 +298,12 @@ final class Request {
           alarm.cancel(false);
           try {
             if (error != null) {
-              failed(at, error);
+              onFailure.accept(cause(error));
             } else {
-              came(at, response, tokens);
+              onResponse.accept(response);
             }
           } catch (RuntimeException e) {
-            answer.completeExceptionally(e);
+            fail(e);
           }
         });
   }
@@ -274,7 +327,7 @@ final class Request {
 
   private HttpRequest httpRequest(Nodes.Node at, List<String> tokens, Duration limit) {
     HttpRequest.Builder request = transport.to(at, path + query(tokens, limit)).timeout(limit);
-    if (!key.isEmpty()) {
+    if (!key.isEmpty() && isKeyInHeader) {
       request.header("Idempotency-Key", key);
     }
     if (!run.isEmpty() && course.isForOneRun()) {
@@ -297,17 +350,25 @@ final class Request {
   private String query(List<String> tokens, Duration limit) {
     boolean mayWait =
         (endsFirst || (isAfterSession && !tokens.isEmpty())) && course.changes() && wait.isZero();
-    String all = mayWait ? query + "&timeout=" + limit.toMillis() * 2 / 3 + "ms" : query;
+    String all =
+        mayWait
+            ? query
+                + "&timeout="
+                + Math.max(1, Math.min(MAX_TIMEOUT_MILLIS, limit.toMillis() * 2 / 3))
+                + "ms"
+            : query;
     return all.isEmpty() ? "" : "?" + all;
   }
 
-  private void failed(Nodes.Node at, Throwable error) {
-    Throwable cause = cause(error);
+  private void failed(Nodes.Node at, Throwable cause, Outcome outcome) {
     if (answer.isDone()) {
       return;
     }
     if (!(cause instanceof IOException) && !(cause instanceof CancellationException)) {
-      answer.completeExceptionally(cause);
+      if (outcome == Outcome.LOST) {
+        course.mayHaveRun();
+      }
+      fail(cause);
       return;
     }
     transport.search().hosts().lost(at);
@@ -315,7 +376,7 @@ final class Request {
     Throwable before = lastFailure;
     lastFailure = cause;
     boolean isCutShort = end - System.nanoTime() < CUT_SHORT_NANOS;
-    after(at, Outcome.of(cause), isCutShort && before != null ? before : cause);
+    after(at, outcome, isCutShort && before != null ? before : cause);
   }
 
   private void came(Nodes.Node at, Exchanges.Response response, List<String> tokens) {
@@ -323,6 +384,8 @@ final class Request {
     transport.search().learn(at, response.headers());
     int status = response.statusCode();
     if (status < 300 || (status == 404 && orMissing)) {
+      boolean followsLostAttempt = course.mayCount();
+      course.mayHaveRun(); // in case the response cannot be read
       transport.nodes().answered(at, now);
       transport.pace().answered();
       String shown = response.headers().firstValue("Converge-Context").orElse("");
@@ -331,7 +394,10 @@ final class Request {
         session.seen(tokens, merged);
       }
       JsonNode document = Transport.json(response.body(), hasExactDecimals);
-      answer.complete(new Answer(status, document, at, shown));
+      if (course.isForOneRun() && followsLostAttempt) {
+        transport.unknownWrites().remove(key);
+      }
+      answer.complete(new Answer(status, document, at, shown, followsLostAttempt));
       return;
     }
     ProblemException problem = Transport.problem(status, response.body());
@@ -356,7 +422,15 @@ final class Request {
       }
     }
     lastFailure = problem;
-    after(at, Outcome.of(problem), problem);
+    Outcome outcome = Outcome.of(problem);
+    if (course.changes() && problem.isOutcomeUnknown()) {
+      course.mayHaveRun();
+      if (outcome == Outcome.REFUSED) {
+        fail(problem);
+        return;
+      }
+    }
+    after(at, outcome, problem);
   }
 
   private void after(Nodes.Node at, Outcome outcome, Throwable why) {
@@ -380,7 +454,13 @@ final class Request {
       }
       case SAME_RUN -> again(why);
       case UNKNOWN -> over(why);
-      default -> answer.completeExceptionally(standing == null ? why : standing);
+      default -> {
+        if (standing == null) {
+          answer.completeExceptionally(why);
+        } else {
+          fail(why);
+        }
+      }
     }
   }
 
@@ -419,30 +499,37 @@ final class Request {
 
   /** Fails the call without further attempts. */
   private void over(Throwable why) {
-    ProblemException done = standing;
-    if (done != null) {
-      answer.completeExceptionally(done);
-    } else if (course.mayCount()) {
-      answer.completeExceptionally(unknown(why));
-    } else {
-      answer.completeExceptionally(
-          why instanceof ProblemException
-              ? why
-              : new NoAnswerException(
-                  "no response from "
-                      + transport.nodes()
-                      + " within "
-                      + transport.limits().call()
-                      + ": "
-                      + why,
-                  why));
-    }
+    fail(
+        why instanceof ProblemException || course.mayCount()
+            ? why
+            : new NoAnswerException(
+                "no response from "
+                    + transport.nodes()
+                    + " within "
+                    + transport.limits().call()
+                    + ": "
+                    + why,
+                why));
   }
 
-  private OutcomeUnknownException unknown(Throwable why) {
-    return new OutcomeUnknownException(
-        "the outcome is unknown; a node may have committed the write without responding: " + why,
-        why,
-        key);
+  /** Fails the call with this reason, unless one of its attempts may have been executed. */
+  private void fail(Throwable why) {
+    ProblemException done = standing;
+    if (done == null && !course.mayCount()) {
+      answer.completeExceptionally(why);
+      return;
+    }
+    Nodes.Node receiver = node;
+    if (course.isForOneRun() && receiver != null) {
+      transport.unknownWrites().add(key, new UnknownWrites.Receiver(receiver, run));
+    }
+    answer.completeExceptionally(
+        done != null
+            ? done
+            : new OutcomeUnknownException(
+                "the outcome is unknown; the write may have been committed, or may still be: "
+                    + why,
+                why,
+                key));
   }
 }

@@ -16,7 +16,7 @@ import java.util.function.Consumer;
  * <p>Only the node that executed an operation remembers its idempotency key, and only until it
  * restarts. An operation that may have reached a node is therefore retried only on the same process
  * run of that node. If that node does not respond, the call fails with an {@link
- * OutcomeUnknownException}.
+ * OutcomeUnknownException}. A call with that exception's key goes to the same process again.
  */
 public final class StoreClient {
   private final Transport transport;
@@ -174,6 +174,12 @@ public final class StoreClient {
    * @return a value or a problem document for each operation
    */
   public CompletionStage<List<JsonNode>> batch(List<String> keys, List<Operation> operations) {
+    return batch(keys, operations, Write.LOCAL);
+  }
+
+  /** Works like {@link #batch(List, List)}, with a consistency level and one idempotency key. */
+  public CompletionStage<List<JsonNode>> batch(
+      List<String> keys, List<Operation> operations, Write write) {
     ObjectNode body = Json.MAPPER.createObjectNode();
     ArrayNode all = body.putArray("operations");
     for (int i = 0; i < operations.size(); i++) {
@@ -181,11 +187,12 @@ public final class StoreClient {
     }
     return Later.map(
         transport
-            .request("POST", "/v1/data", "")
+            .request("POST", "/v1/data", "write=" + write.level())
+            .level(write.level())
             .forStoreKey(all.path(0).path("key").asText())
             .body(body)
             .session(session)
-            .keyAtOneNode(transport.newKey())
+            .keyAtOneNode(write.key().orElseGet(transport::newKey))
             .send(),
         answer -> {
           List<JsonNode> results = new ArrayList<>();

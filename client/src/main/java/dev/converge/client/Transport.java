@@ -34,6 +34,7 @@ final class Transport {
   private final HostSearch search;
   private final Pace pace;
   private final UnderWay underWay;
+  private final UnknownWrites unknownWrites;
 
   /**
    * @param keys give names to requests
@@ -57,7 +58,8 @@ final class Transport {
         nodes,
         search,
         new Pace(System.nanoTime()),
-        new UnderWay());
+        new UnderWay(),
+        new UnknownWrites());
   }
 
   private Transport(
@@ -69,7 +71,8 @@ final class Transport {
       Nodes nodes,
       HostSearch search,
       Pace pace,
-      UnderWay underWay) {
+      UnderWay underWay,
+      UnknownWrites unknownWrites) {
     this.exchanges = exchanges;
     this.keys = keys;
     this.token = token;
@@ -79,6 +82,7 @@ final class Transport {
     this.search = search;
     this.pace = pace;
     this.underWay = underWay;
+    this.unknownWrites = unknownWrites;
   }
 
   /** The operations in progress, which end when the client is closed. */
@@ -114,7 +118,8 @@ final class Transport {
 
   /** Returns a copy with other limits. */
   Transport with(Limits other) {
-    return new Transport(exchanges, keys, token, onConnect, other, nodes, search, pace, underWay);
+    return new Transport(
+        exchanges, keys, token, onConnect, other, nodes, search, pace, underWay, unknownWrites);
   }
 
   String newKey() {
@@ -183,6 +188,10 @@ final class Transport {
 
   UnderWay underWay() {
     return underWay;
+  }
+
+  UnknownWrites unknownWrites() {
+    return unknownWrites;
   }
 
   /** Returns the query for a page of a sorted list. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import dev.converge.client.StoreClient.Operation;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.net.URI;
@@ -11,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -19,14 +21,22 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Calls against nodes that do one thing wrong each. */
 class CallsTest {
+  private static final String NOT_DONE =
+      "{\"status\":503,\"type\":\"/problems/unavailable\",\"writeOutcome\":\"not-done\"}";
+
   private final FakeNode first = new FakeNode(FakeNode.shows(1));
   private final FakeNode second = new FakeNode(FakeNode.shows(2));
   private final ConvergeClient client = client(Duration.ofSeconds(20), Duration.ofSeconds(5));
 
-  CallsTest() throws IOException {}
+  CallsTest() throws IOException {
+    first.isLive = true;
+    second.isLive = true;
+  }
 
   private ConvergeClient client(Duration limit, Duration attempt) {
     return ConvergeClient.builder()
@@ -91,9 +101,10 @@ class CallsTest {
     assertThat(writes(second)).isZero();
   }
 
-  /** Whoever has not heard of a node yet cannot ask that run of it again. */
+  /** A node that does not name its run cannot be asked again. */
   @Test
   void aFirstOperationThatCouldNotBeRepeatedHasAllTheTimeForItsAnswer() {
+    first.run = "";
     CountDownLatch overdue = new CountDownLatch(1);
     first.script =
         (node, exchange) -> {
@@ -256,8 +267,7 @@ class CallsTest {
           Matcher time =
               Pattern.compile("timeout=(\\d+)ms").matcher(exchange.getRequestURI().getQuery());
           Thread.sleep(time.find() ? Long.parseLong(time.group(1)) : 5_000);
-          FakeNode.says(503, "{\"status\":503,\"type\":\"/problems/unavailable\"}")
-              .answer(node, exchange);
+          FakeNode.says(503, NOT_DONE).answer(node, exchange);
         };
     first.script = shows;
     try (ConvergeClient patient = client(Duration.ofSeconds(3), Duration.ofSeconds(1))) {
@@ -314,6 +324,70 @@ class CallsTest {
               assertThat(problem.stands()).isTrue();
             });
     assertThat(first.asked).hasSize(1);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+      503 | {"status":503,"type":"/problems/no-answer","writeOutcome":"unknown"}
+      503 | {"status":503,"type":"/problems/unavailable"}
+      500 | {"status":500,"type":"/problems/internal"}
+      500 | <html>a proxy's page</html>
+      200 | {"state":
+      """)
+  void aResponseThatProvesNothingLeavesTheOutcomeUnknownWhateverFollows(int status, String body) {
+    List<String> keys = new CopyOnWriteArrayList<>();
+    first.script =
+        (node, exchange) -> {
+          keys.add(exchange.getRequestHeaders().getFirst("Idempotency-Key"));
+          node.script = second.script;
+          FakeNode.says(status, body).answer(node, exchange);
+        };
+    second.script = FakeNode.says(401, "{\"status\":401}");
+    assertThat(failure(client.counter("c").increment(1)))
+        .isInstanceOfSatisfying(
+            OutcomeUnknownException.class,
+            it -> assertThat(keys).containsExactly(it.idempotencyKey()));
+  }
+
+  @Test
+  void theRetryOfAStoreWriteGoesOnlyToTheProcessThatMayHaveExecutedIt() {
+    first.script = FakeNode.LOSES;
+    Operation add = Operation.of("gcounter", "increment");
+    ConvergeClient hasty = client.within(Duration.ofSeconds(1));
+    var unknown = (OutcomeUnknownException) failure(hasty.store().update("k", add, Write.LOCAL));
+    Write again = Write.LOCAL.key(unknown.idempotencyKey());
+    first.script = FakeNode.shows(1);
+    first.run = "run-2";
+    assertThat(failure(client.store().update("k", add, again)))
+        .isInstanceOf(OutcomeUnknownException.class);
+    first.run = "run-1";
+    assertThat(join(client.store().update("k", add, again)).value().asInt()).isEqualTo(1);
+    assertThat(writes(second)).isZero();
+  }
+
+  @Test
+  void aCommandThatABulkRetryRefusesMayHaveRunInTheLostAttempt() {
+    first.script = FakeNode.LOSES;
+    second.script = FakeNode.says(200, "{\"results\":[{\"status\":422}]}");
+    List<Queued> commands = List.of(new Queued("c", Command.of("increment"), null));
+    ProblemException problem =
+        join(client.entities("counter").batch(commands, Write.LOCAL.key("b")))
+            .get(0)
+            .problem()
+            .orElseThrow();
+    assertThat(problem.isOutcomeUnknown()).isTrue();
+    assertThat(problem.idempotencyKey()).contains("b/0");
+  }
+
+  @Test
+  void aLongAttemptAsksForNoLongerTimeoutThanNodesAccept() {
+    try (ConvergeClient patient = client(Duration.ofMinutes(5), Duration.ofMinutes(2))) {
+      join(patient.newSession().counter("c").increment(1));
+    }
+    assertThat(first.asked).singleElement().asString().endsWith("&timeout=60000ms");
   }
 
   @Test

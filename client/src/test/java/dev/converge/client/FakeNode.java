@@ -35,6 +35,10 @@ final class FakeNode implements AutoCloseable {
   volatile String run = "run-1";
 
   volatile Script script;
+
+  /** Whether it responds to health checks by itself, without noting them. */
+  volatile boolean isLive;
+
   private final HttpServer server;
   private final ExecutorService threads = Executors.newCachedThreadPool();
   private final CountDownLatch closed = new CountDownLatch(1);
@@ -52,6 +56,13 @@ final class FakeNode implements AutoCloseable {
   }
 
   private void handle(HttpExchange exchange) throws IOException {
+    if (isLive && exchange.getRequestURI().getPath().equals("/health/live")) {
+      try (exchange) {
+        sign(exchange);
+        exchange.sendResponseHeaders(204, -1);
+      }
+      return;
+    }
     asked.add(exchange.getRequestMethod() + " " + exchange.getRequestURI());
     arrived.release();
     exchange.getRequestBody().readAllBytes();

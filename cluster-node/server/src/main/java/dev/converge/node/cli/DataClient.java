@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +34,9 @@ final class DataClient {
           .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
           .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
           .build();
+
+  private static final Set<String> NOT_EXECUTED =
+      Set.of("/problems/starting", "/problems/damaged", "/problems/code-failed");
 
   private final NodeClient client;
   private final List<URI> nodes;
@@ -51,6 +55,19 @@ final class DataClient {
     /** Returns whether a write was committed although it failed. */
     boolean isCommitted() {
       return body.path("stands").asBoolean();
+    }
+
+    /** Returns whether a write may take effect although it failed. */
+    boolean isOutcomeUnknown() {
+      if (body.has("writeOutcome")) {
+        return body.path("writeOutcome").asText().equals("unknown");
+      }
+      // Nodes up to 0.6.0 and proxies do not state the outcome.
+      return status >= 500 && status != 501 && status != 507 && !NOT_EXECUTED.contains(type());
+    }
+
+    private String type() {
+      return body.path("type").asText();
     }
 
     /** Returns the cause of a failure, safe to print. */
@@ -117,44 +134,72 @@ final class DataClient {
   }
 
   Response get(RequestPath path) throws UnavailableException {
-    return send(path, Map.of(), null);
+    return send(path, node -> Map.of(), null, false, false);
   }
 
   /** Sends a write. It may reach several nodes, so the headers must have an idempotency key. */
   Response post(RequestPath path, Map<String, String> headers, JsonNode body)
       throws UnavailableException {
-    return send(path, headers, body);
+    return send(path, node -> headers, body, false, false);
   }
 
-  /** Sends a write that other nodes cannot deduplicate, so at most one node may execute it. */
-  Response postOnce(RequestPath path, JsonNode body) throws UnavailableException {
-    return send(path, Map.of(), body);
+  /**
+   * Sends a write that only its receiver can deduplicate, so at most one process may execute it.
+   */
+  Response postOnce(RequestPath path, StoreRequestKey key, JsonNode body)
+      throws UnavailableException {
+    boolean isRetry = key.isRetry();
+    return send(
+        path, node -> isRetry ? key.headers() : key.boundTo(runOf(node)), body, !isRetry, isRetry);
   }
 
-  private Response send(RequestPath path, Map<String, String> headers, @Nullable JsonNode body)
+  private String runOf(URI node) throws IOException {
+    return client
+        .exchange(node, "GET", "/health/live", Map.of(), null)
+        .headers()
+        .firstValue(StoreRequestKey.RUN)
+        .orElse("");
+  }
+
+  /** The headers of a request to one node. */
+  private interface Headers {
+    Map<String, String> at(URI node) throws IOException;
+  }
+
+  /**
+   * Sends a request to one node after the other.
+   *
+   * @param isOnce whether it must stop at the first node that may have executed it
+   * @param isRetry whether an earlier request may have been executed
+   */
+  private Response send(
+      RequestPath path, Headers headers, @Nullable JsonNode body, boolean isOnce, boolean isRetry)
       throws UnavailableException {
     boolean isWrite = body != null;
-    boolean mayBeCommitted = false;
+    boolean mayBeCommitted = isRetry;
     List<String> causes = new ArrayList<>();
     for (int attempt = 0; attempt < nodes.size(); attempt++) {
       URI node = nodes.get(current);
       String shown = RedactedAddress.of(node.toString());
+      boolean isSent = false;
       try {
+        Map<String, String> own = headers.at(node);
+        isSent = isWrite;
         Response response =
-            parse(client.exchange(node, isWrite ? "POST" : "GET", path.text(), headers, body));
+            parse(client.exchange(node, isWrite ? "POST" : "GET", path.text(), own, body));
+        mayBeCommitted |= isWrite && (response.isOutcomeUnknown() || response.status() == 200);
         // A rejection by one node does not undo what another node may have committed.
         if (response.isSuccess()
             || response.isCommitted()
             || (!isTemporary(response) && !mayBeCommitted)) {
           return response;
         }
-        mayBeCommitted |= isWrite && mayHaveExecuted(response);
         causes.add(shown + " responded: " + response.detail());
       } catch (IOException e) {
-        mayBeCommitted |= isWrite && mayHaveArrived(e);
+        mayBeCommitted |= isSent && mayHaveArrived(e);
         causes.add(shown + " " + TerminalText.escape(String.valueOf(e.getMessage())));
       }
-      if (mayBeCommitted && !headers.containsKey("Idempotency-Key")) {
+      if (mayBeCommitted && isOnce) {
         break;
       }
       rotate();
@@ -174,13 +219,10 @@ final class DataClient {
 
   private static boolean isTemporary(Response response) {
     int status = response.status();
-    return status == 408 || status == 429 || (status >= 502 && status <= 504);
-  }
-
-  /** Returns whether a write may have run: a node or a proxy that times out does not cancel it. */
-  private static boolean mayHaveExecuted(Response response) {
-    return response.status() >= 502
-        && !response.body().path("type").asText().equals("/problems/starting");
+    return response.type().equals("/problems/other-run")
+        || status == 408
+        || status == 429
+        || (status >= 502 && status <= 504);
   }
 
   private static boolean mayHaveArrived(IOException e) {

@@ -110,7 +110,11 @@ final class RunCommand extends DataCommand {
       throw new CommandFailedException(
           e.mayBeCommitted()
               ? "The outcome is unknown. " + e.explanation() + repeatWith(idempotencyKey)
-              : "The command was not run. " + e.explanation());
+              : "The command was not run. "
+                  + e.explanation()
+                  + (key == null
+                      ? ""
+                      : " An earlier command with this key may still take effect."));
     }
     if (response.isCommitted()) {
       throw new CommandFailedException(

@@ -106,16 +106,26 @@ final class StoreCommand {
         description = "Consistency level: local, majority or all. Default: local.")
     private @Nullable String level;
 
+    @Option(
+        names = "--key",
+        paramLabel = "RETRY_KEY",
+        description =
+            "Idempotency key that an update with an unknown outcome has printed. Only the node that received that update executes the retry.")
+    private @Nullable String retry;
+
     @Override
     public Integer call() throws CommandFailedException {
+      if (retry != null && !retry.matches(StoreRequestKey.FORMAT)) {
+        throw invalid("--key must be the key that the failed update has printed");
+      }
+      StoreRequestKey request = new StoreRequestKey(retry);
       Response response;
       try {
-        response = client().postOnce(path().with("write", level), body());
+        response = client().postOnce(path().with("write", level), request, body());
       } catch (UnavailableException e) {
         throw new CommandFailedException(
             e.mayBeCommitted()
-                ? ("The outcome is unknown. " + e.explanation())
-                    + " Read the key on that node before you repeat the update."
+                ? "The outcome is unknown. " + e.explanation() + request.remedy()
                 : "The update was not applied. " + e.explanation());
       }
       if (response.isCommitted()) {

@@ -134,8 +134,10 @@ final class BatchSender {
         // The position in the request means nothing to the user.
         String reason =
             reply.path("detail").asText().replaceAll("'body' of command \\d+", "the row");
-        boolean isStored = reply.path("stands").asBoolean();
-        return new Result(step, isStored ? Outcome.UNKNOWN : Outcome.REJECTED, reason);
+        // A failure of the node says nothing about an earlier attempt.
+        boolean mayBeStored =
+            reply.path("stands").asBoolean() || (isRetry && reply.path("status").asInt() >= 500);
+        return new Result(step, mayBeStored ? Outcome.UNKNOWN : Outcome.REJECTED, reason);
       }
       Outcome duplicate = isRetry ? Outcome.UNKNOWN : Outcome.SKIPPED;
       return new Result(
