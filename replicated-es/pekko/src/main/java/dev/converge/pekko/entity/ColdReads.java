@@ -149,7 +149,8 @@ final class ColdReads {
     }
 
     EntityStorage<S, E> storage() {
-      return new EntityStorage<>(key, kind, runtime.log(), runtime.checkpoints());
+      return new EntityStorage<>(
+          key, kind, runtime.log(), runtime.checkpoints(), runtime.optionalSteps());
     }
 
     /** Folds the entity; returns null if it is due for a snapshot, large, or otherwise unusual. */
@@ -171,7 +172,7 @@ final class ColdReads {
           loaded.advance(frontier, Long.MAX_VALUE, null);
         }
         if (memory.replica().fold().released() - memory.coveredAtLoad() >= SettledState.SPACING) {
-          SettledState.write(kind, memory, save);
+          SettledState.write(storage(), memory, save);
         }
       }
       return loaded;

@@ -1,5 +1,6 @@
 package dev.converge.pekko.entity;
 
+import dev.converge.pekko.entity.storage.OptionalSteps;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.pekko.EntityType;
@@ -26,8 +27,10 @@ interface EntityHost {
   /** Returns the node's journal. */
   ReplicaLog log();
 
-  /** Returns the snapshot store. */
+  /** Returns the snapshot store, whose failures are those of optional steps. */
   CheckpointStore checkpoints();
+
+  OptionalSteps optionalSteps();
 
   /** Returns whether an entity's snapshots are being replaced, so that it must write none. */
   boolean isRefolding(String key);

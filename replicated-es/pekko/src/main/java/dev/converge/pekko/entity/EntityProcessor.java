@@ -111,14 +111,17 @@ final class EntityProcessor<C, E, S> implements Mailbox.Actor {
     this.kind =
         EntityKind.checked(type, entity, host.handlerChecks(type.name()), alarms::mayDiverge);
     state.isWatched = type.escalates();
-    this.refolder =
-        new Refolder<>(
-            new EntityStorage<>(
-                key, kind, host.log(), host.checkpoints(), () -> !host.isRefolding(key)),
-            host,
-            handle);
+    EntityStorage<S, E> storage =
+        new EntityStorage<>(
+            key,
+            kind,
+            host.log(),
+            host.checkpoints(),
+            host.optionalSteps(),
+            () -> !host.isRefolding(key));
+    this.refolder = new Refolder<>(storage, host, handle);
     this.publisher = new ChangePublisher<>(key, state, host);
-    this.snapshots = new SnapshotSchedule<>(key, kind, host);
+    this.snapshots = new SnapshotSchedule<>(storage, host);
     refolder.start(List.of(), true);
   }
 

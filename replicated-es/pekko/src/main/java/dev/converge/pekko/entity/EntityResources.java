@@ -1,5 +1,6 @@
 package dev.converge.pekko.entity;
 
+import dev.converge.pekko.entity.storage.OptionalSteps;
 import dev.converge.pekko.EntityRef;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.entity.storage.ReaderStates;
@@ -49,6 +50,7 @@ public final class EntityResources implements AutoCloseable {
   private final ExecutorService hookPool = Daemon.onDemand("converge-hooks");
   private final SharedAccount hookAccount = new SharedAccount();
   private final ReaderStates readerStates;
+  private final OptionalSteps optionalSteps = new OptionalSteps(System::nanoTime);
   private final EntityCacheGroup caches = new EntityCacheGroup();
   private final Map<Duration, Ticker> tickers = new ConcurrentHashMap<>();
   private final AtomicLong openings = new AtomicLong();
@@ -99,6 +101,10 @@ public final class EntityResources implements AutoCloseable {
 
   ReaderStates readerStates() {
     return readerStates;
+  }
+
+  OptionalSteps optionalSteps() {
+    return optionalSteps;
   }
 
   EntityCacheGroup caches() {

@@ -1,5 +1,7 @@
 package dev.converge.pekko.entity;
 
+import dev.converge.pekko.entity.storage.OptionalSnapshots;
+import dev.converge.pekko.entity.storage.OptionalSteps;
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
@@ -110,6 +112,8 @@ public final class EntityRuntime implements EntityHost {
   private volatile boolean isStopping;
   private final Preloader preloader;
   private final ReaderStates readerStates;
+  private final OptionalSteps optionalSteps;
+  private final CheckpointStore checkpoints;
   private final OldEvents oldEvents;
   private final ColdReads coldReads = new ColdReads(this);
   private final StateReader stateReader = new StateReader(this);
@@ -139,13 +143,11 @@ public final class EntityRuntime implements EntityHost {
     this.originalTimes = new OriginalTimes(parts.replicas(), Scheduler.on(executor));
     this.wakeups = new Wakeups(Scheduler.on(executor).delayed(QUIET));
     this.readerStates = resources.readerStates();
+    this.optionalSteps = resources.optionalSteps();
+    this.checkpoints = new OptionalSnapshots(parts.checkpoints(), parts.log(), optionalSteps);
     this.oldEvents =
         new OldEvents(
-            parts.checkpoints(),
-            this::isRefolding,
-            readerStates,
-            FoldLimits.DEFAULT,
-            HistoryFold.SPACING);
+            checkpoints, this::isRefolding, readerStates, FoldLimits.DEFAULT, HistoryFold.SPACING);
     this.directory =
         new Registry.Directory(
             WaitingLimit.of(system.settings().config()),
@@ -548,7 +550,7 @@ public final class EntityRuntime implements EntityHost {
    */
   <C, E, S, A> A readOld(
       EntityType<C, E, S> type, String key, Function<EntityStorage<S, E>, A> read) {
-    EntityStorage<S, E> archive = EntityStorage.of(type, key, log(), checkpoints());
+    EntityStorage<S, E> archive = storage(type, key);
     try {
       return read.apply(archive);
     } catch (JournalException | UnreadableException | JournalFold.TooLargeException e) {
@@ -602,7 +604,17 @@ public final class EntityRuntime implements EntityHost {
 
   @Override
   public CheckpointStore checkpoints() {
-    return parts.checkpoints();
+    return checkpoints;
+  }
+
+  @Override
+  public OptionalSteps optionalSteps() {
+    return optionalSteps;
+  }
+
+  /** Returns the storage of an entity that need not be in memory. */
+  <E, S> EntityStorage<S, E> storage(EntityType<?, E, S> type, String key) {
+    return EntityStorage.of(type, key, log(), checkpoints, optionalSteps);
   }
 
   @Override

@@ -261,9 +261,7 @@ public final class FinalStates {
   private <C, E, S> EntityMemory<S, E> load(EntityType<C, E, S> type, String key, Prefix prefix) {
     EntityMemory<S, E> memory;
     try {
-      memory =
-          EntityStorage.of(type, key, runtime.log(), runtime.checkpoints())
-              .loadUpTo(prefix.dots(), prefix.snapshots());
+      memory = runtime.storage(type, key).loadUpTo(prefix.dots(), prefix.snapshots());
     } catch (JournalException
         | UnreadableException
         | JournalFold.TooLargeException

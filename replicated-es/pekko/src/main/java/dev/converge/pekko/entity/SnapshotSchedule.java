@@ -1,5 +1,7 @@
 package dev.converge.pekko.entity;
 
+import dev.converge.pekko.entity.storage.FastPath;
+import dev.converge.pekko.entity.storage.EntityStorage;
 import dev.converge.engine.fold.UserCode;
 import dev.converge.pekko.entity.memory.EntityKind;
 import dev.converge.pekko.entity.memory.EntityMemory;
@@ -14,19 +16,16 @@ import dev.converge.pekko.snapshot.SnapshotCodec;
 import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
 /** The schedule for writing an entity's snapshots. Confined to the entity's actor. */
 final class SnapshotSchedule<S, E> {
-  private static final Logger LOG = LoggerFactory.getLogger(SnapshotSchedule.class);
 
   /** Events of so much heap take as long to fold again as the usual number of small ones. */
   private static final long HEAVY_BYTES = 8 << 20;
 
   private final String key;
   private final EntityKind<?, E, S> kind;
+  private final EntityStorage<S, E> storage;
   private final EntityHost host;
 
   /** The number of events that the last snapshot covers. */
@@ -52,9 +51,10 @@ final class SnapshotSchedule<S, E> {
 
   private long lateBeforeCandidate;
 
-  SnapshotSchedule(String key, EntityKind<?, E, S> kind, EntityHost host) {
-    this.key = key;
-    this.kind = kind;
+  SnapshotSchedule(EntityStorage<S, E> storage, EntityHost host) {
+    this.key = storage.key();
+    this.kind = storage.kind();
+    this.storage = storage;
     this.host = host;
     this.written = host.nanoTime();
   }
@@ -117,7 +117,7 @@ final class SnapshotSchedule<S, E> {
         && !host.isRefolding(key)) {
       settled = released;
       SettledState.write(
-          kind, memory, (mark, bytes) -> host.checkpoints().saveMark(key, mark, bytes));
+          storage, memory, (mark, bytes) -> host.checkpoints().saveMark(key, mark, bytes));
     }
   }
 
@@ -155,33 +155,38 @@ final class SnapshotSchedule<S, E> {
     if (snapshotCodec == null || !memory.mayStoreSnapshot() || host.isRefolding(key)) {
       return;
     }
-    try {
-      if (memory.isOpaque()) {
-        // Making the snapshot costs a whole fold, which a refusal would waste.
-        Objects.requireNonNull(kind.states()).current().encode(memory.replica().state());
-      }
-      EntitySnapshot<S, E> snapshot = make.get();
-      if (snapshot.position() == 0) {
-        return; // it would cover nothing
-      }
-      byte[] bytes = UserCode.call("the state codec", () -> snapshotCodec.encode(snapshot));
-      memory.stateSize().measured(DecodedSize.of(bytes));
-      if (covered - marked >= HistoryFold.spacing(bytes, HistoryFold.SPACING)) {
-        marked = covered;
-        host.checkpoints().saveMark(key, HistoryFold.markOf(snapshot), bytes);
-      }
-      host.checkpoints()
-          .save(key, snapshot.position(), bytes)
-          .whenComplete(
-              (done, error) -> {
-                if (error != null) {
-                  LOG.info("cannot store a snapshot of {}: {}", key, error.getMessage());
-                }
-              });
-    } catch (RuntimeException e) {
-      // The model has already named an opaque field, once for the type.
-      LOG.atLevel(memory.isOpaque() ? Level.DEBUG : Level.WARN)
-          .log("cannot create a snapshot of {}: {}", key, e.getMessage());
+    if (!memory.isOpaque() || canEncode(memory)) {
+      storage
+          .steps()
+          .run(FastPath.SNAPSHOT_WRITE, key, () -> store(memory, snapshotCodec, make.get()));
     }
+  }
+
+  /**
+   * Tries an opaque state, whose snapshot costs a whole fold. A refusal is no warning, because the
+   * model has already named the opaque field.
+   */
+  private boolean canEncode(EntityMemory<S, E> memory) {
+    try {
+      Objects.requireNonNull(kind.states()).current().encode(memory.replica().state());
+      return true;
+    } catch (Throwable e) {
+      FastPath.SNAPSHOT_WRITE.failed(key, e);
+      return false;
+    }
+  }
+
+  private void store(
+      EntityMemory<S, E> memory, SnapshotCodec<S, E> codec, EntitySnapshot<S, E> snapshot) {
+    if (snapshot.position() == 0) {
+      return; // it would cover nothing
+    }
+    byte[] bytes = UserCode.call("the state codec", () -> codec.encode(snapshot));
+    memory.stateSize().measured(DecodedSize.of(bytes));
+    if (covered - marked >= HistoryFold.spacing(bytes, HistoryFold.SPACING)) {
+      marked = covered;
+      host.checkpoints().saveMark(key, HistoryFold.markOf(snapshot), bytes);
+    }
+    host.checkpoints().save(key, snapshot.position(), bytes);
   }
 }

@@ -207,8 +207,7 @@ public final class StateReader {
         new EntityStorage.Load(
             List.of(), FoldLimits.DEFAULT, false, Long.MAX_VALUE, Integer.MAX_VALUE, isWanted);
     try {
-      return reading(
-          EntityStorage.of(type, key, runtime.log(), runtime.checkpoints()).load(load).finish());
+      return reading(runtime.storage(type, key).load(load).finish());
     } catch (JournalException
         | UnreadableException
         | JournalFold.TooLargeException

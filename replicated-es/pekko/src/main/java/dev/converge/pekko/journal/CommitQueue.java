@@ -302,6 +302,22 @@ final class CommitQueue implements AutoCloseable {
     }
   }
 
+  /**
+   * Returns whether a transaction has certainly failed, and possibly because of an optional job.
+   */
+  boolean mayBeOfCache(List<Job> jobs, SQLException error) {
+    return !sql.isDoubtful()
+        && !JournalConnections.isOfServer(error)
+        && jobs.stream().anyMatch(Job::isOptional);
+  }
+
+  /** Fails the optional jobs, which says nothing about other writes, and returns the others. */
+  List<Job> dropOptional(List<Job> jobs, SQLException error) {
+    unlocked();
+    failEach(jobs.stream().filter(Job::isOptional).toList(), cause(error));
+    return jobs.stream().filter(job -> !job.isOptional()).toList();
+  }
+
   /** Fails the jobs of a transaction that is not repeated. */
   void fail(List<Job> jobs, SQLException error) {
     unlocked();

@@ -24,9 +24,9 @@ import org.slf4j.LoggerFactory;
  * any other journal gets its own.
  *
  * <p>Each job has an outcome of its own. A transaction that fails before its commit is divided,
- * first by journal and then, if one row may be the cause, by job. A transaction whose outcome is
- * unknown is never repeated. A locked partition is postponed, so that it delays no other.
- * Thread-safe.
+ * first by journal and then, if one row may be the cause, by job. Otherwise it is repeated without
+ * its caches. A transaction whose outcome is unknown is never repeated. A locked partition is
+ * postponed, so that it delays no other. Thread-safe.
  */
 final class Committer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Committer.class);
@@ -236,6 +236,11 @@ final class Committer implements AutoCloseable {
       queue.postpone(jobs, error);
     } else if (jobs.size() > 1 && LogTransaction.mayBeOfOneRow(error)) {
       oneByOne(queue, jobs);
+    } else if (queue.mayBeOfCache(jobs, error)) {
+      List<Job> required = queue.dropOptional(jobs, error);
+      if (!required.isEmpty()) {
+        commit(List.of(new Part(queue, required, parts.get(0).bytes())));
+      }
     } else {
       queue.fail(jobs, error);
     }

@@ -1,5 +1,6 @@
 package dev.converge.pekko.entity.repair;
 
+import dev.converge.pekko.entity.storage.OptionalSteps;
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.event.ReplicatedEvent;
@@ -40,12 +41,13 @@ final class CompactionBase<S, E> {
   private final CheckpointStore snapshotStore;
   private final EntityStorage<S, E> storage;
 
-  CompactionBase(String key, EntityKind<?, E, S> kind, EntityEnvironment parts) {
+  CompactionBase(
+      String key, EntityKind<?, E, S> kind, EntityEnvironment parts, OptionalSteps steps) {
     this.key = key;
     this.kind = kind;
     this.log = parts.log();
     this.snapshotStore = parts.checkpoints();
-    this.storage = new EntityStorage<>(key, kind, log, snapshotStore);
+    this.storage = new EntityStorage<>(key, kind, log, snapshotStore, steps);
   }
 
   /**
@@ -66,6 +68,10 @@ final class CompactionBase<S, E> {
       return false;
     }
     byte[] bytes = Objects.requireNonNull(kind.snapshotCodec()).encode(wider);
+    // It becomes the only copy of the events, and a custom codec is not verified as it writes.
+    if (storage.usable(new StoredSnapshot(bytes, stored.position())) == null) {
+      return false;
+    }
     snapshotStore.save(key, stored.position(), bytes).toCompletableFuture().join();
     return true;
   }

@@ -1,5 +1,6 @@
 package dev.converge.pekko.entity.repair;
 
+import dev.converge.pekko.entity.storage.FastPath;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.crdt.platform.Sha256;
 import dev.converge.engine.fold.UserCode;
@@ -127,14 +128,10 @@ public final class EntityMaintenance {
         || waitsForHook(type, key, snapshot)) {
       return false;
     }
-    try {
-      return baseOf(type, key).prepare(snapshot);
-    } catch (Throwable e) {
-      UserCode.rethrowIfFatal(e);
-      LOG.warn(
-          "skipping compaction of {} because preparing its snapshot threw {}", key, e.toString());
-      return false;
-    }
+    return Boolean.TRUE.equals(
+        runtime
+            .optionalSteps()
+            .get(FastPath.SNAPSHOT_WRITE, key, () -> baseOf(type, key).prepare(snapshot)));
   }
 
   /** Returns {@link dev.converge.pekko.ReplicatedEntity#usesContext()}; true if it is unknown. */
@@ -150,7 +147,10 @@ public final class EntityMaintenance {
 
   private <C, E, S> CompactionBase<S, E> baseOf(EntityType<C, E, S> type, String key) {
     return new CompactionBase<>(
-        key, EntityKind.of(type, type.factory().apply(Keys.idOf(key))), runtime.parts());
+        key,
+        EntityKind.of(type, type.factory().apply(Keys.idOf(key))),
+        runtime.parts(),
+        runtime.optionalSteps());
   }
 
   private boolean waitsForHook(EntityType<?, ?, ?> type, String key, StoredSnapshot snapshot) {
@@ -165,9 +165,11 @@ public final class EntityMaintenance {
     runtime.directory().checks.values().forEach(checks -> checks.forEach(action));
   }
 
-  /** Returns the warnings about the types' code. */
+  /** Returns the warnings about the types' code, and about their optional steps. */
   public Stream<String> warnings() {
-    return runtime.directory().checks.values().stream().flatMap(it -> it.warnings().stream());
+    return Stream.concat(
+        runtime.directory().checks.values().stream().flatMap(it -> it.warnings().stream()),
+        runtime.optionalSteps().warnings());
   }
 
   /** Returns the status of this node's entities. */

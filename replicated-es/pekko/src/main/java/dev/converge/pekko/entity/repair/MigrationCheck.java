@@ -1,5 +1,6 @@
 package dev.converge.pekko.entity.repair;
 
+import dev.converge.pekko.entity.storage.OptionalSteps;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.converge.pekko.EntityType;
@@ -64,7 +65,9 @@ public final class MigrationCheck {
 
   private static void check(EntityEnvironment parts, EntityType<?, ?, ?> type, String key) {
     try {
-      EntityStorage.of(type, key, parts.log(), parts.checkpoints()).earliest();
+      EntityStorage.of(
+              type, key, parts.log(), parts.checkpoints(), new OptionalSteps(System::nanoTime))
+          .earliest();
     } catch (DamagedRowException | UnreadableException e) {
       LOG.warn("{} is damaged, so its migration cannot be checked: {}", key, e.getMessage());
     }

@@ -1,5 +1,6 @@
 package dev.converge.pekko.entity.repair;
 
+import dev.converge.pekko.entity.storage.OptionalSteps;
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.fold.FoldException;
@@ -47,11 +48,12 @@ final class RepairSnapshot<S, E> {
   record Plan(Optional<StoredSnapshot> snapshot, boolean changesState) {}
 
   /** Creates the instance for an entity whose type stores snapshots. */
-  RepairSnapshot(String key, EntityKind<?, E, S> kind, EntityEnvironment parts) {
+  RepairSnapshot(
+      String key, EntityKind<?, E, S> kind, EntityEnvironment parts, OptionalSteps steps) {
     this.key = key;
     this.kind = kind;
     this.store = parts.checkpoints();
-    this.storage = new EntityStorage<>(key, kind, parts.log(), store);
+    this.storage = new EntityStorage<>(key, kind, parts.log(), store, steps);
   }
 
   /** Plans to keep only the snapshot that replaces compacted events, if there is one. */

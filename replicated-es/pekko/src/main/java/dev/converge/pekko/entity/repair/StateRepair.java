@@ -68,7 +68,10 @@ final class StateRepair {
 
   private <C, E, S> RepairSnapshot<S, E> refolding(EntityType<C, E, S> type, String key) {
     return new RepairSnapshot<>(
-        key, EntityKind.of(type, type.factory().apply(Keys.idOf(key))), runtime.parts());
+        key,
+        EntityKind.of(type, type.factory().apply(Keys.idOf(key))),
+        runtime.parts(),
+        runtime.optionalSteps());
   }
 
   /**

@@ -1,5 +1,9 @@
 package dev.converge.pekko.entity.storage;
 
+import dev.converge.pekko.snapshot.SnapshotHeader;
+import dev.converge.pekko.snapshot.SnapshotCodec;
+import dev.converge.pekko.StoredStates;
+import java.util.Objects;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.fold.IndexedFold;
 import dev.converge.pekko.EntityType;
@@ -44,6 +48,7 @@ public final class EntityStorage<S, E> {
   private final EntityKind<?, E, S> kind;
   private final ReplicaLog log;
   private final CheckpointStore snapshotStore;
+  private final OptionalSteps steps;
   private final BooleanSupplier mayWrite;
 
   /**
@@ -70,8 +75,12 @@ public final class EntityStorage<S, E> {
 
   /** Creates an instance whose folds store no snapshots. */
   public EntityStorage(
-      String key, EntityKind<?, E, S> kind, ReplicaLog log, CheckpointStore snapshotStore) {
-    this(key, kind, log, snapshotStore, () -> false);
+      String key,
+      EntityKind<?, E, S> kind,
+      ReplicaLog log,
+      CheckpointStore snapshotStore,
+      OptionalSteps steps) {
+    this(key, kind, log, snapshotStore, steps, () -> false);
   }
 
   /**
@@ -84,19 +93,25 @@ public final class EntityStorage<S, E> {
       EntityKind<?, E, S> kind,
       ReplicaLog log,
       CheckpointStore snapshotStore,
+      OptionalSteps steps,
       BooleanSupplier mayWrite) {
     this.key = key;
     this.kind = kind;
     this.log = log;
     this.snapshotStore = snapshotStore;
+    this.steps = steps;
     this.mayWrite = mayWrite;
   }
 
   /** Returns the storage of an entity that need not be in memory. */
   public static <C, E, S> EntityStorage<S, E> of(
-      EntityType<C, E, S> type, String key, ReplicaLog log, CheckpointStore snapshotStore) {
+      EntityType<C, E, S> type,
+      String key,
+      ReplicaLog log,
+      CheckpointStore snapshotStore,
+      OptionalSteps steps) {
     EntityKind<C, E, S> kind = EntityKind.of(type, type.factory().apply(Keys.idOf(key)));
-    return new EntityStorage<>(key, kind, log, snapshotStore);
+    return new EntityStorage<>(key, kind, log, snapshotStore, steps);
   }
 
   /** Loads the entity with all its events. */
@@ -294,18 +309,38 @@ public final class EntityStorage<S, E> {
     return EntityMemory.nothing(kind.model());
   }
 
-  /** Returns a snapshot, or null if the deployed code would not have written it. */
+  /**
+   * Returns a snapshot; null if it cannot be read, or the deployed code would not have written it.
+   */
   public @Nullable EntitySnapshot<S, E> usable(StoredSnapshot stored) {
-    if (kind.snapshotCodec() == null) {
+    SnapshotCodec<S, E> codec = kind.snapshotCodec();
+    if (codec == null || stored.equals(OptionalSnapshots.UNREAD)) {
       return null;
     }
+    return steps.get(FastPath.SNAPSHOT_READ, key, () -> decodeIfCurrent(codec, stored));
+  }
+
+  private @Nullable EntitySnapshot<S, E> decodeIfCurrent(
+      SnapshotCodec<S, E> codec, StoredSnapshot stored) {
     try {
-      return kind.snapshotCodec().decode(stored.bytes());
+      return codec.decode(stored.bytes());
     } catch (WireException e) {
+      if (!isOfOtherCode(SnapshotHeader.read(stored.bytes()))) {
+        throw e;
+      }
       LOG.debug(
           "skipping a snapshot of {} at position {}: {}", key, stored.position(), e.getMessage());
       return null;
     }
+  }
+
+  /**
+   * The default codec verifies what it writes, so it refuses only the states of changed classes.
+   */
+  private boolean isOfOtherCode(SnapshotHeader refused) {
+    return refused.stateVersion() != Objects.requireNonNull(kind.states()).current().version()
+        || refused.schemaVersion() != kind.schema().schemaVersion()
+        || !StoredStates.stateFingerprint(kind.type()).isEmpty();
   }
 
   /** Returns whether a tentative snapshot of this memory may be stored now. */
@@ -350,16 +385,20 @@ public final class EntityStorage<S, E> {
         };
   }
 
-  String key() {
+  public String key() {
     return key;
   }
 
-  EntityKind<?, E, S> kind() {
+  public EntityKind<?, E, S> kind() {
     return kind;
   }
 
   ReplicaLog log() {
     return log;
+  }
+
+  public OptionalSteps steps() {
+    return steps;
   }
 
   CheckpointStore snapshotStore() {

@@ -23,16 +23,21 @@ import org.slf4j.event.Level;
 
 /**
  * An optimization that falls back to a slower path when it fails. The result is then the same, so
- * only these counts reveal a defect. All nodes of a JVM share them. Thread-safe.
+ * only these counts, and the warnings of {@link OptionalSteps}, reveal a defect. All nodes of a JVM
+ * share the counts. Thread-safe.
  */
 public enum FastPath {
-  ROUTED_POLL,
-  CONDITION_VALUES,
-  COLD_READ,
-  OUTCOME_READ,
-  OUTCOME_WRITE,
-  FOLD_AHEAD,
-  SETTLED_STATE;
+  ROUTED_POLL("answer a poll"),
+  CONDITION_VALUES("read the values"),
+  COLD_READ("read the state"),
+  OUTCOME_READ("read the cached history"),
+  OUTCOME_WRITE("cache the history"),
+  FOLD_AHEAD("cache the history"),
+  SETTLED_STATE("store a snapshot"),
+  SNAPSHOT_READ("read a snapshot"),
+  SNAPSHOT_WRITE("store a snapshot"),
+  MARK_READ("read a snapshot"),
+  MARK_WRITE("store a snapshot");
 
   private static final Logger LOG = LoggerFactory.getLogger(FastPath.class);
 
@@ -61,6 +66,17 @@ public enum FastPath {
 
   @SuppressWarnings("ImmutableEnumChecker")
   private final AtomicLong unexpected = new AtomicLong();
+
+  private final String action;
+
+  FastPath(String action) {
+    this.action = action;
+  }
+
+  /** Returns what the path does for an entity, for a warning. */
+  String action() {
+    return action;
+  }
 
   /**
    * Counts a failure, and warns of the first unexpected one.

@@ -56,6 +56,8 @@ final class FoldSearch<S, E> {
   /** The decoded size of the snapshot that is being tried. */
   private int startBytes;
 
+  private boolean hasMetUnreadable;
+
   /**
    * Prepares a search.
    *
@@ -94,15 +96,18 @@ final class FoldSearch<S, E> {
    */
   JournalFold<S, E> find(Predicate<Position> mayStartAt, Attempt<S, E> attempt) {
     for (Candidate candidate : candidates) {
-      byte[] bytes = mayStartAt.test(candidate.position()) ? candidate.bytes().get() : null;
-      if (bytes == null) {
+      if (!mayStartAt.test(candidate.position())) {
         continue;
       }
-      EntitySnapshot<S, E> start = storage.usable(new StoredSnapshot(bytes, 0));
+      byte[] bytes = candidate.bytes().get();
+      EntitySnapshot<S, E> start =
+          bytes == null ? null : storage.usable(new StoredSnapshot(bytes, 0));
+      if (bytes == null || start == null) {
+        hasMetUnreadable = true;
+        continue;
+      }
       // A tentative snapshot may have been replaced since it was listed.
-      if (start == null
-          || !mayStartAt.test(Position.of(start.fold().vector()))
-          || !meets(start, needs)) {
+      if (!mayStartAt.test(Position.of(start.fold().vector())) || !meets(start, needs)) {
         continue;
       }
       try {
@@ -157,6 +162,11 @@ final class FoldSearch<S, E> {
         return null;
       }
     }
+  }
+
+  /** Returns whether a snapshot that was to be tried could not be read. */
+  boolean hasMetUnreadable() {
+    return hasMetUnreadable;
   }
 
   /** Returns the given needs, and those that the attempts have found. */

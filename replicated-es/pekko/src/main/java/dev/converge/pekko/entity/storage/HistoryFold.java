@@ -113,7 +113,7 @@ public final class HistoryFold<S, E> {
     this.fold = memory.replica().fold();
     this.writer =
         new ResultWriter<>(
-            task.storage().kind(),
+            task.storage(),
             memory,
             task.results(),
             task.needsStates(),
@@ -134,24 +134,27 @@ public final class HistoryFold<S, E> {
             .map(mark -> Position.of(CborRecords.vector(mark.dots())))
             .filter(position -> gone.covers(position.dots()))
             .toList();
+    boolean hasSnapshot = snapshots.stream().anyMatch(one -> one.bytes().length > 0);
     List<HistoryFold<S, E>> tried = new ArrayList<>(1);
-    new FoldSearch<>(storage, snapshots, marks, List.of())
-        .find(
-            position -> gone.covers(position.dots()) && task.wanted().areAfter(position),
-            new FoldSearch.Attempt<>() {
-              @Override
-              public JournalFold<S, E> create(
-                  EntitySnapshot<S, E> start, Collection<RefoldNeed> needs) {
-                tried.clear();
-                tried.add(new HistoryFold<>(task, start, needs, ends, !snapshots.isEmpty()));
-                return tried.get(0).journal;
-              }
+    FoldSearch<S, E> search = new FoldSearch<>(storage, snapshots, marks, List.of());
+    search.find(
+        position -> gone.covers(position.dots()) && task.wanted().areAfter(position),
+        new FoldSearch.Attempt<>() {
+          @Override
+          public JournalFold<S, E> create(
+              EntitySnapshot<S, E> start, Collection<RefoldNeed> needs) {
+            tried.clear();
+            // If the next fold cannot start at a mark either, this one must not end there.
+            List<Position> usable = search.hasMetUnreadable() ? List.of() : ends;
+            tried.add(new HistoryFold<>(task, start, needs, usable, hasSnapshot));
+            return tried.get(0).journal;
+          }
 
-              @Override
-              public void run(JournalFold<S, E> fold, EntitySnapshot<S, E> start) {
-                tried.get(0).findWanted();
-              }
-            });
+          @Override
+          public void run(JournalFold<S, E> fold, EntitySnapshot<S, E> start) {
+            tried.get(0).findWanted();
+          }
+        });
     return tried.get(0).finish();
   }
 
@@ -215,7 +218,7 @@ public final class HistoryFold<S, E> {
     HybridTimestamp latest = memory.replica().latestTime();
     HybridTimestamp finalTime = memory.heldBack(end.finalTime());
     fold.markFinal(latest.compareTo(finalTime) < 0 ? latest : finalTime);
-    List<Folded<E>> events = fold.history(Math.toIntExact(first), ResultWriter.BLOCK).events();
+    List<Folded<E>> events = fold.history(Math.toIntExact(first), Integer.MAX_VALUE).events();
     writer.add(events);
     for (int i = 0; i < events.size(); i++) {
       Dot dot = events.get(i).dot();
@@ -251,8 +254,16 @@ public final class HistoryFold<S, E> {
         || !memory.mayStoreSnapshot()) {
       return;
     }
+    // An attempt costs as much as the state is large, so each failure doubles the distance.
+    nextMark = 2 * fold.released();
+    task.storage()
+        .steps()
+        .run(FastPath.MARK_WRITE, task.storage().key(), () -> mark(snapshotCodec));
+  }
+
+  private void mark(SnapshotCodec<S, E> codec) {
     EntitySnapshot<S, E> snapshot = memory.thinSnapshot(journal.position());
-    byte[] bytes = UserCode.call("the state codec", () -> snapshotCodec.encode(snapshot));
+    byte[] bytes = UserCode.call("the state codec", () -> codec.encode(snapshot));
     nextMark = fold.released() + spacing(bytes, task.spacing());
     task.results().saveMark(markOf(snapshot), bytes);
   }

@@ -151,7 +151,7 @@ public final class OldEvents {
       if (ahead > HistoryFold.FEW_AHEAD) {
         ResultWriter<S, E> writer =
             new ResultWriter<>(
-                storage.kind(), memory, results, needsStates, fold.released() > 0, events.size());
+                storage, memory, results, needsStates, fold.released() > 0, events.size());
         writer.add(events);
         writer.flush();
       }

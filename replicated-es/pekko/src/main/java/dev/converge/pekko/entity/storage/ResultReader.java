@@ -45,6 +45,7 @@ final class ResultReader<S, E> {
   private final HybridTimestamp finalTime;
   private final List<PastEvent<S, E>> found = new ArrayList<>();
   private long bytesRead;
+  private boolean readsStates = true;
 
   ResultReader(EntityStorage<S, E> storage, ResultStore.View results, HybridTimestamp finalTime) {
     this.storage = storage;
@@ -109,12 +110,8 @@ final class ResultReader<S, E> {
   }
 
   private List<PastEvent<S, E>> tolerantly(Runnable read) {
-    try {
-      read.run();
-    } catch (Throwable e) {
-      // If the fault is not in the stored results, the fold meets it again and reports it.
-      FastPath.OUTCOME_READ.failed(storage.key(), e);
-    }
+    // If the fault is not in the stored results, the fold meets it again and reports it.
+    storage.steps().run(FastPath.OUTCOME_READ, storage.key(), read);
     return found;
   }
 
@@ -200,9 +197,18 @@ final class ResultReader<S, E> {
 
   private @Nullable S stateBefore(ResultBlock block) {
     EntityKind<?, E, S> kind = storage.kind();
-    if (block.state() != null && kind.states() != null) {
+    byte[] stored = block.state();
+    if (stored != null && kind.states() != null && readsStates) {
       StateCodec<S> codec = kind.states().current();
-      return codec.decode(block.state(), codec.version());
+      S state =
+          storage
+              .steps()
+              .get(
+                  FastPath.OUTCOME_READ,
+                  storage.key(),
+                  () -> codec.decode(stored, codec.version()));
+      readsStates = state != null; // the reader's previous state may still serve
+      return state;
     }
     return block.first() == 0 ? kind.model().emptyState() : null;
   }

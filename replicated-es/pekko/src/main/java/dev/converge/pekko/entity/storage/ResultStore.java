@@ -1,5 +1,6 @@
 package dev.converge.pekko.entity.storage;
 
+import java.util.concurrent.CompletionException;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.crdt.platform.Sha256;
 import dev.converge.pekko.EntityType;
@@ -132,7 +133,7 @@ final class ResultStore {
       } catch (TimeoutException e) {
         slowCommit = commit;
       } catch (ExecutionException e) {
-        FastPath.OUTCOME_WRITE.failed(key, e);
+        throw new CompletionException(e.getCause());
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
       }

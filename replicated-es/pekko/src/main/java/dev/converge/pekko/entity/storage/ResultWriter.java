@@ -1,5 +1,6 @@
 package dev.converge.pekko.entity.storage;
 
+import dev.converge.engine.fold.UserCode;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.fold.Folded;
 import dev.converge.engine.fold.IndexedFold;
@@ -29,15 +30,19 @@ final class ResultWriter<S, E> {
 
   private static final int COMMIT_BYTES = 256 << 10;
 
+  private final EntityStorage<S, E> storage;
   private final EntityKind<?, E, S> kind;
   private final EntityMemory<S, E> memory;
   private final ResultStore.View results;
   private final boolean isForStates;
-  private final @Nullable StateCodec<S> states;
+
   private final boolean hasSnapshot;
   private final List<ResultRow> pending = new ArrayList<>();
   private long pendingBytes;
   private boolean hasFailed;
+
+  /** Null if no states are stored, or one has failed; the blocks serve readers without them. */
+  private @Nullable StateCodec<S> states;
 
   /** The dots, the LSNs and the state before the next block. */
   private VersionVector version;
@@ -52,7 +57,7 @@ final class ResultWriter<S, E> {
 
   /** Creates a writer for about {@code expected} events, from the first one in memory. */
   ResultWriter(
-      EntityKind<?, E, S> kind,
+      EntityStorage<S, E> storage,
       EntityMemory<S, E> memory,
       ResultStore.View results,
       boolean isForStates,
@@ -60,7 +65,8 @@ final class ResultWriter<S, E> {
       long expected) {
     this.credit = expected * ROW_BYTES; // without the first state, the first events stay unserved
 
-    this.kind = kind;
+    this.storage = storage;
+    this.kind = storage.kind();
     this.memory = memory;
     this.results = results;
     this.isForStates = isForStates;
@@ -79,12 +85,9 @@ final class ResultWriter<S, E> {
       if (to == events.size()
           || to - from == most
           || events.get(to).isFinal() != events.get(from).isFinal()) {
-        try {
-          addBlock(events.subList(from, to));
-        } catch (Throwable e) {
-          FastPath.OUTCOME_WRITE.failed(kind.type().name(), e);
-          hasFailed = true;
-        }
+        List<Folded<E>> block = events.subList(from, to);
+        hasFailed =
+            !storage.steps().run(FastPath.OUTCOME_WRITE, storage.key(), () -> addBlock(block));
         from = to;
       }
     }
@@ -128,10 +131,22 @@ final class ResultWriter<S, E> {
 
   /** A state takes at most half as much space as the rows that pay for it. */
   private byte @Nullable [] stateIfDue(long payloadBytes) {
-    if (states == null || state == null || credit < 2 * lastStateBytes) {
+    StateCodec<S> codec = states;
+    S due = state;
+    if (codec == null || due == null || memory.isOpaque() || credit < 2 * lastStateBytes) {
       return null;
     }
-    byte[] bytes = states.encode(state);
+    byte[] bytes =
+        storage
+            .steps()
+            .get(
+                FastPath.OUTCOME_WRITE,
+                storage.key(),
+                () -> UserCode.call("the state codec", () -> codec.encode(due)));
+    if (bytes == null) {
+      states = null;
+      return null;
+    }
     lastStateBytes = bytes.length;
     memory.stateSize().measured(Math.toIntExact(DecodedSize.of(bytes) + payloadBytes));
     if (credit < 2 * lastStateBytes) {

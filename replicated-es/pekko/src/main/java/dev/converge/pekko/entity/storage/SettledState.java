@@ -36,7 +36,10 @@ public final class SettledState {
 
   /** Passes the state after a memory's released events to {@code save}, if it is worth storing. */
   public static <S, E> void write(
-      EntityKind<?, E, S> kind, EntityMemory<S, E> memory, BiConsumer<HistoryMark, byte[]> save) {
+      EntityStorage<S, E> storage,
+      EntityMemory<S, E> memory,
+      BiConsumer<HistoryMark, byte[]> save) {
+    EntityKind<?, E, S> kind = storage.kind();
     SnapshotCodec<S, E> codec = kind.snapshotCodec();
     if (!kind.isBuiltIn()
         || codec == null
@@ -45,12 +48,16 @@ public final class SettledState {
         || memory.stateSize().bytes() > MAX_HEAP_BYTES) {
       return;
     }
-    try {
-      EntitySnapshot<S, E> snapshot = memory.snapshot();
-      String dots = HistoryFold.markOf(snapshot).dots();
-      save.accept(new HistoryMark(KEY.events(), snapshot.position(), dots), codec.encode(snapshot));
-    } catch (RuntimeException e) {
-      FastPath.SETTLED_STATE.failed(kind.type().name(), e);
-    }
+    storage
+        .steps()
+        .run(
+            FastPath.SETTLED_STATE,
+            storage.key(),
+            () -> {
+              EntitySnapshot<S, E> snapshot = memory.snapshot();
+              String dots = HistoryFold.markOf(snapshot).dots();
+              save.accept(
+                  new HistoryMark(KEY.events(), snapshot.position(), dots), codec.encode(snapshot));
+            });
   }
 }

@@ -15,8 +15,6 @@ import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Writes the snapshots of events that are not final. They are only a cache: a late event can make
@@ -27,7 +25,6 @@ import org.slf4j.LoggerFactory;
  * them, spaced in proportion to their age, as in the Tower of Hanoi backup scheme. Single-threaded.
  */
 public final class TentativeSnapshots<S, E> {
-  private static final Logger LOG = LoggerFactory.getLogger(TentativeSnapshots.class);
 
   /** Large snapshots are written so rarely that they cost each event at most this many bytes. */
   private static final int BYTES_AN_EVENT = 100;
@@ -50,6 +47,9 @@ public final class TentativeSnapshots<S, E> {
   private final FoldLimits limits;
   private long covered;
   private int lastBytes;
+
+  /** The least number of events to the next attempt; it doubles with each failure in a row. */
+  private long pause;
 
   /**
    * Creates the writer.
@@ -80,7 +80,7 @@ public final class TentativeSnapshots<S, E> {
    */
   public @Nullable EntitySnapshot<S, E> offer(
       EntityMemory<S, E> memory, LongSupplier position, long remaining) {
-    long due = Math.max(spacing(), remaining / 2);
+    long due = Math.max(Math.max(spacing(), pause), remaining / 2);
     return fresh(memory) < due ? null : write(memory, position.getAsLong());
   }
 
@@ -173,18 +173,28 @@ public final class TentativeSnapshots<S, E> {
       Supplier<EntitySnapshot<S, E>> make,
       int slot,
       BiConsumer<HistoryMark, byte[]> save) {
+    EntitySnapshot<S, E> written =
+        storage
+            .steps()
+            .get(
+                FastPath.MARK_WRITE,
+                storage.key(),
+                () -> write(memory, make.get().tentative(), slot, save));
+    pause = written == null ? 2 * Math.max(pause, spacing()) : 0;
+    return written;
+  }
+
+  private EntitySnapshot<S, E> write(
+      EntityMemory<S, E> memory,
+      EntitySnapshot<S, E> snapshot,
+      int slot,
+      BiConsumer<HistoryMark, byte[]> save) {
     SnapshotCodec<S, E> snapshotCodec = Objects.requireNonNull(storage.kind().snapshotCodec());
-    try {
-      EntitySnapshot<S, E> snapshot = make.get().tentative();
-      byte[] bytes = UserCode.call("the state codec", () -> snapshotCodec.encode(snapshot));
-      lastBytes = bytes.length;
-      memory.stateSize().measured(DecodedSize.of(bytes));
-      String dots = CborRecords.vector(snapshot.fold().vector());
-      save.accept(new HistoryMark(-1L - slot, snapshot.position(), dots), bytes);
-      return snapshot;
-    } catch (RuntimeException e) {
-      LOG.warn("cannot create a snapshot of {}: {}", storage.key(), e.getMessage());
-      return null;
-    }
+    byte[] bytes = UserCode.call("the state codec", () -> snapshotCodec.encode(snapshot));
+    lastBytes = bytes.length;
+    memory.stateSize().measured(DecodedSize.of(bytes));
+    String dots = CborRecords.vector(snapshot.fold().vector());
+    save.accept(new HistoryMark(-1L - slot, snapshot.position(), dots), bytes);
+    return snapshot;
   }
 }

@@ -33,6 +33,11 @@ public interface Job {
     return false;
   }
 
+  /** Returns whether the job only stores a cache, so that its failure must affect nothing else. */
+  default boolean isOptional() {
+    return false;
+  }
+
   /**
    * Adds all of the job's writes to a batch, or none of them.
    *
@@ -154,6 +159,11 @@ public interface Job {
   /** A snapshot. */
   record Save(Snapshot snapshot, CompletableFuture<Void> done) implements Job {
     @Override
+    public boolean isOptional() {
+      return true;
+    }
+
+    @Override
     public String what() {
       return "a snapshot of " + snapshot.persistenceId();
     }
@@ -175,6 +185,11 @@ public interface Job {
   @SuppressWarnings("ArrayRecordComponent") // never compared
   record Mark(String persistenceId, HistoryMark mark, byte[] content, CompletableFuture<Void> done)
       implements Job {
+    @Override
+    public boolean isOptional() {
+      return true;
+    }
+
     @Override
     public String what() {
       return "a history mark of " + persistenceId;
@@ -198,6 +213,11 @@ public interface Job {
   /** See {@link ResultSql#replace}. Nothing is stored for an erased entity. */
   record Results(String key, long from, long to, List<ResultRow> rows, CompletableFuture<Void> done)
       implements Job {
+    @Override
+    public boolean isOptional() {
+      return true;
+    }
+
     @Override
     public String what() {
       return "the outcomes of " + key;

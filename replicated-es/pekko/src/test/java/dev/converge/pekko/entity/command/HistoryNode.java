@@ -1,5 +1,6 @@
 package dev.converge.pekko.entity.command;
 
+import dev.converge.pekko.entity.storage.OptionalSteps;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.crdt.clock.Dot;
@@ -108,7 +109,7 @@ public final class HistoryNode {
     self = ReplicaId.of(name);
     log = new MemoryLog(self);
     clock = new NodeClock(wallMillis, () -> 0);
-    archive = new EntityStorage<>(KEY, kind, log, log, () -> true);
+    archive = new EntityStorage<>(KEY, kind, log, log, new OptionalSteps(() -> 0), () -> true);
     load(List.of(), false);
   }
 

@@ -51,7 +51,7 @@ class StoredResultsTest {
   }
 
   private EntityStorage<Board.State, Board.Event> storage() {
-    return new EntityStorage<>(HistoryNode.KEY, KIND, journal, journal);
+    return new EntityStorage<>(HistoryNode.KEY, KIND, journal, journal, new OptionalSteps(() -> 0));
   }
 
   /** Returns the end of the journal, as if a live entity had evicted all of it. */
