@@ -14,11 +14,11 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** Holds the write locks of a node's SQLite files, so that they can only be read. */
-final class LockedDatabases implements AutoCloseable {
+public final class LockedDatabases implements AutoCloseable {
   private final List<Connection> connections = new ArrayList<>();
 
   /** Locks the file of this name in every partition. */
-  LockedDatabases(Path folder, String name) throws IOException, SQLException {
+  public LockedDatabases(Path folder, String name) throws IOException, SQLException {
     try (Stream<Path> files = Files.walk(folder)) {
       for (Path file : files.filter(it -> it.endsWith(name)).toList()) {
         Connection connection = DriverManager.getConnection("jdbc:sqlite:" + file);

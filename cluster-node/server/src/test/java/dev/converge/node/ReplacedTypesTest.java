@@ -3,14 +3,24 @@ package dev.converge.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.converge.client.Command;
+import dev.converge.client.ConvergeClient;
+import dev.converge.client.EntityClient;
 import dev.converge.engine.fold.EventContext;
 import dev.converge.node.json.Json;
 import dev.converge.node.lifecycle.StartupException;
 import dev.converge.node.testing.NodeFixture;
+import dev.converge.node.testing.Requests;
 import dev.converge.pekko.Effect;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.ReplicatedEntity;
+import java.net.URI;
 import java.nio.file.Path;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -79,6 +89,27 @@ class ReplacedTypesTest {
     node.building(builder -> builder.serve(tally("cart")));
     start();
     node.get("/v1/entities/counter/x").expect(200);
+  }
+
+  @Test
+  void aHostedTypeNamedCounterDoesNotStopAClientWithManyTokens() throws Exception {
+    node.settings("converge.documents.note {}").building(builder -> builder.host(tally("counter")));
+    start();
+    try (ConvergeClient client =
+        ConvergeClient.builder().nodes(List.of(URI.create(node.url()))).build()) {
+      Command patch = Command.of("patch").with("fields", Map.of("n", 1));
+      EntityClient notes = client.entities("note");
+      IntStream.range(0, 1_000)
+          .mapToObj(i -> notes.run("n" + i, patch).toCompletableFuture())
+          .toList()
+          .forEach(CompletableFuture::join);
+      assertThat(notes.get("n0").toCompletableFuture().join().state().at("/fields/n").asInt())
+          .isOne();
+    }
+    String tokens =
+        String.join(",", Collections.nCopies(256, node.get("/v1/entities/note/n0").context()));
+    Requests.send(node.request("/v1/entities/counter/-").header("Converge-Context", tokens))
+        .expect(204);
   }
 
   @Test

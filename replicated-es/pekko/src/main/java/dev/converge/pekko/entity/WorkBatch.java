@@ -155,7 +155,7 @@ final class WorkBatch<C, E, S> {
 
   private void write(EntityMsg.Write write, Supplier<CommandResult<S>> decide) {
     Attempt attempt = write.request().attempt();
-    if ((attempt != null && attempt.isAbandoned()) || !write.progress().begin()) {
+    if ((attempt != null && attempt.isAbandoned()) || !write.progress().beginDeciding()) {
       write.response().cancel(false);
       return;
     } else if (attempt != null) {
@@ -175,10 +175,13 @@ final class WorkBatch<C, E, S> {
       fail(write, failureOf(key, e));
       return;
     }
-    if (attempt != null) {
+    if (!write.progress().decided(decided)) {
+      live.spoil();
+      write.response().cancel(false);
+      return;
+    } else if (attempt != null) {
       attempt.created(live, decided.events().size());
     }
-    write.progress().decided(decided);
     add(write, decided);
   }
 

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 public record IssuedKey(OriginId name, Dot first, int count, HybridTimestamp time, boolean shared) {
   private static final String PREFIX = "carried:";
   private static final Pattern FORMAT =
-      Pattern.compile("(" + PREFIX + "(.+):\\w+):(\\d{1,5}):(\\d{1,14})\\.(\\d{1,5})");
+      Pattern.compile("(" + PREFIX + "(.+):\\w+):([1-9]\\d{0,4}):(\\d{1,14})\\.(\\d{1,5})");
 
   /** Returns the key for the events of one command. */
   static OriginId of(List<EventRecord> events) {

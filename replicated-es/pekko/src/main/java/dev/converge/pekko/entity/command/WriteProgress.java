@@ -19,39 +19,63 @@ import org.jspecify.annotations.Nullable;
  * <table>
  * <caption>State transitions</caption>
  * <tr><th>is</th><th>on</th><th>becomes</th></tr>
- * <tr><td>without effect</td><td>{@link #begin}</td><td>begun</td></tr>
- * <tr><td>begun</td><td>a refusal, no events, or a rejection by the journal</td>
- * <td>without effect</td></tr>
- * <tr><td>without effect</td><td>{@link #failure}</td><td>not done; it cannot begin</td></tr>
- * <tr><td>begun</td><td>{@link #failure}</td><td>unknown; it cannot begin again</td></tr>
+ * <tr><td>idle</td><td>{@link #beginDeciding}</td><td>deciding</td></tr>
+ * <tr><td>deciding</td><td>events, or those of an earlier request</td><td>storing</td></tr>
+ * <tr><td>deciding</td><td>a refusal, or no events</td><td>idle</td></tr>
+ * <tr><td>storing</td><td>a rejection by the journal</td><td>idle</td></tr>
+ * <tr><td>idle</td><td>{@link #failure}</td><td>not done</td></tr>
+ * <tr><td>deciding</td><td>{@link #failure}</td><td>unknown; not done without a request id</td></tr>
+ * <tr><td>storing</td><td>{@link #failure}</td><td>unknown; it does not begin again</td></tr>
  * </table>
  */
 public final class WriteProgress {
-  private boolean hasBegun;
+  private enum Stage {
+    IDLE,
+    DECIDING,
+    STORING,
+    NOT_DONE
+  }
+
+  private Stage stage = Stage.IDLE;
   private boolean isReported;
   private boolean wasFenced;
 
   /** The events of the latest execution; the earlier ones are known to have no effect. */
   private List<EventRecord> events = List.of();
 
-  /** Returns whether the write may create events: false once its caller has got a failure. */
-  public synchronized boolean begin() {
+  /** Returns whether the command may run: false once its caller has got a failure. */
+  public boolean beginDeciding() {
+    return enter(Stage.DECIDING);
+  }
+
+  /**
+   * Works like {@link #beginDeciding} for a part of a batch, which cannot be withdrawn afterwards.
+   */
+  public boolean begin() {
+    return enter(Stage.STORING);
+  }
+
+  private synchronized boolean enter(Stage next) {
     if (!isReported) {
-      hasBegun = true;
+      stage = next;
       events = List.of();
     }
     return !isReported;
   }
 
-  /** Records the result of an execution. A duplicate has the effect of the earlier request. */
-  public synchronized void decided(CommandResult<?> result) {
-    hasBegun = !result.written().isEmpty();
+  /** Records the result of an execution; returns false if its events must not be stored. */
+  public synchronized boolean decided(CommandResult<?> result) {
+    if (stage == Stage.NOT_DONE) {
+      return result.events().isEmpty();
+    }
+    stage = result.written().isEmpty() ? Stage.IDLE : Stage.STORING;
     events = result.events();
+    return true;
   }
 
   /** Records that the latest execution has stored nothing. */
   public synchronized void undo() {
-    hasBegun = false;
+    stage = Stage.IDLE;
     events = List.of();
   }
 
@@ -71,8 +95,12 @@ public final class WriteProgress {
   public synchronized Throwable failure(Throwable error, @Nullable OriginId request) {
     isReported = true;
     Throwable cause = Failures.cause(error);
+    // A slow command may finish if its retry can find it. Without events, no key can be issued.
+    if (stage == Stage.IDLE || (stage == Stage.DECIDING && request == null)) {
+      stage = Stage.NOT_DONE;
+    }
     // An erasure leaves nothing of a write, whichever came first.
-    if (!hasBegun
+    if (stage == Stage.NOT_DONE
         || cause instanceof WriteLevelNotReachedException
         || cause instanceof EntityErasedException) {
       return cause;
