@@ -10,6 +10,7 @@ import dev.converge.pekko.region.Region.Delivery;
 import dev.converge.pekko.remote.Service;
 import dev.converge.pekko.remote.Wire;
 import dev.converge.pekko.remote.WireFailures;
+import dev.converge.pekko.remote.WriteNotRunException;
 import dev.converge.pekko.threads.Failures;
 import dev.converge.pekko.wire.Keys;
 import java.util.List;
@@ -103,7 +104,7 @@ final class BatchService {
                 return new Response(
                     List.of(), null, new Refusal(refused.part(), refused.getCause()));
               }
-              throw new CompletionException(Entities.unwrapped(error));
+              throw new CompletionException(WriteNotRunException.sent(Entities.unwrapped(error)));
             });
   }
 

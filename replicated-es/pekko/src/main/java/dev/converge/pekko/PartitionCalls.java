@@ -3,7 +3,6 @@ package dev.converge.pekko;
 import dev.converge.crdt.binary.BinaryReader;
 import dev.converge.crdt.binary.BinaryWriter;
 import dev.converge.crdt.clock.ReplicaId;
-import dev.converge.pekko.entity.command.WriteProgress;
 import dev.converge.pekko.region.CallException;
 import dev.converge.pekko.region.Region;
 import dev.converge.pekko.region.Region.Delivery;
@@ -12,6 +11,7 @@ import dev.converge.pekko.remote.Service;
 import dev.converge.pekko.remote.TypeWire;
 import dev.converge.pekko.remote.Wire;
 import dev.converge.pekko.remote.WireFailures;
+import dev.converge.pekko.remote.WriteNotRunException;
 import dev.converge.pekko.threads.Failures;
 import dev.converge.pekko.wire.WireException;
 import io.opentelemetry.api.trace.propagation.W3CTraceContextPropagator;
@@ -178,7 +178,7 @@ final class PartitionCalls {
     return call(partition, service, limit, request)
         .exceptionallyCompose(
             error -> {
-              Throwable first = WriteProgress.ofRemote(error, options.request());
+              Throwable first = WriteNotRunException.received(error, options.request());
               Duration spent = Duration.ofNanos(System.nanoTime() - start);
               boolean isLost =
                   Failures.cause(error).getCause() instanceof CallException call
@@ -259,7 +259,8 @@ final class PartitionCalls {
     return Failures.attempt(trace.wrapSupplier(respond))
         .exceptionally(
             error -> {
-              if (header.isRepeatable() && hasClosed(partition)) {
+              if ((header.isRepeatable() || Failures.cause(error) instanceof WriteNotRunException)
+                  && hasClosed(partition)) {
                 throw new PartitionUnavailableException(
                     call.partition(), "it closed during the request");
               }

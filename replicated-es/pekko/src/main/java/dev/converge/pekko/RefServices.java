@@ -20,6 +20,7 @@ import dev.converge.pekko.remote.ReplyRelay;
 import dev.converge.pekko.remote.Service;
 import dev.converge.pekko.remote.TypeWire;
 import dev.converge.pekko.remote.Wire;
+import dev.converge.pekko.remote.WriteNotRunException;
 import dev.converge.pekko.threads.Failures;
 import java.time.Duration;
 import java.util.List;
@@ -267,7 +268,7 @@ final class RefServices<C, E, S> {
             String message = String.valueOf(late.getMessage());
             return new Attempt<>(LATE, message, (EntityAnswer<S>) late.answer());
           }
-          throw new CompletionException(cause);
+          throw new CompletionException(WriteNotRunException.sent(cause));
         });
   }
 

@@ -15,6 +15,7 @@ import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.pekko.remote.Empty;
 import dev.converge.pekko.remote.Service;
 import dev.converge.pekko.remote.Wire;
+import dev.converge.pekko.remote.WriteNotRunException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -199,7 +200,13 @@ final class RegionView implements PartitionView {
     Erase request = new Erase(type.name(), id, reason, options);
     return route.write(
         here -> new LocalView(here).erase(type, id, reason, options),
-        () -> calls.call(number, ERASE, options.limit(), request));
+        () ->
+            calls
+                .call(number, ERASE, options.limit(), request)
+                .exceptionallyCompose(
+                    error ->
+                        CompletableFuture.failedFuture(
+                            WriteNotRunException.received(error, null))));
   }
 
   @Override

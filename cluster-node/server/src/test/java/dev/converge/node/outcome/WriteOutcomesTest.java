@@ -40,10 +40,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
@@ -62,7 +59,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("integration")
 class WriteOutcomesTest {
   private static final RunOptions PATIENT = RunOptions.DEFAULT.withLimit(Waits.LIMIT);
-  private static final ExecutorService THREADS = Executors.newCachedThreadPool();
 
   private static ClusterTestKit cluster;
   private static LossyProxy proxy;
@@ -70,28 +66,6 @@ class WriteOutcomesTest {
   private static ConvergeClient clientOfSecond;
 
   @TempDir Path folder;
-
-  /** A fault at the first node. */
-  interface Fault {
-    /** Begins the fault for writes to these entities or keys, and returns what ends it. */
-    AutoCloseable inject(List<String> ids) throws Exception;
-  }
-
-  /**
-   * A step that fails.
-   *
-   * @param usual what most callers must learn; a slow machine can make any outcome unknown
-   */
-  record Step(String name, Set<Is> usual, String level, Fault fault) {
-    EntityType<Till.Pay, Till.Paid, Long> type() {
-      return name.startsWith("linearizable") ? Till.LINEARIZABLE : Till.PLAIN;
-    }
-
-    @Override
-    public String toString() {
-      return name;
-    }
-  }
 
   @BeforeAll
   static void start() throws Exception {
@@ -122,22 +96,17 @@ class WriteOutcomesTest {
     clientOfSecond.close();
     proxy.close();
     cluster.close();
-    THREADS.shutdownNow();
   }
 
   static Stream<Step> stepsOfEntities() {
     return Stream.of(
         new Step("none", Set.of(DONE), "local", ids -> () -> {}),
-        new Step("loading", Set.of(NOT_DONE), "local", throwsIn("factory")),
+        new Step("loading", Set.of(NOT_DONE), "local", Step.throwsIn("factory")),
         new Step("queue", Set.of(NOT_DONE), "local", WriteOutcomesTest::queuedBehindCommit),
-        new Step("command-handler", Set.of(NOT_DONE), "local", throwsIn("command")),
-        new Step(
-            "slow-command-handler",
-            Set.of(NOT_DONE, UNKNOWN),
-            "local",
-            WriteOutcomesTest::slowHandler),
-        new Step("encoding", Set.of(NOT_DONE), "local", throwsIn("event")),
-        new Step("event-handler", Set.of(NOT_DONE), "local", throwsIn("apply")),
+        new Step("command-handler", Set.of(NOT_DONE), "local", Step.throwsIn("command")),
+        new Step("slow-command-handler", Set.of(NOT_DONE, UNKNOWN), "local", Step::slowHandler),
+        new Step("encoding", Set.of(NOT_DONE), "local", Step.throwsIn("event")),
+        new Step("event-handler", Set.of(NOT_DONE), "local", Step.throwsIn("apply")),
         new Step("failed-commit", Set.of(UNKNOWN), "local", ids -> failingJournal()),
         new Step("slow-commit", Set.of(UNKNOWN), "local", ids -> locked("journal.db")),
         new Step("replication", Set.of(DONE), "majority", WriteOutcomesTest::isolated),
@@ -146,7 +115,7 @@ class WriteOutcomesTest {
         new Step(
             "linearizable-loss", Set.of(UNKNOWN), "local", WriteOutcomesTest::isolatedBehindOthers),
         new Step("linearizable-commit", Set.of(UNKNOWN), "local", ids -> failingJournal()),
-        new Step("rendering", Set.of(DONE), "local", throwsIn("render")),
+        new Step("rendering", Set.of(DONE), "local", Step.throwsIn("render")),
         new Step("response", Set.of(UNKNOWN), "local", WriteOutcomesTest::lostResponses));
   }
 
@@ -170,17 +139,7 @@ class WriteOutcomesTest {
     try (EdgeClient device = device(step)) {
       first.put("device", (payment, key) -> onDevice(device, payment, key));
       second.put("device", first.get("device"));
-      Map<String, Is> outcomes = play(step, first, second);
-      outcomes.forEach(
-          (name, is) -> {
-            String id = step + "-" + name;
-            for (String part :
-                name.endsWith("batch") ? List.of(id, id + Callers.OTHER) : List.of(id)) {
-              assertThat(finalState(step.type(), part))
-                  .as("%s, which is %s", part, is)
-                  .isEqualTo(is == DONE ? 2 : 0);
-            }
-          });
+      step.assertEffects(cluster.node(1), step.play(first, second));
     }
   }
 
@@ -189,7 +148,7 @@ class WriteOutcomesTest {
   void anUpdateOfTheStoreHasTheEffectThatItsCallerLearns(Step step) throws Exception {
     Map<String, Caller> callers = callers().ofStore();
     callers.put("embedded", embeddedStore());
-    play(step, callers, callers)
+    step.play(callers, callers)
         .forEach(
             (name, is) -> {
               var value =
@@ -290,67 +249,9 @@ class WriteOutcomesTest {
     return new Callers(cluster.node(1), proxy.uri(), client);
   }
 
-  /** Writes during a fault, heals it, and repeats the unknown writes until they are decided. */
-  private static Map<String, Is> play(
-      Step step, Map<String, Caller> first, Map<String, Caller> retry) throws Exception {
-    if (step.name.equals("response")) {
-      // Without a response, the node cannot give a key.
-      first.keySet().removeIf(name -> name.startsWith("http") && name.endsWith("keyless"));
-    }
-    Function<String, Payment> payment =
-        name -> new Payment(step.type(), step + "-" + name, step.level);
-    Map<String, CompletableFuture<Report>> running = new LinkedHashMap<>();
-    AutoCloseable fault =
-        step.fault.inject(first.keySet().stream().map(name -> step + "-" + name).toList());
-    try (fault) {
-      first.forEach(
-          (name, caller) ->
-              running.put(
-                  name,
-                  CompletableFuture.supplyAsync(
-                      () -> caller.write(payment.apply(name), null), THREADS)));
-      CompletableFuture.allOf(running.values().toArray(CompletableFuture[]::new))
-          .get(Waits.LIMIT.toSeconds(), TimeUnit.SECONDS);
-    }
-    Waits.await("node 1 is ready").ignoreExceptions().until(() -> cluster.node(1).isReady());
-    List<Report> reports = running.values().stream().map(CompletableFuture::join).toList();
-    assertThat(reports)
-        .filteredOn(it -> step.usual.contains(it.is()))
-        .as("of %s", reports)
-        .hasSizeGreaterThan(reports.size() / 2);
-    Map<String, Is> outcomes = new LinkedHashMap<>();
-    running.forEach(
-        (name, attempt) -> {
-          Report report = attempt.join();
-          if (report.is() == UNKNOWN) {
-            assertThat(report.key()).as("the key of %s in %s", name, report).isNotEmpty();
-            // The second retry finds the effect of the first, or of the original.
-            for (int i = 0; i < 2; i++) {
-              Waits.await("the retry of " + name + " is done")
-                  .untilAsserted(
-                      () ->
-                          assertThat(retry.get(name).write(payment.apply(name), report.key()))
-                              .extracting(Report::is)
-                              .isEqualTo(DONE));
-            }
-          }
-          outcomes.put(name, report.is() == NOT_DONE ? NOT_DONE : DONE);
-        });
-    return outcomes;
-  }
-
   private static EntityRef<Till.Pay, Till.Paid, Long> till(
       int node, EntityType<Till.Pay, Till.Paid, Long> type, String id) {
     return cluster.node(node).entities().get(type, id);
-  }
-
-  /** A final write at the first node follows whatever that node was still going to do. */
-  private static long finalState(EntityType<Till.Pay, Till.Paid, Long> type, String id) {
-    return till(1, type, id)
-        .run(new Till.Pay(0), PATIENT.withLevel(WriteLevel.finality()))
-        .toCompletableFuture()
-        .join()
-        .state();
   }
 
   private EdgeClient device(Step step) {
@@ -407,32 +308,6 @@ class WriteOutcomesTest {
           .toCompletableFuture()
           .join();
     };
-  }
-
-  private static Fault throwsIn(String failing) {
-    return ids -> {
-      Till.onStep =
-          step -> {
-            if (step.equals(failing)) {
-              throw new IllegalStateException("injected into " + step);
-            }
-          };
-      return () -> Till.onStep = step -> {};
-    };
-  }
-
-  /**
-   * The first commands block the entities' threads, so that the others time out in their queues.
-   */
-  private static AutoCloseable slowHandler(List<String> ids) {
-    CompletableFuture<Boolean> released = new CompletableFuture<>();
-    Till.onStep =
-        step -> {
-          if (step.equals("command")) {
-            released.join();
-          }
-        };
-    return () -> released.complete(true);
   }
 
   private static AutoCloseable locked(String file) throws Exception {

@@ -6,7 +6,6 @@ import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.TypeCodecs;
 import dev.converge.pekko.WriteOutcomeUnknownException;
 import dev.converge.pekko.codec.Cbor;
-import dev.converge.pekko.entity.command.WriteProgress;
 import dev.converge.pekko.remote.CommandQueues.Queued;
 import dev.converge.pekko.threads.Failures;
 import dev.converge.pekko.wire.ReplyRefs;
@@ -140,7 +139,7 @@ public final class ReplyRelay<C> {
     }
     return call.apply(new Group<>(this, encoded))
         .exceptionallyCompose(
-            error -> CompletableFuture.failedFuture(WriteProgress.ofRemote(error, null)))
+            error -> CompletableFuture.failedFuture(WriteNotRunException.received(error, null)))
         .thenAccept(
             results -> {
               for (int i = 0; i < sent.size(); i++) {
@@ -157,7 +156,7 @@ public final class ReplyRelay<C> {
         Address to = addresses.get(reply.address());
         ((ActorRef<Object>) to.ref()).tell(format(to.messages()).decode(reply.message()));
       }
-      return result.failure().map(it -> WriteProgress.ofRemote(it, null)).orElse(null);
+      return result.failure().map(it -> WriteNotRunException.received(it, null)).orElse(null);
     } catch (RuntimeException e) {
       return replyLost(e);
     }
@@ -216,7 +215,7 @@ public final class ReplyRelay<C> {
 
     synchronized boolean end(@Nullable Throwable error) {
       hasEnded = true;
-      failure = error;
+      failure = error == null ? null : WriteNotRunException.sent(error);
       return true;
     }
 

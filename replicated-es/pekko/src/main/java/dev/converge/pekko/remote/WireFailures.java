@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.converge.crdt.binary.BinaryReader;
 import dev.converge.crdt.binary.BinaryWriter;
+import dev.converge.engine.event.OriginId;
 import dev.converge.engine.fold.FoldException;
 import dev.converge.engine.fold.UserCodeException;
 import dev.converge.pekko.EntityErasedException;
@@ -11,6 +12,7 @@ import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.IncompatibleDataException;
 import dev.converge.pekko.PartitionUnavailableException;
 import dev.converge.pekko.RelayedFailures;
+import dev.converge.pekko.WriteOutcomeUnknownException;
 import dev.converge.pekko.feed.FeedGoneException;
 import dev.converge.pekko.journal.JournalException;
 import dev.converge.pekko.region.CallException;
@@ -30,6 +32,11 @@ import java.util.stream.Stream;
 public final class WireFailures {
   private static final int MAX_CAUSES = 3;
 
+  /** The kinds of causes that state the outcome of a write. Older workers ignore them. */
+  private static final String NOT_RUN = "not-run";
+
+  private static final String UNKNOWN = "unknown";
+
   private WireFailures() {}
 
   public static void write(BinaryWriter out, Throwable error) {
@@ -41,6 +48,14 @@ public final class WireFailures {
     String message = kind.isEmpty() ? error.toString() : String.valueOf(error.getMessage());
     // A message can quote malformed input, which writeString would reject.
     out.writeString(kind).writeBytes(message.getBytes(UTF_8));
+    if (error instanceof WriteNotRunException) {
+      writeOutcome(out, NOT_RUN, "");
+      return;
+    } else if (error instanceof WriteOutcomeUnknownException unknown
+        && unknown.requestId().isPresent()) {
+      writeOutcome(out, UNKNOWN, unknown.requestId().get().value());
+      return;
+    }
     Throwable cause = causes == 0 ? null : error.getCause();
     out.writeBoolean(cause != null);
     if (cause != null) {
@@ -53,6 +68,13 @@ public final class WireFailures {
     } else if (error instanceof EntityErasedException erased) {
       Wire.ERASURE.optional().write(out, erased.erasure()).writeString(erased.node());
     }
+  }
+
+  private static void writeOutcome(BinaryWriter out, String kind, String requestId) {
+    out.writeBoolean(true)
+        .writeString(kind)
+        .writeBytes(requestId.getBytes(UTF_8))
+        .writeBoolean(false);
   }
 
   private static String kind(Throwable error) {
@@ -87,9 +109,19 @@ public final class WireFailures {
   }
 
   public static RuntimeException read(BinaryReader in) {
-    String kind = in.readString();
+    return read(in.readString(), in);
+  }
+
+  private static RuntimeException read(String kind, BinaryReader in) {
     String message = new String(in.readBytes(), UTF_8);
-    Throwable cause = in.readBoolean() ? read(in) : null;
+    String causeKind = in.readBoolean() ? in.readString() : null;
+    Throwable cause = causeKind == null ? null : read(causeKind, in);
+    if (NOT_RUN.equals(causeKind)) {
+      return new WriteNotRunException(message);
+    } else if (cause != null && UNKNOWN.equals(causeKind)) {
+      return new WriteOutcomeUnknownException(
+          message, new OriginId(String.valueOf(cause.getMessage())), null);
+    }
     return switch (kind) {
       case "partition" -> RelayedFailures.ofPartition(message, Wire.INT.read(in));
       case "incompatible" -> new IncompatibleDataException(message, cause);

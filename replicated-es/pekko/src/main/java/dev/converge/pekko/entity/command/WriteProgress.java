@@ -123,15 +123,6 @@ public final class WriteProgress {
             cause);
   }
 
-  /**
-   * Returns the exception for a write that has failed at another worker, or on its way. The format
-   * of failures does not say how far an unavailable host had got.
-   */
-  public static Throwable ofRemote(Throwable error, @Nullable OriginId request) {
-    Throwable cause = Failures.cause(error);
-    return cause.getClass() == EntityUnavailableException.class ? unknown(cause, request) : cause;
-  }
-
   /** Describes a failure without quoting the entity's data, which a writer may not read. */
   public static String reason(Throwable cause) {
     return cause instanceof EntityUnavailableException
