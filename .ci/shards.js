@@ -5,7 +5,7 @@
 /** The gate's integration tests: the stored data of each release, and a few end-to-end tests from each shard's area. */
 export const GATE = `
   ReleasedDataTest ReleasedProgramTest SecondReleaseTest ThirdReleaseTest FourthReleaseTest
-  FifthReleaseTest FifthReleaseOutageTest
+  FifthReleaseOutageTest SixthReleaseDecisionsTest
   LifecycleTest TeamSimulationTest DeviceWritesTest NemesisTest JournalKillTest JavaScriptUnitTest
   StrangerOverHttpTest RegionOverHttpTest StoreOnPostgresqlTest TimersTest CoreClassPathTest`;
 

@@ -209,6 +209,9 @@ final class ApiTour {
     if (node.types().stream().anyMatch(it -> it.type().name().equals("seats"))) { // from release 4
       FourthTour.useApi(node, key);
     }
+    if (node.types().stream().anyMatch(it -> it.type().name().equals("stock"))) { // from release 6
+      SixthTour.useApi(node, key);
+    }
   }
 
   private void skipAFailingReaction() throws Exception {

@@ -59,6 +59,12 @@ final class BrowserRelease {
     sqliteStep("open");
   }
 
+  /** Runs a step of {@code release-reset.js}, with the released client or the current one. */
+  void resetStep(String step, boolean isReleased, Path database) throws Exception {
+    String client = (isReleased ? releasedClient() : CURRENT_CLIENT).resolve("..").toString();
+    run("node", "../edge/js/test/release-reset.js", step, node, client, database.toString());
+  }
+
   private void sqliteStep(String step) throws Exception {
     String released = releasedClient().resolve("..").toString();
     run("node", "../edge/js/test/release-sqlite.js", step, node, released, folder + "/sqlite");

@@ -87,6 +87,9 @@ final class FixtureWriter {
     new FixtureWriter(release, folder.resolve("plain"), false).write();
     new FixtureWriter(release.part("partitioned"), folder.resolve("partitioned"), true).write();
     new OutageFixtureWriter(release.part("outage"), folder.resolve("outage")).write();
+    new DecisionsFixtureWriter(release.part("decisions"), folder.resolve("decisions")).write();
+    new SplitFixtureWriter(release.part("split"), folder.resolve("split")).write();
+    new ForkFixtureWriter(release.part("forked"), folder.resolve("forked")).write();
     release.run(folder, RegionFixtureWriter.class, kept.toString(), folder + "/region");
   }
 

@@ -26,6 +26,7 @@ import dev.converge.node.config.NodeConfig.Peer;
 import dev.converge.node.config.NodeConfig.Resolver;
 import dev.converge.node.lifecycle.StartupException;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -36,6 +37,7 @@ import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -109,6 +111,17 @@ final class Members {
     }
   }
 
+  /** Returns the nodes with the data that a {@link ClusterFixtureWriter} has kept. */
+  static Members onSqliteFixture(Release release, Path folder) throws IOException {
+    Members members = new Members(folder);
+    members.install(release.program());
+    members.returnTo(release);
+    for (String name : NAMES) {
+      Zip.unpack(release.file(name + ".zip"), folder);
+    }
+    return members;
+  }
+
   private static Endpoint endpoint(int port) {
     return new Endpoint("127.0.0.1", port);
   }
@@ -136,6 +149,16 @@ final class Members {
   /** Switches a node to this database. */
   void use(int node, DatabaseConfig database) {
     configs.set(node - 1, config(node).toBuilder().database(database).build());
+  }
+
+  /** Adds a document type to all nodes. */
+  void declare(String type, Resolver resolver) {
+    configs.replaceAll(
+        config -> {
+          Map<String, DocumentTypeConfig> all = new HashMap<>(config.documents());
+          all.put(type, documents(resolver));
+          return config.toBuilder().documents(all).build();
+        });
   }
 
   /** Sets {@code converge.upgrade.hold} for later starts of a node. */
@@ -244,13 +267,47 @@ final class Members {
 
   /** Returns the names of the members that a node knows to be suspended. */
   List<String> suspended(int node) {
+    return marked(node, "suspended");
+  }
+
+  /** Returns the names of the members that a node knows to be released. */
+  List<String> released(int node) {
+    return marked(node, "released");
+  }
+
+  /** Returns the text of a node's alarms. */
+  String alarms(int node) {
+    return http(node).get("/v1/status").body().path("alarms").toString();
+  }
+
+  /** Begins {@code converge rejoin} on a node. */
+  void rejoin(int node) throws Exception {
+    await(
+        "the rejoin begins",
+        () -> http(node).post("/v1/replicas/restore", Map.of()).status() == 202);
+  }
+
+  /** Waits until a counter has a value at a node, which may be restarting. */
+  void awaitCount(int node, String counter, int count) throws Exception {
+    await(
+        "node " + node + " counts " + count + " in " + counter,
+        () -> {
+          try {
+            return http(node).get(counter).body().at("/state/value").asInt() == count;
+          } catch (UncheckedIOException isRestarting) {
+            return false;
+          }
+        });
+  }
+
+  private List<String> marked(int node, String flag) {
     return http(node)
         .get("/v1/replicas")
         .expectSuccess()
         .body()
         .path("members")
         .valueStream()
-        .filter(it -> it.path("suspended").asBoolean())
+        .filter(it -> it.path(flag).asBoolean())
         .map(it -> it.path("replica").asText())
         .toList();
   }

@@ -89,7 +89,7 @@ public final class MixedRegion {
       for (HttpTour tour : tours) {
         tour.inOneRegion();
       }
-      workers.start("us-1", workers.contacts());
+      ConvergeNode abroad = workers.start("us-1", workers.contacts());
       for (HttpTour tour : tours) {
         tour.acrossRegions();
       }
@@ -97,6 +97,10 @@ public final class MixedRegion {
       // The devices of us were asked for before it had started.
       assertThat(CallTap.failures())
           .allMatch(failure -> failure.contains("gateway-ask-region/1: us"));
+      if (release.hasSixthFeatures()) {
+        abroad.stop();
+        SixthTour.retireTheOtherRegion(workers);
+      }
 
       released.getOutputStream().close();
       Members.await("eu-2 has handed its partition over", () -> own.hostedPartitions().size() == 2);

@@ -5,16 +5,11 @@ import static dev.converge.multinode.release.Features.path;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.multinode.suite.JsonHttp;
+import dev.converge.pekko.wire.Forms;
 import java.net.URLEncoder;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.sql.Connection;
-import java.sql.DriverManager;
-import java.sql.ResultSet;
-import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -25,7 +20,7 @@ import java.util.Map;
  * tail. Node 2 is then suspended, and stops with a tail that no other node has. It uses the types
  * {@code safe} and {@code shelf} of the release's program.
  */
-final class OutageFixtureWriter {
+final class OutageFixtureWriter extends ClusterFixtureWriter {
   static final String SETTINGS =
       """
       converge.indexes.note.words = ["text(fields.title)"]
@@ -43,68 +38,37 @@ final class OutageFixtureWriter {
   private static final String SUSPENDS =
       "converge { replicas.suspend-after = 10s, memory.budget = 8 MiB }";
 
-  private final Release release;
-  private final Path folder;
-  private final Members members;
-  private final List<ReleasedNode> running = new ArrayList<>();
-
   OutageFixtureWriter(Release release, Path folder) {
-    this.release = release;
-    this.folder = folder;
-    this.members = new Members(folder);
+    super(release, folder);
   }
 
-  void write() throws Exception {
-    Files.createDirectories(release.file(""));
-    members.install(release.program());
-    try {
-      startAll("");
-      writeOldEntities();
-      running.remove(0).close();
-      release.run(folder, TaggedElements.class, folder + "/node-1.conf");
-      stopAll();
-      for (String name : Members.NAMES) {
-        release.run(folder, Compaction.class, folder + "/" + name, name, folder + "/archive");
-      }
+  @Override
+  void writeData() throws Exception {
+    start(SETTINGS, 1, 2, 3);
+    writeOldEntities();
+    stop(1);
+    release.run(folder, TaggedElements.class, folder + "/node-1.conf");
+    stop(2, 3);
+    compact(1, 2, 3);
 
-      startAll(SUSPENDS);
-      writeNewEntities();
-      Members.await(
-          "the format of suspensions",
-          () -> get(1, "/v1/replicas").at("/forms/written").asInt() > 3);
-      suspendWithTail(3, "returned");
-      members.http(3).delete("/v1/faults").expectSuccess();
-      Members.await(
-          "node 3 has returned",
-          () -> get(1, path("counter", "returned")).at("/state/value").asInt() == 11);
-      Members.await("node 3 is a member", () -> members.suspended(1).isEmpty());
-      suspendWithTail(2, "suspended");
-      running.remove(1).close();
-      writeLate();
-      recordAnswers();
-      stopAll();
-    } finally {
-      running.forEach(ReleasedNode::kill);
-    }
-    for (String name : Members.NAMES) {
-      Zip.pack(folder.resolve(name), release.file(name + ".zip"));
-    }
-    assertThat(historyMarks())
+    start(SETTINGS + SUSPENDS, 1, 2, 3);
+    writeNewEntities();
+    awaitFormat(Forms.RETURNS);
+    suspendWithTail(3, "returned");
+    heal(3);
+    Members.await(
+        "node 3 has returned",
+        () -> get(1, path("counter", "returned")).at("/state/value").asInt() == 11);
+    Members.await("node 3 is a member", () -> members.suspended(1).isEmpty());
+    suspendWithTail(2, "suspended");
+    stop(2);
+    writeLate();
+    recordAnswers();
+    stop(1, 3);
+    assertThat(query("node-1/journal.db", "SELECT events FROM history_mark"))
         .as("the summary for late writes, a settled state, and results of folds")
-        .contains(-66L, -999L)
-        .anyMatch(key -> key <= -1_000);
-  }
-
-  private void startAll(String more) throws Exception {
-    String own = "converge.entities { idle-time = 1s, plugins = \"" + members.plugins() + "\" }";
-    for (int node = 1; node <= 3; node++) {
-      running.add(ReleasedNode.start(release, members.config(node), SETTINGS, own, more));
-    }
-  }
-
-  private void stopAll() {
-    running.forEach(ReleasedNode::close);
-    running.clear();
+        .contains("-66", "-999")
+        .anyMatch(key -> Long.parseLong(key) <= -1_000);
   }
 
   private void writeOldEntities() throws Exception {
@@ -135,7 +99,7 @@ final class OutageFixtureWriter {
     for (int i = 0; i < 20; i++) {
       post(1, "cart", "settled", Map.of("command", "add", "item", "tea"));
     }
-    List<String> titles = List.of("東京 e-mail", "東京 email", "京東 email");
+    List<String> titles = List.of("東京 e-mail", "東京 email", "京東 email", "1½", "11");
     for (int i = 0; i < titles.size(); i++) {
       patch(members.http(1), path("note", "" + i), Map.of("title", titles.get(i)));
     }
@@ -143,9 +107,8 @@ final class OutageFixtureWriter {
 
   /** The isolated node writes first, so that its recovered patch must lose to the other one. */
   private void suspendWithTail(int node, String id) throws Exception {
-    List<String> others = new ArrayList<>(Members.NAMES);
-    String name = others.remove(node - 1);
-    members.http(node).post("/v1/faults/partition", Map.of("from", others)).expectSuccess();
+    String name = Members.NAMES.get(node - 1);
+    isolate(node);
     patch(members.http(node), path("profile", id), Map.of("by", "tail", "tail", true));
     post(node, "counter", id, Map.of("command", "increment", "by", 10));
     Members.await(name + " is suspended", () -> members.suspended(1).equals(List.of(name)));
@@ -196,46 +159,10 @@ final class OutageFixtureWriter {
     assertThat(get(1, search).path("ids")).hasSize(2);
     paths.add(search);
     paths.add(search + "&after=" + Features.next(members.http(1), search + "&limit=1"));
-
-    List<String> answers = new ArrayList<>();
-    for (String path : paths) {
-      Members.await(
-          "the same at nodes 1 and 3: " + path,
-          () -> Answers.of(members.http(1), path).equals(Answers.of(members.http(3), path)));
-      String relative = path.substring("/v1/".length());
-      answers.add(RecordedAnswers.record(members.http(1), relative, List.of(1, 2, 3)));
-    }
-    RecordedAnswers.write(release, answers);
-  }
-
-  private List<Long> historyMarks() throws SQLException {
-    List<Long> keys = new ArrayList<>();
-    try (Connection journal =
-            DriverManager.getConnection("jdbc:sqlite:" + folder.resolve("node-1/journal.db"));
-        Statement statement = journal.createStatement();
-        ResultSet rows = statement.executeQuery("SELECT events FROM history_mark")) {
-      while (rows.next()) {
-        keys.add(rows.getLong(1));
-      }
-    }
-    return keys;
-  }
-
-  private void awaitFinal(int node, String entity) throws Exception {
-    Members.await(
-        entity + " is final",
-        () -> members.http(node).get(entity).body().path("final").asBoolean());
-  }
-
-  private void awaitIdle(int node) throws Exception {
-    Members.await("all entities are out of memory", () -> members.isIdle(node));
-  }
-
-  private JsonNode get(int node, String path) {
-    return members.http(node).get(path).expectSuccess().body();
-  }
-
-  private void post(int node, String type, String id, Map<String, ?> command) {
-    members.http(node).post(path(type, id), command).expectSuccess();
+    // Before words 3, this also found "1½".
+    String eleven = "/v1/entities/note?index=words&search=11";
+    assertThat(get(1, eleven).path("ids")).hasSize(1);
+    paths.add(eleven);
+    record(paths, 1, 3);
   }
 }

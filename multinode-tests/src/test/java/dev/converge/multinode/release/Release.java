@@ -29,8 +29,10 @@ final class Release {
 
   static final Release FOURTH = new Release("64047ab4");
 
-  /** {@code .ci/api} and {@code keep-release} take the last of these for the latest release. */
   static final Release FIFTH = new Release("2e80fa0c");
+
+  /** {@code .ci/api} and {@code keep-release} take the last of these for the latest release. */
+  static final Release SIXTH = new Release("9c1ad218");
 
   /** The exit code of {@code release-jars} in a copy without the git history. */
   private static final int NO_HISTORY = 77;
@@ -94,6 +96,11 @@ final class Release {
   /** Returns whether the fixtures have {@link FourthFeatures}, as they do from release 4 on. */
   boolean hasFourthFeatures() {
     return Files.exists(home.resolve("program/depot/Seats.java"));
+  }
+
+  /** Returns whether the region's tours include {@link SixthTour}, as they do from release 6 on. */
+  boolean hasSixthFeatures() {
+    return Files.exists(home.resolve("program/depot/Stock.java"));
   }
 
   /**

@@ -78,7 +78,7 @@ class ReleasedClientsWithTokensTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"5a07fdc5", "bf356546", "2e80fa0c"})
+  @ValueSource(strings = {"5a07fdc5", "bf356546", "2e80fa0c", "9c1ad218"})
   void theJavaClientKeepsSyncing(String commit) throws Exception {
     assertThat(new Release(commit).run(folder, TokenTour.class, URL, folder.toString()))
         .contains("/" + commit + "/lib/converge-edge-client");
@@ -86,7 +86,12 @@ class ReleasedClientsWithTokensTest {
 
   /** Release 3 keeps a connection's token for a new subscription, whatever the gateway does. */
   @ParameterizedTest
-  @CsvSource({"5a07fdc5, rotate widen", "bf356546, rotate", "2e80fa0c, rotate widen"})
+  @CsvSource({
+    "5a07fdc5, rotate widen",
+    "bf356546, rotate",
+    "2e80fa0c, rotate widen",
+    "9c1ad218, rotate widen"
+  })
   void theJavaScriptClientKeepsSyncing(String commit, String steps) throws Exception {
     assumeTrue(BrowserRelease.isAvailable(), "needs Chromium, Node.js and 'npm ci'");
     run("tar", "-xzf", new Release(commit).file("client.tgz").toString(), "-C", folder.toString());

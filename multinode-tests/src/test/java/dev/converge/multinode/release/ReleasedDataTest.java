@@ -57,7 +57,8 @@ class ReleasedDataTest {
   }
 
   static List<Release> releases() {
-    return List.of(Release.FIRST, Release.SECOND, Release.THIRD, Release.FOURTH, Release.FIFTH);
+    return List.of(
+        Release.FIRST, Release.SECOND, Release.THIRD, Release.FOURTH, Release.FIFTH, Release.SIXTH);
   }
 
   @ParameterizedTest

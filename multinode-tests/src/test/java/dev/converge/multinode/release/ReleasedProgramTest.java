@@ -25,7 +25,8 @@ class ReleasedProgramTest {
         Arguments.of(Release.SECOND, "depot.Depot"),
         Arguments.of(Release.THIRD, "depot.Depot"),
         Arguments.of(Release.FOURTH, "depot.Depot"),
-        Arguments.of(Release.FIFTH, "depot.Depot"));
+        Arguments.of(Release.FIFTH, "depot.Depot"),
+        Arguments.of(Release.SIXTH, "depot.Depot"));
   }
 
   @TempDir Path folder;

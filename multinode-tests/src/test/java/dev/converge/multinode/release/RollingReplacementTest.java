@@ -51,9 +51,9 @@ class RollingReplacementTest {
     replaced.values().forEach(RestartingNode::stop);
   }
 
-  /** The oldest release that can be in a cluster with this one, and the latest. */
+  /** The oldest release that can be in a cluster with this one, and the latest two. */
   static List<Release> releases() {
-    return List.of(Release.SECOND, Release.FIFTH);
+    return List.of(Release.SECOND, Release.FIFTH, Release.SIXTH);
   }
 
   @ParameterizedTest

@@ -83,31 +83,26 @@ class SplitClusterUpgradeTest {
 
   private void assertUpgradeNamesTheRemedy(int count) throws Exception {
     for (int node = 1; node <= 3; node++) {
-      assertThat(alarms(node)).as("before the upgrade").doesNotContain("rejoin");
+      assertThat(members.alarms(node)).as("before the upgrade").doesNotContain("rejoin");
     }
     for (int node = 1; node <= 3; node++) {
       released.remove(node).close();
       upgraded.add(members.builder(node).startRestarting());
     }
-    Members.await("the alarm at node 1", () -> alarms(1).contains("'converge rejoin' on node-3"));
     Members.await(
-        "the alarm at node 3", () -> alarms(3).contains("'converge rejoin' on this node"));
+        "the alarm at node 1", () -> members.alarms(1).contains("'converge rejoin' on node-3"));
     Members.await(
-        "the rejoin begins",
-        () -> members.http(3).post("/v1/replicas/restore", Map.of()).status() == 202);
+        "the alarm at node 3", () -> members.alarms(3).contains("'converge rejoin' on this node"));
+    members.rejoin(3);
     for (int node = 1; node <= 3; node++) {
       int asked = node;
       awaitCount(node, count);
-      Members.await("the end of the alarm", () -> alarms(asked).equals("[]"));
+      Members.await("the end of the alarm", () -> members.alarms(asked).equals("[]"));
     }
     members
         .http(3)
         .post("/v1/entities/counter/c?write=final", Map.of("command", "increment"))
         .expectSuccess();
-  }
-
-  private String alarms(int node) {
-    return members.http(node).get("/v1/status").body().path("alarms").toString();
   }
 
   private void increment(int node) {
@@ -118,21 +113,7 @@ class SplitClusterUpgradeTest {
   }
 
   private void awaitCount(int node, int count) throws Exception {
-    Members.await(
-        "node " + node + " counts " + count,
-        () -> {
-          try {
-            return members
-                    .http(node)
-                    .get("/v1/entities/counter/c")
-                    .body()
-                    .at("/state/value")
-                    .asInt()
-                == count;
-          } catch (UncheckedIOException isRestarting) {
-            return false;
-          }
-        });
+    members.awaitCount(node, "/v1/entities/counter/c", count);
   }
 
   private void startReleased(IntFunction<NodeConfig> configs, int... nodes) {

@@ -50,7 +50,7 @@ class RecordedCallsTest {
   private static final Set<String> withHeader = new HashSet<>();
 
   @ParameterizedTest
-  @ValueSource(strings = {"bf356546", "64047ab4", "2e80fa0c"})
+  @ValueSource(strings = {"bf356546", "64047ab4", "2e80fa0c", "9c1ad218"})
   void the_declared_services_keep_the_bytes_of_a_release(String release) throws Exception {
     SoftAssertions softly = new SoftAssertions();
     for (String line : Files.readAllLines(RELEASES.resolve(release + "/region/calls.jsonl"))) {

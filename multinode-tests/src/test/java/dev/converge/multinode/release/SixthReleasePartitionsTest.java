@@ -1,0 +1,22 @@
+package dev.converge.multinode.release;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** The nodes of release 6 with four partitions, their devices, and the release's clients. */
+@Tag("integration")
+class SixthReleasePartitionsTest extends ReleasedClusterWithClients {
+  SixthReleasePartitionsTest() {
+    super(Release.SIXTH.part("partitioned"), Features.SETTINGS + "converge.partitions.count = 4");
+  }
+
+  @Test
+  void theKafkaConnectorResumesAtItsOffset() throws Exception {
+    KafkaOffsets.assertResumes(release, members.url(1));
+  }
+
+  @Test
+  void aSqliteStoreAndAHubOpenTheirDatabasesAndSendTheirPendingWrites() throws Exception {
+    browser().openSqliteFixture();
+  }
+}
