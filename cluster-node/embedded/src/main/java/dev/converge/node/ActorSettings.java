@@ -3,6 +3,7 @@ package dev.converge.node;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValueFactory;
+import dev.converge.node.config.NodeSettings;
 import dev.converge.node.cluster.LinkAddresses;
 import dev.converge.node.config.NetworkConfig;
 import dev.converge.node.config.NodeConfig;
@@ -59,7 +60,7 @@ final class ActorSettings {
         .withFallback(ConfigFactory.parseResources("converge-node.conf"))
         .withFallback(ofFeatures)
         .withFallback(journal)
-        .withFallback(inherited(PekkoManifests.loadConfig(), raw));
+        .withFallback(inherited(NodeSettings.application(raw), raw));
   }
 
   /** Returns the part of {@code application.conf} that applies to the node's own actor system. */

@@ -1,7 +1,9 @@
 package dev.converge.node;
 
 import com.typesafe.config.Config;
+import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
+import dev.converge.node.config.NodeSettings;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.RegionSettings;
 import dev.converge.node.entity.HostedType;
@@ -142,7 +144,7 @@ public final class NodeBuilder {
       Optional<RegionSettings> region = RegionSettings.from(settings, config);
       return new NodeSetup(
           region.map(it -> it.applyTo(config)).orElse(config),
-          settings,
+          NodeSettings.complete(settings),
           unserved,
           List.copyOf(served),
           wallMillis,
@@ -150,7 +152,7 @@ public final class NodeBuilder {
           runsActorPlugins,
           region,
           prepared::isDone);
-    } catch (IllegalArgumentException e) {
+    } catch (IllegalArgumentException | ConfigException e) {
       throw new StartupException(config.name() + " cannot start: " + e.getMessage(), e);
     }
   }

@@ -163,7 +163,7 @@ public record StorageWiring(
     SharedResources shared =
         new SharedResources(
             layout,
-            MemoryBudget.of(setup.raw().withFallback(PekkoManifests.loadConfig())),
+            MemoryBudget.of(setup.raw()),
             leases,
             setup.wallMillis(),
             () -> new WriteTraces(telemetry, config.name(), config.tracing().showsIds()),

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import dev.converge.node.config.NodeSettings;
 import dev.converge.node.config.AccessSettings;
 import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.config.InvalidConfigException;
@@ -53,7 +54,7 @@ public final class RulesTestKit {
 
   private RulesTestKit(LoadedConfig config) throws InvalidConfigException {
     List<Problem> problems = new ArrayList<>();
-    RuleSettings settings = RuleSettings.from(config.raw(), config.node());
+    RuleSettings settings = RuleSettings.from(NodeSettings.complete(config.raw()), config.node());
     book =
         new RuleBook(
             settings, config.node().documents(), () -> wallMillis.getAsLong(), problems::add);

@@ -2,6 +2,7 @@ package dev.converge.node.testkit;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import dev.converge.node.config.NodeSettings;
 import dev.converge.node.ConvergeNode;
 import dev.converge.node.NodeBuilder;
 import dev.converge.node.config.ConfigLoader;
@@ -73,7 +74,16 @@ public final class ClusterTestKit implements AutoCloseable {
      * added earlier. The kit sets the names, addresses, peers and data directories itself.
      */
     public Builder settings(String hocon) {
-      settings = ConfigFactory.parseString(hocon).withFallback(settings);
+      return settings(ConfigFactory.parseString(hocon));
+    }
+
+    /**
+     * Works like {@link #settings(String)} for parsed settings, such as {@code
+     * ConfigFactory.parseResources("test.conf")}. The nodes read no {@code application.conf} unless
+     * you pass it here, with its real webhooks and databases.
+     */
+    public Builder settings(Config more) {
+      settings = more.withFallback(settings);
       return this;
     }
 
@@ -296,7 +306,8 @@ public final class ClusterTestKit implements AutoCloseable {
       LoadedConfig loaded = ConfigLoader.load(ConfigFactory.parseMap(own).withFallback(settings));
       NodeBuilder builder =
           ConvergeNode.builder(group.place(index, loaded.node().toBuilder()).build())
-              .settings(loaded.raw());
+              .settings(loaded.raw())
+              .settings(NodeSettings.ISOLATED);
       setup.forEach(action -> action.accept(builder, index + 1));
       return builder;
     } catch (InvalidConfigException e) {

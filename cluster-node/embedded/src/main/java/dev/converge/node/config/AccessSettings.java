@@ -3,7 +3,6 @@ package dev.converge.node.config;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigObject;
-import com.typesafe.config.ConfigResolveOptions;
 import dev.converge.node.config.AccessConfig.WithoutToken;
 import dev.converge.node.config.NodeConfig.DocumentTypeConfig;
 import dev.converge.node.config.NodeConfig.OnCreateCreate;
@@ -75,19 +74,13 @@ public record AccessSettings(
     }
   }
 
-  /**
-   * Reads a node's settings and schema files. As in the node's actor system, keys that {@code raw}
-   * lacks come from system properties and {@code application.conf}.
-   */
+  /** Reads a node's settings and schema files. */
   public static AccessSettings from(Config raw, NodeConfig node) throws InvalidConfigException {
     return read(raw, node).access();
   }
 
   static RuleSettings read(Config raw, NodeConfig node) throws InvalidConfigException {
-    Config all =
-        raw.withFallback(PekkoManifests.loadConfig().withOnlyPath("converge"))
-            .withFallback(ConfigFactory.parseString("converge {}"))
-            .resolve(ConfigResolveOptions.defaults().setAllowUnresolved(true));
+    Config all = Section.resolved(raw.withFallback(ConfigFactory.parseString("converge {}")));
     List<Problem> problems = new ArrayList<>();
     Section converge = new Section(all.getObject("converge"), "converge", problems, warning -> {});
     Section access = converge.section("access");

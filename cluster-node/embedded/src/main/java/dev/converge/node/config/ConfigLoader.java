@@ -37,7 +37,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class ConfigLoader {
   private static final String LOCAL_CLUSTER = "local-cluster.conf";
-  private static final String LOG_LEVEL = "converge.log.level";
   private static final long KIB = 1024;
   private static final long MIB = 1024 * KIB;
 
@@ -67,7 +66,11 @@ public final class ConfigLoader {
     }
     try {
       LoadedConfig loaded =
-          load(file.toString(), Utf8Files.parse(file, warnings), overrides(), warnings);
+          load(
+              file.toString(),
+              Utf8Files.parse(file, warnings),
+              overrides(ConfigFactory.systemProperties()),
+              warnings);
       List<Problem> problems = new ArrayList<>();
       MisplacedKeys.check(loaded, problems, warnings);
       if (!problems.isEmpty()) {
@@ -140,14 +143,11 @@ public final class ConfigLoader {
       throws InvalidConfigException {
     Config raw;
     try {
-      raw = overrides.withFallback(said).withFallback(ReferenceSettings.DEFAULTS).resolve();
+      raw =
+          withoutForeignProperties(
+              overrides.withFallback(said).withFallback(ReferenceSettings.DEFAULTS).resolve());
     } catch (ConfigException e) {
       throw unreadable(source, e);
-    }
-    // The settings of an actor system include the system properties, and this one is for the log.
-    if (raw.hasPath(LOG_LEVEL)
-        && raw.getValue(LOG_LEVEL).origin().description().equals("system properties")) {
-      raw = raw.withoutPath("converge.log");
     }
     List<Problem> problems = new ArrayList<>();
     ConfigValue root = raw.root().get("converge");
@@ -166,25 +166,27 @@ public final class ConfigLoader {
     return new InvalidConfigException(source + " cannot be parsed: " + e.getMessage(), e);
   }
 
-  private static Config overrides() {
-    return overrides(ConfigFactory.systemProperties());
+  /** Extracts the node's settings from the system properties. */
+  static Config overrides(Config properties) {
+    return withoutForeignProperties(properties.withOnlyPath("converge"))
+        .withFallback(properties.withOnlyPath("pekko"));
   }
 
   /**
-   * Extracts the node's settings from {@code properties}. Settings stand in sections; a plain value
-   * directly under {@code converge}, such as the seed of a test, is meant for somebody else in this
-   * process, and {@code converge.log.level} for the log.
+   * Removes the system properties that are not a node's settings, which an actor system's settings
+   * contain too: {@code converge.log.level}, and plain values outside the sections, such as the
+   * seed of a test.
    */
-  static Config overrides(Config properties) {
-    Config result = ConfigFactory.empty();
-    if (properties.hasPath("pekko")) {
-      result = result.withValue("pekko", properties.getValue("pekko"));
-    }
-    if (properties.root().get("converge") instanceof ConfigObject converge) {
+  private static Config withoutForeignProperties(Config settings) {
+    Config result = settings;
+    if (settings.root().get("converge") instanceof ConfigObject converge) {
       for (Map.Entry<String, ConfigValue> e : converge.entrySet()) {
-        boolean isSection = e.getValue() instanceof ConfigObject && !e.getKey().equals("log");
-        if (isSection || e.getKey().equals("peers")) {
-          result = result.withValue(ConfigUtil.joinPath("converge", e.getKey()), e.getValue());
+        boolean isSetting =
+            e.getValue() instanceof ConfigObject
+                ? !e.getKey().equals("log")
+                : e.getKey().equals("peers");
+        if (!isSetting && e.getValue().origin().description().equals("system properties")) {
+          result = result.withoutPath(ConfigUtil.joinPath("converge", e.getKey()));
         }
       }
     }

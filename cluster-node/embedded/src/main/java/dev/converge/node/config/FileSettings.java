@@ -1,12 +1,8 @@
 package dev.converge.node.config;
 
 import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
-import com.typesafe.config.ConfigResolveOptions;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -38,23 +34,12 @@ public record FileSettings(
           PATH + ".keep-unused", "30d");
 
   /**
-   * Returns the file settings of a node. As in the node's actor system, keys that {@code raw} lacks
-   * come from system properties and {@code application.conf}.
+   * Returns the file settings of a node.
    *
    * @throws IllegalArgumentException if a value is invalid
    */
   public static FileSettings from(Config raw) {
-    Config all =
-        raw.withFallback(PekkoManifests.loadConfig().withOnlyPath(PATH))
-            .withFallback(ConfigFactory.parseMap(DEFAULTS))
-            .resolve(ConfigResolveOptions.defaults().setAllowUnresolved(true));
-    List<Problem> problems = new ArrayList<>();
-    Section converge = new Section(all.getObject("converge"), "converge", problems, warning -> {});
-    FileSettings settings = read(converge.section("files"));
-    if (!problems.isEmpty()) {
-      throw new IllegalArgumentException(problems.get(0).toString());
-    }
-    return settings;
+    return Section.readWithDefaults(raw, "files", DEFAULTS, FileSettings::read);
   }
 
   static FileSettings read(Section section) {

@@ -21,13 +21,12 @@ public final class IndexSettings {
   private IndexSettings() {}
 
   /**
-   * Returns the paths of each index, by type and name. As in the node's actor system, keys that the
-   * settings lack come from system properties and {@code application.conf}.
+   * Returns the paths of each index, by type and name.
    *
    * @throws IllegalArgumentException if an index is invalid
    */
   public static Map<String, Map<String, List<String>>> from(Config raw, NodeConfig node) {
-    return Section.readWithDefaults(
+    return Section.read(
         raw, "indexes", Map.of(), section -> Map.copyOf(read(section, node.documents())));
   }
 

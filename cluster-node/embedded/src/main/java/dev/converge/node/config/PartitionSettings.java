@@ -1,13 +1,9 @@
 package dev.converge.node.config;
 
 import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
-import com.typesafe.config.ConfigResolveOptions;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.pekko.partition.PartitionId;
 import dev.converge.pekko.partition.PartitionLayout;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -25,25 +21,14 @@ public final class PartitionSettings {
   private PartitionSettings() {}
 
   /**
-   * Returns the layout in a node's settings. As in the node's actor system, keys that they lack
-   * come from system properties and {@code application.conf}.
+   * Returns the layout in a node's settings.
    *
    * @throws IllegalArgumentException if a value is invalid
    */
   public static PartitionLayout from(Config raw) {
     // Parsing the reference file once more for this one default would delay every start.
-    Config single = ConfigFactory.parseMap(Map.of(PATH + ".count", PartitionLayout.SINGLE.count()));
-    Config all =
-        raw.withFallback(PekkoManifests.loadConfig().withOnlyPath(PATH))
-            .withFallback(single)
-            .resolve(ConfigResolveOptions.defaults().setAllowUnresolved(true));
-    List<Problem> problems = new ArrayList<>();
-    Section converge = new Section(all.getObject("converge"), "converge", problems, warning -> {});
-    PartitionLayout layout = read(converge.section("partitions"));
-    if (!problems.isEmpty()) {
-      throw new IllegalArgumentException(problems.get(0).toString());
-    }
-    return layout;
+    Map<String, ?> single = Map.of(PATH + ".count", PartitionLayout.SINGLE.count());
+    return Section.readWithDefaults(raw, "partitions", single, PartitionSettings::read);
   }
 
   /**

@@ -2,8 +2,6 @@ package dev.converge.node.config;
 
 import com.typesafe.config.Config;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.function.Function;
 
 /**
@@ -27,8 +25,7 @@ public final class RetirementSettings {
   private RetirementSettings() {}
 
   /**
-   * Returns the silence after which a member is retired; zero for never. As in the node's actor
-   * system, a key that {@code raw} lacks comes from system properties and {@code application.conf}.
+   * Returns the silence after which a member is retired; zero for never.
    *
    * @throws IllegalArgumentException if the value is invalid
    */
@@ -74,16 +71,7 @@ public final class RetirementSettings {
   }
 
   private static <T> T value(Config raw, String key, T absent, Function<Section, T> read) {
-    Config source = raw.hasPath(SECTION + "." + key) ? raw : PekkoManifests.loadConfig();
-    if (!source.hasPath(SECTION + "." + key)) {
-      return absent;
-    }
-    List<Problem> problems = new ArrayList<>();
-    T value = read.apply(new Section(source.getObject(SECTION), SECTION, problems, warning -> {}));
-    if (!problems.isEmpty()) {
-      throw new IllegalArgumentException(problems.get(0).toString());
-    }
-    return value;
+    return raw.hasPath(SECTION + "." + key) ? Section.read(raw, "replicas", absent, read) : absent;
   }
 
   /** Checks the section, and returns whether finality resumes without an operator. */

@@ -2,6 +2,7 @@ package dev.converge.node.config;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
+import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigList;
 import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigOrigin;
@@ -49,19 +50,19 @@ final class Section {
   }
 
   /**
-   * Reads one section of {@code converge}. As in the node's actor system, keys that the settings
-   * lack come from system properties and {@code application.conf}.
+   * Reads one section of {@code converge}.
    *
    * @throws IllegalArgumentException with the first problem
    */
-  static <T> T readWithDefaults(Config raw, String name, T absent, Function<Section, T> reader) {
-    String path = "converge." + name;
-    Config all =
-        raw.withFallback(PekkoManifests.loadConfig().withOnlyPath(path))
-            .resolve(ConfigResolveOptions.defaults().setAllowUnresolved(true));
-    if (!all.hasPath(path)) {
-      return absent;
-    }
+  static <T> T read(Config raw, String name, T absent, Function<Section, T> reader) {
+    Config all = resolved(raw);
+    return all.hasPath("converge." + name) ? readWithDefaults(all, name, Map.of(), reader) : absent;
+  }
+
+  /** Works like the other {@code read} for a section with defaults, by their full keys. */
+  static <T> T readWithDefaults(
+      Config raw, String name, Map<String, ?> defaults, Function<Section, T> reader) {
+    Config all = resolved(raw.withFallback(ConfigFactory.parseMap(defaults)));
     List<Problem> problems = new ArrayList<>();
     Section converge = new Section(all.getObject("converge"), "converge", problems, warning -> {});
     T read = reader.apply(converge.section(name));
@@ -69,6 +70,10 @@ final class Section {
       throw new IllegalArgumentException(problems.get(0).toString());
     }
     return read;
+  }
+
+  static Config resolved(Config raw) {
+    return raw.resolve(ConfigResolveOptions.defaults().setAllowUnresolved(true));
   }
 
   /** Returns the object under {@code key}; an empty one where it is absent or something else. */

@@ -1,11 +1,7 @@
 package dev.converge.node.config;
 
 import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
-import com.typesafe.config.ConfigResolveOptions;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 
 /**
@@ -24,23 +20,12 @@ public record TimerSettings(int maxRate, Duration takeoverDelay) {
       Map.of(PATH + ".max-rate", 500, PATH + ".takeover-delay", "3s");
 
   /**
-   * Returns the timer settings of a node. As in the node's actor system, keys that {@code raw}
-   * lacks come from system properties and {@code application.conf}.
+   * Returns the timer settings of a node.
    *
    * @throws IllegalArgumentException if a value is invalid
    */
   public static TimerSettings from(Config raw) {
-    Config all =
-        raw.withFallback(PekkoManifests.loadConfig().withOnlyPath(PATH))
-            .withFallback(ConfigFactory.parseMap(DEFAULTS))
-            .resolve(ConfigResolveOptions.defaults().setAllowUnresolved(true));
-    List<Problem> problems = new ArrayList<>();
-    Section converge = new Section(all.getObject("converge"), "converge", problems, warning -> {});
-    TimerSettings settings = read(converge.section("timers"));
-    if (!problems.isEmpty()) {
-      throw new IllegalArgumentException(problems.get(0).toString());
-    }
-    return settings;
+    return Section.readWithDefaults(raw, "timers", DEFAULTS, TimerSettings::read);
   }
 
   static TimerSettings read(Section section) {

@@ -36,12 +36,12 @@ public record WebhookSettings(
   }
 
   /**
-   * Returns the webhooks of the settings, the system properties and {@code application.conf}.
+   * Returns the webhooks of a node.
    *
    * @throws IllegalArgumentException if one is invalid
    */
   public static List<WebhookSettings> from(Config raw) {
-    return Section.readWithDefaults(raw, "webhooks", List.of(), section -> read(section, true));
+    return Section.read(raw, "webhooks", List.of(), section -> read(section, true));
   }
 
   /**

@@ -434,7 +434,8 @@ class ConfigLoaderTest {
                     "converge.http.port",
                     "9001",
                     "user.name",
-                    "x")));
+                    "x"),
+                ConfigFactory.systemProperties().origin().description()));
 
     assertThat(overrides.root().unwrapped())
         .isEqualTo(Map.of("converge", Map.of("http", Map.of("port", "9001"))));
@@ -444,7 +445,7 @@ class ConfigLoaderTest {
   @Test
   void theLogLevelIsAcceptedOnlyAsASystemProperty() throws Exception {
     Config node = ConfigFactory.parseString("converge.node.name = a");
-    Map<String, String> level = Map.of("converge.log.level", "WARN");
+    Map<String, String> level = Map.of("converge.log.level", "WARN", "converge.seed", "7");
     String properties = ConfigFactory.systemProperties().origin().description();
 
     Config withProperty = ConfigFactory.parseMap(level, properties).withFallback(node);

@@ -1,5 +1,6 @@
 package dev.converge.node.cli;
 
+import dev.converge.node.config.NodeSettings;
 import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.config.IndexSettings;
 import dev.converge.node.config.InvalidConfigException;
@@ -71,7 +72,8 @@ final class ConfigCommand implements Callable<Integer> {
     List<Problem> warnings = new ArrayList<>();
     LoadedConfig loaded = ConfigLoader.load(file, warnings::add);
     NodeConfig node = loaded.node();
-    String rules = compile(RuleSettings.from(loaded.raw(), node), node).hash();
+    String rules =
+        compile(RuleSettings.from(NodeSettings.complete(loaded.raw()), node), node).hash();
     List<String> typeWarnings = checkTypes(loaded);
     PrintWriter out = spec.commandLine().getOut();
     Stream.concat(warnings.stream(), typeWarnings.stream())
@@ -146,8 +148,8 @@ final class ConfigCommand implements Callable<Integer> {
 
   /** Checks the webhooks and indexes against the entity types, and returns the warnings. */
   private List<String> checkTypes(LoadedConfig loaded) throws StartupException {
-    List<WebhookSettings> webhooks = WebhookSettings.from(loaded.raw());
-    var indexes = IndexSettings.from(loaded.raw(), loaded.node());
+    List<WebhookSettings> webhooks = WebhookSettings.from(NodeSettings.complete(loaded.raw()));
+    var indexes = IndexSettings.from(NodeSettings.complete(loaded.raw()), loaded.node());
     List<String> warnings = new ArrayList<>();
     if (webhooks.isEmpty() && indexes.isEmpty()) {
       return warnings;

@@ -1,8 +1,6 @@
 package dev.converge.node.cli;
 
 import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
-import com.typesafe.config.ConfigResolveOptions;
 import dev.converge.node.ConvergeNode;
 import dev.converge.node.NodeBuilder;
 import dev.converge.node.RestartingNode;
@@ -14,11 +12,8 @@ import dev.converge.pekko.threads.Daemon;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,10 +28,6 @@ final class WarmUp {
 
   /** A node that has reached no peer by then is the only one that can serve. */
   private static final Duration PEER_TIMEOUT = Duration.ofSeconds(3);
-
-  /** Every node in a JVM inherits its settings. These are ignored, or name nothing outside it. */
-  private static final Pattern HARMLESS =
-      Pattern.compile("converge\\.(node|http|remote|peers|log|memory|replicas)\\b.*");
 
   private final RestartingNode node;
   private final CompletableFuture<Void> ended;
@@ -54,17 +45,6 @@ final class WarmUp {
     if (limit.isZero() || config.peers().isEmpty()) {
       return builder.startRestarting();
     }
-    List<String> inherited =
-        unsafeKeys(
-            ConfigFactory.systemProperties().withFallback(ConfigFactory.defaultApplication()));
-    if (!inherited.isEmpty()) {
-      LOG.warn(
-          "skipping {}, because its temporary nodes would inherit {} from system properties or"
-              + " application.conf; move these settings to the node's configuration file",
-          SETTING,
-          inherited);
-      return builder.startRestarting();
-    }
     CompletableFuture<Void> ended = new CompletableFuture<>();
     RestartingNode node = builder.readyAfter(ended).startRestarting();
     ended.completeOnTimeout(null, limit.toMillis(), TimeUnit.MILLISECONDS);
@@ -73,19 +53,6 @@ final class WarmUp {
     WarmUp warmUp = new WarmUp(node, ended);
     Daemon.thread("warm-up", () -> warmUp.run(config.dataDir().resolve("warm-up"))).start();
     return node;
-  }
-
-  /** Returns the settings that could lead a temporary node to a real database or endpoint. */
-  static List<String> unsafeKeys(Config shared) {
-    return shared
-        .withOnlyPath("converge")
-        .resolve(ConfigResolveOptions.defaults().setAllowUnresolved(true))
-        .entrySet()
-        .stream()
-        .map(Map.Entry::getKey)
-        .filter(key -> !HARMLESS.matcher(key).matches())
-        .sorted()
-        .toList();
   }
 
   private void run(Path directory) {

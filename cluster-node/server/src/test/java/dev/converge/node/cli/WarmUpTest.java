@@ -33,17 +33,6 @@ class WarmUpTest {
   private final int port = FreePorts.row(4, new Random());
 
   @Test
-  void onlySettingsThatNameNothingOutsideTheProcessMayBeInherited() {
-    String settings =
-        """
-        converge { http.port = 1, log.level = WARN, region.name = eu, webhooks.a.url = ${elsewhere}, nodes = 1 }
-        pekko.loglevel = INFO
-        """;
-    assertThat(WarmUp.unsafeKeys(ConfigFactory.parseString(settings)))
-        .containsExactly("converge.nodes", "converge.region.name", "converge.webhooks.a.url");
-  }
-
-  @Test
   @Tag("integration")
   void everyTrainingRequestSucceedsAndStrangersAreRefused() throws Exception {
     Path directory = folder.resolve("training");

@@ -77,7 +77,11 @@ class LargeRegionStoreTest {
             StoreDatabase.at(DatabaseAddress.postgresql(url, "postgres", "")))) {
       assertThat(visit(node)).isEqualTo(1);
     }
-    ActorSystem system = systemWithoutSeed(region.configFile(1));
+    ActorSystem system =
+        ActorSystem.create(
+            "app",
+            ConfigFactory.parseFile(region.configFile(1).toFile())
+                .withFallback(ConfigFactory.load()));
     try {
       ConvergeNode worker =
           Converge.get(system).started().toCompletableFuture().get(60, TimeUnit.SECONDS);
@@ -89,20 +93,6 @@ class LargeRegionStoreTest {
     } finally {
       system.terminate();
       system.getWhenTerminated().toCompletableFuture().get(60, TimeUnit.SECONDS);
-    }
-  }
-
-  /** Pekko adds the system properties to the settings, and the extension refuses unknown keys. */
-  private static ActorSystem systemWithoutSeed(Path file) {
-    String seed = System.clearProperty("converge.seed");
-    ConfigFactory.invalidateCaches();
-    try {
-      return ActorSystem.create(
-          "app", ConfigFactory.parseFile(file.toFile()).withFallback(ConfigFactory.load()));
-    } finally {
-      if (seed != null) {
-        System.setProperty("converge.seed", seed);
-      }
     }
   }
 

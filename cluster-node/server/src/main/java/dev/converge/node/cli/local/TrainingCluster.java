@@ -1,6 +1,7 @@
 package dev.converge.node.cli.local;
 
 import com.typesafe.config.ConfigFactory;
+import dev.converge.node.config.NodeSettings;
 import dev.converge.node.config.AccessConfig;
 import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.config.InvalidConfigException;
@@ -33,7 +34,8 @@ import java.util.stream.Stream;
 
 /**
  * Two temporary nodes in this JVM, whose requests make it load and compile the code that a real
- * node runs. They have their own directory, ports on loopback and token, and know no other node.
+ * node runs. They have their own directory, ports on loopback and token, know no other node, and
+ * take no settings from the application.
  */
 public final class TrainingCluster implements AutoCloseable {
   /** The JDK keeps no more idle connections to one server. */
@@ -102,7 +104,9 @@ public final class TrainingCluster implements AutoCloseable {
               .build();
       nodes.add(
           runner.start(
-              config, ConfigFactory.parseString("converge.security.idempotency-per-caller = on")));
+              config,
+              ConfigFactory.parseString("converge.security.idempotency-per-caller = on")
+                  .withFallback(NodeSettings.ISOLATED)));
     } catch (StartupException | InvalidConfigException e) {
       throw new CompletionException(e);
     }
