@@ -4,7 +4,6 @@ import dev.converge.crdt.platform.Backports;
 import dev.converge.engine.testkit.CommandOutcome;
 import dev.converge.engine.testkit.ReplicatedEntityTestKit;
 import dev.converge.pekko.value.Copies;
-import dev.converge.pekko.value.GuardedModel;
 import java.util.function.UnaryOperator;
 
 /**
@@ -25,14 +24,15 @@ public final class EntityTestKit {
    */
   public static <C, E, S> ReplicatedEntityTestKit<S, E, C> of(
       ReplicatedEntity<C, E, S> entity, String... replicas) {
-    return create(entity, event -> event, replicas);
+    return create(entity, new KitChecks(false), event -> event, replicas);
   }
 
   /**
    * Works like {@link #of(ReplicatedEntity, String...)} for the entity {@code example} of a type,
    * with the type's {@linkplain EntityType#timer timers} and revision. Events and states also pass
    * through the type's codecs, so a command fails if a node would refuse its event or could not
-   * store its state.
+   * store its state. Smaller losses and a state that cannot be copied are only logged, unless the
+   * type is {@linkplain EntityType#strict strict}.
    *
    * @throws IllegalArgumentException for a linearizable type on several replicas
    */
@@ -45,13 +45,11 @@ public final class EntityTestKit {
     }
     ReplicatedEntity<C, E, S> entity = type.factory().apply("example");
     StateCodec<S> states = type.states();
+    KitChecks checks = new KitChecks(type);
     ReplicatedEntityTestKit<S, E, C> kit =
-        create(
-            entity,
-            event -> StoredEvents.readBack(type, event, type.events().encode(event)),
-            replicas);
+        create(entity, checks, event -> checks.readBack(type, event), replicas);
     if (states != null) {
-      kit.checkStates(StoredStates.current(states)::encode);
+      kit.checkStates(state -> checks.snapshot(states, state));
     }
     kit.all().forEach(replica -> replica.revision(type.revision()));
     type.timers().forEach(timer -> kit.timerPerItem(timer.name(), timer.due(), timer.command()));
@@ -59,9 +57,12 @@ public final class EntityTestKit {
   }
 
   private static <C, E, S> ReplicatedEntityTestKit<S, E, C> create(
-      ReplicatedEntity<C, E, S> entity, UnaryOperator<E> stored, String... replicas) {
+      ReplicatedEntity<C, E, S> entity,
+      KitChecks checks,
+      UnaryOperator<E> stored,
+      String... replicas) {
     return ReplicatedEntityTestKit.create(
-        GuardedModel.forTests(entity.model()),
+        checks.model(entity.model()),
         (state, command) -> {
           S own = Copies.of(state);
           return outcome(entity.onCommand(own, command, () -> own), stored);

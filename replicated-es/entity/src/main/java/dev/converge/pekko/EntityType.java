@@ -386,7 +386,20 @@ public record EntityType<C, E, S>(
    * if none of them needs the lost part.
    */
   public EntityType<C, E, S> warnOnLossyEvents() {
-    return with(Revision.of(factory).withBehavior(behavior().acceptingLoss()));
+    return with(Revision.of(factory).withBehavior(behavior().accepting(Revision.Losses.ALL)));
+  }
+
+  /**
+   * Returns a copy that refuses an event with any loss. By default, small ones cause only a
+   * warning: a null that is read back as an empty value, or a private field that Jackson cannot
+   * store.
+   *
+   * <p>The test kits then also fail, instead of logging a warning, if a state cannot be copied or
+   * stored exactly, or if a node would raise an alarm about the entity's code. This option and
+   * {@link #warnOnLossyEvents} replace each other.
+   */
+  public EntityType<C, E, S> strict() {
+    return with(Revision.of(factory).withBehavior(behavior().accepting(Revision.Losses.NONE)));
   }
 
   /**
@@ -458,7 +471,7 @@ public record EntityType<C, E, S>(
 
   @Override
   public EntityModel<S, E> model() {
-    return factory.apply("example").model();
+    return new KitChecks(this).model(factory.apply("example").model());
   }
 
   /** Returns the persistence id of the entity {@code id}, which is also its key in the index. */

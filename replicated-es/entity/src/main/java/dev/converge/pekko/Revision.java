@@ -74,15 +74,23 @@ record Revision<C, E, S>(
     LINEARIZABLE
   }
 
+  /** Which losses of information a type accepts in its events, with a warning. */
+  enum Losses {
+    NONE,
+    /** Those that version 0.5.0 accepted. */
+    TOLERATED,
+    ALL
+  }
+
   /** The reactions of an entity type, and how it treats commands and events. */
   record Behavior<E, S>(
       List<NamedReaction<E, S>> reactions,
       List<Class<?>> internal,
       @Nullable EventCodec<?> commands,
-      boolean acceptsLoss,
+      Losses losses,
       Writers writers) {
     static <E, S> Behavior<E, S> none() {
-      return new Behavior<E, S>(List.of(), List.of(), null, false, Writers.UNDECLARED);
+      return new Behavior<E, S>(List.of(), List.of(), null, Losses.TOLERATED, Writers.UNDECLARED);
     }
 
     Behavior<E, S> withReaction(String type, NamedReaction<E, S> reaction) {
@@ -96,7 +104,7 @@ record Revision<C, E, S>(
       }
       List<NamedReaction<E, S>> more = new ArrayList<>(reactions);
       more.add(reaction);
-      return new Behavior<>(List.copyOf(more), internal, commands, acceptsLoss, writers);
+      return new Behavior<>(List.copyOf(more), internal, commands, losses, writers);
     }
 
     Behavior<E, S> withTargets(int index, List<String> types) {
@@ -108,25 +116,25 @@ record Revision<C, E, S>(
           index,
           new NamedReaction<>(
               old.name(), old.awaitsFinality(), old.events(), old.reaction(), targets));
-      return new Behavior<>(List.copyOf(changed), internal, commands, acceptsLoss, writers);
+      return new Behavior<>(List.copyOf(changed), internal, commands, losses, writers);
     }
 
     Behavior<E, S> withInternal(Class<?> command) {
       List<Class<?>> more = new ArrayList<>(internal);
       more.add(command);
-      return new Behavior<>(reactions, List.copyOf(more), commands, acceptsLoss, writers);
+      return new Behavior<>(reactions, List.copyOf(more), commands, losses, writers);
     }
 
     Behavior<E, S> withCommands(EventCodec<?> codec) {
-      return new Behavior<>(reactions, internal, codec, acceptsLoss, writers);
+      return new Behavior<>(reactions, internal, codec, losses, writers);
     }
 
-    Behavior<E, S> acceptingLoss() {
-      return new Behavior<>(reactions, internal, commands, true, writers);
+    Behavior<E, S> accepting(Losses accepted) {
+      return new Behavior<>(reactions, internal, commands, accepted, writers);
     }
 
     Behavior<E, S> with(Writers declared) {
-      return new Behavior<>(reactions, internal, commands, acceptsLoss, declared);
+      return new Behavior<>(reactions, internal, commands, losses, declared);
     }
 
     boolean isInternal(Class<?> command) {

@@ -4,41 +4,57 @@ import dev.converge.pekko.codec.Cbor;
 import dev.converge.pekko.value.Copies;
 import dev.converge.pekko.wire.WireException;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Checks that storing an event keeps its information. For the project's own modules. */
 public final class StoredEvents {
   private StoredEvents() {}
 
   /**
-   * Returns {@code decoded} if it has all the information of {@code event}.
+   * Returns {@code decoded} if it has all the information of {@code event}, or if the type accepts
+   * the loss.
    *
-   * @param warnings gets the loss of a type that {@linkplain EntityType#warnOnLossyEvents accepts}
-   *     it
+   * @param warnings gets an accepted loss
    * @throws WireException otherwise, with the class, the field and the remedy
    */
   public static <E> E verified(
       EntityType<?, E, ?> type, E event, E decoded, Consumer<String> warnings) {
-    try {
-      return exact(type, event, decoded);
-    } catch (WireException loss) {
-      if (!Revision.of(type.factory()).behavior().acceptsLoss()) {
-        throw new WireException(
-            loss.getMessage() + ". If no handler needs it, call warnOnLossyEvents() on the type",
-            null);
-      }
-      warnings.accept(loss.getMessage() + ". It is stored because of warnOnLossyEvents()");
+    Cbor.Loss loss = loss(type, event, decoded);
+    if (loss == null) {
       return decoded;
     }
+    Revision.Losses accepted = Revision.of(type.factory()).behavior().losses();
+    if (accepted == Revision.Losses.ALL) {
+      warnings.accept(loss.message() + ". It is stored because of warnOnLossyEvents()");
+    } else if (accepted == Revision.Losses.NONE) {
+      throw new WireException(loss.message() + ". It is refused because of strict()", null);
+    } else if (loss.isTolerated()) {
+      warnings.accept(
+          loss.message() + ". Handlers get it as it is stored; a strict() type would refuse it");
+    } else {
+      throw new WireException(
+          loss.message() + ". If no handler needs it, call warnOnLossyEvents() on the type", null);
+    }
+    return decoded;
   }
 
   /** Works like {@link #verified}, but accepts no loss, because a handler has seen the original. */
   public static <E> E exact(EntityType<?, E, ?> type, E event, E decoded) {
-    return Cbor.verified(
-        type.events() instanceof MigratingCodec<E> it ? it.plain : type.events(), event, decoded);
+    Cbor.Loss loss = loss(type, event, decoded);
+    if (loss != null) {
+      throw new WireException(loss.message(), null);
+    }
+    return decoded;
   }
 
-  /** Returns an event as handlers get it from the journal, unless a node would refuse it. */
-  public static <E> E readBack(EntityType<?, E, ?> type, E event, byte[] bytes) {
-    return verified(type, event, Copies.decoded(() -> type.events().decode(bytes)), loss -> {});
+  /** Returns an event as handlers get it from the journal; see {@link #verified}. */
+  public static <E> E readBack(
+      EntityType<?, E, ?> type, E event, byte[] bytes, Consumer<String> warnings) {
+    return verified(type, event, Copies.decoded(() -> type.events().decode(bytes)), warnings);
+  }
+
+  private static <E> Cbor.@Nullable Loss loss(EntityType<?, E, ?> type, E event, E decoded) {
+    return Cbor.loss(
+        type.events() instanceof MigratingCodec<E> it ? it.plain : type.events(), event, decoded);
   }
 }

@@ -52,6 +52,7 @@ public final class TypeFixture {
       throw new IllegalArgumentException("a fixture needs at least one event");
     }
     ReplicatedEntity<?, E, S> entity = type.factory().apply(ID);
+    KitChecks checks = new KitChecks(type);
     List<ReplicatedEvent<E>> events = new ArrayList<>();
     List<Step> steps = new ArrayList<>();
     for (Folded<E> folded : history) {
@@ -62,8 +63,8 @@ public final class TypeFixture {
               folded.event(),
               SessionToken.of(folded.event().context().vector()).text(),
               Math.max(entity.schemaVersion(), type.events().versionOf(event)),
-              stored(type, event),
-              stored(type.states(), NaiveFold.fold(entity.model(), events).state())));
+              stored(checks, type, event),
+              stored(checks, type.states(), NaiveFold.fold(entity.model(), events).state())));
     }
     new FixtureFile(FixtureFile.FORMAT, type.name(), type.revision(), type.keepsHistory(), steps)
         .write(file);
@@ -82,15 +83,16 @@ public final class TypeFixture {
           file + " contains data of type '" + old.type() + "'; the name of a type must not change");
     }
     ReplicatedEntity<?, E, S> entity = type.factory().apply(ID);
+    KitChecks checks = new KitChecks(type);
     List<ReplicatedEvent<E>> events = new ArrayList<>();
     Outcome<S> outcome = new Outcome<>(entity.emptyState(), Optional.empty());
     for (Step step : old.steps()) {
       try {
         E event = read(type, entity.schemaVersion(), step);
-        stored(type, event);
+        stored(checks, type, event);
         events.add(step.event(SessionToken.parse(step.seen()).positions(), event));
         S refolded = NaiveFold.fold(entity.model(), events).state();
-        stored(type.states(), refolded);
+        stored(checks, type.states(), refolded);
         outcome = new Outcome<>(refolded, migrated(type, entity, old, step.state(), refolded));
       } catch (WireException | FoldException | AssertionError e) {
         throw new AssertionError(
@@ -160,28 +162,28 @@ public final class TypeFixture {
     }
   }
 
-  private static <E> byte[] stored(EntityType<?, E, ?> type, E event) {
+  private static <E> byte[] stored(KitChecks checks, EntityType<?, E, ?> type, E event) {
     byte[] bytes = type.events().encode(event);
-    if (!Revision.of(type.factory()).behavior().acceptsLoss()) {
+    if (Revision.of(type.factory()).behavior().losses() != Revision.Losses.ALL) {
       requireEqual(event, type.events().decode(bytes));
     }
-    var unused = StoredEvents.readBack(type, event, bytes);
+    var unused = checks.readBack(type, event);
     return bytes;
   }
 
-  private static <S> byte @Nullable [] stored(@Nullable StateCodec<S> codec, S state) {
+  private static <S> byte @Nullable [] stored(
+      KitChecks checks, @Nullable StateCodec<S> codec, S state) {
     if (codec == null) {
       return null;
     }
-    StateCodec<S> checkpoints = StoredStates.current(codec);
-    byte[] bytes = checkpoints.encode(state);
-    requireEqual(state, checkpoints.decode(bytes));
+    byte[] bytes = checks.snapshot(codec, state);
+    requireEqual(state, StoredStates.current(codec).decode(bytes));
     return bytes;
   }
 
   private static void requireEqual(Object written, Object read) {
     if (!written.equals(read)
-        && Differences.find(Differences.Mode.REPEATED, written, read) != null) {
+        && Differences.find(Differences.Mode.REPEATED, written, read, true) != null) {
       throw new AssertionError(
           written
               + " is decoded as "

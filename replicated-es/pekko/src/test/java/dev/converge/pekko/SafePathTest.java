@@ -16,18 +16,24 @@ import dev.converge.engine.fold.EventContext;
 import dev.converge.engine.testkit.EntityLaws;
 import dev.converge.pekko.Deploys.Paid;
 import dev.converge.pekko.TestCluster.Node;
+import dev.converge.pekko.codec.LoggedWarnings;
 import java.nio.file.Path;
+import java.text.DecimalFormat;
+import java.text.NumberFormat;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
+import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.logging.Logger;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
@@ -194,19 +200,70 @@ class SafePathTest {
     assertThat(node.entities.status().differing().get("ledger/a")).contains("Log.text");
   }
 
+  /** Returns the warnings that the test kits log during an action. */
+  private static List<String> logged(Runnable action) {
+    List<String> warnings = new CopyOnWriteArrayList<>();
+    Logger logger = Logger.getLogger(LoggedWarnings.class.getName());
+    logger.setFilter(record -> !warnings.add(record.getMessage()));
+    try {
+      action.run();
+      return warnings;
+    } finally {
+      logger.setFilter(null);
+    }
+  }
+
+  static final class Price {
+    public long cents;
+    private final NumberFormat format = new DecimalFormat("0.00");
+
+    Price add(Paid paid) {
+      cents += paid.cents();
+      return this;
+    }
+
+    @Override
+    public boolean equals(Object other) {
+      return other instanceof Price price && price.cents == cents;
+    }
+
+    @Override
+    public int hashCode() {
+      return Long.hashCode(cents);
+    }
+
+    @Override
+    public String toString() {
+      return format.format(cents / 100.0);
+    }
+  }
+
   @Test
-  void the_test_kits_name_the_field() {
-    var entity = new Program<>(Log::new, Log::add);
-    assertThatThrownBy(() -> EntityTestKit.of(entity, "a").at("a").run(new Paid(1)))
-        .hasMessageContainingAll("Log.text", "java.util.StringJoiner", "transient");
-    assertThatThrownBy(() -> EntityLaws.of(entity.model()).events(random -> new Paid(1)).check())
-        .hasMessageContaining("Log.text");
+  void the_test_kits_name_the_field_and_fail_only_for_a_strict_type() {
+    var prices = type(Price::new, Price::add).withStates(Price.class);
+    List<Consumer<EntityType<Paid, Paid, Price>>> kits =
+        List.of(
+            type -> {
+              var kit = EntityTestKit.of(type, "a", "b");
+              kit.at("a").run(new Paid(1));
+              kit.at("b").run(new Paid(2));
+              assertThat(kit.deliverAll().at("a").state().cents).isEqualTo(3);
+            },
+            type -> EntityLaws.of(type).events(random -> new Paid(1)).histories(5).check());
+    for (var kit : kits) {
+      assertThat(logged(() -> kit.accept(prices)))
+          .singleElement()
+          .asString()
+          .contains("Price.format");
+      assertThatThrownBy(() -> kit.accept(prices.strict()))
+          .hasMessageContainingAll("Price.format", "java.text.DecimalFormat", "transient");
+    }
   }
 
   record Ticket(UUID id, long cents) {}
 
   @Test
-  void a_random_empty_state_raises_the_alarm_and_fails_the_test_kit() {
+  void a_random_empty_state_raises_the_alarm_and_fails_a_strict_test() {
     var type =
         type(
             () -> new Ticket(UUID.randomUUID(), 0),
@@ -215,7 +272,12 @@ class SafePathTest {
     pay(node, type, 1);
     assertThat(node.entities.status().differing().get("ledger/a"))
         .contains("emptyState() is not deterministic", "Ticket.id");
-    assertThatThrownBy(() -> EntityTestKit.of(type, "a")).hasMessageContaining("Ticket.id");
+    assertThat(logged(() -> EntityTestKit.of(type, "a")))
+        .singleElement()
+        .asString()
+        .contains("Ticket.id");
+    assertThatThrownBy(() -> EntityTestKit.of(type.strict(), "a"))
+        .hasMessageContaining("Ticket.id");
   }
 
   record Shared(LongSummaryStatistics all) {}
@@ -302,6 +364,49 @@ class SafePathTest {
     assertThat(join(node.get(lenient, ID).run(event)).state()).isEqualTo(10);
     assertThat(node.entities.warnings()).singleElement().asString().contains("Tagged.meta");
     assertThat(EntityTestKit.of(lenient, "a").at("a").run(event).state()).isEqualTo(5);
+  }
+
+  record Noted(String text, Optional<String> tag) {}
+
+  @Test
+  void a_null_optional_is_stored_with_a_warning_unless_the_type_is_strict() {
+    var type = Deploys.type("notes", Noted.class, 0L, (sum, it) -> sum + it.text().length());
+    var event = new Noted("hi", null);
+    Node node = cluster.start("n1", type);
+    join(node.get(type, ID).run(event));
+    assertThat(join(node.get(type, ID).run(event)).state()).isEqualTo(4);
+    assertThat(node.entities.warnings())
+        .singleElement()
+        .asString()
+        .contains("Noted.tag", "instead of null")
+        .doesNotContain("comparator");
+
+    var strict = type.strict();
+    Node refusing = deploy(cluster, node, strict);
+    assertThatThrownBy(() -> join(refusing.get(strict, ID).run(event)))
+        .hasMessageContainingAll("Noted.tag", "instead of null", "strict()");
+    assertThat(join(refusing.get(strict, ID).run(new Noted("hi", Optional.empty()))).state())
+        .isEqualTo(6);
+  }
+
+  record NotedAndTagged(Optional<String> tag, Object by) {}
+
+  @Test
+  void a_small_loss_does_not_hide_a_serious_one() {
+    var type = Deploys.type("notes", NotedAndTagged.class, 0L, (sum, it) -> sum + 1);
+    var kit = EntityTestKit.of(type, "a");
+    assertThatThrownBy(() -> kit.at("a").run(new NotedAndTagged(null, new Paid(1))))
+        .hasMessageContainingAll("NotedAndTagged.by", "warnOnLossyEvents");
+  }
+
+  @Test
+  void a_state_for_another_process_leaves_out_such_a_field_with_a_warning() {
+    StateCodec<Log> codec = StateCodec.cbor(Log.class);
+    Log log = new Log().add(new Paid(5));
+    assertThat(logged(() -> assertThat(codec.decode(codec.encode(log)).cents).isEqualTo(5)))
+        .singleElement()
+        .asString()
+        .contains("Java devices", "Log.text");
   }
 
   static final class Cart {

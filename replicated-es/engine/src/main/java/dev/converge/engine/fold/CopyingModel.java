@@ -18,8 +18,8 @@ public interface CopyingModel<S, E> extends EntityModel<S, E> {
   /** Returns a state from which lineages can start even if it is opaque, by asking for it again. */
   S reproducible(Supplier<S> source);
 
-  /** Explains why a state cannot be copied; null if it can, or if only exempt fields cannot. */
-  @Nullable String obstacle(S state);
+  /** Tells a test if a state cannot be copied, unless only exempt fields prevent that. */
+  void reportIfOpaque(S state);
 
   /** Returns where two states differ, whatever their {@code equals} says; null if nowhere. */
   @Nullable String difference(S one, S other);
@@ -40,11 +40,10 @@ public interface CopyingModel<S, E> extends EntityModel<S, E> {
         || (model instanceof CopyingModel<S, ?> copying && copying.difference(one, other) == null);
   }
 
-  /** Fails a test whose state a node would report as opaque. */
+  /** Reports an opaque state to a test kit, which fails only if its type is strict. */
   static <S> void requireCopyable(EntityModel<S, ?> model, S state) {
-    String obstacle = model instanceof CopyingModel<S, ?> copying ? copying.obstacle(state) : null;
-    if (obstacle != null) {
-      throw new AssertionError(obstacle);
+    if (model instanceof CopyingModel<S, ?> copying) {
+      copying.reportIfOpaque(state);
     }
   }
 }

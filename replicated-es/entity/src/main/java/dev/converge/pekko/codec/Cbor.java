@@ -113,7 +113,7 @@ public abstract class Cbor<E> {
     return plain != null ? plain : withPrivateFields(event);
   }
 
-  /** Leaves them out if Jackson cannot handle one, so that {@link #verified} names the field. */
+  /** Leaves them out if Jackson cannot handle one, so that {@link #loss} names the field. */
   private byte[] withPrivateFields(E event) {
     try {
       byte[] bytes = encode(complete.writerFor(type), event);
@@ -155,19 +155,29 @@ public abstract class Cbor<E> {
   }
 
   /**
-   * Returns a decoded event if it has all the information of its original. A custom codec decides
-   * for itself what that is.
+   * What an event loses when it is stored.
    *
-   * @throws WireException otherwise, with the class, the field and the remedy
+   * @param message names the class, the field and the remedy
+   * @param isTolerated whether a type accepts it by default
+   */
+  public record Loss(String message, boolean isTolerated) {}
+
+  /**
+   * Returns null if a decoded event has all the information of its original. A custom codec decides
+   * for itself what that is.
    */
   @SuppressWarnings("unchecked") // the codec is that of the event
-  public static <E> E verified(Object codec, E event, E decoded) {
+  public static <E> @Nullable Loss loss(Object codec, E event, E decoded) {
     String difference =
         codec instanceof Cbor<?> cbor ? ((Cbor<E>) cbor).difference(event, decoded) : null;
-    if (difference != null) {
-      throw PrivateFields.loss("an event of class " + event.getClass().getName(), difference);
+    if (difference == null) {
+      return null;
     }
-    return decoded;
+    String serious = Differences.find(Differences.Mode.EVENT, event, decoded, true);
+    String what = "an event of class " + event.getClass().getName();
+    return new Loss(
+        PrivateFields.loss(what, serious == null ? difference : serious, serious == null),
+        serious == null);
   }
 
   private byte[] encode(ObjectWriter with, E event) {

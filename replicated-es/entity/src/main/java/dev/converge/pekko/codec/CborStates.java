@@ -13,6 +13,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
 import dev.converge.pekko.value.Copies;
+import dev.converge.pekko.value.DataFields;
 import dev.converge.pekko.value.Differences;
 import dev.converge.pekko.wire.TypeGraph;
 import dev.converge.pekko.wire.WireException;
@@ -69,6 +70,8 @@ public abstract class CborStates<S> {
 
   /** The codec with {@link PrivateFields}; null if the classes have none, or this is that codec. */
   private final @Nullable CborStates<S> withPrivate;
+
+  private final LoggedWarnings warnings = new LoggedWarnings();
 
   /** Omits empty optionals, which tells them from components that are null. */
   private final ObjectMapper withoutAbsent;
@@ -133,8 +136,9 @@ public abstract class CborStates<S> {
     WireException cause = null;
     try {
       byte[] all = encoding.apply(withPrivate);
-      lost = lost(state, withPrivate.decode(all));
-      if (lost == null) {
+      S complete = withPrivate.decode(all);
+      lost = lost(state, complete);
+      if (lost == null || isTolerated(state, complete, lost)) {
         return all;
       }
     } catch (WireException e) {
@@ -142,11 +146,30 @@ public abstract class CborStates<S> {
     }
     // The receiver reports what it cannot decode. A field that can neither be stored nor matters to
     // equals is a cache.
-    if (back == null || state.equals(back)) {
+    if (back == null || state.equals(back) || isTolerated(state, back, String.valueOf(lost))) {
       return plain;
     }
-    WireException loss = PrivateFields.loss("a state of type " + name(), String.valueOf(lost));
-    throw new WireException(String.valueOf(loss.getMessage()), cause);
+    throw new WireException(loss(String.valueOf(lost), false), cause);
+  }
+
+  /** Warns of a loss for a receiver if it is one that version 0.5.0 accepted. */
+  private boolean isTolerated(S state, S back, String lost) {
+    boolean isTolerated =
+        !hasStorablePrivateFields()
+            || Differences.find(Differences.Mode.EVENT, state, back, true) == null;
+    if (isTolerated) {
+      warnings.accept("for other workers and Java devices, " + loss(lost, true));
+    }
+    return isTolerated;
+  }
+
+  private boolean hasStorablePrivateFields() {
+    return graph.privateFields().stream()
+        .anyMatch(field -> DataFields.of(field.getDeclaringClass()).hidden().contains(field));
+  }
+
+  private String loss(String difference, boolean isTolerated) {
+    return PrivateFields.loss("a state of type " + name(), difference, isTolerated);
   }
 
   private @Nullable S readBack(byte[] bytes) {
@@ -200,14 +223,23 @@ public abstract class CborStates<S> {
     if (obstacle != null) {
       throw new WireException(obstacle, null);
     }
+    return snapshot(state, false);
+  }
+
+  /** Works like {@link #encodeVerified} for tests, which accept the losses that 0.5.0 accepted. */
+  public byte[] encodeTolerantly(S state) {
+    return snapshot(state, true);
+  }
+
+  private byte[] snapshot(S state, boolean isTolerant) {
     if (withPrivate == null) {
-      return verified(state);
+      return verified(state, isTolerant);
     }
     byte[] bytes;
     try {
-      bytes = verified(state);
+      bytes = verified(state, isTolerant);
     } catch (WireException needsPrivateFields) {
-      bytes = withPrivate.verified(state);
+      bytes = withPrivate.verified(state, isTolerant);
     }
     return ByteBuffer.allocate(TAG_BYTES + bytes.length).put(tag()).put(bytes).array();
   }
@@ -243,14 +275,16 @@ public abstract class CborStates<S> {
     return Arrays.equals(markIncomplete(tag()), Arrays.copyOf(snapshot, TAG_BYTES));
   }
 
-  private byte[] verified(S state) {
+  private byte[] verified(S state, boolean isTolerant) {
     byte[] bytes = write(inOrder, state);
     S back = decode(bytes);
     byte[] again = write(inOrder, back);
-    String difference = Differences.find(Differences.Mode.STATE, state, back);
+    String difference = Differences.find(Differences.Mode.STATE, state, back, isTolerant);
     // A component declared as HashSet or HashMap has no order to keep.
     if (difference != null || (!same(bytes, again) && !same(canonical(state), canonical(back)))) {
-      throw PrivateFields.loss("a state of type " + name(), difference == null ? "it" : difference);
+      boolean isTolerated =
+          difference != null && Differences.find(Differences.Mode.STATE, state, back, true) == null;
+      throw new WireException(loss(difference == null ? "it" : difference, isTolerated), null);
     }
     return bytes;
   }

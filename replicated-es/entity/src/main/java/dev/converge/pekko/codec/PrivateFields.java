@@ -8,7 +8,6 @@ import com.fasterxml.jackson.databind.exc.InvalidDefinitionException;
 import com.fasterxml.jackson.databind.introspect.Annotated;
 import com.fasterxml.jackson.databind.introspect.NopAnnotationIntrospector;
 import dev.converge.pekko.value.DataFields;
-import dev.converge.pekko.wire.WireException;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.util.function.Supplier;
@@ -53,13 +52,17 @@ public final class PrivateFields extends NopAnnotationIntrospector {
     }
   }
 
-  static WireException loss(String what, String difference) {
-    return new WireException(
-        (what + " would lose information: " + difference + " is decoded as another value.")
-            + " Declare its exact class or a sealed type instead of Object, an interface or a superclass, and check for a"
-            + " sorted collection with a comparator, an object that occurs twice, a view of another"
-            + " field, a class that Jackson cannot store, or a constructor that modifies its"
-            + " arguments. If the field is only a cache, mark it transient",
-        null);
+  /** Describes a loss, with the remedies for those that are tolerated, or for the others. */
+  static String loss(String what, String difference, boolean isTolerated) {
+    return (what + " would lose information: " + difference + " is decoded as another value.")
+        + (isTolerated
+            ? " A null can come back as an empty value, a collection comes back as a plain one, and"
+                + " a private field that Jackson cannot store is left out. Use an empty value"
+                + " instead of null, and the exact class of a collection; mark a field that holds"
+                + " no data transient"
+            : " Declare its exact class or a sealed type instead of Object, an interface or a superclass, and check for a"
+                + " sorted collection with a comparator, an object that occurs twice, a view of another"
+                + " field, a class that Jackson cannot store, or a constructor that modifies its"
+                + " arguments. If the field is only a cache, mark it transient");
   }
 }

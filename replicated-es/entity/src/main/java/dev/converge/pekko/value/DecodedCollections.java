@@ -46,6 +46,14 @@ final class DecodedCollections {
             || addAlike(container, one, decoded));
   }
 
+  /** Compares only the containers themselves, for {@link Tolerance}. */
+  static boolean lookAlike(Object one, Object decoded) {
+    return (one instanceof Set) == (decoded instanceof Set)
+        && (one instanceof PriorityQueue) == (decoded instanceof PriorityQueue)
+        && isNatural(comparator(one)) == isNatural(comparator(decoded))
+        && hasAccessOrder(one) == hasAccessOrder(decoded);
+  }
+
   private static boolean addAlike(Object container, Object backing, Object decoded) {
     // A view may be a plain collection over a set, or add at the other end.
     boolean isPlain =
@@ -109,7 +117,7 @@ final class DecodedCollections {
     return null;
   }
 
-  private static boolean isSorted(Object it) {
+  static boolean isSorted(Object it) {
     return it instanceof SortedMap
         || it instanceof SortedSet
         || it instanceof EnumMap

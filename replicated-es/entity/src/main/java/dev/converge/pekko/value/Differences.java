@@ -41,6 +41,7 @@ public final class Differences {
   }
 
   private final Mode mode;
+  private final boolean isTolerant;
   private final IdentityHashMap<Object, Object> partners = new IdentityHashMap<>(2);
 
   /** The containers that were met otherwise than through a read-only view. */
@@ -67,7 +68,8 @@ public final class Differences {
   /** The class of the last value that had no equal. */
   private @Nullable Class<?> lost;
 
-  private Differences(Mode mode, boolean isModified) {
+  private Differences(Mode mode, boolean isModified, boolean isTolerant) {
+    this.isTolerant = isTolerant;
     this.isModified = isModified && mode == Mode.STATE;
     this.mayChange = this.isModified;
     this.wasWritten = mode == Mode.STATE || mode == Mode.EVENT;
@@ -76,7 +78,12 @@ public final class Differences {
 
   /** Returns where two values differ, as in "the field shop.Cart.items"; null if nowhere. */
   public static @Nullable String find(Mode mode, Object one, Object other) {
-    Differences search = new Differences(mode, shapeOfState(one).isModified);
+    return find(mode, one, other, false);
+  }
+
+  /** Works like {@link #find}, but can ignore the differences that {@link Tolerance} accepts. */
+  public static @Nullable String find(Mode mode, Object one, Object other, boolean isTolerant) {
+    Differences search = new Differences(mode, shapeOfState(one).isModified, isTolerant);
     try {
       if (search.same(one, other)) {
         return null;
@@ -114,6 +121,8 @@ public final class Differences {
   private boolean same(@Nullable Object one, @Nullable Object other) {
     if (one == other || ((one instanceof String || one instanceof Number) && one.equals(other))) {
       return true;
+    } else if (isTolerant && Tolerance.accepts(mode, one, other)) {
+      return true;
     }
     lost = one == null ? null : one.getClass();
     if (one == null || other == null) {
@@ -145,7 +154,7 @@ public final class Differences {
 
   /** An object that occurs twice is decoded as two, and a modification would reach only one. */
   private boolean isSplit(Object one, Object decoded, Shape shape) {
-    if (Shape.isShared(shape.kind) || Constants.of(one) != null) {
+    if (isTolerant || Shape.isShared(shape.kind) || Constants.of(one) != null) {
       return false;
     }
     Object content = SerialForm.backing(one);
@@ -232,7 +241,7 @@ public final class Differences {
     Collection<?> right = Shape.contents(other);
     if (right == null
         || left.size() != right.size()
-        || (mode == Mode.STATE && !DecodedCollections.behaveAlike(one, other, mayChange))) {
+        || (mode == Mode.STATE && !behaveAlike(one, other))) {
       return false;
     }
     Iterator<?> candidates = right.iterator();
@@ -242,6 +251,12 @@ public final class Differences {
       }
     }
     return true;
+  }
+
+  private boolean behaveAlike(Object one, Object decoded) {
+    return isTolerant
+        ? DecodedCollections.lookAlike(one, decoded)
+        : DecodedCollections.behaveAlike(one, decoded, mayChange);
   }
 
   /** Pairs elements by their own equality, and searches only for those that have none. */
@@ -317,7 +332,8 @@ public final class Differences {
     // A bean's handler adds to its collections, whereas one that builds a new state sorts again.
     boolean mayFieldsChange = isModified || (mode == Mode.STATE && Shape.of(one.getClass()).isBean);
     for (Field each : data.all()) {
-      if (wasHolderWritten && data.formatted().contains(each)) {
+      if ((wasHolderWritten && data.formatted().contains(each))
+          || (isTolerant && Tolerance.ignores(each))) {
         continue;
       }
       field = null;
@@ -334,7 +350,12 @@ public final class Differences {
       }
     }
     lost = null;
-    field = mode == Mode.REPEATED ? null : DecodedCollections.detachedView(one, other);
+    field =
+        mode == Mode.REPEATED
+            ? null
+            : isTolerant
+                ? Tolerance.changedField(one, other, mode == Mode.STATE)
+                : DecodedCollections.detachedView(one, other);
     return field == null;
   }
 }

@@ -59,15 +59,6 @@ public final class GuardedModel<S, E> implements CopyingModel<S, E> {
         : model;
   }
 
-  /** Returns a model that fails a test where a node would raise an alarm. */
-  public static <S, E> EntityModel<S, E> forTests(EntityModel<S, E> model) {
-    Consumer<String> fail =
-        alarm -> {
-          throw new AssertionError(alarm);
-        };
-    return checking(model, new HandlerChecks(), fail, it -> {});
-  }
-
   @Override
   public S copy(S state) {
     return Copies.of(state);
@@ -87,8 +78,8 @@ public final class GuardedModel<S, E> implements CopyingModel<S, E> {
   }
 
   @Override
-  public @Nullable String obstacle(S state) {
-    return Copies.obstacle(state);
+  public void reportIfOpaque(S state) {
+    Optional.ofNullable(Copies.obstacle(state)).ifPresent(alarms);
   }
 
   @Override

@@ -123,7 +123,7 @@ final class ActorInstance {
 
   private void requireEqual(String what, Object own, Object folded) {
     if (Differences.find(
-            Differences.Mode.REPEATED, Optional.ofNullable(own), Optional.ofNullable(folded))
+            Differences.Mode.REPEATED, Optional.ofNullable(own), Optional.ofNullable(folded), true)
         != null) {
       throw new IllegalStateException(
           ("%s of %s differs between the actor's instance and that of its type, with which all replicas fold events."

@@ -13,9 +13,8 @@ import dev.converge.pekko.CommandRefusedException;
 import dev.converge.pekko.Effect;
 import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityType;
+import dev.converge.pekko.KitChecks;
 import dev.converge.pekko.SessionToken;
-import dev.converge.pekko.StoredEvents;
-import dev.converge.pekko.StoredStates;
 import dev.converge.pekko.entity.ActorLink;
 import dev.converge.pekko.value.Copies;
 import java.util.ArrayList;
@@ -45,6 +44,7 @@ final class TestJournal implements ActorLink {
   private final EntityType<?, Object, Object> type;
   private final String id;
   private final EntityModel<Object, Object> model;
+  private final KitChecks checks;
   private final Actor actor;
   private final List<Folded<Object>> events = new ArrayList<>();
   private Object state;
@@ -59,7 +59,8 @@ final class TestJournal implements ActorLink {
     this.type = type;
     this.id = id;
     this.actor = actor;
-    this.model = type.factory().apply(id).model();
+    this.checks = new KitChecks(type);
+    this.model = checks.model(type.factory().apply(id).model());
     this.state = model.emptyState();
   }
 
@@ -111,7 +112,7 @@ final class TestJournal implements ActorLink {
     List<Folded<Object>> stored = new ArrayList<>();
     VersionVector version = after;
     for (Object payload : payloads) {
-      Object decoded = StoredEvents.readBack(type, payload, type.events().encode(payload));
+      Object decoded = checks.readBack(type, payload);
       var event = ActorInstance.eventAfter(version, REPLICA, nowMillis(), decoded);
       stored.add(new Folded<>(event, Decision.apply(), List.of(), null, true));
       version = version.with(REPLICA, event.dot().sequence());
@@ -127,7 +128,7 @@ final class TestJournal implements ActorLink {
     Object after = trial.finish();
     CopyingModel.requireCopyable(model, after);
     if (type.states() != null) {
-      var unused = StoredStates.current(type.states()).encode(after);
+      var unused = checks.snapshot(type.states(), after);
     }
     state = after;
     events.addAll(more);

@@ -12,6 +12,7 @@ import dev.converge.pekko.EntityType;
 import dev.converge.pekko.NodeClock;
 import dev.converge.pekko.ReplicatedEntity;
 import dev.converge.pekko.StoredEvents;
+import dev.converge.pekko.codec.LoggedWarnings;
 import dev.converge.pekko.journal.JournalDatabase;
 import dev.converge.pekko.wire.EventRecord;
 import dev.converge.pekko.wire.EventRecordCodec;
@@ -42,6 +43,7 @@ public final class JournalTarget<E, S> implements MigrationTarget<E> {
   private static final int MAX_CLOUD = 10_000;
 
   private final JournalDatabase database;
+  private final LoggedWarnings warnings = new LoggedWarnings();
   private final EntityType<?, E, S> type;
   private final NodeClock clock;
   private @Nullable Entity present;
@@ -166,7 +168,7 @@ public final class JournalTarget<E, S> implements MigrationTarget<E> {
       int version = Math.max(code.schemaVersion(), type.events().versionOf(migrated.event()));
       try {
         byte[] payload = type.events().encode(migrated.event());
-        var unused = StoredEvents.readBack(type, migrated.event(), payload);
+        var unused = StoredEvents.readBack(type, migrated.event(), payload, warnings);
         ContentHash hash = ContentHash.of(dot, time, context, version, migrated.request(), payload);
         EventRecord record =
             new EventRecord(

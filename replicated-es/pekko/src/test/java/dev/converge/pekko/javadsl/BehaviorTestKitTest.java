@@ -232,15 +232,66 @@ class BehaviorTestKitTest {
   }
 
   @Test
-  void the_kit_names_a_field_that_cannot_be_copied() {
+  void the_kit_refuses_a_field_that_cannot_be_copied_only_for_a_strict_type() {
     EntityType<Built, Built, Log> type =
         ReplicatedEventSourcing.actorType(
             "log", (context, timers, replication) -> new Logging(replication));
+    EventSourcedBehaviorTestKit<Built, Built, Log> kit =
+        EventSourcedBehaviorTestKit.create(
+            ACTORS.system(), ReplicatedEventSourcing.behavior(type, "a"));
+    assertThat(kit.runCommand(new Built("hall")).state().text()).hasToString("hall");
+
+    EntityType<Built, Built, Log> strict =
+        ReplicatedEventSourcing.<Built, Built, Log>actorType(
+                "strict-log", (context, timers, replication) -> new Logging(replication))
+            .strict();
     assertThatThrownBy(
             () ->
                 EventSourcedBehaviorTestKit.create(
-                    ACTORS.system(), ReplicatedEventSourcing.behavior(type, "a")))
+                    ACTORS.system(), ReplicatedEventSourcing.behavior(strict, "a")))
         .hasMessageContainingAll("Log.text", "cannot be copied");
+  }
+
+  static final class Asked {
+    public String question = "when";
+    private ActorRef<Integer> replyTo;
+  }
+
+  private static final class Reception
+      extends ReplicatedEventSourcedBehavior<Asked, Asked, Integer> {
+    Reception(ReplicationContext replication) {
+      super(replication);
+    }
+
+    @Override
+    public Integer emptyState() {
+      return 0;
+    }
+
+    @Override
+    protected CommandHandler<Asked, Asked, Integer> commandHandler() {
+      return (before, asked) -> Effect().persist(asked).thenReply(asked.replyTo, count -> count);
+    }
+
+    @Override
+    protected EventHandler<Integer, Asked> eventHandler() {
+      return (count, asked, context) -> count + 1;
+    }
+  }
+
+  @Test
+  void a_private_actor_reference_is_left_out_of_an_event() {
+    EntityType<Asked, Asked, Integer> type =
+        ReplicatedEventSourcing.actorType(
+            "desk", (context, timers, replication) -> new Reception(replication));
+    var replies = ACTORS.<Integer>createTestProbe();
+    Asked asked = new Asked();
+    asked.replyTo = replies.ref();
+    EventSourcedBehaviorTestKit<Asked, Asked, Integer> kit =
+        EventSourcedBehaviorTestKit.create(
+            ACTORS.system(), ReplicatedEventSourcing.behavior(type, "a"));
+    assertThat(kit.runCommand(asked).event().replyTo).isNull();
+    replies.expectMessage(1);
   }
 
   private static final class PlaceIsRoom extends JacksonMigration {

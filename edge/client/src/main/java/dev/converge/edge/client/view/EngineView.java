@@ -267,7 +267,7 @@ public final class EngineView<C, E, S> {
         HybridTimestamp time = replica.latestTime().next();
         ReplicatedEvent<E> made =
             replica.mint(
-                StoredEvents.readBack(type.type(), event, bytes),
+                StoredEvents.readBack(type.type(), event, bytes, loss -> {}),
                 bytes,
                 time,
                 entity.schemaVersion(),
