@@ -41,7 +41,7 @@ public final class PekkoManifests extends ClassLoader {
    * loader only, so a start that alternated between two would parse every reference.conf
    * repeatedly.
    */
-  static Config loadConfig() {
+  public static Config loadConfig() {
     return isOwn(Thread.currentThread().getContextClassLoader())
         ? ConfigFactory.load(OWN)
         : ConfigFactory.load();
