@@ -1,5 +1,6 @@
 package dev.converge.node;
 
+import java.util.function.IntSupplier;
 import dev.converge.node.entity.DocumentSettings;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.NodeClock;
@@ -18,6 +19,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
  * @param departure how long a stopping partition may wait for its suspension; zero if the node does
  *     not announce its stop
  * @param release decides whether an entity's rows up to a position may be compacted; may block
+ * @param readableFormat the highest cluster format version that every possible host reads
  */
 record HostContext(
     NodeSetup setup,
@@ -28,4 +30,5 @@ record HostContext(
     DocumentSettings documents,
     NodeClock clock,
     Supplier<Duration> departure,
-    BiPredicate<String, Long> release) {}
+    BiPredicate<String, Long> release,
+    IntSupplier readableFormat) {}

@@ -1,5 +1,7 @@
 package dev.converge.node;
 
+import dev.converge.pekko.wire.Forms;
+import dev.converge.pekko.region.Region;
 import dev.converge.node.cluster.LinkAddresses;
 import dev.converge.node.cluster.ReleaseWatch;
 import dev.converge.node.config.DatabaseConfig;
@@ -69,7 +71,11 @@ public record ReplicationWiring(
             clock,
             // A worker's partitions only move to another worker.
             () -> setup.region().isEmpty() && run.isLeaving ? run.departureLeft() : Duration.ZERO,
-            release));
+            release,
+            () ->
+                partitions.region().map(Region::readsWholeCommands).orElse(true)
+                    ? Forms.NEWEST
+                    : Forms.WHOLE_COMMANDS - 1));
     if (setup.config().database().kind() == DatabaseConfig.Kind.POSTGRESQL) {
       // A thread of its own, because a shared directory can stall.
       ThreadScheduler thread = new ThreadScheduler("converge-witness", 1, lifetime.ended());

@@ -36,6 +36,9 @@ final class Directory {
   /** The cluster role of workers that read batches and reports, unlike those of release 3. */
   static final String PROTOCOL = "converge-protocol-3";
 
+  /** The cluster role of workers that read cluster format 6, unlike those up to release 6. */
+  static final String FORMAT = "converge-format-6";
+
   private static final String INBOX = "converge-reports";
 
   private final ActorSystem system;
@@ -104,6 +107,10 @@ final class Directory {
     if (older != null && cluster.selfAddress().equals(state.getLeader())) {
       older.retain(present);
     }
+  }
+
+  boolean allHave(String role) {
+    return cluster.state().members().forall(member -> member.hasRole(role));
   }
 
   List<WorkerState> workers() {

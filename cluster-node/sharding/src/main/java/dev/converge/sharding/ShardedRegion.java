@@ -84,6 +84,7 @@ final class ShardedRegion implements RegionMember {
     List<String> roles = new ArrayList<>(config.getStringList("pekko.cluster.roles"));
     roles.add(Directory.ROLE + worker());
     roles.add(Directory.PROTOCOL);
+    roles.add(Directory.FORMAT);
     ActorSystemSetup setup =
         BootstrapSetup.create(
                 config.withValue("pekko.cluster.roles", ConfigValueFactory.fromIterable(roles)))
@@ -211,6 +212,11 @@ final class ShardedRegion implements RegionMember {
   @Override
   public List<WorkerState> workers() {
     return workerSystem().map(it -> it.directory.workers()).orElse(List.of());
+  }
+
+  @Override
+  public boolean readsWholeCommands() {
+    return workerSystem().map(it -> it.directory.allHave(Directory.FORMAT)).orElse(false);
   }
 
   @Override

@@ -190,7 +190,7 @@ public class CausalBuffer<E> {
     }
     for (Dot dot : last) {
       ReplicatedEvent<E> cause = fresh.containsKey(dot) ? fresh.get(dot) : delivered.apply(dot);
-      if (cause != null && cause.time().compareTo(event.time()) >= 0) {
+      if (cause != null && cause.time().compareTo(event.time()) >= 0 && !event.continues(cause)) {
         return cause;
       }
     }

@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
  * @param id the dot of the escalated event
  * @param reason the reason for the escalation
  * @param applied whether the event is applied while the conflict is unresolved
- * @param sides the escalated event and its rivals, in dot order
+ * @param sides the escalated event and its rivals, or the events of a command that is {@linkplain
+ *     #isSetAside set aside}, in dot order
  * @param open the unresolved sides, in dot order; empty if the conflict is settled
  * @param decidedBy the accepted resolutions, in the total order
  */
@@ -71,6 +72,9 @@ public record Escalation(
     for (Standing decision : decisions) {
       CausalContext seen = decision.event().context();
       decision.resolution().sides().stream().filter(seen::contains).forEach(stillOpen::remove);
+      if (decision.event().fields().ruling() != null || (isSetAside() && !stillOpen.contains(id))) {
+        stillOpen.clear();
+      }
       by.add(decision.event().dot());
     }
     return new Escalation(
@@ -85,6 +89,19 @@ public record Escalation(
   /** Returns the reason for display; see {@link Decision#explanation}. */
   public String explanation() {
     return Explanations.of(reason);
+  }
+
+  /**
+   * Returns whether the conflict is about a command whose events do not fit the state, and not
+   * about events that a resolver has escalated. Its sides are then the command's events, starting
+   * with {@link #id}, and one decision applies or dismisses them all.
+   */
+  public boolean isSetAside() {
+    // A resolver is asked only about an event with a rival, which is of another replica or earlier.
+    return !applied
+        && !sides.isEmpty()
+        && sides.first().equals(id)
+        && sides.last().replica().equals(id.replica());
   }
 
   /** Returns whether any side is still unresolved. */

@@ -35,6 +35,8 @@ import org.jspecify.annotations.Nullable;
  *   <tr><td>9</td><td>the {@linkplain #ruling ruling} on an event that was set aside: 1 byte that
  *       is 1 to apply it and 0 to dismiss it, its sequence number and its replica's incarnation in 8
  *       bytes each, and the replica's name in UTF-8</td></tr>
+ *   <tr><td>10</td><td>the numbers of the {@linkplain #inCommand command's} events before and after
+ *       this one, 2 bytes each</td></tr>
  * </table>
  *
  * <p>Immutable and thread-safe.
@@ -54,6 +56,8 @@ public final class EventFields {
   private static final int ORIGINAL_TIME = 7;
   private static final int RULING = 9;
   private static final int RULING_HEADER = 1 + 2 * Long.BYTES;
+
+  private static final int PLACE_IN_COMMAND = 10;
 
   private static final int EXECUTION = 8;
   private static final byte CONDITIONAL = 1;
@@ -134,7 +138,8 @@ public final class EventFields {
         || !hasLength(sorted.get(ORIGINAL_TIME), Long.BYTES)
         || !hasLength(sorted.get(REVISION), Integer.BYTES)
         || !hasLength(sorted.get(SETTINGS), 1)
-        || !hasLength(sorted.get(EXECUTION), 1)) {
+        || !hasLength(sorted.get(EXECUTION), 1)
+        || !hasLength(sorted.get(PLACE_IN_COMMAND), 2 * Character.BYTES)) {
       throw new IllegalArgumentException("invalid event fields: " + sorted.keySet());
     }
     EventFields fields = shared(sorted);
@@ -247,6 +252,41 @@ public final class EventFields {
         new String(value, RULING_HEADER, value.length - RULING_HEADER, StandardCharsets.UTF_8);
     ReplicaId replica = new ReplicaId(name, numbers.getLong(1 + Long.BYTES));
     return new Ruling(new Dot(replica, numbers.getLong(1)), value[0] == 1);
+  }
+
+  /**
+   * Returns a copy that marks an event as one of a command's, which are set aside together. They
+   * must have one time and consecutive dots. The only event of a command has no mark.
+   *
+   * <p>For Converge's own modules; not part of the API.
+   *
+   * @param index the event's position, from 0
+   * @param count the number of the command's events, at most 65,536
+   */
+  public EventFields inCommand(int index, int count) {
+    if (index < 0 || index >= count || count > Character.MAX_VALUE + 1) {
+      throw new IllegalArgumentException(
+          "a command has 1 to 65,536 events, but got event " + index + " of " + count);
+    }
+    if (count > 1) {
+      ByteBuffer value = ByteBuffer.allocate(2 * Character.BYTES);
+      value.putChar((char) index).putChar((char) (count - 1 - index));
+      return with(PLACE_IN_COMMAND, value.array());
+    }
+    TreeMap<Integer, byte[]> fewer = new TreeMap<>(values);
+    return fewer.remove(PLACE_IN_COMMAND) == null ? this : of(fewer);
+  }
+
+  /** Returns the number of the command's events before this one; 0 if it has no such mark. */
+  public int eventsBefore() {
+    byte[] value = values.get(PLACE_IN_COMMAND);
+    return value == null ? 0 : ByteBuffer.wrap(value).getChar();
+  }
+
+  /** Returns the number of the command's events after this one; 0 if it has no such mark. */
+  public int eventsAfter() {
+    byte[] value = values.get(PLACE_IN_COMMAND);
+    return value == null ? 0 : ByteBuffer.wrap(value).getChar(Character.BYTES);
   }
 
   /** Returns a copy that marks an event as {@linkplain #isLinearizable linearizable}. */

@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param dot the event's unique id within the entity
  * @param time the hybrid timestamp of its creation, which is later than that of every event in
- *     {@code context} and every earlier event of its replica
+ *     {@code context} and every earlier event of its replica, except those that it {@linkplain
+ *     #continues continues}
  * @param context the events that its author had observed, excluding the event itself. It need not
  *     include all earlier events of the same replica
  * @param schemaVersion the version of the payload's schema, starting at 1
@@ -37,7 +38,8 @@ public record ReplicatedEvent<E>(
 
   /**
    * The total order in which events are folded: by time, then replica id, then sequence number. It
-   * is consistent with causality, because an event is later than all events that it depends on.
+   * is consistent with causality, because an event is later than all events that it depends on, or
+   * {@linkplain #continues continues} them.
    */
   public static final Comparator<ReplicatedEvent<?>> TOTAL_ORDER =
       (a, b) -> {
@@ -139,6 +141,18 @@ public record ReplicatedEvent<E>(
   /** Returns the caller's name at the time of the command; null if unknown. */
   public @Nullable String by() {
     return fields.author();
+  }
+
+  /**
+   * Returns whether this is a later event of the command that wrote {@code other}, and is set aside
+   * together with it. Such events have the same time, so no other event is ordered between them.
+   */
+  public boolean continues(ReplicatedEvent<?> other) {
+    long distance = dot.sequence() - other.dot.sequence();
+    return time.equals(other.time)
+        && replica().equals(other.replica())
+        && distance > 0
+        && distance <= fields.eventsBefore();
   }
 
   /** Returns whether this event's author had observed {@code other}. */

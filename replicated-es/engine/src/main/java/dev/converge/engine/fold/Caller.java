@@ -67,9 +67,8 @@ final class Caller<S, E> {
   }
 
   @Nullable Resolution resolution(ReplicatedEvent<E> event) {
-    Resolution ruled = SetAside.resolution(event);
-    return ruled != null
-        ? ruled
+    return event.fields().ruling() != null
+        ? SetAside.resolution(event)
         : ask(event.dot(), "resolution", () -> resolver.resolution(event.payload())).orElse(null);
   }
 

@@ -64,8 +64,14 @@ final class Entry<S, E> implements Comparable<Entry<S, E>> {
   /** The resolver's look-ups for its decision, if it read nothing else. */
   @Nullable Lookup<S, E> lookups;
 
-  /** Why the entry is set aside, while it is in memory; null if it is not. */
+  /** Why the entry's command is set aside, while it is in memory; null if it is not. */
   @Nullable FoldException misfit;
+
+  /** True if the entry has no effect because events of its command are missing. */
+  boolean isIncomplete;
+
+  /** True if the entry is a valid resolution, even one that dismisses an event and is discarded. */
+  boolean settles;
 
   /** Null until judged for the first time. */
   private @Nullable Decision<E> decision;
@@ -147,10 +153,11 @@ final class Entry<S, E> implements Comparable<Entry<S, E>> {
 
   /** Returns whether this is a human decision that stands. */
   boolean stands() {
-    return resolution != null
-        && duplicateOf == null
-        && decision != null
-        && SetAside.settles(decision);
+    return resolution != null && duplicateOf == null && settles;
+  }
+
+  boolean isSetAside() {
+    return misfit != null;
   }
 
   /** Returns the last dot of a replica that the context's vector covers. */

@@ -66,9 +66,18 @@ public final class EventContext {
     return event.dot();
   }
 
-  /** Returns the event's creation time, by its replica's clock. */
+  /**
+   * Returns the event's creation time, by its replica's clock. It grows from each event of a
+   * command to the next.
+   */
   public HybridTimestamp time() {
-    return event.time();
+    return ownTick(event.time());
+  }
+
+  /** The events of a command are stored with the time of the last. */
+  private HybridTimestamp ownTick(HybridTimestamp time) {
+    int after = event.fields().eventsAfter();
+    return after == 0 ? time : HybridTimestamp.ofPacked(Math.max(0, time.packed() - after));
   }
 
   /**
@@ -76,7 +85,7 @@ public final class EventContext {
    * ReplicatedEvent#isRecovered is recovered}. Compare this to let the later of two writes win.
    */
   public HybridTimestamp originalTime() {
-    return event.originalTime();
+    return ownTick(event.originalTime());
   }
 
   /** Returns the replica that wrote the event. */

@@ -52,14 +52,17 @@ public final class Eviction<S, E> {
   }
 
   /**
-   * Releases the first events, final or not. Use {@code EntityReplica.evict} for a replica's fold.
+   * Releases the first events, final or not. A command is never divided: all its events are
+   * released, or none while its last one is missing. Use {@code EntityReplica.evict} for a
+   * replica's fold.
    *
    * @throws FoldException if the handler or the resolver threw; nothing is released then
    */
   public void evict(int count) {
     tail.requireFolded();
-    if (count > 0) {
-      fold.releaseFirst(count);
+    int whole = tail.throughCommand(count);
+    if (whole > 0) {
+      fold.releaseFirst(whole);
       released.isTentative = true;
     }
   }

@@ -103,12 +103,13 @@ public final class IndexedFold<S, E> {
   /**
    * Inserts a batch and then folds once. Events that are already present or released are ignored.
    * If the event handler or the resolver throws, the events are still inserted. The event is set
-   * aside if it follows one that its author had not seen; otherwise {@link #state} reports the
-   * failure.
+   * aside, with the others of its command, if it follows one that its author had not seen;
+   * otherwise {@link #state} reports the failure.
    *
    * @param batch events in any order. Their dependencies must be in the batch or in the fold, and
-   *     each replica's events must have increasing times. No event may {@linkplain #needsTail need}
-   *     events that have left memory, unless those are permanently unavailable
+   *     each replica's events must have increasing times, except within a command. No event may
+   *     {@linkplain #needsTail need} events that have left memory, unless those are permanently
+   *     unavailable
    * @throws IllegalArgumentException if an event contradicts an existing one; the fold is then
    *     unchanged
    */
@@ -228,6 +229,7 @@ public final class IndexedFold<S, E> {
     while (count < finals && stable.contains(tail.get(count).event.dot())) {
       count++;
     }
+    count = tail.wholeCommands(count);
     if (count > 0) {
       releaseFirst(count);
     }
@@ -252,8 +254,8 @@ public final class IndexedFold<S, E> {
       if (entry.misfit != null && after.state() == null) {
         judge.knownMisfits.put(entry.event.dot(), entry.misfit);
       }
-      entry.misfit = null;
       resolutions.release(entry);
+      entry.misfit = null;
       origins.release(entry);
       byDot.remove(entry.event.dot());
       released.add(entry);

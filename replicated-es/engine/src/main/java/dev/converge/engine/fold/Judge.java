@@ -8,12 +8,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Decides the outcome of one entry and applies it: the step that a fold repeats. */
+/** Decides the outcomes of one command's entries and applies them: the step that a fold repeats. */
 final class Judge<S, E> {
   private final Caller<S, E> user;
   private final ConflictIndex<S, E> conflicts;
@@ -80,47 +79,68 @@ final class Judge<S, E> {
   /** Returns whether an entry may be judged otherwise than before. */
   private boolean mayDiffer(Entry<S, E> entry) {
     return entry.toJudge
-        || entry.misfit != null
+        || entry.isSetAside()
+        || entry.isIncomplete
+        || SetAside.followsRuling(entry.event)
         || (entry.asked && readsState)
         || entry.resolution != null
         || conflicts.mayHaveChanged(entry);
   }
 
   /**
-   * Decides about an entry if that may be necessary, and applies it or sets it aside.
+   * Decides about the entries of a command where that may be necessary, and applies them or sets
+   * them all aside.
    *
    * @return false if the lineage must not be used again, because user code threw
-   * @throws FoldException if user code failed, and the entry cannot be set aside
+   * @throws FoldException if user code failed, and the entries cannot be set aside
    */
-  boolean step(Entry<S, E> entry, Lineage<S, E> lineage) {
-    FoldException known = knownMisfits.isEmpty() ? null : knownMisfits.get(entry.event.dot());
+  boolean step(List<Entry<S, E>> command, Lineage<S, E> lineage) {
+    Entry<S, E> first = command.get(0);
+    Entry<S, E> last = command.get(command.size() - 1);
+    if (!user.model().commutes() && !Commands.isComplete(first.event, last.event)) {
+      withhold(command, null);
+      return true;
+    }
+    FoldException known = knownMisfits.isEmpty() ? null : knownMisfits.get(first.event.dot());
     if (known != null) {
-      var unused = lost(entry); // it has not, and so counts for its request
-      setAside(entry, known);
+      withhold(command, known);
       return true;
     }
-    try {
-      if (entry.isFresh() || mayDiffer(entry)) {
-        judge(entry, lineage);
+    for (int i = 0; i < command.size(); i++) {
+      Entry<S, E> entry = command.get(i);
+      try {
+        if (entry.isFresh() || mayDiffer(entry)) {
+          judge(entry, first, lineage);
+        }
+        apply(entry, lineage);
+      } catch (FoldException e) {
+        SetAside.requireExplained(
+            e,
+            user.model(),
+            entry.event,
+            () -> isConcurrent.test(entry) || conflicts.hasRival(entry.touched, null, entry));
+        withhold(command, e);
+        return false;
       }
-      apply(entry, lineage);
-      return true;
-    } catch (FoldException e) {
-      setAside(entry, e);
-      return false;
+    }
+    return true;
+  }
+
+  /** Takes the effect from a command that does not fit or, without a failure, is incomplete. */
+  private void withhold(List<Entry<S, E>> command, @Nullable FoldException misfit) {
+    Decision<E> decision = misfit == null ? Commands.incomplete() : SetAside.after(misfit);
+    for (Entry<S, E> entry : command) {
+      var unused = lost(entry); // decides whether it counts for its request
+      entry.misfit = misfit;
+      entry.isIncomplete = misfit == null;
+      entry.settles = false;
+      entry.lookups = null;
+      decide(entry, decision, entry.insteadOf);
     }
   }
 
-  private void setAside(Entry<S, E> entry, FoldException failure) {
-    BooleanSupplier hasMissed =
-        () -> isConcurrent.test(entry) || conflicts.hasRival(entry.touched, null, entry);
-    decide(entry, SetAside.after(failure, user.model(), entry.event, hasMissed), null);
-    entry.misfit = failure;
-    entry.lookups = null;
-  }
-
-  /** Decides about an entry, all before it being decided. */
-  void judge(Entry<S, E> entry, Lineage<S, E> before) {
+  /** Decides about an entry, all before it being decided; {@code first} begins its command. */
+  void judge(Entry<S, E> entry, Entry<S, E> first, Lineage<S, E> before) {
     Decision<E> lost = lost(entry);
     Dot duplicateOf = entry.insteadOf;
     boolean hasRival = false;
@@ -135,17 +155,21 @@ final class Judge<S, E> {
     entry.asked = false;
     entry.lookups = null;
     entry.misfit = null;
+    entry.isIncomplete = false;
+    entry.settles = false;
     if (lost != null) {
       decision = lost;
     } else if (duplicateOf != null) {
       decision = NaiveFold.duplicate(entry.event, duplicateOf);
+    } else if (entry != first && SetAside.followsRuling(entry.event)) {
+      decision = first.decision();
     } else if (entry.said != null) {
-      decision =
-          SetAside.unlessDismissal(
-              NaiveFold.unlessSuperseded(
-                  resolutions.judge(entry, repeated.said(entry.said, entry.event)),
-                  new IndexedConflict<>(before.keep(), entry, conflicts, new Lookup.Notes<>())),
-              entry.event);
+      Decision<E> onResolution =
+          NaiveFold.unlessSuperseded(
+              resolutions.judge(entry, repeated.said(entry.said, entry.event)),
+              new IndexedConflict<>(before.keep(), entry, conflicts, new Lookup.Notes<>()));
+      entry.settles = onResolution instanceof Decision.Apply;
+      decision = SetAside.unlessDismissal(onResolution, entry.event);
     } else if (hasRival || conflicts.hasRival(entry.touched, null, entry)) {
       judged++;
       entry.asked = true;
@@ -166,8 +190,8 @@ final class Judge<S, E> {
   private void decide(Entry<S, E> entry, Decision<E> decision, @Nullable Dot duplicateOf) {
     if (entry.decide(decision, duplicateOf)) {
       conflicts.decided(entry);
-      resolutions.judged(entry);
     }
+    resolutions.judged(entry);
   }
 
   /** Returns the decision on an entry if it is linearizable and has lost; otherwise null. */
@@ -214,9 +238,7 @@ final class Judge<S, E> {
 
   /** Returns the dots of an entry's rivals, except for {@linkplain Eviction omitted} ones. */
   List<Dot> concurrentWith(Entry<S, E> entry) {
-    return entry.duplicateOf() != null || SetAside.is(entry.decision())
-        ? List.of()
-        : conflicts.dots(entry);
+    return entry.duplicateOf() != null || entry.isSetAside() ? List.of() : conflicts.dots(entry);
   }
 
   /** Calls of the handler so far. */

@@ -2,6 +2,8 @@ package dev.converge.engine.fold;
 
 import static dev.converge.crdt.platform.Backports.listOf;
 
+import java.util.HashSet;
+import java.util.Set;
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
@@ -41,6 +43,12 @@ public final class NaiveFold<S, E> {
   /** The event that each duplicate stands for. */
   private final Map<Dot, Dot> repeated = new HashMap<>();
 
+  /** The events that are set aside. */
+  private final Set<Dot> setAside = new HashSet<>();
+
+  /** The valid resolutions. */
+  private final Set<Dot> settling = new HashSet<>();
+
   /** The calls of the handler that have led to the state. */
   private final List<Consumer<Lineage<S, E>>> effects = new ArrayList<>();
 
@@ -78,37 +86,62 @@ public final class NaiveFold<S, E> {
   public static <S, E> Result<S, E> fold(
       EntityModel<S, E> model, Collection<ReplicatedEvent<E>> events, FoldOptions options) {
     NaiveFold<S, E> fold = new NaiveFold<>(model, options);
-    events.stream().sorted(ReplicatedEvent.TOTAL_ORDER).forEach(fold::next);
+    List<ReplicatedEvent<E>> sorted = listOf(events.stream().sorted(ReplicatedEvent.TOTAL_ORDER));
+    for (int from = 0, end; from < sorted.size(); from = end) {
+      end = model.commutes() ? from + 1 : Commands.end(sorted::get, from, sorted.size());
+      fold.next(sorted.subList(from, end));
+    }
     return new Result<>(fold.state.finish(), fold.history, fold.openConflicts());
   }
 
-  private void next(ReplicatedEvent<E> written) {
-    ReplicatedEvent<E> event = seeing(written);
-    Decision<E> lost = written.fields().isLinearizable() ? lost(event) : null;
-    Dot first = lost == null ? counted(written) : null;
-    List<Rival<E>> rivals = first == null ? rivals(event) : List.of();
-    List<Dot> concurrentWith = listOf(rivals.stream().map(Rival::dot));
-    Decision<E> decision;
-    try {
-      decision =
-          lost != null
-              ? lost
-              : first == null ? decide(written, event, rivals) : duplicate(event, first);
-      apply(written, event, decision, concurrentWith);
-    } catch (FoldException e) {
-      decision =
-          SetAside.after(
-              e,
-              model,
-              written,
-              () -> !rivals.isEmpty() || EventContext.isConcurrent(model, written, history.size()));
+  /** Folds the events of one command, all of which take part or none. */
+  private void next(List<ReplicatedEvent<E>> command) {
+    int start = history.size();
+    int applied = effects.size();
+    boolean isComplete =
+        model.commutes() || Commands.isComplete(command.get(0), command.get(command.size() - 1));
+    FoldException misfit = null;
+    for (ReplicatedEvent<E> written : command) {
+      ReplicatedEvent<E> event = seeing(written);
+      Decision<E> lost = written.fields().isLinearizable() ? lost(event) : null;
+      Dot first = lost == null ? counted(written) : null;
+      List<Rival<E>> rivals = first == null ? rivals(event) : List.of();
+      List<Dot> concurrentWith = listOf(rivals.stream().map(Rival::dot));
+      Decision<E> decision = Commands.incomplete();
+      try {
+        if (isComplete && misfit == null) {
+          decision =
+              lost != null
+                  ? lost
+                  : first == null ? decide(written, event, rivals) : duplicate(event, first);
+          apply(written, event, decision, concurrentWith);
+        }
+      } catch (FoldException e) {
+        SetAside.requireExplained(
+            e,
+            model,
+            written,
+            () -> !rivals.isEmpty() || EventContext.isConcurrent(model, written, history.size()));
+        misfit = e;
+      }
+      history.add(new Folded<>(written, decision, concurrentWith, first, false));
+    }
+    if (misfit != null) {
+      setAside(history.subList(start, history.size()), SetAside.after(misfit));
       // The handler may have modified the state before it threw.
+      effects.subList(applied, effects.size()).clear();
       state = user.startAt(model.emptyState());
       effects.forEach(effect -> effect.accept(state));
     }
-    history.add(
-        new Folded<>(
-            written, decision, SetAside.is(decision) ? List.of() : concurrentWith, first, false));
+  }
+
+  private void setAside(List<Folded<E>> command, Decision<E> decision) {
+    for (Folded<E> one : command) {
+      setAside.add(one.dot());
+      settling.remove(one.dot());
+    }
+    command.replaceAll(
+        one -> new Folded<>(one.event(), decision, List.of(), one.duplicateOf(), false));
   }
 
   private void apply(
@@ -193,14 +226,20 @@ public final class NaiveFold<S, E> {
 
   private Decision<E> decide(
       ReplicatedEvent<E> written, ReplicatedEvent<E> event, List<Rival<E>> rivals) {
+    if (!model.commutes() && SetAside.followsRuling(written)) {
+      return history.get(history.size() - written.fields().eventsBefore()).decision();
+    }
     Resolution resolution = resolution(written);
     if (resolution != null) {
       Resolution about = DuplicateEvents.about(resolution, written, event, this::isOpen);
-      return SetAside.unlessDismissal(
+      Decision<E> onResolution =
           unlessSuperseded(
               Escalation.judge(event, about, escalation(about.conflict())),
-              new PlainConflict<>(resolver, state.keep(), event, rivals)),
-          event);
+              new PlainConflict<>(resolver, state.keep(), event, rivals));
+      if (onResolution instanceof Decision.Apply) {
+        settling.add(written.dot());
+      }
+      return SetAside.unlessDismissal(onResolution, event);
     }
     return rivals.isEmpty()
         ? SetAside.withoutConflict(event)
@@ -254,7 +293,11 @@ public final class NaiveFold<S, E> {
   private @Nullable Escalation escalation(Dot id) {
     for (Folded<E> conflict : history) {
       if (conflict.dot().equals(id) && conflict.decision() instanceof Decision.Escalate<E> why) {
-        return Escalation.of(id, why, conflict.concurrentWith(), decisionsOn(id));
+        if (!setAside.contains(id)) {
+          return Escalation.of(id, why, conflict.concurrentWith(), decisionsOn(id));
+        } else if (conflict.event().fields().eventsBefore() == 0) {
+          return Escalation.of(id, why, Commands.rest(conflict.event()), decisionsOn(id));
+        }
       }
     }
     return null;
@@ -272,7 +315,7 @@ public final class NaiveFold<S, E> {
       if (resolution != null
           && resolution.sides().contains(conflict)
           && seeing(other.event()).context().contains(conflict)
-          && SetAside.settles(other.decision())) {
+          && settling.contains(other.dot())) {
         standing.add(new Escalation.Standing(seeing(other.event()), resolution));
       }
     }

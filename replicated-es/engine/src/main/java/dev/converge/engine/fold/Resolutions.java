@@ -2,6 +2,7 @@ package dev.converge.engine.fold;
 
 import static dev.converge.crdt.platform.Backports.listOf;
 
+import java.util.Objects;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.conflict.Decision;
@@ -58,7 +59,9 @@ final class Resolutions<S, E> {
 
   /** Notes whether an entry, just judged, is handed to a person. */
   void judged(Entry<S, E> entry) {
-    if (entry.decision() instanceof Decision.Escalate<E>) {
+    // A command that is set aside is one conflict, which has the name of its first event.
+    if (entry.decision() instanceof Decision.Escalate<E>
+        && !(entry.isSetAside() && entry.event.fields().eventsBefore() > 0)) {
       escalated.add(entry);
     } else if (!escalated.isEmpty()) {
       escalated.remove(entry);
@@ -141,7 +144,9 @@ final class Resolutions<S, E> {
       if (find(id).filter(Escalation::isOpen).isPresent()) {
         Judged<E> event = conflict.escalated();
         List<Dot> rivals =
-            listOf(conflict.escalation().sides().stream().filter(side -> !side.equals(id)));
+            conflict.escalation().isSetAside()
+                ? List.of()
+                : listOf(conflict.escalation().sides().stream().filter(side -> !side.equals(id)));
         open.add(new Folded<>(event.event(), event.decision(), rivals, null, true));
       }
     }
@@ -171,7 +176,9 @@ final class Resolutions<S, E> {
 
   private List<Judged<E>> sides(Entry<S, E> conflict) {
     List<Entry<S, E>> sides = new ArrayList<>();
-    if (!SetAside.is(conflict.decision())) {
+    if (conflict.isSetAside()) {
+      otherSides(conflict).forEach(dot -> sides.add(Objects.requireNonNull(byDot.apply(dot))));
+    } else {
       sides.addAll(conflicts.rivals(conflict.touched, null, conflict));
     }
     sides.add(conflict);
@@ -179,7 +186,7 @@ final class Resolutions<S, E> {
   }
 
   private List<Dot> otherSides(Entry<S, E> conflict) {
-    return SetAside.is(conflict.decision()) ? List.of() : conflicts.dots(conflict);
+    return conflict.isSetAside() ? Commands.rest(conflict.event) : conflicts.dots(conflict);
   }
 
   private @Nullable Escalation escalation(Dot id, @Nullable Entry<S, E> before) {

@@ -11,26 +11,13 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rules for an event that does not fit the state, because it follows one that its author had
- * not seen. Such an event is escalated without effect, as a conflict whose only side it is. A type
- * has no event for resolving that conflict, so the resolution is a copy of the event with a {@link
- * Ruling}. For Converge's own modules; not part of the API.
+ * The rules for a command with an event that does not fit the state, because it follows one that
+ * its author had not seen. All its events are escalated without effect, as one conflict whose sides
+ * they are. A type has no event for resolving that conflict, so the resolution is a copy of the
+ * command's events with a {@link Ruling}. For Converge's own modules; not part of the API.
  */
 public final class SetAside {
-  private static final String REASON = "not-applicable: ";
-  private static final String DISMISSAL = "dismissed: ";
-
   private SetAside() {}
-
-  /** Returns whether a decision sets its event aside. */
-  public static boolean is(Decision<?> decision) {
-    return decision instanceof Decision.Escalate<?> it && isReason(it.reason(), it.applied());
-  }
-
-  /** Returns whether a conflict is about an event that was set aside. */
-  public static boolean is(Escalation conflict) {
-    return isReason(conflict.reason(), conflict.applied());
-  }
 
   /** Returns the failure of a test kit that did not expect an event to be set aside. */
   public static FoldException unexpected(FoldException misfit) {
@@ -40,21 +27,15 @@ public final class SetAside {
             + " linearizable type with ClusterTestKit.");
   }
 
-  private static boolean isReason(String reason, boolean applied) {
-    return !applied && reason.startsWith(REASON);
-  }
-
   /**
-   * Returns the decision on an event for which the handler or the resolver has failed. It names
-   * only the exception's class, because a message can differ between nodes, and can hold data.
+   * Throws a failure of the handler or the resolver, unless missed events explain it.
    *
    * @param isConcurrent whether the event follows one that its author had not seen
-   * @throws FoldException if missed events do not explain the failure
    */
-  static <E> Decision<E> after(
+  static void requireExplained(
       FoldException failure,
-      EntityModel<?, E> model,
-      ReplicatedEvent<E> event,
+      EntityModel<?, ?> model,
+      ReplicatedEvent<?> event,
       BooleanSupplier isConcurrent) {
     // Replicas apply commuting events in different orders, and would set different ones aside.
     // A linearizable event that takes effect has missed only losers, so it meets its author's
@@ -65,14 +46,26 @@ public final class SetAside {
         || !isConcurrent.getAsBoolean()) {
       throw failure;
     }
+  }
+
+  /**
+   * Returns the decision on each event of a command that is set aside. It names only the
+   * exception's class, because a message can differ between nodes, and can hold data.
+   */
+  static <E> Decision<E> after(FoldException failure) {
     Throwable thrown = Objects.requireNonNull(failure.getCause());
-    return Decision.escalateAndHold(REASON + thrown.getClass().getName());
+    return Decision.escalateAndHold("not-applicable: " + thrown.getClass().getName());
+  }
+
+  /** Returns whether an event is a further copy, which shares the decision on the first one. */
+  static boolean followsRuling(ReplicatedEvent<?> event) {
+    return event.fields().eventsBefore() > 0 && event.fields().ruling() != null;
   }
 
   /** Returns what an event resolves by its ruling; null if it has none. */
   static @Nullable Resolution resolution(ReplicatedEvent<?> event) {
     Ruling ruling = event.fields().ruling();
-    return ruling == null ? null : Resolution.of(ruling.event(), List.of());
+    return ruling == null || followsRuling(event) ? null : Resolution.of(ruling.event(), List.of());
   }
 
   /** Takes the effect from a valid resolution that dismisses its event. */
@@ -80,13 +73,7 @@ public final class SetAside {
     Ruling ruling = event.fields().ruling();
     return ruling == null || ruling.applies() || !(onResolution instanceof Decision.Apply)
         ? onResolution
-        : Decision.discard(DISMISSAL + "the event " + ruling.event() + " stays without effect");
-  }
-
-  /** Returns whether a resolution with this decision settles its conflict. */
-  static boolean settles(Decision<?> decision) {
-    return decision instanceof Decision.Apply
-        || (decision instanceof Decision.Discard<?> it && it.reason().startsWith(DISMISSAL));
+        : Decision.discard("dismissed: the event " + ruling.event() + " stays without effect");
   }
 
   /**

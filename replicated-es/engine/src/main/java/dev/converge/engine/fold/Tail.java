@@ -61,9 +61,11 @@ final class Tail<S, E> {
     fresh.forEach(this::judgeLater);
   }
 
-  /** Returns whether an entry can be folded on top, with nothing else to do. */
+  /** Returns whether an entry can be folded on top by itself, with nothing else to do. */
   boolean canAppend(Entry<S, E> entry) {
-    return failure == null && timeline.endsBefore(entry);
+    return failure == null
+        && timeline.endsBefore(entry)
+        && Commands.isComplete(entry.event, entry.event);
   }
 
   /**
@@ -78,7 +80,7 @@ final class Tail<S, E> {
         judge.index(entry);
         isIndexed = true;
       }
-      if (!judge.step(entry, state)) {
+      if (!judge.step(List.of(entry), state)) {
         state = before(entry);
       }
     } catch (FoldException e) {
@@ -157,7 +159,7 @@ final class Tail<S, E> {
     }
     settled = -1;
     for (Entry<S, E> entry : toJudge) {
-      judge.judge(entry, state);
+      judge.judge(entry, entry, state);
       judge.apply(entry, state);
     }
     toJudge.forEach(entry -> entry.toJudge = false);
@@ -190,8 +192,9 @@ final class Tail<S, E> {
   }
 
   /** Folds again from {@code first} until the end, or until nothing can differ any more. */
-  private void refold(Entry<S, E> first) {
-    int start = timeline.position(first);
+  private void refold(Entry<S, E> changed) {
+    int start = startOfCommand(timeline.position(changed));
+    Entry<S, E> first = timeline.get(start);
     Lineage<S, E> now;
     Entry<S, E> checkpoint = checkpoints.before(first);
     int last = checkpoint == null ? -1 : timeline.position(checkpoint);
@@ -205,25 +208,33 @@ final class Tail<S, E> {
     // The state at the last entry that was set aside. Far from the end, checkpoints are too sparse.
     S resumed = null;
     int resumedAt = -1;
-    for (int i = start; i < timeline.size(); i++) {
-      Entry<S, E> entry = timeline.get(i);
+    for (int from = start, end; from < timeline.size(); from = end) {
+      end = endOfCommand(from);
+      List<Entry<S, E>> command = timeline.range(from, end);
       try {
-        if (!judge.step(entry, now)) {
+        if (!judge.step(command, now)) {
           now =
               resumed == null || resumedAt <= last
-                  ? before(entry)
-                  : applied(judge.user().startAt(resumed), resumedAt + 1, i);
+                  ? before(command.get(0))
+                  : applied(judge.user().startAt(resumed), resumedAt + 1, from);
           resumed = now.isOpaque() ? null : now.keep();
-          resumedAt = i;
+          resumedAt = end - 1;
         }
       } catch (FoldException e) {
         // The next attempt starts here. What is folded before this place stays.
-        judgeLater(entry);
+        command.forEach(this::judgeLater);
         throw e;
       }
-      if (entry.toJudge) {
-        entry.toJudge = false;
-        toJudge.remove(entry);
+      for (Entry<S, E> one : command) {
+        if (one.toJudge) {
+          one.toJudge = false;
+          toJudge.remove(one);
+        }
+      }
+      int i = end - 1;
+      Entry<S, E> entry = timeline.get(i);
+      if (awaitsMore(entry)) {
+        continue; // no fold may resume within a command
       }
       if (entry.checkpoint != null && now.isOpaque()) {
         checkpoints.dropFrom(entry);
@@ -244,6 +255,41 @@ final class Tail<S, E> {
       }
     }
     state = now;
+  }
+
+  private int startOfCommand(int position) {
+    int start = position;
+    while (!commutes
+        && start > 0
+        && Commands.continues(timeline.get(start - 1).event, timeline.get(start).event)) {
+      start--;
+    }
+    return start;
+  }
+
+  private int endOfCommand(int position) {
+    return commutes
+        ? position + 1
+        : Commands.end(i -> timeline.get(i).event, position, timeline.size());
+  }
+
+  /** Returns whether the outcome of an entry depends on later events of its command. */
+  private boolean awaitsMore(Entry<S, E> entry) {
+    return !commutes && entry.event.fields().eventsAfter() > 0;
+  }
+
+  /** Returns the greatest number of leading entries, up to {@code most}, that ends a command. */
+  int wholeCommands(int most) {
+    int count = most;
+    while (count > 0 && awaitsMore(timeline.get(count - 1))) {
+      count--;
+    }
+    return count;
+  }
+
+  /** Works like {@link #wholeCommands}, but includes a divided command if its end is here. */
+  int throughCommand(int count) {
+    return count <= 0 ? 0 : wholeCommands(endOfCommand(count - 1));
   }
 
   /**
@@ -353,7 +399,7 @@ final class Tail<S, E> {
     if (failure == null) {
       return timeline.size();
     }
-    return toJudge.isEmpty() ? 0 : timeline.position(toJudge.first());
+    return toJudge.isEmpty() ? 0 : startOfCommand(timeline.position(toJudge.first()));
   }
 
   @Nullable FoldException failure() {

@@ -16,6 +16,11 @@ final class Timeline<S, E> {
     return entries.get(position);
   }
 
+  /** Returns a view of consecutive entries, which is valid until the timeline changes. */
+  List<Entry<S, E>> range(int from, int end) {
+    return entries.subList(from, end);
+  }
+
   /** Returns the entry's index. O(log n). */
   int position(Entry<S, E> entry) {
     return Collections.binarySearch(entries, entry);

@@ -110,19 +110,21 @@ final class IncomingEvents<S, E> {
     }
     boolean isLate = stored.get(0).time().compareTo(held.log().latestTime()) <= 0;
     int taken = 0;
+    int folded = 0;
     for (ReplicatedEvent<E> event : stored) {
       if (held.fold().needsTail(event, VersionVector.empty()) || !buffer.deliverAtOnce(event)) {
         break;
       }
       held.log().add(event);
       taken++;
-      if (!isLate) {
-        held.fold().insert(List.of(event));
+      // Late events go in together, so that what follows them is folded again only once.
+      if (!isLate && event.fields().eventsAfter() == 0) {
+        held.fold().insert(stored.subList(folded, taken));
+        folded = taken;
       }
     }
-    if (isLate) {
-      // Together, so that what follows them is folded again only once.
-      held.fold().insert(stored.subList(0, taken));
+    if (folded < taken) {
+      held.fold().insert(stored.subList(folded, taken));
     }
     return taken;
   }

@@ -48,7 +48,8 @@ final class Minting<S, E> {
       @Nullable OriginId originId,
       EventFields fields,
       CausalContext context) {
-    if (time.compareTo(latestTime()) <= 0) {
+    int byTime = time.compareTo(latestTime());
+    if (byTime < 0 || (byTime == 0 && fields.eventsBefore() == 0)) {
       throw new IllegalArgumentException(
           "a local event at "
               + time

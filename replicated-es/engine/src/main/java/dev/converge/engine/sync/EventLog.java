@@ -66,7 +66,8 @@ public final class EventLog<E> {
               + " is not the next event of its replica; the log contains "
               + vector);
     }
-    if (!events.isEmpty() && events.get(events.size() - 1).time().compareTo(event.time()) >= 0) {
+    ReplicatedEvent<E> last = events.isEmpty() ? null : events.get(events.size() - 1);
+    if (last != null && last.time().compareTo(event.time()) >= 0 && !event.continues(last)) {
       throw new IllegalArgumentException(
           "event " + event.dot() + " is not later than the previous event of its replica");
     }

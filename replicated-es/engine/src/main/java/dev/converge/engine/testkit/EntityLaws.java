@@ -2,6 +2,10 @@ package dev.converge.engine.testkit;
 
 import static dev.converge.crdt.platform.Backports.listOf;
 
+import dev.converge.engine.conflict.Decision;
+import java.util.function.Predicate;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import dev.converge.engine.event.ReplicatedEvent;
 import dev.converge.engine.fold.CopyingModel;
 import dev.converge.engine.fold.EntityModel;
@@ -58,7 +62,9 @@ public final class EntityLaws<S, E> {
     /**
      * Every delivery order produces the same result, even if the model declares that it commutes.
      */
-    CONVERGENT("replicas with the same events converge, regardless of delivery order");
+    CONVERGENT("replicas with the same events converge, regardless of delivery order"),
+    /** Every state has the {@linkplain #invariant invariants} of the test. */
+    INVARIANT("every state satisfies the invariant");
 
     private final String text;
 
@@ -76,7 +82,8 @@ public final class EntityLaws<S, E> {
       long seed, List<ReplicatedEvent<E>> events, NaiveFold.Result<S, E> result) {}
 
   private final EntityModel<S, E> model;
-  private @Nullable EventGenerator<S, E> generator;
+  private final Map<String, Predicate<S>> invariants = new LinkedHashMap<>();
+  private @Nullable EventGenerator<S, List<E>> generator;
   private int histories = HISTORIES;
   private int longest = LONGEST;
   private @Nullable Long only;
@@ -103,7 +110,25 @@ public final class EntityLaws<S, E> {
 
   /** Sets the event generator. */
   public EntityLaws<S, E> events(EventGenerator<S, E> events) {
-    this.generator = events;
+    return commands((author, random) -> List.of(events.next(author, random)));
+  }
+
+  /**
+   * Sets a generator that returns all events of one command, in place of the event generator. As on
+   * a node, they are set aside together.
+   */
+  public EntityLaws<S, E> commands(EventGenerator<S, List<E>> commands) {
+    this.generator = commands;
+    return this;
+  }
+
+  /**
+   * Adds a condition that must hold for the state of a replica, whichever events have reached it.
+   *
+   * @param name describes it in a failure, such as "a transfer keeps the total"
+   */
+  public EntityLaws<S, E> invariant(String name, Predicate<S> holds) {
+    invariants.merge(name, holds, Predicate::and);
     return this;
   }
 
@@ -113,7 +138,7 @@ public final class EntityLaws<S, E> {
     return this;
   }
 
-  /** Sets the maximum number of events in a history; 24 by default. */
+  /** Sets the maximum number of generated events or commands in a history; 24 by default. */
   public EntityLaws<S, E> longest(int events) {
     this.longest = requirePositive("longest history", events);
     return this;
@@ -164,7 +189,7 @@ public final class EntityLaws<S, E> {
   }
 
   private Run<S, E> checkOne(long seed) {
-    EventGenerator<S, E> events = generator;
+    EventGenerator<S, List<E>> events = generator;
     if (events == null) {
       throw new IllegalStateException(
           "no event generator is set; call EntityLaws.of(model).events(...) before check()");
@@ -172,7 +197,7 @@ public final class EntityLaws<S, E> {
     Random random = new Random(seed);
     List<ReplicatedEvent<E>> history;
     try {
-      history = RandomHistories.of(model, events, random, 1 + random.nextInt(longest));
+      history = RandomHistories.ofCommands(model, events, random, 1 + random.nextInt(longest));
     } catch (FoldException e) {
       throw violation(seed, List.of(), breach(e));
     }
@@ -185,7 +210,26 @@ public final class EntityLaws<S, E> {
       long delivery = random.nextLong();
       throwIfBroken(seed, history, some -> diverges(some, delivery));
     }
+    if (!invariants.isEmpty()) {
+      requireInvariants(seed, history);
+    }
     return new Run<>(seed, history, result);
+  }
+
+  /** Delivers the events in the order of their writing, so that none lacks its causes. */
+  private void requireInvariants(long seed, List<ReplicatedEvent<E>> history) {
+    IndexedFold<S, E> fold = new IndexedFold<>(model);
+    for (int i = 0; i < history.size(); i++) {
+      fold.insert(List.of(history.get(i)));
+      for (Map.Entry<String, Predicate<S>> invariant : invariants.entrySet()) {
+        S state = CopyingModel.copy(model, fold.state());
+        if (!invariant.getValue().test(state)) {
+          String found = "'" + invariant.getKey() + "' does not hold for the state " + state;
+          throw violation(
+              seed, history.subList(0, i + 1), new Breach<>(Law.INVARIANT, found, List.of()));
+        }
+      }
+    }
   }
 
   private void throwIfBroken(
@@ -240,7 +284,8 @@ public final class EntityLaws<S, E> {
   private Optional<FoldException> misfit(
       List<ReplicatedEvent<E>> events, NaiveFold.Result<S, E> result) {
     return result.history().stream()
-        .filter(one -> SetAside.is(one.decision()))
+        .filter(
+            one -> one.decision() instanceof Decision.Escalate && one.concurrentWith().isEmpty())
         .findFirst()
         .flatMap(
             first -> {

@@ -2,6 +2,7 @@ package dev.converge.engine.testkit;
 
 import static dev.converge.crdt.platform.Backports.listOf;
 
+import dev.converge.engine.fold.FoldException;
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
@@ -36,6 +37,12 @@ public final class RandomHistories {
    */
   public static <S, E> List<ReplicatedEvent<E>> of(
       EntityModel<S, E> model, EventGenerator<S, E> generator, Random random, int size) {
+    return ofCommands(model, (author, it) -> List.of(generator.next(author, it)), random, size);
+  }
+
+  /** Works like {@link #of}, with the events of {@code size} commands. */
+  public static <S, E> List<ReplicatedEvent<E>> ofCommands(
+      EntityModel<S, E> model, EventGenerator<S, List<E>> generator, Random random, int size) {
     int authors = 1 + random.nextInt(4);
     boolean holes = random.nextBoolean();
     int[] skew = random.ints(authors, 0, 12).toArray();
@@ -58,18 +65,48 @@ public final class RandomHistories {
         time = before.compareTo(time) >= 0 ? before.next() : time;
       }
       OriginId origin = random.nextInt(6) == 0 ? origin(random) : null;
-      E payload =
-          generator.next(
-              new Author<S>(dot, context, () -> NaiveFold.fold(model, seen(context, events))),
-              random);
-      byte[] bytes = payload.toString().getBytes(StandardCharsets.UTF_8);
+      List<E> payloads =
+          generator.next(new Author<S>(dot, context, () -> view(model, context, events)), random);
       // Some are of authors who know no rules yet.
       EventFields fields = i % 5 == 4 ? EventFields.NONE : EventFields.of(FoldRules.NEWEST, null);
-      events.add(ReplicatedEvent.of(dot, time, context, 1, origin, fields, payload, bytes));
-      times.put(dot, time);
-      seen[a] = seen[a].with(author, dot.sequence());
+      int count = payloads.size();
+      CausalContext own = context;
+      for (int k = 0; k < count; k++) {
+        Dot next = seen[a].next(author);
+        events.add(
+            ReplicatedEvent.of(
+                next,
+                HybridTimestamp.ofPacked(time.packed() + count - 1),
+                own,
+                1,
+                origin == null ? null : origin.event(k + 1, count, dot),
+                fields.inCommand(k, count),
+                payloads.get(k),
+                payloads.get(k).toString().getBytes(StandardCharsets.UTF_8)));
+        times.put(next, events.get(events.size() - 1).time());
+        seen[a] = seen[a].with(author, next.sequence());
+        own = own.with(next);
+      }
     }
     return events;
+  }
+
+  /**
+   * Folds what an author has observed. A context with gaps can have an event without those that it
+   * needs, such as a debit without its deposit. The author then sees those too.
+   */
+  private static <S, E> NaiveFold.Result<S, E> view(
+      EntityModel<S, E> model, CausalContext context, List<ReplicatedEvent<E>> events) {
+    try {
+      return NaiveFold.fold(model, seen(context, events));
+    } catch (FoldException e) {
+      CausalContext closed = context;
+      for (int i = events.size() - 1; i >= 0; i--) {
+        ReplicatedEvent<E> event = events.get(i);
+        closed = closed.contains(event.dot()) ? closed.merge(event.context()) : closed;
+      }
+      return NaiveFold.fold(model, seen(closed, events));
+    }
   }
 
   /** Returns the events in a randomly chosen delivery order, split into batches. */

@@ -158,8 +158,13 @@ public final class TestReplica<S, E, C> {
     List<ReplicatedEvent<E>> events = new ArrayList<>();
     CausalContext context = seen;
     Dot first = replica.vector().next(replica.self());
+    // As on a node, the events of a command share the time of the last, unless they commute.
+    int together = model.commutes() ? 1 : payloads.size();
     for (E payload : payloads) {
-      clock = clock.observe(replica.latestTime()).tick(Math.max(0, time.getAsLong() + ahead));
+      int index = events.size() % together;
+      for (int i = 0; index == 0 && i < together; i++) {
+        clock = clock.observe(replica.latestTime()).tick(Math.max(0, time.getAsLong() + ahead));
+      }
       ReplicatedEvent<E> event =
           replica.mint(
               payload,
@@ -167,7 +172,7 @@ public final class TestReplica<S, E, C> {
               clock.last(),
               1,
               request == null ? null : request.event(events.size() + 1, payloads.size(), first),
-              fields,
+              fields.inCommand(index, together),
               context);
       context = context.with(event.dot());
       events.add(event);

@@ -31,6 +31,12 @@ class FoldEquivalenceTest {
       Boolean.getBoolean("tests.full") ? 900 : Boolean.getBoolean("tests.quick") ? 60 : 300;
 
   private static <S> void check(EntityModel<S, Note> model, int part, int maxSize) {
+    check(model, part, maxSize, false);
+    check(model, 2 * part, maxSize / 2, true);
+  }
+
+  private static <S> void check(
+      EntityModel<S, Note> model, int part, int maxSize, boolean hasCommands) {
     Seeds.checkPart(
         FoldEquivalenceTest.class,
         RUNS,
@@ -39,9 +45,11 @@ class FoldEquivalenceTest {
           Random random = new Random(seed);
           int size = 1 + random.nextInt(maxSize);
           List<ReplicatedEvent<Note>> events =
-              seed % 2 == 0 || model.commutes()
-                  ? RandomHistory.of(random, size)
-                  : RandomHistory.withExecutions(random, size);
+              hasCommands
+                  ? RandomHistory.ofCommands(random, size)
+                  : seed % 2 == 0 || model.commutes()
+                      ? RandomHistory.of(random, size)
+                      : RandomHistory.withExecutions(random, size);
           List<List<ReplicatedEvent<Note>>> batches = RandomHistories.batches(random, events);
           if (differs(model, batches)) {
             throw new AssertionError(explain(model, smaller(batches, b -> differs(model, b))));

@@ -122,6 +122,38 @@ class SetAsideTest {
   }
 
   @Test
+  void aResolversReasonDoesNotMakeAnEventOneThatIsSetAside() {
+    for (String reason : List.of("not-applicable: the account is closed", "dismissed: by rule")) {
+      ConflictResolver<Long, Note> holding =
+          Resolvers.custom(Note::keys, conflict -> Decision.escalateAndHold(reason));
+      var result = fold(account(AssertionError::new, holding));
+
+      assertThat(result.conflicts().get(0).sides()).containsExactly(FIRST.dot(), SECOND.dot());
+      assertThat(result.history().get(2).concurrentWith()).containsExactly(FIRST.dot());
+      assertThat(result.conflicts().get(0).isSetAside()).isFalse();
+    }
+  }
+
+  @Test
+  void aRulingThatAnOlderReleaseWroteForAResolversReasonStillSettlesTheConflict() {
+    ConflictResolver<Long, Note> holding =
+        Resolvers.custom(Note::keys, it -> Decision.escalateAndHold("not-applicable: closed"));
+
+    assertThat(
+            fold(account(AssertionError::new, holding), ruling("node-1:3", 40, false, ALL))
+                .conflicts())
+        .isEmpty();
+  }
+
+  @Test
+  void theLawsHoldForAnAccountWhoseEventsFitTheirAuthorsState() {
+    EntityLaws.of(ACCOUNT)
+        .expectSetAside()
+        .events((author, random) -> amount(author.state() >= 70 ? -70 : 100))
+        .check();
+  }
+
+  @Test
   void whatMissedEventsDoNotExplainStillFailsTheFold() {
     var informed = event("node-2:1", 30, amount(-60), "node-1:1", "node-1:2");
     ConflictResolver<Long, Note> withoutKeys =

@@ -1,5 +1,10 @@
 package dev.converge.engine.replica;
 
+import dev.converge.engine.conflict.Decision;
+import dev.converge.engine.fold.EventContext;
+import dev.converge.engine.event.EventFields.Ruling;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridLogicalClock;
@@ -50,6 +55,7 @@ final class ReleasingCluster<S> {
     long restores;
     long restarts;
     long compactions;
+    long rulings;
 
     /** Requests of devices that were sent again and not run, as their numbers alone were left. */
     long recognized;
@@ -74,6 +80,11 @@ final class ReleasingCluster<S> {
   private final List<Node> nodes = new ArrayList<>();
   private final Map<Dot, ReplicatedEvent<Note>> all = new TreeMap<>();
 
+  /** Makes the events of a command; null if each write is one event. */
+  private @Nullable Function<Random, List<Note>> commands;
+
+  private Consumer<S> invariant = state -> {};
+
   ReleasingCluster(EntityModel<S, Note> model, Random random, Counts counts) {
     this.model = model;
     this.random = random;
@@ -81,6 +92,13 @@ final class ReleasingCluster<S> {
     for (int i = 1; i <= 3; i++) {
       nodes.add(new Node(ReplicaId.of("node-" + i)));
     }
+  }
+
+  /** Runs commands of several events instead, and checks every state that a replica has. */
+  void run(Function<Random, List<Note>> commands, Consumer<S> invariant) {
+    this.commands = commands;
+    this.invariant = invariant;
+    run();
   }
 
   void run() {
@@ -167,12 +185,61 @@ final class ReleasingCluster<S> {
 
     void write(int step) {
       clock = clock.observe(replica.latestTime()).tick(step / 2 + random.nextInt(4));
+      if (commands != null) {
+        command(commands.apply(random));
+        return;
+      }
       Note note = note();
       CausalContext context = random.nextInt(3) == 0 ? older() : replica.context();
       if (random.nextInt(4) == 0) {
         device(random.nextInt(2), 1 + random.nextInt(DEVICE_WRITES), note, context);
       } else {
         mint(note, context, random.nextInt(6) == 0 ? origin() : null, Events.NEWEST_RULES);
+      }
+    }
+
+    /** Writes a command if it fits here, or applies or dismisses one that was set aside. */
+    private void command(List<Note> wanted) {
+      List<Escalation> open = replica.openConflicts();
+      List<Note> notes = wanted;
+      EventFields fields = Events.NEWEST_RULES;
+      if (!open.isEmpty() && random.nextInt(3) == 0) {
+        Dot id = open.get(random.nextInt(open.size())).id();
+        notes = replica.sides(id).stream().map(side -> side.event().payload()).toList();
+        fields = fields.withRuling(new Ruling(id, random.nextBoolean()));
+        counts.rulings++;
+      }
+      OriginId request = new OriginId("request-" + all.size() / 8);
+      boolean isNamed = random.nextInt(4) == 0 && replica.find(request).isEmpty();
+      if (!fits(notes)) {
+        return;
+      }
+      Dot first = replica.nextDot();
+      List<ReplicatedEvent<Note>> events = new ArrayList<>();
+      for (int i = 0; i < notes.size(); i++) {
+        events.add(
+            replica.mint(
+                notes.get(i),
+                notes.get(i).bytes(),
+                clock.last(),
+                1,
+                isNamed ? request.event(i + 1, notes.size(), first) : null,
+                fields.inCommand(i, notes.size()),
+                replica.context()));
+      }
+      store(events);
+    }
+
+    private boolean fits(List<Note> notes) {
+      S state = replica.state();
+      try {
+        for (Note note : notes) {
+          var event = Events.event("node-9:1", 1, note);
+          state = model.apply(state, note, EventContext.of(event, Decision.apply(), List.of()));
+        }
+        return true;
+      } catch (IllegalStateException e) {
+        return false;
       }
     }
 
@@ -264,6 +331,7 @@ final class ReleasingCluster<S> {
       journal.addAll(events);
       events.forEach(event -> all.put(event.dot(), event));
       replica.applied(events);
+      invariant.accept(replica.state());
     }
 
     void pull(Node from) {

@@ -2,6 +2,7 @@ package dev.converge.engine.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.converge.engine.support.Wallet;
 import dev.converge.engine.conflict.Resolvers;
 import dev.converge.engine.fold.EntityModel;
 import dev.converge.engine.support.Models;
@@ -57,6 +58,24 @@ class ReleasingReplicasTest {
         Models.assign(
             Resolvers.<java.util.TreeMap<String, String>, Note>firstWriterWins(
                 note -> List.copyOf(note.keys()).stream().sorted().findFirst().orElse("none"))));
+  }
+
+  /**
+   * Replicas receive, finalize and confirm any prefix of a log, also one that divides a command.
+   */
+  @Test
+  void transfersKeepTheTotalAlthoughSomeAreSetAside() {
+    ReleasingCluster.Counts counts = new ReleasingCluster.Counts();
+    Seeds.check(
+        ReleasingReplicasTest.class,
+        RUNS,
+        seed ->
+            new ReleasingCluster<>(Wallet.MODEL, new Random(seed), counts)
+                .run(Wallet::transfer, it -> assertThat(it.total()).isEqualTo(Wallet.TOTAL)));
+    if (Long.getLong("converge.seed") == null) {
+      assertThat(List.of(counts.rulings, counts.released, counts.restarts, counts.compactions))
+          .doesNotContain(0L);
+    }
   }
 
   @Test

@@ -1,5 +1,7 @@
 package dev.converge.engine.support;
 
+import dev.converge.engine.event.EventFields.Ruling;
+import java.util.stream.Stream;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.engine.conflict.Resolvers;
@@ -28,6 +30,32 @@ public final class RandomHistory {
         .stream()
         .map(RandomHistory::maybeRecovered)
         .collect(Collectors.toList());
+  }
+
+  /**
+   * Works like {@link #of} with commands of one to four events. Some are manual decisions on an
+   * earlier command, as if it had been set aside.
+   */
+  public static List<ReplicatedEvent<Note>> ofCommands(Random random, int commands) {
+    List<Dot> written = new ArrayList<>();
+    List<ReplicatedEvent<Note>> events =
+        RandomHistories.ofCommands(
+            Models.append(Resolvers.none()),
+            (author, r) ->
+                Stream.generate(() -> note(author, r, written)).limit(1 + r.nextInt(4)).toList(),
+            random,
+            commands);
+    Ruling ruling = null;
+    for (int i = 0; i < events.size(); i++) {
+      ReplicatedEvent<Note> event = events.get(i);
+      if (event.fields().eventsBefore() == 0) {
+        Dot earlier = written.get(random.nextInt(written.size()));
+        boolean decides = random.nextInt(3) == 0 && event.context().contains(earlier);
+        ruling = decides ? new Ruling(earlier, random.nextBoolean()) : null;
+      }
+      events.set(i, ruling == null ? event : with(event, event.fields().withRuling(ruling)));
+    }
+    return events;
   }
 
   /** Works like {@link #of}, but none, some or all of the events are linearizable. */

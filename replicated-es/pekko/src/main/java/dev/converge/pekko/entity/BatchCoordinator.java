@@ -1,5 +1,6 @@
 package dev.converge.pekko.entity;
 
+import dev.converge.pekko.wire.Forms;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.entity.command.BatchCommand;
 import dev.converge.pekko.entity.command.BatchDecider;
@@ -202,6 +203,9 @@ final class BatchCoordinator {
   /** Decides the parts, and returns what must happen before another attempt; null if nothing. */
   private @Nullable CompletionStage<Void> neededFirst(BatchDecider decider) {
     boolean hasEvents = decider.decide();
+    if (decider.marksCommands() && runtime.level() < Forms.WHOLE_COMMANDS) {
+      return runtime.parts().replicas().reachLevel(Forms.WHOLE_COMMANDS);
+    }
     if (hasAwaited) {
       return null;
     }

@@ -1,6 +1,9 @@
 package dev.converge.pekko.entity;
 
 import dev.converge.pekko.entity.storage.OptionalSteps;
+import dev.converge.pekko.wire.EventRecord;
+import java.util.concurrent.CompletionStage;
+import java.util.List;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.pekko.EntityType;
@@ -43,6 +46,12 @@ interface EntityHost {
 
   /** See {@link dev.converge.pekko.replication.ReplicaState#level}. */
   int level();
+
+  /** See {@link dev.converge.pekko.replication.ReplicaState#mayMarkCommands}. */
+  boolean mayMarkCommands();
+
+  /** Stores an entity's new events, after a switch to the cluster format version that they need. */
+  CompletionStage<Void> write(String key, List<EventRecord> events);
 
   /** Returns whether this node belongs to a replica set. */
   boolean isInSet();

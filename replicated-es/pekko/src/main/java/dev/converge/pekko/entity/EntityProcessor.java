@@ -216,6 +216,7 @@ final class EntityProcessor<C, E, S> implements Mailbox.Actor {
     snapshots.loaded(fold, live != null);
     if (live == null) {
       live = new LiveEntity<>(kind, id, entity, memory, host.clock(), host::level, host::isInSet);
+      live.markCommandsIf(host::mayMarkCommands);
     } else {
       live.replace(memory);
     }
@@ -358,8 +359,7 @@ final class EntityProcessor<C, E, S> implements Mailbox.Actor {
     // What arrives meanwhile, including this batch's rows, is handled after the commit.
     handle.inbox.attended();
     Consumer<@Nullable Throwable> span = host.traces().commits(key, commit.followed());
-    host.log()
-        .write(key, commit.events())
+    host.write(key, commit.events())
         .whenComplete(
             (done, error) -> {
               Throwable cause = error == null ? null : Failures.cause(error);

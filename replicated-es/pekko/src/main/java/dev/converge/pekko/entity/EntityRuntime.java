@@ -2,6 +2,7 @@ package dev.converge.pekko.entity;
 
 import dev.converge.pekko.entity.storage.OptionalSnapshots;
 import dev.converge.pekko.entity.storage.OptionalSteps;
+import java.util.Optional;
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
@@ -630,6 +631,16 @@ public final class EntityRuntime implements EntityHost {
   @Override
   public int level() {
     return parts.replicas().level();
+  }
+
+  @Override
+  public boolean mayMarkCommands() {
+    return parts.replicas().mayMarkCommands();
+  }
+
+  @Override
+  public CompletionStage<Void> write(String key, List<EventRecord> events) {
+    return FormatWait.write(this, key, events);
   }
 
   @Override

@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Tracks the {@link ClusterFormatVersion} of an incarnation, and stores it before anything is
- * written in it. Use it on the loop, except for {@link #own} and {@link #isRising}.
+ * written in it. Use it on the loop, except for the methods that are thread-safe.
  */
 final class FormatVersionTracker {
   static final String STATE = "level";
@@ -22,7 +22,7 @@ final class FormatVersionTracker {
   private final MembershipContext context;
 
   /** The version with all received reports, including those of non-members. */
-  private ClusterFormatVersion known = ClusterFormatVersion.FIRST;
+  private volatile ClusterFormatVersion known = ClusterFormatVersion.FIRST;
 
   private ClusterFormatVersion stored = ClusterFormatVersion.FIRST;
   private boolean stores;
@@ -35,6 +35,12 @@ final class FormatVersionTracker {
 
   /** The version that the members allowed at the last check. */
   private volatile int allowed;
+
+  /** The members at the last check. */
+  private volatile Collection<ReplicaId> lastMembers = List.of();
+
+  /** True once a command's events were written without the mark that keeps them together. */
+  private volatile boolean hasUnmarkedCommands;
 
   FormatVersionTracker(MembershipContext context) {
     this.context = context;
@@ -53,7 +59,9 @@ final class FormatVersionTracker {
 
   private void take(ClusterFormatVersion next) {
     known = next;
-    own = next.own(context.settings.holdsLevel(), Forms.NEWEST);
+    Forms held = next.own(true, Forms.NEWEST);
+    int limit = context.settings.holdsLevel() ? 0 : context.readableFormat.getAsInt();
+    own = new Forms(held.written(), Math.max(held.read(), limit));
   }
 
   /** Returns the format versions that this replica writes and reads. Thread-safe. */
@@ -71,6 +79,7 @@ final class FormatVersionTracker {
 
   /** Records which version these members allow, before the next tick raises it. */
   void look(Collection<ReplicaId> members) {
+    lastMembers = members;
     if (own.written() < Math.min(own.read(), Forms.AUTOMATIC)) {
       allowed = known.among(members, context.self(), own, wanted).number();
     }
@@ -81,9 +90,23 @@ final class FormatVersionTracker {
     return Math.min(allowed, Forms.AUTOMATIC) > own.written();
   }
 
+  /** See {@link dev.converge.pekko.replication.ReplicaState#mayMarkCommands}. Thread-safe. */
+  boolean mayMarkCommands() {
+    boolean isAllowed =
+        own.written() >= Forms.WHOLE_COMMANDS || allows(lastMembers, Forms.WHOLE_COMMANDS);
+    if (!isAllowed) {
+      hasUnmarkedCommands = true;
+    }
+    return isAllowed;
+  }
+
+  private boolean allows(Collection<ReplicaId> members, int version) {
+    return known.among(members, context.self(), own, version).number() >= version;
+  }
+
   /** Switches to a version if all members read it, and otherwise fails {@code done}. */
   void reach(int version, Collection<ReplicaId> members, CompletableFuture<Void> done) {
-    if (known.among(members, context.self(), own, version).number() < version) {
+    if (!allows(members, version)) {
       // Callers that wait for a lower version must not fail with this one.
       done.completeExceptionally(new MembershipException(obstacle(members, version)));
       return;
@@ -124,6 +147,8 @@ final class FormatVersionTracker {
 
   /** Recomputes the version for the members and stores any change; called periodically. */
   void tick(Collection<ReplicaId> members) {
+    lastMembers = members;
+    take(known); // the limit may have changed
     ClusterFormatVersion next = known.among(members, context.self(), own, wanted);
     allowed = next.number();
     if (!waiting.isEmpty()) {
@@ -156,7 +181,7 @@ final class FormatVersionTracker {
         });
   }
 
-  /** Returns notes for operators on refused replicas. */
+  /** Returns notes for operators on refused replicas, and on what a lower version costs. */
   List<String> notes() {
     List<String> notes = new ArrayList<>();
     known
@@ -173,6 +198,11 @@ final class FormatVersionTracker {
                         + "; upgrade the older node");
               }
             });
+    if (hasUnmarkedCommands && !allows(lastMembers, Forms.WHOLE_COMMANDS)) {
+      notes.add(
+          "the events of a command are not yet set aside together, so a command can take effect in part: "
+              + obstacle(lastMembers, Forms.WHOLE_COMMANDS));
+    }
     return notes;
   }
 
@@ -182,7 +212,8 @@ final class FormatVersionTracker {
     for (ReplicaId member : members) {
       read.put(member, known.reports().getOrDefault(member, Forms.FIRST).read());
     }
-    read.put(context.self(), Forms.NEWEST);
-    return new ReplicasStatus.Forms(own.written(), own.read() < Forms.NEWEST, read);
+    read.put(context.self(), context.settings.holdsLevel() ? Forms.NEWEST : own.read());
+    return new ReplicasStatus.Forms(
+        own.written(), context.settings.holdsLevel() && own.read() < Forms.NEWEST, read);
   }
 }

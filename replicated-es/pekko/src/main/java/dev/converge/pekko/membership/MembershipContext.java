@@ -1,5 +1,7 @@
 package dev.converge.pekko.membership;
 
+import dev.converge.pekko.wire.Forms;
+import java.util.function.IntSupplier;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.pekko.journal.ReplicaLog;
 import dev.converge.pekko.replication.HybridClock;
@@ -35,6 +37,9 @@ final class MembershipContext {
 
   /** The nodes that were last seen running release 2 or older. Set from any thread. */
   volatile Set<String> olderNodes = Set.of();
+
+  /** Gives the highest cluster format version to advertise as readable. Set from any thread. */
+  volatile IntSupplier readableFormat = () -> Forms.NEWEST;
 
   private final Scheduler loop;
   private final Executor blocking;

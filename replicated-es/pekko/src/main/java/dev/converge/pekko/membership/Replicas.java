@@ -1,5 +1,6 @@
 package dev.converge.pekko.membership;
 
+import java.util.function.IntSupplier;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
@@ -235,6 +236,15 @@ public final class Replicas implements ReplicaState {
     context.olderNodes = Set.copyOf(names);
   }
 
+  /**
+   * Holds back the switch to cluster format versions above a limit, as {@code
+   * converge.upgrade.hold} does for all. Call it before {@link #start}; the supplier must not
+   * block.
+   */
+  public void limitFormat(IntSupplier readable) {
+    context.readableFormat = readable;
+  }
+
   /** Returns the sorted names of the members among the {@linkplain #setOlderNodes older nodes}. */
   public List<String> olderMembers() {
     ReplicaSet set = set();
@@ -254,6 +264,11 @@ public final class Replicas implements ReplicaState {
     CompletableFuture<Void> done = new CompletableFuture<>();
     context.runOrFail(done, () -> incarnation.reachLevel(version, done));
     return done;
+  }
+
+  @Override
+  public boolean mayMarkCommands() {
+    return incarnation.level().mayMarkCommands();
   }
 
   /** Returns whether {@link #level} is about to rise, as it does just after a set has formed. */

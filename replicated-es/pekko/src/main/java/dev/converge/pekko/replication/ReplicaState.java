@@ -1,5 +1,6 @@
 package dev.converge.pekko.replication;
 
+import dev.converge.pekko.wire.Forms;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
@@ -80,6 +81,15 @@ public interface ReplicaState {
    */
   default CompletionStage<Void> reachLevel(int version) {
     return CompletableFuture.allOf();
+  }
+
+  /**
+   * Returns whether the events of a command may be marked as one, because every member is known to
+   * read {@link Forms#WHOLE_COMMANDS}. {@link #reachLevel} then needs no other node. After a
+   * refusal, the status names the obstacle for as long as it lasts.
+   */
+  default boolean mayMarkCommands() {
+    return level() >= Forms.WHOLE_COMMANDS;
   }
 
   /** Returns the present set of replicas; null while none is formed. */

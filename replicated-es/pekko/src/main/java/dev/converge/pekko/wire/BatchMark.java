@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  * two executions of one batch in the same way.
  *
  * @param following the number of the batch's rows after this one
- * @param offset the event's position among those of its part, which is its distance from the start
+ * @param offset the distance of the event's time from the start: its position in its part, or 0 if
+ *     the part's events {@linkplain EventFields#inCommand share one time}
  * @param span the greatest offset in the batch
  */
 public record BatchMark(int following, int offset, int span) {
@@ -55,9 +56,9 @@ public record BatchMark(int following, int offset, int span) {
     return mark == null ? 0 : mark.following;
   }
 
-  /** Returns the mark of the event that comes {@code steps} after this one in the same part. */
-  public BatchMark plus(int steps) {
-    return new BatchMark(following - steps, offset + steps, span);
+  /** Returns the mark of an event of the same part that is so many rows and ticks later. */
+  public BatchMark plus(int rows, int ticks) {
+    return new BatchMark(following - rows, offset + ticks, span);
   }
 
   /** Returns the fields with this mark in place of any other. */

@@ -10,7 +10,10 @@ package dev.converge.pekko.wire;
  */
 public record Forms(int written, int read) {
   /** The highest form that this version reads. */
-  public static final int NEWEST = 5;
+  public static final int NEWEST = 6;
+
+  /** The version in which the events of a command are set aside together. */
+  public static final int WHOLE_COMMANDS = 6;
 
   /** The version with linearizable events, which an older fold would apply unconditionally. */
   public static final int LINEARIZABLE = 5;

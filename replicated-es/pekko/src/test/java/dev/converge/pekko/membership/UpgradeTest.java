@@ -74,6 +74,27 @@ class UpgradeTest {
   }
 
   @Test
+  void commandsAreMarkedOnlyOnceEveryPossibleHostReadsTheMark() {
+    world.calm();
+    List.of(a, b, c).forEach(SimNode::upgrade);
+    List.of(a, b, c).forEach(SimNode::start);
+    replicas(c).limitFormat(() -> Forms.WHOLE_COMMANDS - 1);
+    pass(3_000);
+    assertThat(status(a).notes()).isEmpty();
+    assertThat(List.of(a, c)).noneMatch(it -> replicas(it).mayMarkCommands());
+    assertThat(status(a).notes()).singleElement().asString().contains("in part", "c cannot read");
+
+    upgrade(c);
+    assertThat(status(a).notes()).isEmpty();
+    assertThat(replicas(a).level()).as("until a command needs it").isEqualTo(Forms.AUTOMATIC);
+
+    List.of(a, b, c).forEach(SimNode::crash);
+    a.start();
+    pass(1);
+    assertThat(replicas(a).mayMarkCommands()).as("alone, after a restart").isTrue();
+  }
+
+  @Test
   void theLevelRisesWithTheLastOneAndWhoReadsLessIsRefusedFromThenOn() {
     world.calm();
     List.of(a, b, c).forEach(SimNode::start);

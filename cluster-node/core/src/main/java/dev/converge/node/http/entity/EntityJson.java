@@ -198,7 +198,8 @@ public final class EntityJson {
             .put("type", conflict.type())
             .put("entity", conflict.id())
             .put("reason", escalation.explanation())
-            .put("applied", escalation.applied());
+            .put("applied", escalation.applied())
+            .put("setAside", escalation.isSetAside());
     ArrayNode sides = node.putArray("sides");
     for (Judged<E> side : conflict.sides()) {
       ObjectNode shown = sides.addObject();

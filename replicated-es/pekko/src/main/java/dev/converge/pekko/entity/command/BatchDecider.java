@@ -20,7 +20,13 @@ public final class BatchDecider {
   private int current;
   private int duplicates;
   private int events;
-  private int longest;
+
+  /** The greatest distance of an event's time from the batch's start. */
+  private int span;
+
+  /** The times before the start that handlers see for events which share the start. */
+  private int lead;
+
   private long bytes;
 
   public BatchDecider(List<BatchCommand<?, ?>> parts) {
@@ -51,7 +57,8 @@ public final class BatchDecider {
    * one fails, the entities that have changed are {@linkplain LiveEntity#isSpoiled spoiled}.
    */
   public List<CommandResult<?>> apply() {
-    HybridTimestamp start = parts.get(0).live.clock().now(Math.max(1, longest));
+    HybridTimestamp start =
+        HybridTimestamp.ofPacked(parts.get(0).live.clock().now(lead + 1 + span).packed() + lead);
     List<CommandResult<?>> results = new ArrayList<>();
     try {
       for (current = 0; current < parts.size(); current++) {
@@ -65,6 +72,11 @@ public final class BatchDecider {
       }
     }
     return results;
+  }
+
+  /** Returns whether a part has several events that are set aside together. */
+  public boolean marksCommands() {
+    return lead > 0;
   }
 
   /** Returns the position of the part that has failed. */
@@ -81,7 +93,8 @@ public final class BatchDecider {
     if (command instanceof PreparedCommand.Persist<?, ?> persist) {
       List<byte[]> payloads = persist.events().payloads();
       events += payloads.size();
-      longest = Math.max(longest, payloads.size());
+      span = Math.max(span, persist.events().ticksTo(payloads.size() - 1));
+      lead = Math.max(lead, persist.events().fields().eventsAfter());
       payloads.forEach(payload -> bytes += payload.length);
     }
     if (!parts.get(current).isRecovered && (events > BatchMark.MAX_EVENTS || bytes > MAX_BYTES)) {
@@ -102,8 +115,7 @@ public final class BatchDecider {
           : EventCreator.apply(part.live, command);
     }
     PreparedEvents<E> marked =
-        it.events()
-            .inBatch(start, new BatchMark(events - 1, 0, longest - 1), it.request().notAfter());
+        it.events().inBatch(start, new BatchMark(events - 1, 0, span), it.request().notAfter());
     events -= marked.payloads().size();
     return part.isRecovered
         ? EventRecovery.create(part.live, marked)

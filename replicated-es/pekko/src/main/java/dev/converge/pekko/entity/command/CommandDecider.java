@@ -7,7 +7,6 @@ import dev.converge.engine.event.EventFields.Ruling;
 import dev.converge.engine.event.OriginId;
 import dev.converge.engine.event.ReplicatedEvent;
 import dev.converge.engine.fold.FoldRules;
-import dev.converge.engine.fold.SetAside;
 import dev.converge.engine.fold.UserCodeException;
 import dev.converge.pekko.Choice;
 import dev.converge.pekko.CommandRefusedException;
@@ -135,11 +134,12 @@ public final class CommandDecider<C, E, S> {
         effect = staleContexts.decide(command, author, by);
       } else if (onConflict != null) {
         OpenConflict<E> open = open(onConflict);
-        if (SetAside.is(open.escalation())) {
+        if (open.escalation().isSetAside()) {
           ReplicatedEvent<E> event = open.sides().get(0).event();
           Ruling ruling = ruling(onConflict);
           marks = it -> it.withRevision(event.fields().revision()).withRuling(ruling);
-          effect = Effect.persist(event.payload());
+          effect =
+              new Effect.Persist<>(open.sides().stream().map(it -> it.event().payload()).toList());
         } else {
           effect =
               live.entity().onDecision(live.kind().copy(live.state()), open, onConflict.choice());
@@ -167,8 +167,8 @@ public final class CommandDecider<C, E, S> {
                 stored,
                 request.notAfter())
             : null;
-    if (events != null && events.fields().isLinearizable()) {
-      events = events.indivisible();
+    if (events != null && events.payloads().size() > 1) {
+      events = asOne(events);
     }
     if (restoration != null) {
       restoration.requireReached(
@@ -185,6 +185,24 @@ public final class CommandDecider<C, E, S> {
         ? new PreparedCommand.Unchanged<>(List.of(), sideEffects)
         : new PreparedCommand.Persist<>(
             request, events, author, context.seen(), stored == null ? null : check, sideEffects);
+  }
+
+  /** Marks the events of a command if the fold could otherwise apply only some of them. */
+  private PreparedEvents<E> asOne(PreparedEvents<E> events) {
+    Ruling ruling = events.fields().ruling();
+    if (ruling != null) {
+      PreparedEvents<E> copies = events.together(live);
+      if (!copies.isTogether()) {
+        throw new CommandRefusedException(
+            "the events of %s cannot be copied as one command; they are too large, or a member cannot read cluster format version %d"
+                .formatted(ruling.event(), Forms.WHOLE_COMMANDS));
+      }
+      return copies;
+    }
+    if (events.fields().isLinearizable()) {
+      return events.indivisible();
+    }
+    return live.maySetAside() ? events.together(live) : events;
   }
 
   private RequestAuthor<S> authorOf(
@@ -226,7 +244,9 @@ public final class CommandDecider<C, E, S> {
     return open;
   }
 
-  /** Turns a decision on an event that was set aside into the mark for the copy of that event. */
+  /**
+   * Turns a decision on a command that was set aside into the mark for the copies of its events.
+   */
   private Ruling ruling(Manual<C> manual) {
     if (manual.choice() instanceof Choice.Instead) {
       throw new CommandRefusedException(

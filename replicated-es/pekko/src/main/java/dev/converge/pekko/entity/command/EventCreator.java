@@ -2,7 +2,6 @@ package dev.converge.pekko.entity.command;
 
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
-import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.engine.conflict.Decision;
 import dev.converge.engine.event.OriginId;
 import dev.converge.engine.event.ReplicatedEvent;
@@ -105,7 +104,6 @@ public final class EventCreator {
     OriginId name = events.name();
     Dot first = live.version().next(live.self());
     CausalContext context = events.context();
-    HybridTimestamp time = events.time();
     for (int i = 0; i < count; i++) {
       byte[] payload = events.payloads().get(i);
       ReplicatedEvent<E> event;
@@ -115,7 +113,7 @@ public final class EventCreator {
                 .mint(
                     events.decoded().get(i),
                     payload,
-                    time,
+                    events.timeOf(i),
                     events.versions()[i],
                     name == null ? null : name.event(i + 1, count, first),
                     events.fieldsOf(i),
@@ -125,7 +123,6 @@ public final class EventCreator {
         throw new RefoldNeededException(RefoldNeed.of(e.needed()));
       }
       context = context.with(event.dot());
-      time = time.next();
       created.add(event);
       records.add(EventRecord.of(event, payload));
     }

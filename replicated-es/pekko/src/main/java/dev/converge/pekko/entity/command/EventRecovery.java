@@ -1,5 +1,6 @@
 package dev.converge.pekko.entity.command;
 
+import dev.converge.pekko.wire.Forms;
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.VersionVector;
@@ -66,12 +67,12 @@ public final class EventRecovery {
                         past.seen(),
                         past.notLater()))
             .toList();
-    EventFields fields = former.get(0).fields();
-    if (past.seen().vector().covers(past.belowFloor())) {
-      return PreparedEvents.of(live, events, name, fields, past.seen(), null);
-    }
+    EventFields written = former.get(0).fields();
+    EventFields fields = written.inCommand(0, 1);
+    CausalContext seen = past.seen().vector().covers(past.belowFloor()) ? past.seen() : null;
     // As for a stale command, a full context is allowed only where it cannot change the outcome.
-    if (!fields.isVoid()
+    if (seen == null
+        && !fields.isVoid()
         && (fields.ruling() != null
             || ContextProbe.matters(live.kind(), live.replica(), events, live.clock().now()))) {
       throw new EntityUnavailableException(
@@ -79,7 +80,18 @@ public final class EventRecovery {
               .formatted(former.get(0).dot()),
           null);
     }
-    return PreparedEvents.of(live, events, name, fields, null, null);
+    PreparedEvents<E> prepared = PreparedEvents.of(live, events, name, fields, seen, null);
+    if (written.eventsAfter() == 0) {
+      return prepared;
+    }
+    PreparedEvents<E> together = prepared.together(live);
+    if (!together.isTogether()) {
+      throw new EntityUnavailableException(
+          "event %s and the others of its command need cluster format version %d; upgrade every node, and remove converge.upgrade.hold"
+              .formatted(former.get(0).dot(), Forms.WHOLE_COMMANDS),
+          null);
+    }
+    return together;
   }
 
   static <S, E> CommandResult<S> create(LiveEntity<?, E, S> live, PreparedEvents<E> events) {

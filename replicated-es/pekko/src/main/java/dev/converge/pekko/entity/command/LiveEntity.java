@@ -1,5 +1,7 @@
 package dev.converge.pekko.entity.command;
 
+import dev.converge.pekko.BuiltInTypes;
+import dev.converge.pekko.wire.Forms;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
@@ -7,7 +9,6 @@ import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.conflict.Escalation;
 import dev.converge.engine.fold.Folded;
 import dev.converge.engine.fold.HistoryPage;
-import dev.converge.engine.fold.SetAside;
 import dev.converge.engine.fold.UserCode;
 import dev.converge.engine.fold.UserCodeException;
 import dev.converge.engine.replica.EntityReplica;
@@ -73,6 +74,7 @@ public final class LiveEntity<C, E, S> {
    */
   private HybridTimestamp settledTime = HybridTimestamp.ZERO;
 
+  private BooleanSupplier mayMarkCommands;
   private EntityMemory<S, E> memory;
   private boolean isSpoiled;
 
@@ -99,6 +101,7 @@ public final class LiveEntity<C, E, S> {
       IntSupplier formatVersion,
       BooleanSupplier isInSet) {
     this.isInSet = isInSet;
+    this.mayMarkCommands = () -> formatVersion.getAsInt() >= Forms.WHOLE_COMMANDS;
     this.kind = kind;
     this.id = id;
     this.entity = entity;
@@ -106,6 +109,18 @@ public final class LiveEntity<C, E, S> {
     this.clock = clock;
     this.decider = new CommandDecider<>(this, formatVersion);
     clock.observe(replica().latestTime());
+  }
+
+  /**
+   * Lets commands use {@link Forms#WHOLE_COMMANDS} before the cluster has switched to it. The
+   * caller must then switch before it stores such events.
+   */
+  public void markCommandsIf(BooleanSupplier canSwitch) {
+    mayMarkCommands = canSwitch;
+  }
+
+  boolean mayMarkCommands() {
+    return mayMarkCommands.getAsBoolean();
   }
 
   /** Continues with a new fold of the journal, which has at least the same events. */
@@ -280,12 +295,17 @@ public final class LiveEntity<C, E, S> {
     return !replica().openConflicts().isEmpty();
   }
 
+  /** Returns whether the fold can set this entity's events aside. */
+  public boolean maySetAside() {
+    return !kind.model().commutes() && !BuiltInTypes.contains(kind.type());
+  }
+
   /** Returns the events that are set aside and wait for a person. */
   public List<Dot> setAside() {
     List<Escalation> open = replica().openConflicts();
     return open.isEmpty()
         ? List.of()
-        : open.stream().filter(SetAside::is).map(Escalation::id).toList();
+        : open.stream().filter(Escalation::isSetAside).flatMap(it -> it.sides().stream()).toList();
   }
 
   /** Returns the entity's current state as a response. */

@@ -29,7 +29,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param decoded the events as peers, and this node after a restart, will read them
  * @param versions the schema version of each
- * @param time the time of the first event; the others follow without a gap
+ * @param fields those of the first event
+ * @param time the time of the first event; the others follow without a gap, or share it if they are
+ *     {@link #together}
  * @param context the context of the first event
  * @param mark the place of the first event in its batch; null outside a batch
  */
@@ -122,7 +124,7 @@ record PreparedEvents<E>(
 
   /** Returns these events as a part of the batch that begins at a later time. */
   PreparedEvents<E> inBatch(HybridTimestamp start, BatchMark first, @Nullable Long notAfter) {
-    requireInTime(start, versions.length, notAfter);
+    requireInTime(start, ticksTo(versions.length - 1) + 1, notAfter);
     return new PreparedEvents<>(decoded, payloads, versions, name, fields, start, context, first);
   }
 
@@ -135,13 +137,57 @@ record PreparedEvents<E>(
     if (last <= 0) {
       return this;
     }
-    if (last >= BatchMark.MAX_EVENTS
-        || payloads.stream().mapToLong(it -> it.length).sum() > BatchDecider.MAX_BYTES) {
+    if (!fitsBatch()) {
       throw new CommandRefusedException(
           "a linearizable command can write at most %d events or %d MiB; split it into several"
               .formatted(BatchMark.MAX_EVENTS, BatchDecider.MAX_BYTES >> 20));
     }
-    return inBatch(time, new BatchMark(last, 0, last), null);
+    return inBatch(time, new BatchMark(last, 0, ticksTo(last)), null);
+  }
+
+  private boolean fitsBatch() {
+    return versions.length <= BatchMark.MAX_EVENTS
+        && payloads.stream().mapToLong(it -> it.length).sum() <= BatchDecider.MAX_BYTES;
+  }
+
+  /**
+   * Returns these events with the mark that sets them aside together, if there are several and the
+   * cluster allows it. They share the last of their times, so that no other event and no final time
+   * can fall between them. They are also {@link #indivisible}, so that the end of a log cannot.
+   */
+  PreparedEvents<E> together(LiveEntity<?, E, ?> live) {
+    int count = versions.length;
+    if (count <= 1) {
+      return this;
+    }
+    if (!fitsBatch()) {
+      live.kind()
+          .warnings()
+          .accept(
+              "a command wrote more than %d events or %d MiB. If one of these events is set aside, the others still take effect; split such commands"
+                  .formatted(BatchMark.MAX_EVENTS, BatchDecider.MAX_BYTES >> 20));
+      return this;
+    }
+    if (!live.mayMarkCommands()) {
+      return this;
+    }
+    HybridTimestamp last = HybridTimestamp.ofPacked(time.packed() + count - 1);
+    return new PreparedEvents<>(
+            decoded, payloads, versions, name, fields.inCommand(0, count), last, context, null)
+        .indivisible();
+  }
+
+  boolean isTogether() {
+    return fields.eventsAfter() > 0;
+  }
+
+  /** Returns how much later than the first event another one is. */
+  int ticksTo(int index) {
+    return isTogether() ? 0 : index;
+  }
+
+  HybridTimestamp timeOf(int index) {
+    return index == 0 ? time : HybridTimestamp.ofPacked(time.packed() + ticksTo(index));
   }
 
   /** Returns the fields of one of the events. */
@@ -149,12 +195,14 @@ record PreparedEvents<E>(
     if (mark == null) {
       return fields;
     }
+    int ticks = ticksTo(index);
+    EventFields own = isTogether() ? fields.inCommand(index, versions.length) : fields;
     HybridTimestamp original = fields.originalTime();
-    return mark.plus(index)
+    return mark.plus(index, ticks)
         .addedTo(
             original == null
-                ? fields
-                : fields.withOriginalTime(HybridTimestamp.ofPacked(original.packed() + index)));
+                ? own
+                : own.withOriginalTime(HybridTimestamp.ofPacked(original.packed() + ticks)));
   }
 
   /**
@@ -177,13 +225,12 @@ record PreparedEvents<E>(
       return trial.finish();
     }
     Dot dot = live.version().next(live.self());
-    HybridTimestamp at = time;
     CausalContext after = context;
     for (int i = 0; i < versions.length; i++) {
       // The bytes only feed the event's hash, which an event handler cannot read.
       ReplicatedEvent<E> event =
           ReplicatedEvent.of(
-              dot, at, after, versions[i], name, fields, decoded.get(i), new byte[0]);
+              dot, timeOf(i), after, versions[i], name, fieldsOf(i), decoded.get(i), new byte[0]);
       try {
         EventContext applied =
             EventContext.of(
@@ -194,7 +241,6 @@ record PreparedEvents<E>(
       }
       after = after.with(dot);
       dot = new Dot(dot.replica(), dot.sequence() + 1);
-      at = at.next();
     }
     return trial.finish();
   }

@@ -198,10 +198,14 @@ final class OrderedRows {
     }
   }
 
-  /** Returns the next of the scanned rows, fewer if they are large; none at the end. */
+  /**
+   * Returns the next of the scanned rows: fewer if they are large, more to complete a command, and
+   * none at the end.
+   */
   List<LoggedEvent> next(int most) {
     List<LoggedEvent> rows = new ArrayList<>();
-    for (long bytes = 0; rows.size() < most && bytes < BUFFER_BYTES; ) {
+    boolean isInCommand = false;
+    for (long bytes = 0; isInCommand || (rows.size() < most && bytes < BUFFER_BYTES); ) {
       Cursor first = null;
       for (Cursor cursor : cursors.values()) { // by replica, which breaks ties in the total order
         fill(cursor);
@@ -220,6 +224,7 @@ final class OrderedRows {
       bytes += row.bytes();
       remaining--;
       rows.add(row.event());
+      isInCommand = row.event().record().fields().eventsAfter() > 0;
     }
     return rows;
   }

@@ -30,7 +30,7 @@ function Decision({ subject, conflict, events, waiting, onDecided }) {
   const cluster = useCluster();
   const { run, busy, error } = useAction();
   const command = useCommand(subject);
-  const { sides } = conflict;
+  const { sides, setAside } = conflict;
   const choices = choicesOf(conflict);
   const rivals = choices.map(({ content }) => content);
   const known = [...sides.filter(({ side }) => !events.some(({ dot }) => nameOf(dot) === side)), ...events];
@@ -57,10 +57,11 @@ function Decision({ subject, conflict, events, waiting, onDecided }) {
       h(
         'div',
         { class: 'side-body' },
-        h(Value, { value: rivals[position], rivals }),
+        h(Value, { value: rivals[position], rivals: setAside ? [] : rivals }),
         h(Knowledge, { event: side, events: known }),
       ),
       cluster.mayWrite &&
+        !setAside &&
         h(
           'div',
           { class: 'row' },
@@ -76,11 +77,23 @@ function Decision({ subject, conflict, events, waiting, onDecided }) {
     h(
       'p',
       { class: 'notice warn' },
-      `Reason: ${readable(cluster, conflict.reason)}. Until the conflict is resolved, the later event is ${conflict.applied ? 'applied' : 'not applied'}.`,
+      `Reason: ${readable(cluster, conflict.reason)}. `,
+      setAside
+        ? 'The command has no effect until you apply it, with all the events below.'
+        : `Until the conflict is resolved, the later event is ${conflict.applied ? 'applied' : 'not applied'}.`,
     ),
     h('div', { class: 'sides' }, sides.map(card)),
     problem(error),
     cluster.mayWrite &&
+      setAside &&
+      h(
+        'div',
+        { class: 'alternatives' },
+        button('Apply the command', !busy, () => decide(() => sides[0]?.side), 'primary'),
+        button('Dismiss the command', !busy, () => decide(() => 'as-it-is')),
+      ),
+    cluster.mayWrite &&
+      !setAside &&
       h(
         'div',
         { class: 'alternatives' },

@@ -72,6 +72,7 @@ export type Conflict = {
   entity: string;
   reason: string;
   applied: boolean;
+  setAside: boolean;
   sides: Side[];
   context: string;
 };

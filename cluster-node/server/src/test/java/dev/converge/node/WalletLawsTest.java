@@ -1,0 +1,42 @@
+package dev.converge.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.converge.engine.testkit.EntityLaws;
+import dev.converge.node.Wallets.Balances;
+import dev.converge.node.Wallets.Debited;
+import dev.converge.node.Wallets.Save;
+import dev.converge.node.Wallets.Saved;
+import dev.converge.pekko.EntityTestKit;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** The test kits set a command aside as nodes do. */
+class WalletLawsTest {
+  @Test
+  void theLawsHoldForCommandsOfSeveralEvents() {
+    EntityLaws.of(Wallets.PLAIN)
+        .expectSetAside()
+        .commands(
+            (author, random) ->
+                author.state().current() >= 70
+                    ? List.of(new Debited(70), new Saved(70))
+                    : List.of(new Saved(-70), new Debited(-70)))
+        .invariant("a transfer keeps the total", it -> it.current() + it.savings() == 100)
+        .check();
+  }
+
+  @Test
+  void simulatedReplicasSetTheWholeCommandAside() {
+    for (int at = 0; at <= 2; at++) {
+      var kit = EntityTestKit.of(Wallets.PLAIN, "a", "b").expectSetAside();
+      kit.at("a").run(new Save(70, 2, at));
+      kit.at("b").run(new Save(70, 2, at));
+      kit.deliverAll();
+      kit.assertConverged();
+
+      assertThat(kit.at("a").state()).isEqualTo(new Balances(30, 70));
+      assertThat(kit.at("a").conflicts()).hasSize(1);
+    }
+  }
+}
