@@ -599,7 +599,8 @@ public final class Entities {
 
   /**
    * Returns what this node has noticed about the code of its entity types, such as a state that
-   * cannot be copied or an event that loses information. Does not access the database.
+   * cannot be copied or an event that loses information, and whether its list of conflicts may be
+   * incomplete. Does not access the database.
    */
   public List<String> warnings() {
     return placement.open().stream()

@@ -198,7 +198,7 @@ final class PartitionEntities implements EntityPlacement {
   }
 
   Stream<String> warnings() {
-    return care.warnings();
+    return Stream.concat(care.warnings(), hosting().conflictScanWarning().stream());
   }
 
   /** See {@link Entities#side}. */

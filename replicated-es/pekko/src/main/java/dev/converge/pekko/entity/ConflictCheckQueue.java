@@ -34,6 +34,10 @@ final class ConflictCheckQueue {
     return waiting.isEmpty() && inProgress.isEmpty() && failed.isEmpty();
   }
 
+  int waiting() {
+    return waiting.size();
+  }
+
   /** Returns whether more entities can be added. */
   boolean hasRoom() {
     return waiting.size() < CAPACITY && failed.size() < CAPACITY;
@@ -83,8 +87,11 @@ final class ConflictCheckQueue {
     return failed.keySet().containsAll(waiting) && failed.keySet().containsAll(inProgress);
   }
 
-  /** Returns the entities whose check failed. */
-  List<String> failed() {
-    return List.copyOf(failed.keySet());
+  /** Returns the entities whose check has not succeeded yet. */
+  List<String> pending() {
+    Set<String> all = new LinkedHashSet<>(inProgress);
+    all.addAll(waiting);
+    all.addAll(failed.keySet());
+    return List.copyOf(all);
   }
 }

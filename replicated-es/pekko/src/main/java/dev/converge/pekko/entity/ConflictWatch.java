@@ -1,20 +1,15 @@
 package dev.converge.pekko.entity;
 
-import dev.converge.crdt.clock.ReplicaId;
+import java.util.Objects;
+import java.util.Optional;
 import dev.converge.crdt.clock.VersionVector;
-import dev.converge.engine.fold.UserCode;
 import dev.converge.pekko.EntityType;
-import dev.converge.pekko.ReplicatedEntity;
 import dev.converge.pekko.entity.command.LiveEntity;
 import dev.converge.pekko.journal.JournalException;
-import dev.converge.pekko.value.GuardedModel;
 import dev.converge.pekko.wire.CborRecords;
 import dev.converge.pekko.wire.Keys;
-import dev.converge.pekko.wire.LogEntry;
 import dev.converge.pekko.wire.LogRow;
 import dev.converge.pekko.wire.WireException;
-import java.util.HashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -27,11 +22,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Tracks the entities whose conflicts await a human decision. Live entities report this themselves.
- * For types that escalate conflicts, entities outside memory are loaded, a few at a time, when new
- * rows arrive. The scan position is stored with the keys, including those that could not be loaded
- * yet, so a crash loses nothing. Other custom types have conflicts only if an event is set aside,
- * so their entities are loaded only after {@link ConcurrentWrites}, and not again after a crash.
- * Thread-safe.
+ * The others are loaded, a few at a time, when the {@link ConflictScan} names them. The list is
+ * stored together with the scan's progress. Thread-safe.
  */
 final class ConflictWatch {
   private static final Logger LOG = LoggerFactory.getLogger(ConflictWatch.class);
@@ -40,9 +32,11 @@ final class ConflictWatch {
   /** The number of ticks after which the scan position is saved even if nothing was found. */
   private static final int SAVE_EACH = 60;
 
-  private static final int RECENT_ENTITIES = 5_000;
-  private static final int PAGE = 500;
-  private static final long PAGE_BYTES = 1L << 20;
+  /** The same while entities are being checked, whose keys are saved too. */
+  private static final int SAVE_EACH_WHILE_BUSY = 10;
+
+  /** Limits the checks of one tick, so that a backlog leaves the database to requests. */
+  private static final int ROUNDS = 5;
 
   private final EntityRuntime runtime;
   private final Set<String> conflicted = new ConcurrentSkipListSet<>();
@@ -52,56 +46,41 @@ final class ConflictWatch {
 
   private final Set<String> loggedTypes = ConcurrentHashMap.newKeySet();
 
-  /** The types that cannot set events aside, or whose rows are scanned anyway, as far as known. */
-  private final Set<String> unwatched = ConcurrentHashMap.newKeySet();
+  private final ConflictScan scan;
 
-  /** The entities with concurrent writes, before their types are examined; guarded by this. */
-  private final Set<String> suspects = new LinkedHashSet<>();
-
-  /** Guarded by this. */
-  private final ConcurrentWrites writes;
-
-  /** Guarded by this. Entities that do not fit are found by a later scan of the logs. */
-  private final ConflictCheckQueue toCheck = new ConflictCheckQueue();
-
-  /** {origin → LSN} up to which rows are queued or need no check; guarded by this. */
-  private VersionVector scanned = VersionVector.empty();
-
-  /** True if any type escalates; otherwise logs are not scanned. */
-  private final boolean watches;
-
-  private VersionVector saved = VersionVector.empty();
-  private List<String> savedNotLoaded = List.of();
+  // Guarded by this.
+  private VersionVector saved;
   private boolean busy;
   private boolean changed;
   private long ticks;
 
   ConflictWatch(EntityRuntime runtime) {
     this.runtime = runtime;
-    this.writes = new ConcurrentWrites(runtime.log().held(), RECENT_ENTITIES);
-    this.watches = runtime.types().values().stream().anyMatch(EntityType::escalates);
-    runtime
-        .log()
-        .state(STATE)
-        .ifPresent(
-            bytes -> {
-              try {
-                Conflicts stored = CborRecords.readPartial(bytes, Conflicts.class);
-                scanned = CborRecords.vector(stored.scanned());
-                saved = scanned;
-                savedNotLoaded = stored.notLoaded();
-                stored.keys().stream()
-                    .filter(key -> !runtime.isErased(key))
-                    .forEach(key -> conflicted.add(key));
-                setAside.putAll(stored.setAside());
-                setAside.keySet().retainAll(conflicted);
-                stored.notLoaded().stream().filter(this::escalates).forEach(toCheck::add);
-              } catch (WireException e) {
-                LOG.warn(
-                    "cannot read the progress of the conflict scan; scanning from the beginning: {}",
-                    e.getMessage());
-              }
-            });
+    ConflictScan.Progress progress =
+        new ConflictScan.Progress(VersionVector.empty(), List.of(), Map.of(), List.of());
+    try {
+      byte[] bytes = runtime.log().state(STATE).orElse(null);
+      if (bytes != null) {
+        Conflicts stored = CborRecords.readPartial(bytes, Conflicts.class);
+        progress =
+            new ConflictScan.Progress(
+                CborRecords.vector(stored.scanned()),
+                stored.notLoaded(),
+                stored.sweeps(),
+                stored.types());
+        stored.keys().stream().filter(key -> !runtime.isErased(key)).forEach(conflicted::add);
+        setAside.putAll(stored.setAside());
+        setAside.keySet().retainAll(conflicted);
+      }
+    } catch (WireException e) {
+      LOG.warn(
+          "cannot read the progress of the conflict scan; scanning from the beginning: {}",
+          e.getMessage());
+    }
+    this.saved = progress.scanned();
+    this.scan = new ConflictScan(runtime, progress, conflicted::contains);
+    // Now, so that the few rows since the last save do not make each start report a backlog.
+    catchUp();
   }
 
   List<String> conflicted() {
@@ -143,104 +122,35 @@ final class ConflictWatch {
     return Map.copyOf(setAside);
   }
 
-  synchronized void committed(List<LogRow> rows) {
-    if (watches) {
-      rows.forEach(this::scan);
-    }
-    for (LogRow row : rows) {
-      if (row.entry() instanceof LogEntry.Event event
-          && !unwatched.contains(Keys.typeOf(event.key()))
-          && mayChangeConflicts(row, event)
-          && suspects.size() < ConflictCheckQueue.CAPACITY) {
-        suspects.add(event.key());
-      }
+  /** Returns the warning of a node whose list of conflicts may lack events that are set aside. */
+  Optional<String> warning() {
+    return scan.isBehind()
+        ? Optional.of(
+            "this node has not checked all entities for events that are set aside, so its list of"
+                + " conflicts may be incomplete; if this lasts, look for entities that cannot be"
+                + " loaded")
+        : Optional.empty();
+  }
+
+  void committed(List<LogRow> rows) {
+    if (scan.isNeeded()) {
+      scan.committed(rows);
     }
   }
 
-  private boolean mayChangeConflicts(LogRow row, LogEntry.Event event) {
-    try {
-      long seen = event.record().context().size();
-      return writes.add(event.key(), row, seen, runtime.log().lineage())
-          || conflicted.contains(event.key());
-    } catch (WireException e) {
-      return false; // the entity reports the damage when it is loaded
-    }
+  /** See {@link ConflictScan#unseen}. */
+  void unseen(String key) {
+    scan.unseen(key);
   }
 
-  /** Queues the suspects that may have an event set aside. Calls the application's code. */
-  private void queueSuspects() {
-    List<String> keys;
-    synchronized (this) {
-      keys = List.copyOf(suspects);
-      suspects.clear();
-    }
-    Map<String, Boolean> types = new HashMap<>();
-    for (String key : keys) {
-      if (types.computeIfAbsent(Keys.typeOf(key), type -> setsAside(key))) {
-        synchronized (this) {
-          if (toCheck.hasRoom()) {
-            toCheck.add(key);
-          }
-        }
-      } else {
-        unwatched.add(Keys.typeOf(key));
-      }
-    }
-  }
-
-  private boolean setsAside(String key) {
-    EntityType<?, ?, ?> type = runtime.types().get(Keys.typeOf(key));
-    if (type == null || type.escalates()) {
-      return false;
-    }
-    try {
-      ReplicatedEntity<?, ?, ?> entity = type.factory().apply(Keys.idOf(key));
-      return !entity.commutes() && !GuardedModel.isBuiltIn(entity.getClass());
-    } catch (Throwable e) {
-      UserCode.rethrowIfFatal(e);
-      return true; // the load reports it
-    }
-  }
-
-  /** Queues a check of an entity that left memory, possibly with unprocessed rows. */
-  synchronized void unseen(String key) {
-    if (escalates(key)) {
-      toCheck.add(key);
-    }
-  }
-
-  private void scan(LogRow row) {
-    if (row.lsn() != scanned.get(row.origin()) + 1) {
-      return; // a later scan resumes from the last position
-    }
-    if (row.entry() instanceof LogEntry.Event event
-        && escalates(event.key())
-        && runtime.directory().slot(event.key()) == null) {
-      if (!toCheck.hasRoom()) {
-        return;
-      }
-      toCheck.add(event.key());
-    }
-    scanned = scanned.with(row.origin(), row.lsn());
-  }
-
-  private boolean escalates(String key) {
-    EntityType<?, ?, ?> type = runtime.types().get(Keys.typeOf(key));
-    return type != null && type.escalates();
-  }
-
-  /** Wakes queued entities, continues the scan and saves its position; called every second. */
+  /** Continues the scan, checks queued entities and saves the result; called every second. */
   void tick() {
     synchronized (this) {
       if (busy) {
         return;
       }
-      ticks++;
-      changed |= watches && ticks % SAVE_EACH == 0 && !saved.equals(scanned);
-      if (!changed
-          && suspects.isEmpty()
-          && toCheck.isEmpty()
-          && (!watches || scanned.covers(runtime.log().held()))) {
+      changed |= ++ticks % SAVE_EACH == 0 && hasUnsaved();
+      if (!changed && scan.isIdle()) {
         return;
       }
       busy = true;
@@ -257,109 +167,113 @@ final class ConflictWatch {
             });
   }
 
+  private void catchUp() {
+    try {
+      if (scan.isNeeded()) {
+        scan.catchUp();
+      }
+    } catch (JournalException e) {
+      LOG.info("the conflict scan failed and will be retried: {}", e.getMessage());
+    }
+  }
+
   private void work() {
-    queueSuspects();
-    if (watches) {
-      resumeScan();
-    }
-    VersionVector upTo;
-    List<String> keys;
+    catchUp();
+    boolean hasTriedAll = scan.hasTriedAll();
+    boolean isDue;
     synchronized (this) {
-      upTo = scanned;
-      keys = toCheck.next(ticks);
+      isDue = changed && (hasTriedAll || ticks % SAVE_EACH_WHILE_BUSY == 0);
     }
-    for (String key : keys) {
-      CompletableFuture<Boolean> checked = new CompletableFuture<>();
-      // The entity reports its conflicts itself once it has settled.
-      runtime.give(key, new EntityMsg.Query<>(LiveEntity::hasConflicts, checked));
-      checked.whenComplete((open, error) -> checked(key, error));
+    if (isDue) {
+      save();
     }
-    List<String> notLoaded;
-    synchronized (this) {
-      if (!toCheck.hasTriedAll() || !changed) {
-        return;
-      }
-      changed = false;
-      notLoaded = toCheck.failed();
-    }
-    save(upTo, notLoaded);
+    check(ROUNDS);
   }
 
-  /**
-   * Saves what was found since the last save, when the node stops. The scan position stays, because
-   * queued entities have not been checked.
-   */
+  private synchronized long ticks() {
+    return ticks;
+  }
+
+  private void check(int rounds) {
+    List<String> keys = scan.next(ticks());
+    CompletableFuture<Void> all =
+        CompletableFuture.allOf(keys.stream().map(this::check).toArray(CompletableFuture[]::new));
+    if (rounds > 1 && keys.size() == ConflictCheckQueue.AT_ONCE) {
+      all.thenRunAsync(() -> check(rounds - 1), runtime.executor());
+    }
+  }
+
+  /** An entity with anything to report becomes live, and reports it before it responds. */
+  private CompletableFuture<Boolean> check(String key) {
+    CompletableFuture<Boolean> isComplete = new CompletableFuture<>();
+    EntityMsg.Query<Boolean> query = new EntityMsg.Query<>(this::hasFoldedAll, isComplete);
+    EntityType<?, ?, ?> type = Objects.requireNonNull(runtime.types().get(Keys.typeOf(key)));
+    if (scan.isWatched(type.name())) {
+      runtime.coldReads().read(type, key, query, this::withoutActor);
+    } else {
+      isComplete.complete(true);
+    }
+    return isComplete.whenComplete(
+        (result, error) -> {
+          boolean isOver = (error == null && result) || runtime.isErased(key);
+          if (!isOver) {
+            LOG.debug("the conflict scan of {} failed and will be retried", key, error);
+          }
+          scan.ended(key, isOver, ticks());
+          synchronized (this) {
+            changed = true;
+          }
+        });
+  }
+
+  private @Nullable Boolean withoutActor(ColdReads.Entity<?, ?, ?> cold) {
+    LiveEntity<?, ?, ?> loaded = cold.load();
+    return loaded == null ? null : hasFoldedAll(loaded);
+  }
+
+  private boolean hasFoldedAll(LiveEntity<?, ?, ?> live) {
+    if (!live.maySetAside()) {
+      scan.neverSetsAside(live.kind().type().name());
+    }
+    var unused = live.hasConflicts(); // throws if the fold has failed
+    return !live.memory().hasDeferred() && live.memory().parked().isEmpty();
+  }
+
+  private synchronized boolean hasUnsaved() {
+    return changed || (scan.isNeeded() && !saved.equals(scan.progress().scanned()));
+  }
+
+  /** Saves what was found since the last save, when the node stops. */
   void saveList() {
-    VersionVector upTo;
-    List<String> notLoaded;
-    synchronized (this) {
-      if (!changed || setAside.isEmpty()) {
-        return;
-      }
-      upTo = saved;
-      notLoaded = savedNotLoaded;
+    if (hasUnsaved()) {
+      save();
     }
-    save(upTo, notLoaded);
   }
 
-  private void save(VersionVector upTo, List<String> notLoaded) {
-    List<String> names = List.copyOf(conflicted);
+  private void save() {
+    synchronized (this) {
+      changed = false;
+    }
+    // Before the list, which then has the results of all checks that are no longer pending.
+    ConflictScan.Progress progress = scan.progress();
+    Conflicts stored =
+        new Conflicts(
+            CborRecords.vector(progress.scanned()),
+            List.copyOf(conflicted),
+            progress.pending(),
+            setAside(),
+            progress.types(),
+            progress.sweeps());
     runtime
         .log()
-        .putState(
-            STATE,
-            CborRecords.write(
-                new Conflicts(CborRecords.vector(upTo), names, notLoaded, setAside())))
+        .putState(STATE, CborRecords.write(stored))
         .whenComplete(
             (done, error) -> {
               synchronized (this) {
                 changed |= error != null;
-                saved = error == null ? upTo : saved;
-                savedNotLoaded = error == null ? notLoaded : savedNotLoaded;
+                saved = error == null ? progress.scanned() : saved;
               }
             });
-  }
-
-  private synchronized void checked(String key, @Nullable Throwable error) {
-    boolean isOver = error == null || runtime.isErased(key);
-    if (!isOver) {
-      LOG.debug("the conflict scan of {} failed and will be retried", key, error);
-    }
-    toCheck.ended(key, isOver, ticks);
-    changed = true;
-  }
-
-  /** Scans rows that arrived while the watch was stopped or its queue was full. */
-  private void resumeScan() {
-    for (Map.Entry<ReplicaId, Long> end : runtime.log().held().entries().entrySet()) {
-      long after;
-      synchronized (this) {
-        after = scanned.get(end.getKey());
-        if (after >= end.getValue() || !toCheck.hasRoom()) {
-          continue;
-        }
-      }
-      try {
-        List<LogRow> page = runtime.log().log(end.getKey(), after, PAGE, PAGE_BYTES);
-        synchronized (this) {
-          for (LogRow row : page) {
-            if (row.lsn() > scanned.get(row.origin()) && toCheck.hasRoom()) {
-              // Compaction has removed the rows before it.
-              scanned = scanned.with(row.origin(), row.lsn() - 1);
-              scan(row);
-            }
-          }
-          if (page.isEmpty()) {
-            scanned = scanned.with(end.getKey(), end.getValue());
-          }
-        }
-      } catch (JournalException e) {
-        LOG.info(
-            "the conflict scan of the log of {} failed and will be retried: {}",
-            end.getKey(),
-            e.getMessage());
-      }
-    }
   }
 
   /**
@@ -369,14 +283,25 @@ final class ConflictWatch {
    * @param keys the entities with conflicts
    * @param notLoaded the entities that could not be checked yet; release 1 omits them
    * @param setAside the numbers of events that are set aside; releases before 0.6.0 omit them
+   * @param types the types that were scanned only for such events; releases before 0.7.0 omit them
+   * @param sweeps for each type whose entities are all being checked, the last key so far
    */
   record Conflicts(
-      String scanned, List<String> keys, List<String> notLoaded, Map<String, Integer> setAside) {
+      String scanned,
+      List<String> keys,
+      List<String> notLoaded,
+      Map<String, Integer> setAside,
+      List<String> types,
+      Map<String, String> sweeps) {
     Conflicts(
         String scanned,
         List<String> keys,
         @Nullable List<String> notLoaded,
-        @Nullable Map<String, Integer> setAside) {
+        @Nullable Map<String, Integer> setAside,
+        @Nullable List<String> types,
+        @Nullable Map<String, String> sweeps) {
+      this.types = types == null ? List.of() : types;
+      this.sweeps = sweeps == null ? Map.of() : sweeps;
       this.setAside = setAside == null ? Map.of() : setAside;
       this.scanned = scanned;
       this.keys = keys;

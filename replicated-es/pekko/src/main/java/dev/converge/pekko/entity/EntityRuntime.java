@@ -674,6 +674,11 @@ public final class EntityRuntime implements EntityHost {
     return conflicts.setAside();
   }
 
+  /** See {@link ConflictWatch#warning}. */
+  public Optional<String> conflictScanWarning() {
+    return conflicts.warning();
+  }
+
   @Override
   public boolean failing(String key, @Nullable String why) {
     if (why == null || isErased(key)) {

@@ -27,7 +27,7 @@ class ConflictCheckQueueTest {
     assertThat(queue.hasTriedAll()).as("they are under way").isFalse();
     others.forEach(key -> queue.ended(key, true, 3));
     assertThat(queue.hasTriedAll()).isTrue();
-    assertThat(queue.failed()).isEmpty();
+    assertThat(queue.pending()).isEmpty();
   }
 
   @Test
@@ -48,12 +48,12 @@ class ConflictCheckQueueTest {
       }
       queue.ended("good " + tick, true, tick);
       assertThat(queue.hasTriedAll()).as("what fails holds nothing back").isTrue();
-      assertThat(queue.failed()).containsExactly("bad");
+      assertThat(queue.pending()).containsExactly("bad");
     }
     assertThat(pause).isEqualTo(256);
     queue.next(10_000);
     queue.ended("bad", true, 10_000);
-    assertThat(queue.failed()).isEmpty();
+    assertThat(queue.pending()).isEmpty();
   }
 
   @Test
