@@ -251,6 +251,13 @@ groups:
         annotations:
           summary: "Compaction on {{ $labels.instance }} is paused because nodes define entity types differently"
           runbook: docs/changing-types.md#deploying
+      - alert: ConvergeLinearizableMismatch
+        expr: converge_types_linearizable_mismatches > 0
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.instance }} refuses the commands of a type that is linearizable on only some nodes"
+          runbook: docs/linearizable.md#changing-the-option
       - alert: ConvergeEntitiesParked
         expr: converge_entities_parked > 0
         for: 1h

@@ -256,6 +256,14 @@ tests:
         exp_samples: [ { labels: '{instance="bad"}', value: 1 } ]
   - interval: 1m
     input_series:
+      - { series: 'converge_types_linearizable_mismatches{instance="bad"}', values: '1x10' }
+      - { series: 'converge_types_linearizable_mismatches{instance="good"}', values: '1x3 0x7' }
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="ConvergeLinearizableMismatch",alertstate="firing"})
+        eval_time: 8m
+        exp_samples: [ { labels: '{instance="bad"}', value: 1 } ]
+  - interval: 1m
+    input_series:
       - { series: 'converge_entities_parked{instance="bad"}', values: '1x90' }
       - { series: 'converge_entities_parked{instance="good"}', values: '1x50 0x40' }
     promql_expr_test:

@@ -85,8 +85,12 @@ public class SetAsideUpgradeTest {
   }
 
   private ReleasedNode released(int node) throws IOException {
+    return released(Release.FIFTH, node);
+  }
+
+  private ReleasedNode released(Release release, int node) throws IOException {
     String plugins = "converge.entities.plugins = \"" + folder.resolve("plugins") + "\"";
-    return ReleasedNode.start(Release.FIFTH, config(node), plugins);
+    return ReleasedNode.start(release, config(node), plugins);
   }
 
   private void upgraded(int node) throws StartupException {
@@ -171,6 +175,38 @@ public class SetAsideUpgradeTest {
       eventually(
           () -> assertThat(second.get(ACCOUNT + "/conflicts").body().path("conflicts")).isEmpty());
       awaitBalance(second, 130);
+    } finally {
+      group.running().forEach(group::stop);
+    }
+  }
+
+  @Test
+  @SuppressWarnings("try") // the released nodes are used through HTTP
+  void aLinearizableTypeRunsNoCommandBesideANodeThatCouldHaveTheOption() throws Exception {
+    Release.SIXTH.requireJars();
+    writePlugin();
+    var type = new DerivedType<>(new AccountType().type().linearizable()) {};
+    try {
+      try (ReleasedNode staying = released(Release.SIXTH, 1)) {
+        upgraded(0, type);
+        eventually(() -> assertThat(group.node(0).isReady()).isTrue());
+
+        eventually(
+            () ->
+                assertThat(change(first, 1).body().toString())
+                    .contains("node-2 declares it linearizable", "not-done"));
+        assertThat(first.get("/v1/status").body().path("alarms").toString())
+            .contains("linearizable-mismatch", "node-2");
+        eventually(
+            () ->
+                assertThat(second.get("/v1/status").body().path("typeDifferences").toString())
+                    .contains("linearizable"));
+        change(second, 100).expectSuccess();
+      }
+      upgraded(1, type);
+
+      eventually(() -> assertThat(change(first, 0).status()).isEqualTo(200));
+      awaitBalance(second, 100);
     } finally {
       group.running().forEach(group::stop);
     }

@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param id the entity's id
  * @param state the entity's state
- * @param version the events that the state includes
+ * @param version the events that the state includes. It is empty if the entity does not exist, even
+ *     if it has discarded linearizable attempts
  * @param isFinal whether all included events are final, so that no future event can be ordered
  *     before them
  * @param token the session token that covers this state

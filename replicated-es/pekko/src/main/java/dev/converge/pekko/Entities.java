@@ -431,7 +431,8 @@ public final class Entities {
 
   /**
    * Returns the sorted ids of the entities that have at least one event in the local journal,
-   * excluding erased entities. Blocks on the database.
+   * excluding erased entities, and those of a linearizable type that have only discarded attempts.
+   * Blocks on the database.
    *
    * @param after return only ids after this one; empty to start at the beginning
    */
@@ -440,7 +441,7 @@ public final class Entities {
   }
 
   /**
-   * Works like {@link #ids} but includes erased entities, for callers that may still hold their
+   * Works like {@link #ids} but includes those entities, for callers that may still hold their
    * data.
    */
   public List<String> idsWithErased(

@@ -126,7 +126,11 @@ final class PartitionEntities implements EntityPlacement {
       String from = last;
       List<String> keys = read(() -> parts.rows().keys(type.key(prefix), from, wanted));
       keys.stream()
-          .filter(key -> withErased || !parts.log().isErased(key))
+          .filter(
+              key ->
+                  withErased
+                      || (!parts.log().isErased(key)
+                          && read(() -> hosting.stateReader().exists(type, key))))
           .map(Keys::idOf)
           .forEach(ids::add);
       if (keys.size() < wanted) {

@@ -1,5 +1,6 @@
 package dev.converge.node.metrics;
 
+import dev.converge.pekko.entity.LinearizableOptions;
 import dev.converge.node.cluster.PartitionStatus;
 import dev.converge.node.health.Cause;
 import dev.converge.node.health.Health;
@@ -172,6 +173,10 @@ final class NodeFamilies {
         "converge_types_differing",
         "Entity types that a member defines differently, and members whose types are unknown.",
         state.types().differences().size());
+    gauge(
+        "converge_types_linearizable_mismatches",
+        "Pairs of an entity type and a member that differs from this node in its linearizable option.",
+        state.types().differences().stream().filter(LinearizableOptions::isMismatch).count());
     gauge(
         "converge_entities_parked",
         "Entities in memory with events whose schema version is too new for this node.",

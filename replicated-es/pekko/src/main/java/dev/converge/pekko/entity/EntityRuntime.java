@@ -1,5 +1,6 @@
 package dev.converge.pekko.entity;
 
+import dev.converge.pekko.wire.Forms;
 import dev.converge.pekko.entity.storage.OptionalSnapshots;
 import dev.converge.pekko.entity.storage.OptionalSteps;
 import java.util.Optional;
@@ -113,6 +114,7 @@ public final class EntityRuntime implements EntityHost {
   private volatile boolean isStopping;
   private final Preloader preloader;
   private final ReaderStates readerStates;
+  private final LinearizableOptions options;
   private final OptionalSteps optionalSteps;
   private final CheckpointStore checkpoints;
   private final OldEvents oldEvents;
@@ -157,6 +159,7 @@ public final class EntityRuntime implements EntityHost {
                 : partition + " is closing on this node; retry, or use another node");
     this.actors = new ActorDirectory(this, system, partition);
     // These read the database and may fail, so they come before anything that must be released.
+    this.options = new LinearizableOptions(parts.log(), parts.replicas(), this.types);
     this.conflicts = new ConflictWatch(this);
     this.hooks = hookFactory.start(this, system.settings().config());
     this.preloader = new Preloader(this::hasSnapshots, this::preload, executor);
@@ -333,8 +336,15 @@ public final class EntityRuntime implements EntityHost {
 
   /** Sends work to an entity, and loads the entity if it is not in memory. */
   public void give(String key, EntityMsg.Work work) {
+    String refusal = refusal(key, work);
+    if (refusal != null) {
+      work.response().completeExceptionally(new EntityUnavailableException(refusal, null));
+      return;
+    }
     if (isErased(key)) {
-      work.response().completeExceptionally(EntityErrors.erased(parts.log(), key));
+      if (!sequencer.intercepts(key, work)) {
+        work.response().completeExceptionally(EntityErrors.erased(parts.log(), key));
+      }
       return;
     }
     if (actors.intercepts(key, work) || sequencer.intercepts(key, work)) {
@@ -352,6 +362,23 @@ public final class EntityRuntime implements EntityHost {
     }
   }
 
+  /**
+   * Returns why a new command is refused, or null. Recovered writes were acknowledged, and cannot
+   * be. A member that lacks the format of linearizable events is reported for that instead.
+   */
+  private @Nullable String refusal(String key, EntityMsg.Work work) {
+    EntityMsg.Work write = work instanceof EntityMsg.Hold hold ? hold.write() : work;
+    String why =
+        write instanceof EntityMsg.Run || write instanceof EntityMsg.Decide
+            ? options.refusal(key)
+            : null;
+    return why != null && sequencer.handles(key) && level() < Forms.LINEARIZABLE ? null : why;
+  }
+
+  public LinearizableOptions options() {
+    return options;
+  }
+
   /** Estimates how many requests wait for an entity. */
   int waiting(String key) {
     int inTransit = directory.inFlight.count(key);
@@ -363,6 +390,7 @@ public final class EntityRuntime implements EntityHost {
   void giveInBulk(String key, EntityMsg.Write write) {
     if (actors.handles(key)
         || sequencer.handles(key)
+        || refusal(key, write) != null
         || parts.log().mayHave(key)
         || !creations.offer(key, write)) {
       give(key, write);
@@ -400,7 +428,7 @@ public final class EntityRuntime implements EntityHost {
     return actors;
   }
 
-  boolean isStopping() {
+  public boolean isStopping() {
     return isStopping;
   }
 

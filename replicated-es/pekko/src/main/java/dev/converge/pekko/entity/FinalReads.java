@@ -1,5 +1,8 @@
 package dev.converge.pekko.entity;
 
+import dev.converge.pekko.wire.Keys;
+import dev.converge.pekko.Erasure;
+import dev.converge.pekko.EntityErasedException;
 import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.EntityUnavailableException;
@@ -102,11 +105,38 @@ final class FinalReads {
   }
 
   /**
-   * Returns a final state with all events that the entity has now.
+   * Returns a final state with all events that the entity has now, or fails with a final erasure.
    *
    * @return fails with a {@link java.util.concurrent.TimeoutException} after the limit
    */
   static CompletionStage<EntityAnswer<?>> finalState(
+      EntityRuntime runtime, EntityType<?, ?, ?> type, String key, Duration limit) {
+    return state(runtime, type, key, limit)
+        .exceptionallyCompose(
+            error ->
+                Failures.cause(error) instanceof EntityErasedException erased
+                    ? awaitFinal(runtime, key, erased, limit)
+                        .thenCompose(reached -> CompletableFuture.failedFuture(erased))
+                    : CompletableFuture.failedFuture(error));
+  }
+
+  /**
+   * Waits until an erasure is final. Until then its node may be suspended, and the others would
+   * continue with the entity.
+   */
+  static CompletionStage<?> awaitFinal(
+      EntityRuntime runtime, String key, EntityErasedException erased, @Nullable Duration limit) {
+    Erasure erasure = erased.erasure().orElse(null);
+    return erasure != null
+        ? runtime.awaitFinal(erasure.time(), limit)
+        : CompletableFuture.failedFuture(
+            new EntityUnavailableException(
+                Keys.shown(key)
+                    + " is being erased, and the erasure's record has not reached this node; retry",
+                null));
+  }
+
+  private static CompletionStage<EntityAnswer<?>> state(
       EntityRuntime runtime, EntityType<?, ?, ?> type, String key, Duration limit) {
     CompletableFuture<EntityAnswer<?>> present = new CompletableFuture<>();
     runtime.coldReads().read(type, key, new EntityMsg.Query<>(FinalReads::present, present));

@@ -49,7 +49,7 @@ public final class FinalStates {
   /** What this node can tell about an entity at that time. */
   public sealed interface Result {}
 
-  /** The entity had no event yet, or is erased. */
+  /** The entity did not exist yet, or is erased. */
   public record Absent() implements Result {}
 
   /** This node lacks the entity's type. */
@@ -131,7 +131,7 @@ public final class FinalStates {
         new EntityAnswer<>(
             id,
             Copies.of(memory.replica().state()),
-            version,
+            memory.shown(version),
             false,
             SessionToken.of(memory.positions().lsnsOf(version)),
             List.of(),
@@ -249,13 +249,16 @@ public final class FinalStates {
 
   private <S> Result fold(EntityType<?, ?, S> type, String key, Prefix prefix) {
     EntityMemory<S, ?> memory = load(type, key, prefix);
-    return memory.parked().isEmpty()
+    if (!memory.parked().isEmpty()) {
+      return new NeedsUpgrade();
+    }
+    return memory.exists()
         ? new Present(
             Copies.of(memory.replica().state()),
             memory.replica().vector(),
             memory.replica().latestTime(),
             memory.bytes())
-        : new NeedsUpgrade();
+        : new Absent();
   }
 
   private <C, E, S> EntityMemory<S, E> load(EntityType<C, E, S> type, String key, Prefix prefix) {

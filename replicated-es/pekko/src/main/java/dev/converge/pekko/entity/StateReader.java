@@ -1,5 +1,9 @@
 package dev.converge.pekko.entity;
 
+import dev.converge.pekko.journal.DamagedRowException;
+import dev.converge.pekko.wire.WireException;
+import dev.converge.pekko.wire.LogEntry;
+import dev.converge.pekko.entity.memory.Existence;
 import dev.converge.engine.fold.FoldException;
 import dev.converge.engine.fold.UserCode;
 import dev.converge.pekko.EntityType;
@@ -43,7 +47,7 @@ public final class StateReader {
   /**
    * The state of an entity.
    *
-   * @param state null if the entity is erased or no event was folded
+   * @param state null if the entity is erased or does not exist
    * @param isComplete false if the deployed code skipped events or properties, so that other code
    *     may give another state
    */
@@ -109,6 +113,32 @@ public final class StateReader {
         return nothing();
       }
       throw EntityErrors.unreadable(e);
+    }
+  }
+
+  /**
+   * Returns whether an entity with rows {@linkplain Existence exists}, without folding it. That
+   * costs a query, so only the entities of linearizable types are examined. Blocks.
+   */
+  public boolean exists(EntityType<?, ?, ?> type, String key) {
+    return !type.isLinearizable() || !hasOnlyAttempts(key);
+  }
+
+  private boolean hasOnlyAttempts(String key) {
+    try {
+      for (long after = 0; ; ) {
+        List<LogRow> next = runtime.log().entityRows(key, after, 1, 1);
+        if (next.isEmpty()) {
+          return runtime.checkpoints().newest(key).isEmpty();
+        }
+        if (next.get(0).entry() instanceof LogEntry.Event event
+            && Existence.follows(event.record().fields())) {
+          return false;
+        }
+        after = next.get(0).position();
+      }
+    } catch (DamagedRowException | WireException e) {
+      return false; // a list must show what needs a repair
     }
   }
 
@@ -230,7 +260,7 @@ public final class StateReader {
 
   private static <S> Reading<S> reading(EntityMemory<S, ?> memory) {
     S state = memory.replica().state();
-    return new Reading<>(memory.replica().vector().isEmpty() ? null : state, memory.isComplete());
+    return new Reading<>(memory.exists() ? state : null, memory.isComplete());
   }
 
   /** Offers the state of a live entity whose events are all stored; called by its actor. */

@@ -1,5 +1,7 @@
 package dev.converge.pekko.entity;
 
+import dev.converge.pekko.threads.Backoff;
+import dev.converge.pekko.threads.Scheduler;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.engine.fold.Folded;
 import dev.converge.pekko.EntityAnswer;
@@ -30,12 +32,15 @@ import org.jspecify.annotations.Nullable;
  * <tr><td>events</td><td>their finality</td><td>they are applied</td></tr>
  * <tr><td>no events, or a refusal</td><td>one barrier, and the finality of what it saw</td>
  * <td>it saw that final state</td></tr>
+ * <tr><td>met an erasure</td><td>its finality</td><td>always</td></tr>
  * </table>
  *
  * <p>Otherwise the command runs again. An attempt with events is awaited even after its caller's
  * timeout, so that its side effects run if it is applied.
  */
 final class Turn {
+  private static final Backoff PAUSE_MILLIS = new Backoff(4, 1_000);
+
   /** Runs a command once. */
   interface Execution {
     /** Returns the entity's response. Cancelling it releases the entity. */
@@ -50,6 +55,7 @@ final class Turn {
   private final Execution execution;
   private final Runnable onEnd;
   private boolean hasPassedBarrier;
+  private long pauseMillis;
   private volatile @Nullable CompletableFuture<?> running;
 
   /**
@@ -117,6 +123,10 @@ final class Turn {
     } else if (refusal != null) {
       fail(new EntityUnavailableException(refusal, null));
       return;
+    } else if (!runtime.options().areKnown(Keys.typeOf(key))) {
+      pauseMillis = PAUSE_MILLIS.after(pauseMillis);
+      Scheduler.on(runtime.executor()).later(Duration.ofMillis(pauseMillis), this::attempt);
+      return;
     }
     int rows = lane.rows.get();
     lane.holdBehind = runtime.log().held().get(runtime.self());
@@ -127,7 +137,9 @@ final class Turn {
     response.whenComplete(
         (answer, error) -> {
           Throwable cause = error == null ? null : Failures.cause(error);
-          if (cause == null
+          if (cause instanceof EntityErasedException erased) {
+            confirm(erased);
+          } else if (cause == null
               || (attempt.isRefused() && !(cause instanceof EntityUnavailableException))) {
             confirm(new Ran(attempt, rows + attempt.events(), answer, cause));
           } else {
@@ -151,6 +163,10 @@ final class Turn {
             attempt();
           }
         });
+  }
+
+  private void confirm(EntityErasedException erased) {
+    then(FinalReads.awaitFinal(runtime, key, erased, null), reached -> fail(erased));
   }
 
   /** Returns whether the entity has no event that the attempt has not seen or written. */
@@ -229,7 +245,7 @@ final class Turn {
           if (error == null) {
             next.accept(value);
           } else if (Failures.cause(error) instanceof EntityErasedException erased) {
-            fail(erased);
+            confirm(erased);
           } else {
             Throwable cause = Failures.cause(error);
             abort(

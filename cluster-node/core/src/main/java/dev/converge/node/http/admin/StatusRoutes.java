@@ -1,5 +1,6 @@
 package dev.converge.node.http.admin;
 
+import dev.converge.pekko.entity.LinearizableOptions;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -146,6 +147,7 @@ final class StatusRoutes {
     for (LayoutMismatch mismatch : state.layoutMismatches()) {
       add(alarms, "layout-mismatch", mismatch.message()).put("peer", mismatch.peer());
     }
+    addMismatches(alarms, state.types(), scopes);
     EntitiesStatus entities = state.entities();
     addEntities(alarms, "damaged", entities.damaged(), scopes);
     addEntities(alarms, "incompatible", state.types().incompatible(), scopes);
@@ -196,6 +198,25 @@ final class StatusRoutes {
           health.disk().orElseThrow() + "; free up space before writes are rejected");
     }
     health.largeStore().ifPresent(detail -> add(alarms, "store-large", detail));
+  }
+
+  private static void addMismatches(ArrayNode alarms, TypesStatus types, Scopes scopes) {
+    types.differences().stream()
+        .filter(LinearizableOptions::isMismatch)
+        .limit(ALARMS_OF_A_KIND)
+        .forEach(
+            it ->
+                add(
+                        alarms,
+                        "linearizable-mismatch",
+                        ("only one of this node and %s declares %s linearizable, so its commands are refused unless that"
+                                + " node is suspended; deploy the same option on all nodes")
+                            .formatted(
+                                it.node(),
+                                scopes.isAll()
+                                    ? "entity type '" + it.type() + "'"
+                                    : "an entity type"))
+                    .put("peer", it.node()));
   }
 
   private static void addNotes(ArrayNode alarms, ReplicasStatus set, Scopes scopes) {

@@ -294,7 +294,7 @@ final class ChangesPage {
     }
     boolean isWanted;
     try {
-      isWanted = !state.gone() && encoded.meetsConditions(open.hello().want());
+      isWanted = !state.gone() && encoded.meetsConditions(open);
     } catch (UserCodeException e) {
       add(key, EncodedStates.unavailable(key, e));
       return;

@@ -175,7 +175,7 @@ final class DigestCheck {
         return digest;
       }
       require(encoded.isComplete() && from.token().covers(encoded.seen()));
-      return encoded.meetsConditions(open.hello().want())
+      return encoded.meetsConditions(open)
           ? digest.with(state.type(), state.id(), state.seen(), state.time())
           : digest;
     }

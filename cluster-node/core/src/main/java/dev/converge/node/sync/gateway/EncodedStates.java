@@ -1,5 +1,6 @@
 package dev.converge.node.sync.gateway;
 
+import dev.converge.edge.protocol.Capabilities;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -38,7 +39,6 @@ import dev.converge.pekko.threads.Failures;
 import dev.converge.pekko.wire.Keys;
 import java.time.Duration;
 import java.util.Base64;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -73,6 +73,7 @@ final class EncodedStates {
    * @param shown the state as HTTP shows it, for conditions; null if the entity is erased
    * @param size the {@link DecodedSize} of the state as JSON
    * @param isComplete false if there is no state, or this node cannot fold all of its events yet
+   * @param isVoid whether the entity has events but does not exist
    * @param readers those of a user's groups that may read it, once {@link UserStates} has decided
    * @param link what the state says about access; null without a state or without rules
    */
@@ -82,6 +83,7 @@ final class EncodedStates {
       @Nullable Supplier<JsonNode> shown,
       int size,
       boolean isComplete,
+      boolean isVoid,
       Set<String> readers,
       Chain.@Nullable Link link) {
     Encoded(
@@ -90,16 +92,17 @@ final class EncodedStates {
         @Nullable Supplier<JsonNode> shown,
         int size,
         boolean isComplete) {
-      this(state, seen, shown, size, isComplete, Set.of(), null);
+      this(state, seen, shown, size, isComplete, false, Set.of(), null);
     }
 
     Encoded withLink(Chain.Link found) {
-      return new Encoded(state, seen, shown, size, isComplete, readers, found);
+      return new Encoded(state, seen, shown, size, isComplete, isVoid, readers, found);
     }
 
     /** Returns a copy for these readers, whose {@link #seen} covers the ancestors too. */
     Encoded decidedBy(SessionToken ancestors, Set<String> groups) {
-      return new Encoded(state, seen.merge(ancestors), shown, size, isComplete, groups, link);
+      return new Encoded(
+          state, seen.merge(ancestors), shown, size, isComplete, isVoid, groups, link);
     }
 
     /** Returns the notice of an entity that cannot be sent. */
@@ -113,15 +116,19 @@ final class EncodedStates {
     }
 
     /**
-     * Returns false if filters name the entity, and none of them takes its state.
+     * Returns false if filters name the entity, and none of them takes its state. A prefix takes
+     * only entities that exist.
      *
      * @throws UserCodeException if the state cannot be rendered
      */
-    boolean meetsConditions(List<Filter> want) {
+    boolean meetsConditions(OpenSession open) {
+      // A device that knows no patches does not know the notice that removes an entity either.
+      boolean needsId = isVoid && open.can(Capabilities.PATCH);
       boolean isRejected = false;
-      for (Filter filter : want) {
+      for (Filter filter : open.hello().want()) {
         if (filter.has(state.type(), state.id())) {
-          if (shown == null || filter.where().isEmpty() || filter.matches(shown.get())) {
+          if ((!needsId || filter.prefix() == null)
+              && (shown == null || filter.where().isEmpty() || filter.matches(shown.get()))) {
             return true;
           }
           isRejected = true;
@@ -397,7 +404,12 @@ final class EncodedStates {
         response.token(),
         sent.shown(),
         sent.size(),
-        response.parked() == 0);
+        response.parked() == 0,
+        response.version().isEmpty()
+            && response.parked() == 0
+            && !response.token().equals(SessionToken.EMPTY),
+        Set.of(),
+        null);
   }
 
   /** The parts of an {@link Encoded} that depend on the form. */

@@ -352,7 +352,7 @@ final class RoutedPoll {
 
   /** Returns whether a state exists, meets the conditions, and contains no part of a batch. */
   private boolean isPlain(String key, Encoded state) {
-    if (state.state().state() == null || !state.meetsConditions(open.hello().want())) {
+    if (state.state().state() == null || !state.meetsConditions(open)) {
       return false;
     }
     if (!wanted.hasBatches() || !open.can(Capabilities.BATCHES)) {

@@ -18,7 +18,7 @@ final class AccessChecks {
     // The check compares this state with the next one, so the command's events must not modify it.
     IndexedFold<S, ?> fold = live.replica().fold();
     S state = fold.isOpaque() ? fold.trial().finish() : live.state();
-    return guard.admit(state, !live.version().isEmpty() || !live.memory().parked().isEmpty());
+    return guard.admit(state, live.memory().exists() || !live.memory().parked().isEmpty());
   }
 
   /**

@@ -84,7 +84,7 @@ public final class EntityResponses {
     return new EntityAnswer<>(
         live.id(),
         live.kind().copy(live.state()),
-        live.version(),
+        live.memory().shown(live.version()),
         false,
         SessionToken.EMPTY,
         List.of(),
@@ -133,7 +133,7 @@ public final class EntityResponses {
     return new EntityAnswer<>(
         live.id(),
         live.kind().copy(state),
-        version,
+        live.memory().shown(version),
         isFinal,
         SessionToken.of(seen),
         written,

@@ -65,6 +65,7 @@ public final class EntityMemory<S, E> {
   private final ParkedEvents parked = new ParkedEvents();
   private final NamedOffsets offsets = new NamedOffsets();
   private final EventPositions positions;
+  private final Existence existence;
   private final Trimmer<S, E> trimmer;
 
   /** Returns the events that a state names; null unless the entity decides stale commands. */
@@ -114,6 +115,7 @@ public final class EntityMemory<S, E> {
             new FoldOptions(entity, false),
             start.fold());
     this.positions = new EventPositions(start.fold().vector(), start.covered(), start.position());
+    this.existence = new Existence(start.fold().size() > 0);
     this.trimmer = new Trimmer<>(replica.fold(), limits.window());
     this.named = kind.staleCommands() == null ? null : kind.staleCommands()::namedEvents;
     offsets.addAll(start.offsets());
@@ -261,8 +263,22 @@ public final class EntityMemory<S, E> {
   public boolean mayStoreSnapshot() {
     VersionVector released = replica.fold().releasedVector();
     return missed() == null
+        && !existence.isVoid(released)
         && firstPartial.entrySet().stream()
             .allMatch(first -> released.get(first.getKey()) < first.getValue());
+  }
+
+  /**
+   * Returns the version that callers get for a prefix of the total order. It is empty if the entity
+   * does not {@linkplain Existence exist} there, which is how all of them test that.
+   */
+  public VersionVector shown(VersionVector prefix) {
+    return existence.isVoid(prefix) ? VersionVector.empty() : prefix;
+  }
+
+  /** Returns whether the folded events make the entity {@linkplain Existence exist}. */
+  public boolean exists() {
+    return !shown(replica.vector()).isEmpty();
   }
 
   /** Returns whether the state cannot be copied, so that each earlier one costs a whole fold. */
@@ -285,6 +301,7 @@ public final class EntityMemory<S, E> {
         fresh.add(read);
         events.add(Objects.requireNonNull(read.event()));
         notePartial(read);
+        existence.add(read.record().dot(), read.record().time(), read.record().fields());
         added(read.record().payload(), events.size() - 1);
       } else {
         positions.passed(read.row().position());
@@ -345,7 +362,10 @@ public final class EntityMemory<S, E> {
       added(payloads.get(i), i);
     }
     replica.applied(events);
-    events.forEach(event -> positions.add(event.dot(), event.time(), 0, 0));
+    for (ReplicatedEvent<E> event : events) {
+      positions.add(event.dot(), event.time(), 0, 0);
+      existence.add(event.dot(), event.time(), event.fields());
+    }
   }
 
   /** Returns whether no event is parked, and none was folded without one of its properties. */

@@ -71,7 +71,7 @@ public final class EntityMaintenance {
     this.runtime = runtime;
     this.repair = new DamagedRowRepair(runtime);
     this.states = new StateRepair(runtime);
-    this.exchange = new TypeExchange(runtime.parts(), runtime.types().values());
+    this.exchange = new TypeExchange(runtime);
     this.changed = new ChangedTypes(runtime.parts(), runtime.types(), exchange);
     runtime.parts().peers().handle(TOPIC, this::respond);
   }

@@ -1,5 +1,9 @@
 package dev.converge.pekko.entity.repair;
 
+import java.util.Objects;
+import dev.converge.pekko.threads.Scheduler;
+import dev.converge.pekko.entity.EntityRuntime;
+import dev.converge.pekko.entity.LinearizableOptions;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.engine.membership.ReplicaSet;
 import dev.converge.pekko.EntityType;
@@ -10,7 +14,6 @@ import dev.converge.pekko.replication.PeerRequests;
 import dev.converge.pekko.wire.CborRecords;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -23,14 +26,22 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Asks the other members how they define their entity types. Compaction waits until all agree,
- * because it would make the result of one version of the code permanent. Thread-safe.
+ * because it would make the result of one version of the code permanent. Commands wait only for the
+ * {@link LinearizableOptions}. Thread-safe.
  */
 final class TypeExchange {
   private static final String TOPIC = "entity-types";
   private static final Duration LIMIT = Duration.ofSeconds(2);
-  private static final String NOT_HOSTED = "not hosted";
+  private static final String NOT_HOSTED = LinearizableOptions.NOT_HOSTED;
+
+  /** After its start, a replica looks so often for new peers. Later ones wait for a refresh. */
+  private static final int ANNOUNCEMENTS = 100;
+
+  private static final Duration ANNOUNCEMENT_PAUSE = Duration.ofMillis(100);
 
   private final EntityEnvironment parts;
+  private final LinearizableOptions options;
+  private final Set<String> beingAsked = ConcurrentHashMap.newKeySet();
   private final Map<String, String> code = new TreeMap<>();
   private final Map<String, String> settings = new ConcurrentHashMap<>();
 
@@ -40,15 +51,45 @@ final class TypeExchange {
   /** The definitions by type name, as they are sent and stored. */
   record Definitions(Map<String, String> types) {}
 
-  TypeExchange(EntityEnvironment parts, Collection<EntityType<?, ?, ?>> types) {
-    this.parts = parts;
-    types.forEach(type -> code.put(type.name(), describe(type)));
-    parts
-        .peers()
-        .handle(
-            TOPIC,
-            request ->
-                CompletableFuture.completedFuture(CborRecords.write(new Definitions(own()))));
+  /** A request, from which its receiver learns of a restart with other types at once. */
+  record Request(String member, Map<String, String> types) {}
+
+  TypeExchange(EntityRuntime runtime) {
+    this.parts = runtime.parts();
+    this.options = runtime.options();
+    runtime.types().values().forEach(type -> code.put(type.name(), describe(type)));
+    parts.peers().handle(TOPIC, this::respond);
+    options.askWith(this::askOnce);
+    announce(runtime, ANNOUNCEMENTS);
+  }
+
+  private CompletionStage<byte[]> respond(byte[] bytes) {
+    // The request of an earlier release is empty.
+    Request request = bytes.length == 0 ? null : CborRecords.read(bytes, Request.class);
+    if (request != null && isPeer(request.member())) {
+      options.heard(request.member(), request.types());
+    }
+    return CompletableFuture.completedFuture(CborRecords.write(new Definitions(own())));
+  }
+
+  private boolean isPeer(String name) {
+    ReplicaSet set = parts.replicas().set();
+    return parts.peers().peers().contains(name)
+        || (set != null && set.members().stream().anyMatch(it -> it.name().equals(name)));
+  }
+
+  private void announce(EntityRuntime runtime, int times) {
+    if (times > 0 && !runtime.isStopping()) {
+      parts.peers().peers().stream().filter(it -> !options.hasHeard(it)).forEach(this::askOnce);
+      Scheduler.on(runtime.executor())
+          .later(ANNOUNCEMENT_PAUSE, () -> announce(runtime, times - 1));
+    }
+  }
+
+  private void askOnce(String member) {
+    if (beingAsked.add(member)) {
+      ask(member).whenComplete((found, error) -> beingAsked.remove(member));
+    }
   }
 
   /** Nodes compare this text, so a change to it pauses compaction during a rolling upgrade. */
@@ -58,7 +99,7 @@ final class TypeExchange {
         + (type.upcasters().isEmpty() ? "" : ", upcasters " + type.upcasters().keySet())
         + StoredStates.fingerprints(type)
         + (type.keepsHistory() ? ", keeps history" : "")
-        + (type.isLinearizable() ? ", linearizable" : "");
+        + (type.isLinearizable() ? ", " + LinearizableOptions.OPTION : "");
   }
 
   /** Adds settings from the node's configuration to the definition of a type. */
@@ -95,7 +136,7 @@ final class TypeExchange {
       return CompletableFuture.completedFuture(unknown(member, "it is unreachable"));
     }
     return peers
-        .ask(member, TOPIC, new byte[0], LIMIT)
+        .ask(member, TOPIC, CborRecords.write(new Request(parts.log().self().name(), own())), LIMIT)
         .thenApply(
             response -> compare(member, CborRecords.read(response, Definitions.class).types()))
         .exceptionally(error -> unknown(member, "it runs an older release, or did not respond"))
@@ -107,6 +148,7 @@ final class TypeExchange {
   }
 
   private List<Difference> compare(String member, Map<String, String> theirs) {
+    options.heard(member, theirs);
     Map<String, String> own = own();
     Set<String> names = new TreeSet<>(own.keySet());
     names.addAll(theirs.keySet());
@@ -121,10 +163,32 @@ final class TypeExchange {
     return found;
   }
 
-  /** Returns the differences that the last exchange found. */
+  /**
+   * Returns the differences that the last exchange found, and all for which commands are refused.
+   */
   List<Difference> differences() {
-    List<Difference> last = differences;
-    return last == null ? List.of() : last;
+    List<Difference> all = new ArrayList<>(Objects.requireNonNullElse(differences, List.of()));
+    all.removeIf(
+        it ->
+            LinearizableOptions.isMismatch(it)
+                && !options.differing(it.type()).contains(it.node()));
+    own()
+        .forEach(
+            (type, here) ->
+                options.differing(type).forEach(member -> addMismatch(all, type, member, here)));
+    return all;
+  }
+
+  /** Adds what is known from before the member became unreachable, or from its own request. */
+  private static void addMismatch(List<Difference> all, String type, String member, String here) {
+    all.removeIf(
+        it ->
+            it.type().equals(type)
+                && it.node().equals(member)
+                && !LinearizableOptions.isMismatch(it));
+    if (all.stream().noneMatch(it -> it.type().equals(type) && it.node().equals(member))) {
+      all.add(new Difference(type, member, here, LinearizableOptions.oppositeOf(here)));
+    }
   }
 
   /** Returns whether every member is known to define a type as this node does. */

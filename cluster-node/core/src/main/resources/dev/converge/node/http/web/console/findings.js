@@ -32,6 +32,7 @@ const ALARMS = {
   timer: ['has a stuck timer', 'troubleshooting.html#a-timer-is-stuck'],
   'timers-paused': ['Timers are paused', 'troubleshooting.html#clocks-are-skewed'],
   projection: ['stops a projection', 'troubleshooting.html#a-projection-is-stuck'],
+  'linearizable-mismatch': ['differs in a linearizable option', 'linearizable.html#changing-the-option'],
   'layout-mismatch': ['is refused for its partition layout', 'troubleshooting.html#a-node-does-not-start'],
   'link-contradiction': ['has rows that contradict the log', 'troubleshooting.html#a-link-reports-a-fault'],
   'link-damaged': ['sent a corrupt row', 'troubleshooting.html#a-link-reports-a-fault'],
