@@ -50,7 +50,7 @@ import org.apache.pekko.actor.Address;
  * which uses succeed. It runs on the jars of a release too, so it may use only what {@link
  * Release#FIFTH} has.
  */
-@SuppressWarnings({"UnusedVariable", "FieldCanBeFinal"}) // only codecs and copies read the fields
+@SuppressWarnings({"UnusedVariable", "NullOptional", "IdentityHashMapUsage"}) // on purpose
 public final class LossyValues {
   static final String ACCEPTED = "accepted: ";
 
@@ -232,6 +232,7 @@ public final class LossyValues {
     values.useRecords();
     values.usePrivateFields();
     values.useCollections();
+    values.useHandlers();
     return values.verdicts;
   }
 
@@ -300,6 +301,27 @@ public final class LossyValues {
     use("filled", Viewed::new, it -> it.items.add("a"));
     use("filled", TransientView::new, it -> it.items.add("a"));
     use("filled", Keys::new, it -> it.counts.put("a", 1));
+  }
+
+  private void useHandlers() {
+    List<String> shared = new ArrayList<>();
+    Map<String, UnaryOperator<Names>> handlers = new LinkedHashMap<>();
+    handlers.put("random", it -> named(List.of(UUID.randomUUID().toString())));
+    handlers.put("shares a constant", it -> named(shared));
+    handlers.put("modifies a constant", it -> named(shared.add("a") ? shared : List.of()));
+    handlers.forEach(
+        (name, handler) -> {
+          shared.clear();
+          EntityType<Paid, Paid, Names> type =
+              EntityType.of("states", Paid.class, id -> new Program<>(Names::new, handler));
+          attempt("handler, " + name, () -> payTwice(type));
+        });
+  }
+
+  private static Names named(List<String> names) {
+    Names state = new Names();
+    state.names = names;
+    return state;
   }
 
   private static Map<String, Integer> byLength() {

@@ -369,6 +369,7 @@ class SafePathTest {
   record Noted(String text, Optional<String> tag) {}
 
   @Test
+  @SuppressWarnings("NullOptional")
   void a_null_optional_is_stored_with_a_warning_unless_the_type_is_strict() {
     var type = Deploys.type("notes", Noted.class, 0L, (sum, it) -> sum + it.text().length());
     var event = new Noted("hi", null);
@@ -392,6 +393,7 @@ class SafePathTest {
   record NotedAndTagged(Optional<String> tag, Object by) {}
 
   @Test
+  @SuppressWarnings("NullOptional")
   void a_small_loss_does_not_hide_a_serious_one() {
     var type = Deploys.type("notes", NotedAndTagged.class, 0L, (sum, it) -> sum + 1);
     var kit = EntityTestKit.of(type, "a");

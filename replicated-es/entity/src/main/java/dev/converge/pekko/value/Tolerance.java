@@ -67,8 +67,7 @@ final class Tolerance {
         Object viewed =
             name.contains("Collections$Unmodifiable") ? SerialForm.backing(before) : null;
         Object target = earlier.get(viewed);
-        boolean isDetached =
-            target != null && (target == after || target != SerialForm.backing(after));
+        boolean isDetached = target != null && target != SerialForm.backing(after);
         boolean isUnsorted =
             DecodedCollections.isSorted(before) && !DecodedCollections.isSorted(after);
         if ((!earlier.isEmpty() && LIVE_VIEW.matcher(name).matches())
