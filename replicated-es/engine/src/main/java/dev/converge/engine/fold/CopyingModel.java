@@ -41,7 +41,7 @@ public interface CopyingModel<S, E> extends EntityModel<S, E> {
   }
 
   /** Reports an opaque state to a test kit, which fails only if its type is strict. */
-  static <S> void requireCopyable(EntityModel<S, ?> model, S state) {
+  static <S> void checkCopyable(EntityModel<S, ?> model, S state) {
     if (model instanceof CopyingModel<S, ?> copying) {
       copying.reportIfOpaque(state);
     }

@@ -273,7 +273,7 @@ public final class EntityLaws<S, E> {
     try {
       NaiveFold.Result<S, E> result =
           NaiveFold.fold(model, events, FoldOptions.DEFAULT.withChecks());
-      CopyingModel.requireCopyable(model, result.state());
+      CopyingModel.checkCopyable(model, result.state());
       return expectsSetAside ? Optional.empty() : misfit(events, result).map(this::breach);
     } catch (FoldException e) {
       return Optional.of(breach(e));

@@ -205,7 +205,7 @@ public final class TestReplica<S, E, C> {
             .map(SetAside::unexpected)
             .orElse(null);
     if (replica.fold().isOpaque()) {
-      CopyingModel.requireCopyable(model, replica.state());
+      CopyingModel.checkCopyable(model, replica.state());
     }
     for (Consumer<S> check : checks) {
       events.forEach(event -> check.accept(CopyingModel.copy(model, stateAfter(event.dot()))));

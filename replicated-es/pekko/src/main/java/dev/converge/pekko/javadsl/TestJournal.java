@@ -126,7 +126,7 @@ final class TestJournal implements ActorLink {
       trial.apply(one.event().payload(), EventContext.of(one.event(), one.decision(), List.of()));
     }
     Object after = trial.finish();
-    CopyingModel.requireCopyable(model, after);
+    CopyingModel.checkCopyable(model, after);
     if (type.states() != null) {
       var unused = checks.snapshot(type.states(), after);
     }
