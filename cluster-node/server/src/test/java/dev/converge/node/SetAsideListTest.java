@@ -4,6 +4,7 @@ import static dev.converge.node.Wallets.PLAIN;
 import static dev.converge.node.testing.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Map;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.node.Wallets.Save;
 import dev.converge.node.config.DatabaseConfig;
@@ -30,9 +31,6 @@ import org.junit.jupiter.api.io.TempDir;
 class SetAsideListTest {
   private static final Deployment SERVED =
       new Deployment(Resolver.FIELD_MERGE, node -> node.serve(PLAIN));
-
-  /** What releases before 0.7.0 store about their scan. */
-  private record Stored(String scanned, List<String> keys, List<String> notLoaded) {}
 
   @TempDir Path folder;
   private ClockedCluster cluster;
@@ -82,15 +80,21 @@ class SetAsideListTest {
         .contains("not checked");
   }
 
+  private static Map<String, ?> ofRelease6(VersionVector scanned) {
+    return Map.of(
+        "scanned", CborRecords.vector(scanned), "keys", List.of(), "notLoaded", List.of());
+  }
+
   /** Restarts a node as if it had last saved the given progress, and an empty list. */
-  private void restartWith(int node, Function<VersionVector, VersionVector> scanned) {
+  private void restartWith(int node, Function<VersionVector, Map<String, ?>> progress) {
     // Without the type, the node has no scan that would replace the value.
     cluster.stop(node);
     cluster.start(new Deployment(Resolver.FIELD_MERGE, it -> it), node);
     for (var partition : cluster.node(node).partitions().open()) {
       var log = partition.database();
-      var stored = new Stored(CborRecords.vector(scanned.apply(log.held())), List.of(), List.of());
-      log.putState("conflicts", CborRecords.write(stored)).toCompletableFuture().join();
+      log.putState("conflicts", CborRecords.write(progress.apply(log.held())))
+          .toCompletableFuture()
+          .join();
     }
     cluster.stop(node);
     cluster.start(SERVED, node);
@@ -100,9 +104,25 @@ class SetAsideListTest {
   void afterACrashAndAfterAnUpgrade() {
     start(3);
     awaitListed(2, 3);
-    restartWith(2, held -> VersionVector.empty());
+    restartWith(2, held -> ofRelease6(VersionVector.empty()));
     assertListedOnceItNoLongerWarns(2, 3);
-    restartWith(2, held -> held);
+    restartWith(2, SetAsideListTest::ofRelease6);
+    assertListedOnceItNoLongerWarns(2, 3);
+  }
+
+  @Test
+  void aStoredCheckOfAllEntitiesContinuesAfterItsLastKey() {
+    start(3);
+    awaitListed(2, 3);
+    restartWith(
+        2,
+        held ->
+            Map.of(
+                "scanned", CborRecords.vector(held),
+                "keys", List.of(),
+                "notLoaded", List.of("wallet|w0"),
+                "types", List.of("wallet"),
+                "sweeps", Map.of("wallet", "wallet|w0")));
     assertListedOnceItNoLongerWarns(2, 3);
   }
 

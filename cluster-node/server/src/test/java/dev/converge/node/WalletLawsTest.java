@@ -2,6 +2,8 @@ package dev.converge.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.converge.pekko.TypeFixture;
+import java.nio.file.Path;
 import dev.converge.engine.testkit.EntityLaws;
 import dev.converge.node.Wallets.Balances;
 import dev.converge.node.Wallets.Debited;
@@ -24,6 +26,15 @@ class WalletLawsTest {
                     : List.of(new Saved(-70), new Debited(-70)))
         .invariant("a transfer keeps the total", it -> it.current() + it.savings() == 100)
         .check();
+  }
+
+  /** Two concurrent transfers with the mark of cluster format 6, of which one is set aside. */
+  @Test
+  void storedCommandsKeepTheirResult() {
+    Path stored = Path.of("src/test/resources/fixtures/wallet-commands.json");
+
+    assertThat(TypeFixture.verify(stored, Wallets.PLAIN).refolded())
+        .isEqualTo(new Balances(30, 70));
   }
 
   @Test

@@ -9,6 +9,7 @@ import static dev.converge.node.testing.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.function.Function;
 import dev.converge.pekko.feed.FeedCursor;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.edge.client.view.EngineView;
@@ -254,6 +255,24 @@ class WholeCommandsOnNodesTest {
           cluster.post(0, "/v1/conflicts/" + conflict.path("id").asText(), choice, "").body();
       assertThat(decided.path("state")).isEqualTo(json("{'current':80,'savings':20}"));
       assertThat(conflicts(cluster)).isEmpty();
+    }
+  }
+
+  @Test
+  void eachWayOfWritingSwitchesTheFormatFirst() {
+    Batch batch = new Batch();
+    batch.add(PLAIN, "x", Save.of(70));
+    List<Function<ConvergeNode, CompletionStage<?>>> writes =
+        List.of(
+            node -> ref(node, PLAIN, "x").run(Save.of(70)),
+            node -> ref(node, ACTOR, "x").run(Save.of(70)),
+            node -> node.entities().run(batch, RunOptions.DEFAULT));
+    for (var write : writes) {
+      try (var cluster = ClusterTestKit.start(1, PLAIN, ACTOR)) {
+        assertThat(format(cluster.node(1))).isEqualTo(Forms.AUTOMATIC);
+        join(write.apply(cluster.node(1)));
+        assertThat(format(cluster.node(1))).isEqualTo(Forms.WHOLE_COMMANDS);
+      }
     }
   }
 

@@ -132,7 +132,7 @@ final class Loan {
 
   private void store(HeldEntity<?, ?, ?> entity, Runnable minting) {
     Consumer<@Nullable Throwable> span = runtime.traces().commits(key, entity.commit().followed());
-    Failures.attempt(() -> runtime.log().write(key, entity.commit().events()))
+    Failures.attempt(() -> runtime.write(key, entity.commit().events()))
         .whenComplete(
             (done, error) -> {
               minting.run();
