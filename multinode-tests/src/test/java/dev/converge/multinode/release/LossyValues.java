@@ -50,7 +50,12 @@ import org.apache.pekko.actor.Address;
  * which uses succeed. It runs on the jars of a release too, so it may use only what {@link
  * Release#FIFTH} has.
  */
-@SuppressWarnings({"UnusedVariable", "NullOptional", "IdentityHashMapUsage"}) // on purpose
+@SuppressWarnings({
+  "UnusedVariable",
+  "NullOptional",
+  "UnnecessaryStringBuilder",
+  "IdentityHashMapUsage"
+}) // on purpose
 public final class LossyValues {
   static final String ACCEPTED = "accepted: ";
 

@@ -32,9 +32,10 @@ final class Tolerance {
           || isUnread(present)
           || (mode == Differences.Mode.EVENT && isEmpty);
     }
-    return one instanceof CharSequence || one.getClass().getName().endsWith("SummaryStatistics")
-        ? !(one instanceof String) && one.toString().equals(other.toString())
-        : isUnread(one) && !(one instanceof Collection || one instanceof Map);
+    if (one instanceof CharSequence || one.getClass().getName().endsWith("SummaryStatistics")) {
+      return !(one instanceof String) && one.toString().equals(other.toString());
+    }
+    return isUnread(one) && !(one instanceof Collection || one instanceof Map);
   }
 
   /** Returns whether a value has neither {@code equals} nor fields that can be compared. */
