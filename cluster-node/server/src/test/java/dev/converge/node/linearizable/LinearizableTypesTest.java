@@ -44,6 +44,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -62,6 +63,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Linearizable types on three nodes, one of which has a slow clock. */
@@ -141,6 +143,29 @@ class LinearizableTypesTest {
                     () -> client.accept(it), task -> new Thread(task).start()))
         .toList()
         .forEach(LinearizableTypesTest::done);
+  }
+
+  /** In the second layout, node 5 is three links away from nodes 1 and 2. */
+  @ParameterizedTest
+  @CsvSource({"3, 1-3, 3", "5, 1-4 1-5 2-4 2-5 3-5, 4"})
+  void readsWorkWhereverFinalWritesDoWhileLinksAreBroken(int size, String broken, int served) {
+    EntityType<Add, Event, State> type = TYPES.get("plain");
+    try (ClusterTestKit own = ClusterTestKit.start(size, type)) {
+      IntFunction<EntityRef<Add, Event, State>> at =
+          node -> own.node(node).entities().get(type, "a");
+      done(at.apply(1).run(add("first", 1), PATIENT));
+      for (String link : broken.split(" ", -1)) {
+        own.node(link.charAt(0) - '0').faults().cut(Set.of("node-" + link.charAt(2)));
+      }
+      for (int writer = 1; writer <= served; writer++) {
+        State written = done(at.apply(writer).run(add("at " + writer, 1), PATIENT)).state();
+        IntStream.rangeClosed(1, served)
+            .forEach(reader -> assertThat(read(at.apply(reader))).isEqualTo(written));
+      }
+      own.partition(size);
+      assertThatThrownBy(() -> done(at.apply(1).get(ReadLevel.linearizable(), BRIEFLY)))
+          .hasMessageContaining("every replica");
+    }
   }
 
   @ParameterizedTest

@@ -4,7 +4,6 @@ import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.pekko.membership.codec.VersionedReader;
 import dev.converge.pekko.membership.codec.VersionedWriter;
-import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -19,7 +18,6 @@ import org.jspecify.annotations.Nullable;
 final class ReadBarrier {
   static final String TOPIC = "read-barrier";
   private static final int FORMAT_VERSION = 1;
-  private static final Duration ROUND = Duration.ofSeconds(2);
 
   private final MembershipContext context;
   private final Supplier<@Nullable Member> member;
@@ -95,19 +93,21 @@ final class ReadBarrier {
       return CompletableFuture.failedFuture(
           new MembershipException("this node is not an active member of one cluster"));
     }
-    byte[] request = VersionedWriter.write(FORMAT_VERSION, out -> out.number(self.set().epoch()));
+
     CompletionStage<VersionVector> all = held(context);
     for (ReplicaId other : self.epochs().roster().active().voters()) {
       if (!other.equals(context.self())) {
         CompletionStage<VersionVector> one =
-            context
-                .link
-                .ask(other.name(), TOPIC, request, ROUND)
+            BarrierRelay.ask(context, other.name(), self.set().epoch())
                 .thenApply(response -> positionsOf(other, response));
         all = all.thenCombine(one, VersionVector::merge);
       }
     }
     return all;
+  }
+
+  static byte[] request(long epoch) {
+    return VersionedWriter.write(FORMAT_VERSION, out -> out.number(epoch));
   }
 
   private static VersionVector positionsOf(ReplicaId member, byte[] response) {

@@ -30,6 +30,8 @@ final class RequestHandlers {
     context.link.onAsk(
         ReadBarrier.TOPIC,
         (from, body) -> ifActive(now -> ReadBarrier.respond(context, now, body)));
+    context.link.onAsk(
+        BarrierRelay.TOPIC, (from, body) -> ifActive(now -> BarrierRelay.respond(context, body)));
     context.link.onAsk(Succession.TOPIC, (from, body) -> ifActive(this::sponsor));
     context.link.onAsk(
         FinalityRequests.TOPIC, (from, body) -> ifActive(now -> requestWatermark(now, body, null)));
