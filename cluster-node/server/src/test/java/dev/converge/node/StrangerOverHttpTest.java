@@ -74,6 +74,7 @@ class StrangerOverHttpTest {
           GET /v1/cluster, GET /v1/status, POST /v1/drain, GET /metrics, GET /v1/replicas,
           POST /v1/replicas/retire, POST /v1/replicas/restore, GET /v1/backup, GET /v1/faults,
           DELETE /v1/faults, POST /v1/faults/partition, DELETE /v1/faults/partition,
+          POST /v1/faults/delay,
           POST /v1/faults/remove, DELETE /v1/faults/partition/{peer}, GET /v1/nodes/{node}/status,
           GET /v1/nodes/{node}/data, POST /v1/nodes/{node}/data/{key},
           GET /v1/nodes/{node}/entities/{type}/{id}, POST /v1/nodes/{node}/entities/{type}/{id},

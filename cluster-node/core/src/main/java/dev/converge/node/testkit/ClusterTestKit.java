@@ -184,6 +184,26 @@ public final class ClusterTestKit implements AutoCloseable {
     group.partition(indexes);
   }
 
+  /**
+   * Adds a round trip to all links of these nodes, or of all nodes if none is given, as if they
+   * were distant sites. It lasts across restarts and {@link #heal}, and replaces the links' earlier
+   * delay.
+   *
+   * @param roundTrip from zero, which removes the delay, to one second
+   * @throws IllegalArgumentException if it is out of range
+   */
+  public void delay(Duration roundTrip, int... nodes) {
+    if (roundTrip.isNegative() || roundTrip.compareTo(Duration.ofSeconds(1)) > 0) {
+      throw new IllegalArgumentException(
+          "the round trip must be from 0 to 1 s, but was " + roundTrip.toMillis() + " ms");
+    }
+    group.delay(
+        nodes.length == 0
+            ? IntStream.range(0, group.peers().size()).boxed().toList()
+            : indexes(nodes),
+        roundTrip);
+  }
+
   /** Ends all network partitions. */
   public void heal() {
     group.heal();

@@ -12,9 +12,11 @@ import dev.converge.pekko.threads.Daemon;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -45,6 +47,9 @@ public final class NodeGroup {
 
   /** Pairs of nodes that cannot reach each other. Guarded by this. */
   private final Set<Set<Integer>> cuts = new HashSet<>();
+
+  /** The delay between pairs of nodes in each direction. Guarded by this. */
+  private final Map<Set<Integer>, Duration> delays = new HashMap<>();
 
   /** Reserves ports for nodes named {@code node-1}, {@code node-2} and so on. */
   public NodeGroup(int size) {
@@ -79,7 +84,7 @@ public final class NodeGroup {
     return config.http(self.http()).remote(self.remote()).peers(peers).faultsEnabled(true);
   }
 
-  /** Records a started node, and applies the current network partitions to it. */
+  /** Records a started node, and applies the current network partitions and delays to it. */
   public void add(int index, RunningNode node) {
     if (node instanceof RestartingNode restarting) {
       restarting.onStart(started -> connect(index, started));
@@ -95,7 +100,23 @@ public final class NodeGroup {
       if (other != index && cuts.contains(Set.of(index, other))) {
         node.faults().cut(Set.of(peers.get(other).name()));
       }
+      Duration delay = other == index ? null : delays.get(Set.of(index, other));
+      if (delay != null) {
+        node.faults().delay(Set.of(peers.get(other).name()), delay);
+      }
     }
+  }
+
+  /** Sets the round trip of all links of these nodes. */
+  public synchronized void delay(List<Integer> nodes, Duration roundTrip) {
+    for (int one : nodes) {
+      for (int other = 0; other < peers.size(); other++) {
+        if (other != one) {
+          delays.put(Set.of(one, other), roundTrip.dividedBy(2));
+        }
+      }
+    }
+    current.forEach(this::connect);
   }
 
   /** Returns the indexes of the running nodes, in ascending order. */

@@ -71,6 +71,7 @@ public final class ClusterRuntime implements AutoCloseable {
   /** Begins to look for the peers, without waiting for them. */
   public void start() {
     connections.cutWhere(faults::isCut);
+    connections.delayBy(peer -> faults.delays().getOrDefault(peer, Duration.ZERO).toNanos());
     connections.onNewWay(directory::renew);
     introduction.start();
     placement.share(faults, directory::reachableAddresses, timer);

@@ -7,6 +7,7 @@ import dev.converge.node.cli.common.CommandFailedException;
 import dev.converge.node.cli.common.NodeClient;
 import dev.converge.node.cli.common.NodeClient.Response;
 import dev.converge.node.cli.common.TerminalText;
+import dev.converge.node.cli.probe.ProbeCommand;
 import dev.converge.node.json.Json;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -17,20 +18,23 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
+import picocli.CommandLine.TypeConversionException;
 
-/** Injects and heals network partitions. */
+/** Injects and heals network partitions, and delays links. */
 @Command(
     name = "fault",
     description = {
-      "Simulate a network partition, or heal it.",
+      "Simulate a network partition or distant sites.",
       "The nodes need converge.faults.enabled = on, which converge local sets."
     },
-    subcommands = {FaultCommand.Isolate.class, FaultCommand.Heal.class},
+    subcommands = {FaultCommand.Isolate.class, FaultCommand.Heal.class, FaultCommand.Delay.class},
     mixinStandardHelpOptions = true)
 final class FaultCommand {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
@@ -75,10 +79,7 @@ final class FaultCommand {
     }
 
     private void isolate(NodeClient client, URI node, JsonNode view) throws CommandFailedException {
-      Set<String> peers = new TreeSet<>();
-      view.path("members").forEach(member -> peers.add(member.path("replica").asText()));
-      view.path("absent").forEach(absent -> peers.add(absent.asText()));
-      peers.remove(name);
+      Set<String> peers = peersIn(view);
       if (peers.isEmpty()) {
         throw new CommandFailedException(
             name + " has no peers to be isolated from. Start a cluster of several nodes.");
@@ -126,6 +127,88 @@ final class FaultCommand {
           "Healed the network partitions on " + healed + " of " + nodes.size() + " nodes.");
       return healed == nodes.size() ? 0 : 1;
     }
+  }
+
+  @Command(
+      name = "delay",
+      description = {
+        "Add a round trip to the links between nodes, as if they were distant sites.",
+        "Example: converge fault delay 80ms",
+        "Each node delays what it receives by half of that time, so pass the URLs of all nodes. Its"
+            + " part of the delay ends when it restarts."
+      },
+      mixinStandardHelpOptions = true)
+  static final class Delay implements Callable<Integer> {
+    @Spec private CommandSpec spec = CommandSpec.create();
+    @Mixin private Addresses addresses = new Addresses();
+
+    @Parameters(
+        index = "0",
+        paramLabel = "TIME",
+        description = "Round trip of at most 1s, or 0 to remove the delay.")
+    private String time = "";
+
+    @Parameters(
+        index = "1",
+        arity = "0..1",
+        paramLabel = "NODE",
+        description = "Delay only the links of this node or region. Default: all links.")
+    private @Nullable String name;
+
+    @Override
+    public Integer call() throws CommandFailedException {
+      long millis = roundTrip().toMillis() / 2;
+      NodeClient client = addresses.client(TIMEOUT);
+      List<URI> nodes = addresses.all();
+      int changed = 0;
+      for (URI node : nodes) {
+        try {
+          JsonNode view = checked(client.get(node, "/v1/cluster")).body();
+          boolean hasAll = name == null || view.path("self").asText().equals(name);
+          JsonNode body =
+              Json.object()
+                  .put("millis", millis)
+                  .set("from", Json.tree(hasAll ? peersIn(view) : Set.of(name)));
+          requireFaults(client.post(node, "/v1/faults/delay", body));
+          changed++;
+        } catch (IOException e) {
+          print(spec.commandLine().getErr(), "Not changed: " + failure(node, e));
+        }
+      }
+      print(
+          spec.commandLine().getOut(),
+          "Set a round trip of "
+              + 2 * millis
+              + " ms on "
+              + changed
+              + " of "
+              + nodes.size()
+              + " nodes.");
+      return changed == nodes.size() ? 0 : 1;
+    }
+
+    private Duration roundTrip() {
+      try {
+        Duration given =
+            time.matches("0(m?s)?") ? Duration.ZERO : new ProbeCommand.Times().convert(time);
+        if (given.compareTo(Duration.ofSeconds(1)) <= 0) {
+          return given;
+        }
+      } catch (TypeConversionException e) {
+        // Reported below.
+      }
+      throw new ParameterException(
+          spec.commandLine(),
+          TerminalText.escape("TIME must be a duration of at most 1s, such as 80ms, not " + time));
+    }
+  }
+
+  private static Set<String> peersIn(JsonNode view) {
+    Set<String> peers = new TreeSet<>();
+    view.path("members").forEach(member -> peers.add(member.path("replica").asText()));
+    view.path("absent").forEach(absent -> peers.add(absent.asText()));
+    peers.remove(view.path("self").asText());
+    return peers;
   }
 
   private static void requireFaults(Response response) throws IOException {

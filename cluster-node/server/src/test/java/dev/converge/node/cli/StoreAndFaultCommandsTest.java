@@ -10,6 +10,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -64,6 +65,37 @@ class StoreAndFaultCommandsTest {
         .containsExactly("a/online  orset  [\"ada\"]", "a/visits  gcounter  3");
     assertThat(run("data list --prefix a/ --limit 1", 1).lines())
         .containsExactly("a/online  orset");
+  }
+
+  /** A delay is a lower bound, so a slow machine cannot fail this. */
+  @Test
+  void aDelayedNodeAcknowledgesLateUntilTheDelayIsRemoved() {
+    String update = "data update far gcounter increment --write all --timeout ";
+    assertThat(run("fault delay 1s node-3", 1, 2, 3).lines())
+        .containsExactly("Set a round trip of 1000 ms on 3 of 3 nodes.");
+    assertThat(cluster.node(1).faults().delays()).containsOnlyKeys("node-3");
+    assertThat(cluster.node(3).faults().delays()).containsOnlyKeys("node-1", "node-2");
+    assertThat(run(update + "800ms", 1).error(1)).contains("was committed");
+    assertThat(run(update + "60s", 1).lines()).containsExactly("2");
+
+    run("fault delay 0", 1, 2, 3).lines();
+    assertThat(cluster.nodes()).allMatch(node -> node.faults().delays().isEmpty());
+    assertThat(run("fault delay 2s", 1).error(2)).contains("at most 1s");
+    assertThat(run("fault delay 80", 1).error(2)).contains("80ms");
+    assertThat(run("fault delay 80ms node-9", 1).error(1)).contains("not a peer");
+  }
+
+  @Test
+  void theDelayOfATestClusterOutlastsARestart() {
+    cluster.delay(Duration.ofMillis(80), 2);
+    cluster.restart(2);
+    cluster.heal();
+    assertThat(cluster.node(2).faults().delays())
+        .containsOnlyKeys("node-1", "node-3")
+        .containsValue(Duration.ofMillis(40));
+    run("data update near gcounter increment --write all --timeout 60s", 2).lines();
+    cluster.delay(Duration.ZERO);
+    assertThat(cluster.nodes()).allMatch(node -> node.faults().delays().isEmpty());
   }
 
   @Test

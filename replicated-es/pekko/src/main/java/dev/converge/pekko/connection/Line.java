@@ -4,12 +4,14 @@ import dev.converge.pekko.connection.Connection.Message;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Shares a {@link Connection} between the sending threads and the socket's thread. */
 final class Line {
   private final Connection connection;
   private final Predicate<String> cut;
+  private final ToLongFunction<String> delayNanos;
   private boolean wasCut;
   private @Nullable Runnable wake;
 
@@ -20,8 +22,10 @@ final class Line {
    * Creates a line of that connection.
    *
    * @param cut whether the network is to look as if it lost all that the peer and this node say
+   * @param delayNanos the simulated delay of a peer's messages
    */
-  Line(Connection connection, Predicate<String> cut) {
+  Line(Connection connection, Predicate<String> cut, ToLongFunction<String> delayNanos) {
+    this.delayNanos = delayNanos;
     this.connection = connection;
     this.cut = cut;
   }
@@ -32,6 +36,10 @@ final class Line {
   private boolean isCut() {
     wasCut |= cut.test(connection.peer());
     return wasCut;
+  }
+
+  long delayNanos() {
+    return delayNanos.applyAsLong(peer());
   }
 
   /** Sets the callback that signals data to write. */

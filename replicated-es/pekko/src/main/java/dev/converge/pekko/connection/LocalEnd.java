@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import java.util.random.RandomGenerator;
 import org.apache.pekko.actor.ActorSystem;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +35,7 @@ final class LocalEnd {
 
   private final List<Integer> ports = new CopyOnWriteArrayList<>();
   private volatile Predicate<String> cut = peer -> false;
+  private volatile ToLongFunction<String> delayNanos = peer -> 0;
   private boolean isClosed;
 
   LocalEnd(ActorSystem system, String name, ConnectionSettings settings, PartitionLayout layout) {
@@ -66,6 +68,10 @@ final class LocalEnd {
 
   void cutWhere(Predicate<String> isCut) {
     cut = isCut;
+  }
+
+  void delayBy(ToLongFunction<String> nanos) {
+    delayNanos = nanos;
   }
 
   boolean isCut(String peer) {
@@ -119,7 +125,10 @@ final class LocalEnd {
   }
 
   private Line lineOf(Connection connection) {
-    return new Line(connection.endingAfter(settings.silence().toMillis()), this::isCut);
+    return new Line(
+        connection.endingAfter(settings.silence().toMillis()),
+        this::isCut,
+        peer -> delayNanos.applyAsLong(peer));
   }
 
   private byte[] number() {

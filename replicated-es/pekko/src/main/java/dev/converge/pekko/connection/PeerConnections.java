@@ -14,6 +14,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.Cancellable;
 import org.jspecify.annotations.Nullable;
@@ -249,6 +250,11 @@ public final class PeerConnections implements AutoCloseable {
   /** Carries nothing to and from the peers for which this is so: for tests and demonstrations. */
   public void cutWhere(Predicate<String> isCut) {
     local.cutWhere(isCut);
+  }
+
+  /** Delays the messages from each peer by so many nanoseconds: for tests and demonstrations. */
+  public void delayBy(ToLongFunction<String> nanos) {
+    local.delayBy(nanos);
   }
 
   /** Returns whether the peer is connected; of a region, any worker. */

@@ -41,6 +41,7 @@ final class SocketHandler extends SimpleChannelInboundHandler<ByteBuf> {
   private final Line line;
   private final Owner owner;
   private final AtomicBoolean hasEnded = new AtomicBoolean();
+  private final DelayedMessages delayed = new DelayedMessages(this::deliver);
   private boolean wasUp;
 
   SocketHandler(Line line, Owner owner) {
@@ -80,8 +81,15 @@ final class SocketHandler extends SimpleChannelInboundHandler<ByteBuf> {
       wasUp = true;
       owner.proved(line);
     }
-    messages.forEach(owner::received);
+    delayed.add(messages, line.delayNanos(), context.executor());
     write(context);
+  }
+
+  /** A delayed message must not arrive after those of the next connection. */
+  private void deliver(Message message) {
+    if (!hasEnded.get()) {
+      owner.received(message);
+    }
   }
 
   @Override

@@ -19,7 +19,9 @@ import dev.converge.node.http.message.MediaTypes;
 import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Fields;
 import dev.converge.node.json.Json;
+import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -28,6 +30,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** The routes about the node itself: cluster, faults, health, and its peers' probe. */
@@ -81,6 +84,7 @@ final class NodeRoutes {
       router
           .add("GET", "/v1/faults", Access.READ, plain(call -> cut(cluster.faults())))
           .add("POST", "/v1/faults/partition", Access.OPERATE, on(blocking, this::partition))
+          .add("POST", "/v1/faults/delay", Access.OPERATE, plain(this::delay))
           .add("POST", "/v1/faults/remove", Access.OPERATE, plain(this::remove))
           .add("DELETE", "/v1/faults", Access.OPERATE, on(blocking, call -> heal()))
           .add(
@@ -176,7 +180,17 @@ final class NodeRoutes {
   }
 
   private CompletionStage<HttpResponse> partition(Call call) {
+    return inject(call.fields(), cluster.faults()::cut);
+  }
+
+  private CompletionStage<HttpResponse> delay(Call call) {
     Fields fields = call.fields();
+    long millis =
+        fields.notNegative("millis").min(BigInteger.valueOf(Integer.MAX_VALUE)).longValue();
+    return inject(fields, names -> cluster.faults().delay(names, Duration.ofMillis(millis)));
+  }
+
+  private CompletionStage<HttpResponse> inject(Fields fields, Consumer<Set<String>> fault) {
     Set<String> names = new TreeSet<>(fields.texts("from"));
     fields.end();
     if (names.isEmpty()) {
@@ -184,7 +198,7 @@ final class NodeRoutes {
           "field 'from' must be a non-empty array of replica names, such as [\"node-3\"]");
     }
     try {
-      cluster.faults().cut(names);
+      fault.accept(names);
     } catch (IllegalArgumentException e) {
       throw new BadInputException(String.valueOf(e.getMessage()));
     }
@@ -217,6 +231,10 @@ final class NodeRoutes {
   private static CompletionStage<HttpResponse> cut(Faults faults) {
     ObjectNode node = Json.object();
     node.set("from", Json.tree(new TreeSet<>(faults.cutOff())));
+    faults
+        .delays()
+        .forEach(
+            (peer, delay) -> node.withObjectProperty("delayMillis").put(peer, delay.toMillis()));
     return done(Responses.json(node));
   }
 
