@@ -37,11 +37,11 @@ class WriteProgressTest {
           List.of(EVENT.dot()),
           List.of(EventRecord.of(EVENT, PAYLOAD)),
           null);
-  private static final RuntimeException FAILURE = new EntityDamagedException("secret data");
 
   /** The failure falls between any two steps of an entity that runs a command several times. */
   @Test
   void aFailureThatIsPassedOnLeavesNoEventsAndAnyOtherHasAKey() {
+    RuntimeException failure = new EntityDamagedException("secret data");
     Random random = new Random(1);
     for (int history = 0; history < 2_000; history++) {
       WriteProgress progress = new WriteProgress();
@@ -52,7 +52,7 @@ class WriteProgressTest {
       boolean hasEvents = false;
       for (int step = 0; step < 8; step++) {
         if (step == failsAt) {
-          reported = progress.failure(FAILURE, request);
+          reported = progress.failure(failure, request);
         } else if (isDeciding && random.nextInt(3) > 0) {
           hasEvents = progress.decided(STORED);
           isDeciding = false;
@@ -68,7 +68,7 @@ class WriteProgressTest {
         assertThat(unknown.requestId()).isPresent();
         assertThat(unknown).hasMessageNotContaining("secret");
       } else {
-        assertThat(reported).isSameAs(FAILURE);
+        assertThat(reported).isSameAs(failure);
         assertThat(hasEvents).as("history %d", history).isFalse();
       }
     }
