@@ -180,17 +180,19 @@ final class NodeRoutes {
   }
 
   private CompletionStage<HttpResponse> partition(Call call) {
-    return inject(call.fields(), cluster.faults()::cut);
+    inject(call.fields(), cluster.faults()::cut);
+    return cut(cluster.faults());
   }
 
   private CompletionStage<HttpResponse> delay(Call call) {
     Fields fields = call.fields();
     long millis =
         fields.notNegative("millis").min(BigInteger.valueOf(Integer.MAX_VALUE)).longValue();
-    return inject(fields, names -> cluster.faults().delay(names, Duration.ofMillis(millis)));
+    inject(fields, names -> cluster.faults().delay(names, Duration.ofMillis(millis)));
+    return done(Responses.noContent());
   }
 
-  private CompletionStage<HttpResponse> inject(Fields fields, Consumer<Set<String>> fault) {
+  private static void inject(Fields fields, Consumer<Set<String>> fault) {
     Set<String> names = new TreeSet<>(fields.texts("from"));
     fields.end();
     if (names.isEmpty()) {
@@ -202,7 +204,6 @@ final class NodeRoutes {
     } catch (IllegalArgumentException e) {
       throw new BadInputException(String.valueOf(e.getMessage()));
     }
-    return cut(cluster.faults());
   }
 
   /** Drops the connection to a node, which is reconnected automatically. */
@@ -231,10 +232,6 @@ final class NodeRoutes {
   private static CompletionStage<HttpResponse> cut(Faults faults) {
     ObjectNode node = Json.object();
     node.set("from", Json.tree(new TreeSet<>(faults.cutOff())));
-    faults
-        .delays()
-        .forEach(
-            (peer, delay) -> node.withObjectProperty("delayMillis").put(peer, delay.toMillis()));
     return done(Responses.json(node));
   }
 
