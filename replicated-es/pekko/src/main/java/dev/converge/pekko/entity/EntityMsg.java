@@ -13,7 +13,6 @@ import dev.converge.pekko.entity.storage.JournalFold;
 import dev.converge.pekko.wire.EventRecord;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.pekko.Done;
@@ -77,18 +76,8 @@ public sealed interface EntityMsg {
       OriginId name,
       EventRecovery.Past past,
       CompletableFuture<EntityAnswer<Object>> response,
-      AtomicBoolean unused,
       WriteProgress progress)
       implements Write {
-    Recover(
-        List<EventRecord> former,
-        OriginId name,
-        EventRecovery.Past past,
-        CompletableFuture<EntityAnswer<Object>> response,
-        AtomicBoolean unused) {
-      this(former, name, past, response, unused, new WriteProgress());
-    }
-
     @Override
     public CommandRequest request() {
       return new CommandRequest(name, null, null);

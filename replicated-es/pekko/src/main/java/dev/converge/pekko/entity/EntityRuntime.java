@@ -1,5 +1,6 @@
 package dev.converge.pekko.entity;
 
+import dev.converge.pekko.entity.command.WriteProgress;
 import dev.converge.pekko.wire.Forms;
 import dev.converge.pekko.entity.storage.OptionalSnapshots;
 import dev.converge.pekko.entity.storage.OptionalSteps;
@@ -491,7 +492,7 @@ public final class EntityRuntime implements EntityHost {
                         }
                         receiver.accept(
                             new EntityMsg.Recover(
-                                events, lost.name(), past, response, new AtomicBoolean()));
+                                events, lost.name(), past, response, new WriteProgress()));
                       });
               return response.orTimeout(settings.askTimeout().toMillis(), TimeUnit.MILLISECONDS);
             });
