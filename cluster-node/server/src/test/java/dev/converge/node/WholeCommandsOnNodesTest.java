@@ -9,6 +9,8 @@ import static dev.converge.node.testing.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.converge.node.region.TestPostgres;
+import java.util.function.Supplier;
 import java.util.function.Function;
 import dev.converge.pekko.feed.FeedCursor;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -273,6 +275,30 @@ class WholeCommandsOnNodesTest {
         join(write.apply(cluster.node(1)));
         assertThat(format(cluster.node(1))).isEqualTo(Forms.WHOLE_COMMANDS);
       }
+    }
+  }
+
+  @Test
+  void regionsSetCommandsAsideLikeNodes(@TempDir Path folder) {
+    Supplier<DatabaseConfig> databases =
+        () ->
+            new DatabaseConfig(
+                DatabaseConfig.Kind.POSTGRESQL,
+                TestPostgres.newDatabase(),
+                "postgres",
+                "",
+                DatabaseConfig.Durability.POWER);
+    try (var cluster = new ClockedCluster(folder, 2, TestClock.inThePast(), databases)) {
+      cluster.useRegions();
+      cluster.start(SERVED, 0, 1);
+      cluster.post(1, "/v1/faults/partition", json("{'from':['node-1']}"), "").expect(200);
+      cluster.write(0, "wallet/x", save(70, 1, 0)).expect(200);
+      cluster.write(1, "wallet/x", save(70, 1, 1)).expect(200);
+      cluster.node(1).faults().heal();
+
+      await("the conflict").until(() -> conflicts(cluster).at("/0/sides").size() == 2);
+      assertThat(conflicts(cluster).at("/0/setAside").asBoolean()).isTrue();
+      assertThat(cluster.read(0, "wallet/x").body().at("/state/savings").asInt()).isEqualTo(70);
     }
   }
 

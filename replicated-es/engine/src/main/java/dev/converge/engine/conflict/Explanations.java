@@ -37,7 +37,7 @@ final class Explanations {
           phrase(": created twice, merged with @", ": merged with the concurrent creation $1"),
           phrase(": created before by @", ": already created by $1"),
           phrase(
-              "^not-applicable: ([\\w.$]+)$",
+              "^not-applicable: ([\\w$]+\\.[\\w.$]+)$",
               "not-applicable: set aside, because it does not fit the state after events that its author had not seen ($1)"),
           // Duplicates and manual resolutions
           phrase("^the request (.+) already counts as @$", "request $1 is a duplicate of $2"),

@@ -123,7 +123,11 @@ class SetAsideTest {
 
   @Test
   void aResolversReasonDoesNotMakeAnEventOneThatIsSetAside() {
-    for (String reason : List.of("not-applicable: the account is closed", "dismissed: by rule")) {
+    for (String reason :
+        List.of(
+            "not-applicable: the account is closed",
+            "not-applicable: closed",
+            "dismissed: by rule")) {
       ConflictResolver<Long, Note> holding =
           Resolvers.custom(Note::keys, conflict -> Decision.escalateAndHold(reason));
       var result = fold(account(AssertionError::new, holding));
@@ -131,6 +135,7 @@ class SetAsideTest {
       assertThat(result.conflicts().get(0).sides()).containsExactly(FIRST.dot(), SECOND.dot());
       assertThat(result.history().get(2).concurrentWith()).containsExactly(FIRST.dot());
       assertThat(result.conflicts().get(0).isSetAside()).isFalse();
+      assertThat(result.conflicts().get(0).explanation()).isEqualTo(reason);
     }
   }
 

@@ -28,6 +28,10 @@ final class ConflictCheckQueue {
 
   private final Set<String> waiting = new LinkedHashSet<>();
   private final Set<String> inProgress = new HashSet<>();
+
+  /** Those in progress whose check may have begun before their latest rows. */
+  private final Set<String> outdated = new HashSet<>();
+
   private final Map<String, Failed> failed = new LinkedHashMap<>();
 
   boolean isEmpty() {
@@ -44,11 +48,13 @@ final class ConflictCheckQueue {
   }
 
   /**
-   * Adds an entity. One that is being checked will see the current rows, and one that has failed
+   * Adds an entity. One that is being checked is checked again afterwards, and one that has failed
    * keeps its backoff.
    */
   void add(String key) {
-    if (!inProgress.contains(key) && !failed.containsKey(key)) {
+    if (inProgress.contains(key)) {
+      outdated.add(key);
+    } else if (!failed.containsKey(key)) {
       waiting.add(key);
     }
   }
@@ -79,6 +85,9 @@ final class ConflictCheckQueue {
     if (!isChecked) {
       long pause = PAUSE_TICKS.after(last == null ? 0 : last.pause());
       failed.put(key, new Failed(pause, tick + pause));
+    }
+    if (outdated.remove(key)) {
+      add(key);
     }
   }
 

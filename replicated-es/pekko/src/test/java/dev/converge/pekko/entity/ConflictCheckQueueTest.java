@@ -31,6 +31,18 @@ class ConflictCheckQueueTest {
   }
 
   @Test
+  void one_that_gets_a_row_during_its_check_is_checked_again() {
+    queue.add("e");
+    assertThat(queue.next(1)).containsExactly("e");
+    queue.add("e");
+    assertThat(queue.next(2)).isEmpty();
+    queue.ended("e", true, 2);
+    assertThat(queue.next(3)).containsExactly("e");
+    queue.ended("e", true, 3);
+    assertThat(queue.pending()).isEmpty();
+  }
+
+  @Test
   void one_that_fails_comes_again_behind_the_others_after_longer_and_longer_pauses() {
     queue.add("bad");
     long last = 0;
