@@ -1,6 +1,5 @@
 package dev.converge.node;
 
-import java.util.function.IntSupplier;
 import dev.converge.node.entity.DocumentSettings;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.NodeClock;
@@ -9,6 +8,7 @@ import dev.converge.pekko.connection.PeerConnections;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BiPredicate;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 

@@ -1,7 +1,5 @@
 package dev.converge.node;
 
-import dev.converge.pekko.wire.Forms;
-import dev.converge.pekko.region.Region;
 import dev.converge.node.cluster.LinkAddresses;
 import dev.converge.node.cluster.ReleaseWatch;
 import dev.converge.node.config.DatabaseConfig;
@@ -15,7 +13,9 @@ import dev.converge.pekko.connection.ConnectionSettings;
 import dev.converge.pekko.connection.PeerConnections;
 import dev.converge.pekko.connection.Secret;
 import dev.converge.pekko.entity.command.WaitingLimit;
+import dev.converge.pekko.region.Region;
 import dev.converge.pekko.threads.ThreadScheduler;
+import dev.converge.pekko.wire.Forms;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -2,14 +2,14 @@ package dev.converge.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.converge.pekko.TypeFixture;
-import java.nio.file.Path;
 import dev.converge.engine.testkit.EntityLaws;
 import dev.converge.node.Wallets.Balances;
 import dev.converge.node.Wallets.Debited;
 import dev.converge.node.Wallets.Save;
 import dev.converge.node.Wallets.Saved;
 import dev.converge.pekko.EntityTestKit;
+import dev.converge.pekko.TypeFixture;
+import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

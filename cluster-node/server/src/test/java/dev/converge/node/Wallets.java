@@ -1,8 +1,8 @@
 package dev.converge.node;
 
-import dev.converge.node.lifecycle.ClockedCluster;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.engine.fold.EventContext;
+import dev.converge.node.lifecycle.ClockedCluster;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.ReplicatedEntity;
 import dev.converge.pekko.javadsl.CommandHandler;

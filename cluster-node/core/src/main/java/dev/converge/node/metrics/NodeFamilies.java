@@ -1,11 +1,11 @@
 package dev.converge.node.metrics;
 
-import dev.converge.pekko.entity.LinearizableOptions;
 import dev.converge.node.cluster.PartitionStatus;
 import dev.converge.node.health.Cause;
 import dev.converge.node.health.Health;
 import dev.converge.node.security.NodeTls;
 import dev.converge.pekko.EntitiesStatus;
+import dev.converge.pekko.entity.LinearizableOptions;
 import dev.converge.pekko.membership.ReplicasStatus;
 import dev.converge.pekko.peer.LinkReport;
 import dev.converge.pekko.peer.PeerStatus;

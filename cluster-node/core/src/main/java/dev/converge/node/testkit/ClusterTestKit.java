@@ -2,13 +2,13 @@ package dev.converge.node.testkit;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import dev.converge.node.config.NodeSettings;
 import dev.converge.node.ConvergeNode;
 import dev.converge.node.NodeBuilder;
 import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.config.InvalidConfigException;
 import dev.converge.node.config.LoadedConfig;
 import dev.converge.node.config.NodeConfig.Peer;
+import dev.converge.node.config.NodeSettings;
 import dev.converge.node.lifecycle.StartupException;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.threads.Failures;

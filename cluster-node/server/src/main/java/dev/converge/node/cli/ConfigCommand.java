@@ -1,11 +1,11 @@
 package dev.converge.node.cli;
 
-import dev.converge.node.config.NodeSettings;
 import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.config.IndexSettings;
 import dev.converge.node.config.InvalidConfigException;
 import dev.converge.node.config.LoadedConfig;
 import dev.converge.node.config.NodeConfig;
+import dev.converge.node.config.NodeSettings;
 import dev.converge.node.config.PartitionSettings;
 import dev.converge.node.config.Problem;
 import dev.converge.node.config.ProductionCheck;

@@ -1,11 +1,11 @@
 package dev.converge.engine.fold;
 
 import dev.converge.crdt.clock.Dot;
-import java.util.ArrayList;
-import java.util.List;
 import dev.converge.engine.conflict.Decision;
 import dev.converge.engine.event.EventFields;
 import dev.converge.engine.event.ReplicatedEvent;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.IntFunction;
 
 /**

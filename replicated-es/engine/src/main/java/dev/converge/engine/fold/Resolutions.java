@@ -2,7 +2,6 @@ package dev.converge.engine.fold;
 
 import static dev.converge.crdt.platform.Backports.listOf;
 
-import java.util.Objects;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.conflict.Decision;
@@ -17,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;

@@ -3,9 +3,6 @@ package dev.converge.engine.testkit;
 import static dev.converge.crdt.platform.Backports.listOf;
 
 import dev.converge.engine.conflict.Decision;
-import java.util.function.Predicate;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import dev.converge.engine.event.ReplicatedEvent;
 import dev.converge.engine.fold.CopyingModel;
 import dev.converge.engine.fold.EntityModel;
@@ -17,11 +14,14 @@ import dev.converge.engine.fold.ModelSource;
 import dev.converge.engine.fold.NaiveFold;
 import dev.converge.engine.fold.SetAside;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**

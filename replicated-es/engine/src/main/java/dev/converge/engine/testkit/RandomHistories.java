@@ -2,7 +2,6 @@ package dev.converge.engine.testkit;
 
 import static dev.converge.crdt.platform.Backports.listOf;
 
-import dev.converge.engine.fold.FoldException;
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
@@ -12,6 +11,7 @@ import dev.converge.engine.event.EventFields;
 import dev.converge.engine.event.OriginId;
 import dev.converge.engine.event.ReplicatedEvent;
 import dev.converge.engine.fold.EntityModel;
+import dev.converge.engine.fold.FoldException;
 import dev.converge.engine.fold.FoldRules;
 import dev.converge.engine.fold.NaiveFold;
 import java.nio.charset.StandardCharsets;

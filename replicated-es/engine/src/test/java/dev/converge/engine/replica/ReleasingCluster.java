@@ -1,21 +1,19 @@
 package dev.converge.engine.replica;
 
-import dev.converge.engine.conflict.Decision;
-import dev.converge.engine.fold.EventContext;
-import dev.converge.engine.event.EventFields.Ruling;
-import java.util.function.Consumer;
-import java.util.function.Function;
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridLogicalClock;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.engine.conflict.Decision;
 import dev.converge.engine.conflict.Escalation;
 import dev.converge.engine.event.EventFields;
+import dev.converge.engine.event.EventFields.Ruling;
 import dev.converge.engine.event.OriginId;
 import dev.converge.engine.event.ReplicatedEvent;
 import dev.converge.engine.fold.EntityModel;
+import dev.converge.engine.fold.EventContext;
 import dev.converge.engine.fold.FoldCheckpoint;
 import dev.converge.engine.fold.FoldOptions;
 import dev.converge.engine.fold.FoldRules;
@@ -36,6 +34,8 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 

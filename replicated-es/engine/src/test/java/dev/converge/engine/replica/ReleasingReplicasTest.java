@@ -2,12 +2,12 @@ package dev.converge.engine.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.converge.engine.support.Wallet;
 import dev.converge.engine.conflict.Resolvers;
 import dev.converge.engine.fold.EntityModel;
 import dev.converge.engine.support.Models;
 import dev.converge.engine.support.Note;
 import dev.converge.engine.support.Seeds;
+import dev.converge.engine.support.Wallet;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;

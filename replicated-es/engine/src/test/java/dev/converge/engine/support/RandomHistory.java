@@ -1,11 +1,10 @@
 package dev.converge.engine.support;
 
-import dev.converge.engine.event.EventFields.Ruling;
-import java.util.stream.Stream;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.engine.conflict.Resolvers;
 import dev.converge.engine.event.EventFields;
+import dev.converge.engine.event.EventFields.Ruling;
 import dev.converge.engine.event.ReplicatedEvent;
 import dev.converge.engine.testkit.Author;
 import dev.converge.engine.testkit.RandomHistories;
@@ -15,6 +14,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Random histories of notes: few keys, so that they collide, and decisions on conflicts. */
 public final class RandomHistory {

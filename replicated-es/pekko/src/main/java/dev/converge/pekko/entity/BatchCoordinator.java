@@ -1,6 +1,5 @@
 package dev.converge.pekko.entity;
 
-import dev.converge.pekko.wire.Forms;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.entity.command.BatchCommand;
 import dev.converge.pekko.entity.command.BatchDecider;
@@ -11,6 +10,7 @@ import dev.converge.pekko.journal.FencedException;
 import dev.converge.pekko.threads.Failures;
 import dev.converge.pekko.wire.BatchMark;
 import dev.converge.pekko.wire.EventRecord;
+import dev.converge.pekko.wire.Forms;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;

@@ -1,15 +1,15 @@
 package dev.converge.pekko.entity;
 
-import dev.converge.pekko.BuiltInTypes;
-import java.util.ArrayList;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.pekko.BuiltInTypes;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.journal.DamagedRowException;
 import dev.converge.pekko.wire.Keys;
 import dev.converge.pekko.wire.LogEntry;
 import dev.converge.pekko.wire.LogRow;
 import dev.converge.pekko.wire.WireException;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;

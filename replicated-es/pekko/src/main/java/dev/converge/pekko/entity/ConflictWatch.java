@@ -1,7 +1,5 @@
 package dev.converge.pekko.entity;
 
-import java.util.Objects;
-import java.util.Optional;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.entity.command.LiveEntity;
@@ -12,6 +10,8 @@ import dev.converge.pekko.wire.LogRow;
 import dev.converge.pekko.wire.WireException;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;

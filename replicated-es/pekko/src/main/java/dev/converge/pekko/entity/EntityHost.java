@@ -1,19 +1,19 @@
 package dev.converge.pekko.entity;
 
-import dev.converge.pekko.entity.storage.OptionalSteps;
-import dev.converge.pekko.wire.EventRecord;
-import java.util.concurrent.CompletionStage;
-import java.util.List;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.pekko.EntityType;
+import dev.converge.pekko.entity.storage.OptionalSteps;
 import dev.converge.pekko.journal.ReplicaLog;
 import dev.converge.pekko.replication.HybridClock;
 import dev.converge.pekko.replication.ReplicaState.Frontier;
 import dev.converge.pekko.snapshot.CheckpointStore;
 import dev.converge.pekko.trace.WriteTraces;
 import dev.converge.pekko.value.HandlerChecks;
+import dev.converge.pekko.wire.EventRecord;
 import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 

@@ -1,8 +1,8 @@
 package dev.converge.pekko.entity;
 
-import dev.converge.pekko.entity.storage.OptionalSteps;
 import dev.converge.pekko.EntityRef;
 import dev.converge.pekko.EntityType;
+import dev.converge.pekko.entity.storage.OptionalSteps;
 import dev.converge.pekko.entity.storage.ReaderStates;
 import dev.converge.pekko.memory.MemoryBudget;
 import dev.converge.pekko.memory.SharedAccount;

@@ -1,15 +1,15 @@
 package dev.converge.pekko.entity;
 
-import dev.converge.pekko.wire.Keys;
-import dev.converge.pekko.Erasure;
-import dev.converge.pekko.EntityErasedException;
 import dev.converge.pekko.EntityAnswer;
+import dev.converge.pekko.EntityErasedException;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.EntityUnavailableException;
+import dev.converge.pekko.Erasure;
 import dev.converge.pekko.entity.command.EntityResponses;
 import dev.converge.pekko.entity.command.LiveEntity;
 import dev.converge.pekko.threads.Failures;
 import dev.converge.pekko.threads.Scheduler;
+import dev.converge.pekko.wire.Keys;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

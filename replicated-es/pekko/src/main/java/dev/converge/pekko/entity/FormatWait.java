@@ -1,15 +1,15 @@
 package dev.converge.pekko.entity;
 
-import dev.converge.pekko.wire.Forms;
-import dev.converge.pekko.wire.EventRecord;
-import java.util.concurrent.TimeUnit;
-import java.util.List;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.threads.Failures;
 import dev.converge.pekko.threads.Scheduler;
+import dev.converge.pekko.wire.EventRecord;
+import dev.converge.pekko.wire.Forms;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 
 /** The wait of a write for a cluster format version that is written only on demand. */
 final class FormatWait {

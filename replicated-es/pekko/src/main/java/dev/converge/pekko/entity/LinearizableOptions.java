@@ -1,6 +1,5 @@
 package dev.converge.pekko.entity;
 
-import dev.converge.pekko.wire.Keys;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.engine.membership.ReplicaSet;
 import dev.converge.pekko.EntityType;
@@ -8,6 +7,7 @@ import dev.converge.pekko.TypesStatus.Difference;
 import dev.converge.pekko.journal.ReplicaLog;
 import dev.converge.pekko.replication.ReplicaState;
 import dev.converge.pekko.wire.CborRecords;
+import dev.converge.pekko.wire.Keys;
 import dev.converge.pekko.wire.WireException;
 import java.util.ArrayList;
 import java.util.List;

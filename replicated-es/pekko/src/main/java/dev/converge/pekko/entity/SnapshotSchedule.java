@@ -1,10 +1,10 @@
 package dev.converge.pekko.entity;
 
-import dev.converge.pekko.entity.storage.FastPath;
-import dev.converge.pekko.entity.storage.EntityStorage;
 import dev.converge.engine.fold.UserCode;
 import dev.converge.pekko.entity.memory.EntityKind;
 import dev.converge.pekko.entity.memory.EntityMemory;
+import dev.converge.pekko.entity.storage.EntityStorage;
+import dev.converge.pekko.entity.storage.FastPath;
 import dev.converge.pekko.entity.storage.HistoryFold;
 import dev.converge.pekko.entity.storage.JournalFold;
 import dev.converge.pekko.entity.storage.SettledState;

@@ -1,22 +1,22 @@
 package dev.converge.pekko.entity;
 
-import dev.converge.pekko.journal.DamagedRowException;
-import dev.converge.pekko.wire.WireException;
-import dev.converge.pekko.wire.LogEntry;
-import dev.converge.pekko.entity.memory.Existence;
 import dev.converge.engine.fold.FoldException;
 import dev.converge.engine.fold.UserCode;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.IncompatibleDataException;
 import dev.converge.pekko.entity.memory.EntityMemory;
+import dev.converge.pekko.entity.memory.Existence;
 import dev.converge.pekko.entity.memory.FoldLimits;
 import dev.converge.pekko.entity.memory.UnreadableException;
 import dev.converge.pekko.entity.storage.EntityErrors;
 import dev.converge.pekko.entity.storage.EntityStorage;
 import dev.converge.pekko.entity.storage.JournalFold;
+import dev.converge.pekko.journal.DamagedRowException;
 import dev.converge.pekko.journal.JournalException;
+import dev.converge.pekko.wire.LogEntry;
 import dev.converge.pekko.wire.LogRow;
+import dev.converge.pekko.wire.WireException;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;

@@ -1,7 +1,5 @@
 package dev.converge.pekko.entity;
 
-import dev.converge.pekko.threads.Backoff;
-import dev.converge.pekko.threads.Scheduler;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.engine.fold.Folded;
 import dev.converge.pekko.EntityAnswer;
@@ -10,7 +8,9 @@ import dev.converge.pekko.EntityType;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.entity.command.Attempt;
 import dev.converge.pekko.entity.command.WriteProgress;
+import dev.converge.pekko.threads.Backoff;
 import dev.converge.pekko.threads.Failures;
+import dev.converge.pekko.threads.Scheduler;
 import dev.converge.pekko.wire.Forms;
 import dev.converge.pekko.wire.Keys;
 import java.time.Duration;

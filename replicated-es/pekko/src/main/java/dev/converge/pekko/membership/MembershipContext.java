@@ -1,13 +1,12 @@
 package dev.converge.pekko.membership;
 
-import dev.converge.pekko.wire.Forms;
-import java.util.function.IntSupplier;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.pekko.journal.ReplicaLog;
 import dev.converge.pekko.replication.HybridClock;
 import dev.converge.pekko.replication.LinkSide;
 import dev.converge.pekko.threads.Failures;
 import dev.converge.pekko.threads.Scheduler;
+import dev.converge.pekko.wire.Forms;
 import dev.converge.pekko.wire.PublicIncarnations;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,6 +18,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 
 /**
  * The context shared within this package: the loop and the node's services. All tasks are dropped

@@ -1,10 +1,10 @@
 package dev.converge.pekko.replication;
 
-import dev.converge.pekko.wire.Forms;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.membership.ReplicaSet;
+import dev.converge.pekko.wire.Forms;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

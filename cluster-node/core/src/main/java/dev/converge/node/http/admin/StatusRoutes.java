@@ -1,6 +1,5 @@
 package dev.converge.node.http.admin;
 
-import dev.converge.pekko.entity.LinearizableOptions;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -16,6 +15,7 @@ import dev.converge.pekko.EntityKey;
 import dev.converge.pekko.ReplicaNames;
 import dev.converge.pekko.TypesStatus;
 import dev.converge.pekko.connection.LayoutMismatch;
+import dev.converge.pekko.entity.LinearizableOptions;
 import dev.converge.pekko.membership.ReplicasStatus;
 import dev.converge.pekko.peer.LinkReport;
 import dev.converge.pekko.peer.PeerStatus;

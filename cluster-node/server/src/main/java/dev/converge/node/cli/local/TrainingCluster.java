@@ -1,13 +1,13 @@
 package dev.converge.node.cli.local;
 
 import com.typesafe.config.ConfigFactory;
-import dev.converge.node.config.NodeSettings;
 import dev.converge.node.config.AccessConfig;
 import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.config.InvalidConfigException;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.config.NodeConfig.Peer;
+import dev.converge.node.config.NodeSettings;
 import dev.converge.node.lifecycle.NodeRunner;
 import dev.converge.node.lifecycle.RunningNode;
 import dev.converge.node.lifecycle.StartupException;

@@ -1,6 +1,5 @@
 package dev.converge.pekko.entity.command;
 
-import dev.converge.pekko.wire.Forms;
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.VersionVector;
@@ -12,6 +11,7 @@ import dev.converge.pekko.entity.memory.RefoldNeededException;
 import dev.converge.pekko.entity.memory.Schema;
 import dev.converge.pekko.entity.memory.UnreadableException;
 import dev.converge.pekko.wire.EventRecord;
+import dev.converge.pekko.wire.Forms;
 import dev.converge.pekko.wire.RecoveringResolver;
 import java.util.List;
 import java.util.Optional;

@@ -1,7 +1,5 @@
 package dev.converge.pekko.entity.command;
 
-import dev.converge.pekko.BuiltInTypes;
-import dev.converge.pekko.wire.Forms;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
@@ -12,6 +10,7 @@ import dev.converge.engine.fold.HistoryPage;
 import dev.converge.engine.fold.UserCode;
 import dev.converge.engine.fold.UserCodeException;
 import dev.converge.engine.replica.EntityReplica;
+import dev.converge.pekko.BuiltInTypes;
 import dev.converge.pekko.Choice;
 import dev.converge.pekko.CommandAuthor;
 import dev.converge.pekko.Effect;
@@ -29,6 +28,7 @@ import dev.converge.pekko.entity.memory.Unsettled;
 import dev.converge.pekko.entity.storage.HistoryFold;
 import dev.converge.pekko.replication.HybridClock;
 import dev.converge.pekko.replication.ReplicaState.Frontier;
+import dev.converge.pekko.wire.Forms;
 import dev.converge.pekko.wire.LoggedEvent;
 import java.util.List;
 import java.util.Optional;

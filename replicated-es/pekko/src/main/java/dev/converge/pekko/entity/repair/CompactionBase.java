@@ -1,6 +1,5 @@
 package dev.converge.pekko.entity.repair;
 
-import dev.converge.pekko.entity.storage.OptionalSteps;
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.event.ReplicatedEvent;
@@ -15,6 +14,7 @@ import dev.converge.pekko.entity.memory.RefoldNeed;
 import dev.converge.pekko.entity.memory.UnreadableException;
 import dev.converge.pekko.entity.storage.EntityStorage;
 import dev.converge.pekko.entity.storage.HistoryFold.Position;
+import dev.converge.pekko.entity.storage.OptionalSteps;
 import dev.converge.pekko.journal.ReplicaLog;
 import dev.converge.pekko.journal.history.StoredSnapshot;
 import dev.converge.pekko.snapshot.CheckpointStore;

@@ -1,6 +1,5 @@
 package dev.converge.pekko.entity.repair;
 
-import dev.converge.pekko.entity.storage.FastPath;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.crdt.platform.Sha256;
 import dev.converge.engine.fold.UserCode;
@@ -18,6 +17,7 @@ import dev.converge.pekko.entity.command.LiveEntity;
 import dev.converge.pekko.entity.hooks.HookControl;
 import dev.converge.pekko.entity.hooks.HookProgress;
 import dev.converge.pekko.entity.memory.EntityKind;
+import dev.converge.pekko.entity.storage.FastPath;
 import dev.converge.pekko.journal.JournalException;
 import dev.converge.pekko.journal.history.StoredSnapshot;
 import dev.converge.pekko.replication.PeerRequests;

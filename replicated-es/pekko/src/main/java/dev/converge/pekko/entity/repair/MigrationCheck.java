@@ -1,6 +1,5 @@
 package dev.converge.pekko.entity.repair;
 
-import dev.converge.pekko.entity.storage.OptionalSteps;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.converge.pekko.EntityType;
@@ -10,6 +9,7 @@ import dev.converge.pekko.StoredStates;
 import dev.converge.pekko.entity.EntityEnvironment;
 import dev.converge.pekko.entity.memory.UnreadableException;
 import dev.converge.pekko.entity.storage.EntityStorage;
+import dev.converge.pekko.entity.storage.OptionalSteps;
 import dev.converge.pekko.journal.DamagedRowException;
 import dev.converge.pekko.journal.history.StoredSnapshot;
 import dev.converge.pekko.snapshot.SnapshotHeader;

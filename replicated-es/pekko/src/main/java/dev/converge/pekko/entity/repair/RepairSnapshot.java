@@ -1,6 +1,5 @@
 package dev.converge.pekko.entity.repair;
 
-import dev.converge.pekko.entity.storage.OptionalSteps;
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.fold.FoldException;
@@ -16,6 +15,7 @@ import dev.converge.pekko.entity.memory.FoldLimits;
 import dev.converge.pekko.entity.memory.UnreadableException;
 import dev.converge.pekko.entity.storage.EntityStorage;
 import dev.converge.pekko.entity.storage.FoldStart;
+import dev.converge.pekko.entity.storage.OptionalSteps;
 import dev.converge.pekko.journal.history.StoredSnapshot;
 import dev.converge.pekko.replication.ReplicaState.Frontier;
 import dev.converge.pekko.snapshot.CheckpointStore;

@@ -1,21 +1,21 @@
 package dev.converge.pekko.entity.repair;
 
-import java.util.Objects;
-import dev.converge.pekko.threads.Scheduler;
-import dev.converge.pekko.entity.EntityRuntime;
-import dev.converge.pekko.entity.LinearizableOptions;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.engine.membership.ReplicaSet;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.StoredStates;
 import dev.converge.pekko.TypesStatus.Difference;
 import dev.converge.pekko.entity.EntityEnvironment;
+import dev.converge.pekko.entity.EntityRuntime;
+import dev.converge.pekko.entity.LinearizableOptions;
 import dev.converge.pekko.replication.PeerRequests;
+import dev.converge.pekko.threads.Scheduler;
 import dev.converge.pekko.wire.CborRecords;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;

@@ -2,12 +2,12 @@ package dev.converge.pekko.entity.storage;
 
 import dev.converge.engine.fold.FoldException;
 import dev.converge.pekko.EntityUnavailableException;
-import dev.converge.pekko.wire.Keys;
 import dev.converge.pekko.entity.memory.UnreadableException;
 import dev.converge.pekko.journal.DamagedRowException;
 import dev.converge.pekko.journal.FencedException;
 import dev.converge.pekko.journal.JournalException;
 import dev.converge.pekko.threads.Failures;
+import dev.converge.pekko.wire.Keys;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -1,10 +1,10 @@
 package dev.converge.pekko.entity.storage;
 
-import dev.converge.engine.fold.UserCode;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.fold.Folded;
 import dev.converge.engine.fold.IndexedFold;
 import dev.converge.engine.fold.Reapplication;
+import dev.converge.engine.fold.UserCode;
 import dev.converge.pekko.StateCodec;
 import dev.converge.pekko.entity.memory.EntityKind;
 import dev.converge.pekko.entity.memory.EntityMemory;

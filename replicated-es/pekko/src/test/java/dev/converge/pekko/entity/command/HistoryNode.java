@@ -1,6 +1,5 @@
 package dev.converge.pekko.entity.command;
 
-import dev.converge.pekko.entity.storage.OptionalSteps;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.crdt.clock.Dot;
@@ -28,6 +27,7 @@ import dev.converge.pekko.entity.storage.EntityStorage;
 import dev.converge.pekko.entity.storage.HistoryFold;
 import dev.converge.pekko.entity.storage.JournalFold;
 import dev.converge.pekko.entity.storage.OldEvents;
+import dev.converge.pekko.entity.storage.OptionalSteps;
 import dev.converge.pekko.entity.storage.PastEvent;
 import dev.converge.pekko.entity.storage.ReaderStates;
 import dev.converge.pekko.entity.storage.TentativeSnapshots;
