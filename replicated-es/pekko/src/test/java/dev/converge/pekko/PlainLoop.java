@@ -31,7 +31,7 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
  * nodes: live, after late events, after a restart and after a compaction. An event may be refused.
  */
 final class PlainLoop<E, S> {
-  final EntityType<Integer, E, S> type;
+  EntityType<Integer, E, S> type;
   final List<Throwable> refusals = new ArrayList<>();
   List<String> warnings = List.of();
   boolean wasCompacted;

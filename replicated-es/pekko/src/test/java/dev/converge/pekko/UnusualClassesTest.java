@@ -239,10 +239,13 @@ class UnusualClassesTest {
               program.assertSameResults();
               assertThat(program.refusals).isEmpty();
               assertThat(program.wasCompacted).isEqualTo(outcome.equals("snapshot"));
-              if (outcome.endsWith("snapshot")) {
+              if (outcome.equals("snapshot")) {
                 assertThat(program.warnings).isEmpty();
               } else {
-                assertThat(program.warnings).singleElement().asString().contains(outcome);
+                assertThat(program.warnings)
+                    .singleElement()
+                    .asString()
+                    .contains(outcome.equals("no snapshot") ? "cannot store a snapshot" : outcome);
               }
             }));
     return program;
@@ -266,6 +269,7 @@ class UnusualClassesTest {
             () -> "",
             (all, it) -> all + shown.apply(it) + ";",
             all -> all);
+    program.type = program.type.strict();
     programs.add(program);
     tests.add(
         dynamicTest(

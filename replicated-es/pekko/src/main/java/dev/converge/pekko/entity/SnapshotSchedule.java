@@ -163,15 +163,19 @@ final class SnapshotSchedule<S, E> {
   }
 
   /**
-   * Tries an opaque state, whose snapshot costs a whole fold. A refusal is no warning, because the
-   * model has already named the opaque field.
+   * Tries an opaque state, whose snapshot costs a whole fold. A refusal is a warning only if the
+   * model has not named the opaque field, which it does not for a transient one.
    */
   private boolean canEncode(EntityMemory<S, E> memory) {
     try {
       Objects.requireNonNull(kind.states()).current().encode(memory.replica().state());
       return true;
     } catch (Throwable e) {
-      FastPath.SNAPSHOT_WRITE.failed(key, e);
+      if (host.handlerChecks(kind.type().name()).warnings().isEmpty()) {
+        storage.steps().failed(FastPath.SNAPSHOT_WRITE, key, e);
+      } else {
+        FastPath.SNAPSHOT_WRITE.failed(key, e);
+      }
       return false;
     }
   }

@@ -86,7 +86,7 @@ public final class OptionalSteps {
   }
 
   /** Records the failure of a step that its caller has run. */
-  void failed(FastPath path, String key, Throwable error) {
+  public void failed(FastPath path, String key, Throwable error) {
     path.failed(key, error);
     Throwable cause = Failures.cause(error);
     if (NOT_OF_THE_STEP.stream().anyMatch(type -> type.isInstance(cause))) {
