@@ -10,6 +10,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.converge.crdt.clock.Dot;
+import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.edge.client.view.EngineView;
 import dev.converge.engine.event.OriginId;
 import dev.converge.engine.fold.Folded;
@@ -30,6 +32,7 @@ import dev.converge.pekko.Choice;
 import dev.converge.pekko.EntityRef;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.RunOptions;
+import dev.converge.pekko.WriteLevel;
 import dev.converge.pekko.batch.Batch;
 import dev.converge.pekko.feed.FeedCursor;
 import dev.converge.pekko.wire.Forms;
@@ -110,6 +113,40 @@ class WholeCommandsOnNodesTest {
       for (ConvergeNode node : cluster.nodes()) {
         await("no conflict is left").until(() -> node.entities().conflicted().isEmpty());
       }
+    }
+  }
+
+  @Test
+  void aDecisionThatIsSetAsideItselfCannotApplyItsCommandTwice() {
+    try (var cluster = ClusterTestKit.start(2, PLAIN)) {
+      var one = ref(cluster.node(1), PLAIN, "w");
+      var two = ref(cluster.node(2), PLAIN, "w");
+      cluster.partition(2);
+      join(one.run(Save.of(70)));
+      join(two.run(Save.of(70)));
+      cluster.heal();
+      cluster.awaitConverged();
+      join(one.run(Save.of(-70), RunOptions.DEFAULT.withLevel(WriteLevel.finality())));
+      cluster.awaitConverged();
+      Dot original = join(two.conflicts()).get(0).escalation().id();
+
+      cluster.partition(2);
+      HybridTimestamp spent = join(one.run(Save.of(70))).time();
+      cluster.node(2).entities().clock().observe(spent);
+      Dot copy =
+          join(two.decide(original, new Choice.Side<>(original), RunOptions.DEFAULT))
+              .written()
+              .get(0);
+      cluster.heal();
+      cluster.awaitConverged();
+      join(two.run(Save.of(-200)));
+
+      assertThatThrownBy(() -> join(two.decide(copy, new Choice.Side<>(copy), RunOptions.DEFAULT)))
+          .hasMessageContaining("decide conflict " + original);
+      join(two.decide(original, new Choice.Side<>(original), RunOptions.DEFAULT));
+      assertThat(join(two.decide(copy, new Choice.AsItIs<>(), RunOptions.DEFAULT)).state())
+          .isEqualTo(new Balances(160, -60));
+      assertThat(join(two.conflicts())).isEmpty();
     }
   }
 

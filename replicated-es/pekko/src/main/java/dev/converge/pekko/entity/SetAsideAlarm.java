@@ -8,7 +8,7 @@ public final class SetAsideAlarm {
   public static String describe(int events) {
     return (events == 1 ? "1 event" : events + " events")
         + " set aside: after a concurrent write, the event handler or the resolver threw an"
-        + " exception. Apply or dismiss each such command in the list of conflicts. To prevent this,"
+        + " exception. Apply or dismiss each such command in the console or at /v1/conflicts. To prevent this,"
         + " let the handler accept every event in every state, or declare the type linearizable()";
   }
 }

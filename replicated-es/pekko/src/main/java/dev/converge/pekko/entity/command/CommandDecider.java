@@ -136,7 +136,7 @@ public final class CommandDecider<C, E, S> {
         OpenConflict<E> open = open(onConflict);
         if (open.escalation().isSetAside()) {
           ReplicatedEvent<E> event = open.sides().get(0).event();
-          Ruling ruling = ruling(onConflict);
+          Ruling ruling = ruling(onConflict, event.fields().ruling());
           marks = it -> it.withRevision(event.fields().revision()).withRuling(ruling);
           effect =
               new Effect.Persist<>(open.sides().stream().map(it -> it.event().payload()).toList());
@@ -247,11 +247,17 @@ public final class CommandDecider<C, E, S> {
   /**
    * Turns a decision on a command that was set aside into the mark for the copies of its events.
    */
-  private Ruling ruling(Manual<C> manual) {
+  private Ruling ruling(Manual<C> manual, @Nullable Ruling earlier) {
     if (manual.choice() instanceof Choice.Instead) {
       throw new CommandRefusedException(
           "event %s was set aside, so it can only be applied or dismissed; keep the state as it is, and then send the command"
               .formatted(manual.conflict()));
+    }
+    // Such a decision has left its own conflict open, so the command could be applied through both.
+    if (earlier != null && manual.choice() instanceof Choice.Side) {
+      throw new CommandRefusedException(
+          "conflict %s is an earlier decision that did not fit; dismiss it, and decide conflict %s again"
+              .formatted(manual.conflict(), earlier.event()));
     }
     // An older node would take the copy for an ordinary event, and apply it.
     if (formatVersion.getAsInt() < Forms.RULINGS) {
