@@ -161,6 +161,8 @@ final class FaultCommand {
       NodeClient client = addresses.client(TIMEOUT);
       List<URI> nodes = addresses.all();
       int changed = 0;
+      Set<String> ends = new TreeSet<>();
+      Set<String> reached = new TreeSet<>();
       for (URI node : nodes) {
         try {
           JsonNode view = checked(client.get(node, "/v1/cluster")).body();
@@ -171,6 +173,8 @@ final class FaultCommand {
                   .set("from", Json.tree(hasAll ? peersIn(view) : Set.of(name)));
           requireFaults(client.post(node, "/v1/faults/delay", body));
           changed++;
+          ends.addAll(peersIn(view));
+          reached.add(view.path("self").asText());
         } catch (IOException e) {
           print(spec.commandLine().getErr(), "Not changed: " + failure(node, e));
         }
@@ -184,6 +188,14 @@ final class FaultCommand {
               + " of "
               + nodes.size()
               + " nodes.");
+      ends.removeAll(reached);
+      if (!ends.isEmpty()) {
+        print(
+            spec.commandLine().getErr(),
+            "The links to "
+                + String.join(", ", ends)
+                + " have changed in one direction only; pass their addresses with --url too.");
+      }
       return changed == nodes.size() ? 0 : 1;
     }
 

@@ -78,6 +78,7 @@ class StoreAndFaultCommandsTest {
     assertThat(run(update + "800ms", 1).error(1)).contains("was committed");
     assertThat(run(update + "60s", 1).lines()).containsExactly("2");
 
+    assertThat(run("fault delay 0", 1, 2).error(0)).contains("links to node-3");
     run("fault delay 0", 1, 2, 3).lines();
     assertThat(cluster.nodes()).allMatch(node -> node.faults().delays().isEmpty());
     assertThat(run("fault delay 2s", 1).error(2)).contains("at most 1s");
