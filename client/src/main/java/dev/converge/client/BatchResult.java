@@ -1,7 +1,6 @@
 package dev.converge.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -36,12 +35,9 @@ public record BatchResult(Optional<Entity> entity, Optional<ProblemException> pr
         all.add(new BatchResult(Optional.of(Entity.of(one)), Optional.empty()));
         continue;
       }
-      ObjectNode document = (ObjectNode) one;
-      ProblemException problem = new ProblemException(one.path("status").asInt(), document);
+      ProblemException problem = new ProblemException(one.path("status").asInt(), one);
       if (!problem.stands() && (answer.followsLostAttempt() || problem.isOutcomeUnknown())) {
-        document
-            .put("writeOutcome", "unknown")
-            .set("idempotencyKey", commands.path(all.size()).get("key"));
+        problem = problem.asUnknown(commands.path(all.size()).path("key").asText());
       }
       all.add(new BatchResult(Optional.empty(), Optional.of(problem)));
     }

@@ -2,6 +2,7 @@ package dev.converge.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -132,6 +133,27 @@ public final class ProblemException extends RuntimeException {
   /** Returns when, by whom and why the entity was erased, if it was. */
   public Optional<JsonNode> erased() {
     return Optional.ofNullable(document().get("erased"));
+  }
+
+  /** Returns a copy for a command whose outcome this problem does not prove. */
+  ProblemException asUnknown(String key) {
+    if (document().path("writeOutcome").asText().equals("unknown")) {
+      return this;
+    }
+    ObjectNode copy =
+        document().<ObjectNode>deepCopy().put("writeOutcome", "unknown").put("idempotencyKey", key);
+    copy.put(
+        "detail",
+        copy.path("detail").asText()
+            + "; the outcome is unknown, because an attempt may have been executed");
+    // A refusal keeps its type, on which released programs depend.
+    return new ProblemException(
+        status, status == 503 ? copy.put("type", "/problems/no-answer") : copy);
+  }
+
+  /** Returns whether this refusal also rules out the earlier attempts that have ended. */
+  boolean isFinal() {
+    return document().path("final").asBoolean();
   }
 
   /** Returns whether the response came from a node rather than an intermediary. */

@@ -66,6 +66,9 @@ final class Request {
   private int lost;
   private int otherRuns;
 
+  /** True once an attempt has had no response from a node, so that it may still be waiting. */
+  private boolean hasSilentAttempt;
+
   /** The node that has responded without naming its run. */
   private Nodes.@Nullable Node unnamed;
 
@@ -371,6 +374,7 @@ final class Request {
       fail(cause);
       return;
     }
+    hasSilentAttempt |= outcome == Outcome.LOST;
     transport.search().hosts().lost(at);
     // An attempt that the end of the call cuts short says less than the one before it.
     Throwable before = lastFailure;
@@ -422,7 +426,12 @@ final class Request {
       }
     }
     lastFailure = problem;
+    if (problem.isFinal() && !hasSilentAttempt && standing == null) {
+      answer.completeExceptionally(problem);
+      return;
+    }
     Outcome outcome = Outcome.of(problem);
+    hasSilentAttempt |= outcome == Outcome.LOST && !problem.isOfNode();
     if (course.changes() && problem.isOutcomeUnknown()) {
       course.mayHaveRun();
       if (outcome == Outcome.REFUSED) {

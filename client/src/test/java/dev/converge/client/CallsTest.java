@@ -353,6 +353,19 @@ class CallsTest {
   }
 
   @Test
+  void aFinalRefusalSettlesAnAttemptThatHasEndedButNotOneWithoutAResponse() {
+    FakeNode.Script refuses = FakeNode.says(422, "{\"status\":422,\"final\":true}");
+    first.script = FakeNode.says(503, "{\"status\":503,\"type\":\"/problems/no-answer\"}");
+    second.script = refuses;
+    assertThat(failure(client.counter("c").increment(1))).isInstanceOf(ProblemException.class);
+    first.script = FakeNode.LOSES;
+    try (ConvergeClient other = client(Duration.ofSeconds(20), Duration.ofSeconds(5))) {
+      assertThat(failure(other.counter("c").increment(1)))
+          .isInstanceOf(OutcomeUnknownException.class);
+    }
+  }
+
+  @Test
   void theRetryOfAStoreWriteGoesOnlyToTheProcessThatMayHaveExecutedIt() {
     first.script = FakeNode.LOSES;
     Operation add = Operation.of("gcounter", "increment");
@@ -369,9 +382,9 @@ class CallsTest {
   }
 
   @Test
-  void aCommandThatABulkRetryRefusesMayHaveRunInTheLostAttempt() {
+  void aCommandThatFailsInABulkRetryMayHaveRunInTheLostAttempt() {
     first.script = FakeNode.LOSES;
-    second.script = FakeNode.says(200, "{\"results\":[{\"status\":422}]}");
+    second.script = FakeNode.says(200, "{\"results\":[" + NOT_DONE + "]}");
     List<Queued> commands = List.of(new Queued("c", Command.of("increment"), null));
     ProblemException problem =
         join(client.entities("counter").batch(commands, Write.LOCAL.key("b")))
@@ -379,6 +392,7 @@ class CallsTest {
             .problem()
             .orElseThrow();
     assertThat(problem.isOutcomeUnknown()).isTrue();
+    assertThat(problem.type()).isEqualTo("/problems/no-answer");
     assertThat(problem.idempotencyKey()).contains("b/0");
   }
 

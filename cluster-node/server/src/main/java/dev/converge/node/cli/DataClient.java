@@ -177,6 +177,7 @@ final class DataClient {
       throws UnavailableException {
     boolean isWrite = body != null;
     boolean mayBeCommitted = isRetry;
+    boolean mayBeWaiting = false;
     List<String> causes = new ArrayList<>();
     for (int attempt = 0; attempt < nodes.size(); attempt++) {
       URI node = nodes.get(current);
@@ -188,15 +189,18 @@ final class DataClient {
         Response response =
             parse(client.exchange(node, isWrite ? "POST" : "GET", path.text(), own, body));
         mayBeCommitted |= isWrite && (response.isOutcomeUnknown() || response.status() == 200);
-        // A rejection by one node does not undo what another node may have committed.
+        // A rejection does not undo what another node may have committed, unless it is final.
         if (response.isSuccess()
             || response.isCommitted()
-            || (!isTemporary(response) && !mayBeCommitted)) {
+            || (!isTemporary(response) && !mayBeCommitted)
+            || (response.body().path("final").asBoolean() && !mayBeWaiting)) {
           return response;
         }
+        mayBeWaiting |= response.isOutcomeUnknown() && !response.body().has("status");
         causes.add(shown + " responded: " + response.detail());
       } catch (IOException e) {
-        mayBeCommitted |= isSent && mayHaveArrived(e);
+        mayBeWaiting |= isSent && mayHaveArrived(e);
+        mayBeCommitted |= mayBeWaiting;
         causes.add(shown + " " + TerminalText.escape(String.valueOf(e.getMessage())));
       }
       if (mayBeCommitted && isOnce) {

@@ -20,6 +20,7 @@ import dev.converge.node.store.Consistency;
 import dev.converge.node.store.Key;
 import dev.converge.node.store.QuorumNotReachedException;
 import dev.converge.node.store.StoreType;
+import dev.converge.node.testing.Requests;
 import dev.converge.node.testing.Waits;
 import dev.converge.node.testkit.ClusterTestKit;
 import dev.converge.node.testkit.KitInternals;
@@ -27,6 +28,7 @@ import dev.converge.pekko.EntityRef;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.RunOptions;
 import dev.converge.pekko.WriteLevel;
+import java.net.http.HttpRequest;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -41,6 +43,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
@@ -167,6 +170,36 @@ class WriteOutcomesTest {
                   .as("%s, which is %s", name, is)
                   .isEqualTo(is == DONE ? 1 : 0);
             });
+  }
+
+  @Test
+  void theLoserOfALinearizableCreationLearnsThatItHasLost() {
+    String path = "/v1/entities/safe/contended";
+    Function<Integer, Requests.Response> create =
+        node ->
+            Requests.send(
+                HttpRequest.newBuilder(cluster.uri(node).resolve(path))
+                    .headers(
+                        "Content-Type",
+                        "application/json",
+                        "If-None-Match",
+                        "*",
+                        "Idempotency-Key",
+                        "at-" + node)
+                    .POST(HttpRequest.BodyPublishers.ofString("{\"command\":\"pay\"}")));
+    cluster.partition(1);
+    try {
+      for (int node : List.of(2, 1)) {
+        assertThat(create.apply(node).body().path("writeOutcome").asText()).isEqualTo("unknown");
+      }
+    } finally {
+      cluster.heal();
+    }
+    Waits.await("the winner's retry").untilAsserted(() -> create.apply(2).expect(200));
+    Waits.await("the loser's retry")
+        .untilAsserted(
+            () ->
+                assertThat(create.apply(1).expect(412).body().path("final").asBoolean()).isTrue());
   }
 
   /** The first attempt is in the tail of a suspended node, and returns after its retry. */

@@ -2,6 +2,7 @@ package dev.converge.node.http.entity;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.BooleanNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.engine.conflict.Decision;
 import dev.converge.engine.event.OriginId;
@@ -15,6 +16,7 @@ import dev.converge.node.http.HostedTypes;
 import dev.converge.node.http.IdempotencyKey;
 import dev.converge.node.http.Preconditions;
 import dev.converge.node.http.Problem;
+import dev.converge.node.http.ProblemType;
 import dev.converge.node.http.Responses;
 import dev.converge.node.http.UnderReplicatedWrite;
 import dev.converge.node.http.WriteOutcomes;
@@ -173,7 +175,7 @@ final class EntityWrites {
         (result, error) -> {
           EntityAnswer<S> answer = error == null ? result.answer() : late(error);
           if (answer == null || (error != null && !UnderReplicatedWrite.isAccepted(call))) {
-            throw Problem.ofCommand(error);
+            throw problem(type, error);
           }
           try {
             HttpResponse response =
@@ -185,6 +187,18 @@ final class EntityWrites {
             throw afterwards(!answer.written().isEmpty(), e);
           }
         });
+  }
+
+  /** A linearizable entity rejects a command only once it knows the fate of earlier attempts. */
+  private static Problem problem(HostedType<?, ?, ?> type, Throwable error) {
+    Problem problem = Problem.ofCommand(error);
+    boolean isVerdict =
+        problem.is(ProblemType.REFUSED)
+            || problem.is(ProblemType.PRECONDITION_FAILED)
+            || problem.is(ProblemType.INVALID);
+    return isVerdict && type.type().isLinearizable()
+        ? problem.with("final", BooleanNode.TRUE)
+        : problem;
   }
 
   /** Returns the problem for a command that has succeeded, but whose response has failed. */
@@ -362,7 +376,7 @@ final class EntityWrites {
         (result, error) -> {
           EntityAnswer<S> answer = error == null ? result.answer() : late(error);
           if (answer == null || (error != null && !UnderReplicatedWrite.isAccepted(call))) {
-            ObjectNode problem = WriteOutcomes.stated(Problem.ofCommand(error), key).json();
+            ObjectNode problem = WriteOutcomes.stated(problem(type, error), key).json();
             return new Done(() -> problem, answer == null ? null : answer.token(), answer != null);
           }
           Supplier<ObjectNode> shown = shown(call, type, answer, budget, outcome);

@@ -9,6 +9,7 @@ import dev.converge.pekko.WriteOutcomeUnknownException;
 import dev.converge.pekko.threads.Failures;
 import dev.converge.pekko.wire.EventRecord;
 import java.util.List;
+import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -98,6 +99,12 @@ public final class WriteProgress {
     // A slow command may finish if its retry can find it. Without events, no key can be issued.
     if (stage == Stage.IDLE || (stage == Stage.DECIDING && request == null)) {
       stage = Stage.NOT_DONE;
+    }
+    if (stage == Stage.NOT_DONE
+        && cause.getClass() == EntityUnavailableException.class
+        && cause.getCause() instanceof TimeoutException) {
+      return new EntityUnavailableException(
+          cause.getMessage() + "; the command was not executed", cause.getCause());
     }
     // An erasure leaves nothing of a write, whichever came first.
     if (stage == Stage.NOT_DONE
