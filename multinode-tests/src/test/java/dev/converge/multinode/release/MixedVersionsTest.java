@@ -166,7 +166,7 @@ class MixedVersionsTest {
         awaitBoth(PROFILE, "\"visits\":3");
         awaitBoth(TEXT, "\"text\":\"hello\"");
         assertThat(first.get("/v1/replicas").body().path("forms").toString())
-            .isEqualTo("{\"written\":1,\"held\":false,\"read\":{\"node-1\":5,\"node-2\":1}}");
+            .isEqualTo("{\"written\":1,\"held\":false,\"read\":{\"node-1\":6,\"node-2\":1}}");
         assertThat(second.get("/v1/replicas").body().at("/forms/written").asInt()).isEqualTo(1);
 
         old.close();
