@@ -194,7 +194,7 @@ public class SetAsideUpgradeTest {
         eventually(
             () ->
                 assertThat(change(first, 1).body().toString())
-                    .contains("node-2 declares it linearizable", "not-done"));
+                    .contains("linearizable on this node but not on node-2", "not-done"));
         assertThat(first.get("/v1/status").body().path("alarms").toString())
             .contains("linearizable-mismatch", "node-2");
         eventually(

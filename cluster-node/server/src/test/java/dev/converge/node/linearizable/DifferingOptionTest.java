@@ -134,7 +134,10 @@ class DifferingOptionTest {
     assertRefused(3, "node-");
     awaitAlarms(3, "node-1", "node-2");
     awaitAlarms(1, "node-3");
-    assertRefused(1, "node-3");
+    String side = before ? "on this node but not on node-3" : "on node-3 but not on this node";
+    assertRefused(1, side);
+    assertThat(Requests.send(request(1, "/v1/status")).body().path("alarms").toString())
+        .contains(side);
     for (int node : new int[] {1, 3}) {
       String put = "{\"command\": \"put\", \"value\": 1}";
       assertThat(post(node, "/v1/entities/register/r", put).expect(503).body().toString())

@@ -12,6 +12,7 @@ import dev.converge.pekko.wire.WireException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -176,9 +177,21 @@ public final class LinearizableOptions {
       return null;
     }
     differing.forEach(ask); // an older release does not announce its restart
-    return ("entity type '%s' accepts no commands, because only one of this node and %s declares it"
-            + " linearizable; deploy the same option on all nodes")
-        .formatted(type, differing.get(0));
+    boolean isSetHere = Objects.requireNonNull(types.get(type)).isLinearizable();
+    return "entity type '%s' accepts no commands, because it is %s; deploy the same option on all nodes"
+        .formatted(type, describe(isSetHere, differing.get(0)));
+  }
+
+  /** Says on which side of a mismatch the option is set. */
+  public static String describe(Difference mismatch) {
+    return describe(isSet(mismatch.here()), mismatch.node());
+  }
+
+  private static String describe(boolean isSetHere, String member) {
+    return (isSetHere
+            ? "linearizable on this node but not on %s"
+            : "linearizable on %s but not on this node")
+        .formatted(member);
   }
 
   /** Returns the members that differ in a type's option, including suspended ones. */

@@ -209,13 +209,13 @@ final class StatusRoutes {
                 add(
                         alarms,
                         "linearizable-mismatch",
-                        ("only one of this node and %s declares %s linearizable, so its commands are refused unless that"
+                        ("%s is %s, so its commands are refused unless that"
                                 + " node is suspended; deploy the same option on all nodes")
                             .formatted(
-                                it.node(),
                                 scopes.isAll()
                                     ? "entity type '" + it.type() + "'"
-                                    : "an entity type"))
+                                    : "an entity type",
+                                LinearizableOptions.describe(it)))
                     .put("peer", it.node()));
   }
 
