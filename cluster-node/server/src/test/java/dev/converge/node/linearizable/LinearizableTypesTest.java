@@ -401,6 +401,10 @@ class LinearizableTypesTest {
       nodes.restart(2);
       assertThat(done(at.apply(2).run(add("before", 10), before)).state().balance()).isEqualTo(10);
       done(at.apply(2).run(add("first", 1), PATIENT));
+      // Node 1 refuses commands until it has learned that node 2 has the option too.
+      await("the end of the change")
+          .ignoreExceptions()
+          .until(() -> done(at.apply(1).run(add("before", 10), before)).state().balance() == 11);
       nodes.partition(2);
       for (int node = 1; node <= 2; node++) {
         var account = at.apply(node);
