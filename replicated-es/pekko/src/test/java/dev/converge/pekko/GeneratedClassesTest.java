@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -260,10 +261,16 @@ class GeneratedClassesTest {
       return create(fields, "");
     }
 
+    PlainLoop<Object, String> eventProgram(String named) {
+      return new PlainLoop<>(
+          named, type, this::event, String.class, () -> "", (all, it) -> all + show(it), it -> it);
+    }
+
     PlainLoop<?, ?> program() {
       if (isEvent) {
-        return new PlainLoop<>(
-            name, type, this::event, String.class, () -> "", (all, it) -> all + show(it), it -> it);
+        PlainLoop<Object, String> program = eventProgram(name);
+        program.type = program.type.strict();
+        return program;
       }
       return new PlainLoop<>(
               name, Integer.class, i -> i, type, () -> create(first(), ""), this::apply, this::show)
@@ -335,6 +342,18 @@ class GeneratedClassesTest {
     }
   }
 
+  /** What only a strict type refuses must cause a warning; everything else must be exact. */
+  private static void assertNoSilentLoss(
+      Generated event, PlainLoop<?, ?> byDefault, PlainLoop<?, ?> strict) {
+    if (byDefault.refusals.size() < strict.refusals.size() && !byDefault.firstWarnings.isEmpty()) {
+      assertThat(byDefault.firstWarnings)
+          .allMatch(it -> it.contains(event.type.getName()) && it.contains("strict()"));
+    } else {
+      byDefault.assertSameResults();
+      assertThat(byDefault.refusals).hasSameSizeAs(strict.refusals);
+    }
+  }
+
   @TestFactory
   Stream<DynamicTest> each_class_gives_the_results_of_a_plain_loop_or_is_refused(
       @TempDir Path folder) throws Exception {
@@ -345,7 +364,11 @@ class GeneratedClassesTest {
     compile(folder);
     List<PlainLoop<?, ?>> programs =
         classes.stream().<PlainLoop<?, ?>>map(Generated::program).toList();
-    PlainLoop.run(folder, programs);
+    Map<Generated, PlainLoop<?, ?>> byDefault = new LinkedHashMap<>();
+    classes.stream()
+        .filter(it -> it.isEvent)
+        .forEach(it -> byDefault.put(it, it.eventProgram("Default" + it.name)));
+    PlainLoop.run(folder, Stream.concat(programs.stream(), byDefault.values().stream()).toList());
     List<DynamicTest> tests = new ArrayList<>();
     for (int i = 0; i < classes.size(); i++) {
       Generated it = classes.get(i);
@@ -356,7 +379,13 @@ class GeneratedClassesTest {
                   it.isEvent ? "event" : "state",
                   it.source(),
                   it.slots.stream().map(slot -> slot.role + " " + slot.maker.name()).toList());
-      tests.add(dynamicTest(name, programs.get(i)::assertSameResults));
+      PlainLoop<?, ?> program = programs.get(i);
+      tests.add(dynamicTest(name, program::assertSameResults));
+      if (it.isEvent) {
+        tests.add(
+            dynamicTest(
+                name + ", by default", () -> assertNoSilentLoss(it, byDefault.get(it), program)));
+      }
     }
     // Refusing everything, or never taking a snapshot, would be safe too.
     long compacted = programs.stream().filter(it -> it.wasCompacted).count();

@@ -36,6 +36,9 @@ final class PlainLoop<E, S> {
   List<String> warnings = List.of();
   boolean wasCompacted;
 
+  /** The warnings of all nodes after the first events. */
+  List<String> firstWarnings = List.of();
+
   private final Supplier<S> empty;
   private final IntFunction<E> events;
   private final BiFunction<S, E, S> handler;
@@ -102,6 +105,8 @@ final class PlainLoop<E, S> {
       List.of("n1", "n2", "n3").forEach(name -> nodes.add(cluster.start(name, types)));
       // So many that the late events precede an intermediate state of the fold.
       writeConcurrently(nodes, all, 0, 18);
+      List<String> first = nodes.stream().flatMap(it -> it.entities.warnings().stream()).toList();
+      all.forEach(it -> it.firstWarnings = it.own(first));
       cluster.shipAll();
       compare("after late events", nodes, all);
       nodes.set(1, deploy(cluster, nodes.get(1), types));
@@ -121,11 +126,12 @@ final class PlainLoop<E, S> {
       cluster.settle();
       compare("after late events on a snapshot", nodes, all);
       List<String> warnings = nodes.get(0).entities.warnings();
-      for (PlainLoop<?, ?> it : all) {
-        it.warnings =
-            warnings.stream().filter(w -> w.contains("'" + it.type.name() + "'")).toList();
-      }
+      all.forEach(it -> it.warnings = it.own(warnings));
     }
+  }
+
+  private List<String> own(List<String> all) {
+    return all.stream().filter(it -> it.contains("'" + type.name() + "'")).toList();
   }
 
   private static void writeConcurrently(
