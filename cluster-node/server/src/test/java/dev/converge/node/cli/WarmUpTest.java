@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("integration")
 class WarmUpTest {
   private static final HttpClient HTTP = HttpClient.newHttpClient();
 
@@ -33,7 +34,6 @@ class WarmUpTest {
   private final int port = FreePorts.row(4, new Random());
 
   @Test
-  @Tag("integration")
   void everyTrainingRequestSucceedsAndStrangersAreRefused() throws Exception {
     Path directory = folder.resolve("training");
     try (TrainingCluster cluster = TrainingCluster.start(ConvergeNode::start, directory)) {
@@ -45,7 +45,6 @@ class WarmUpTest {
   }
 
   @Test
-  @Tag("integration")
   void aNodeIsNotReadyWhileItWarmsUpUnlessItIsTheLastOne() throws Exception {
     Path training = config(1).dataDir().resolve("warm-up");
     ConvergeNode peer = ConvergeNode.builder(config(0)).start();
@@ -69,7 +68,6 @@ class WarmUpTest {
   }
 
   @Test
-  @Tag("integration")
   @SuppressWarnings("try") // the nodes are used over HTTP
   void theWarmUpEndsAtItsLimit() throws Exception {
     try (ConvergeNode peer = ConvergeNode.builder(config(0)).start();
