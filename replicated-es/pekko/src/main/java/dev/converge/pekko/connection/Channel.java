@@ -1,6 +1,8 @@
 package dev.converge.pekko.connection;
 
+import dev.converge.pekko.peer.LinkLoad;
 import dev.converge.pekko.peer.PeerTransport;
+import dev.converge.pekko.peer.Traffic;
 import java.util.function.Consumer;
 
 /**
@@ -10,7 +12,17 @@ import java.util.function.Consumer;
 record Channel(PeerConnections connections, int number) implements PeerTransport {
   @Override
   public void send(String peer, byte[] frame) {
-    connections.send(peer, number, frame);
+    send(peer, frame, Traffic.ofLength(frame.length));
+  }
+
+  @Override
+  public void send(String peer, byte[] frame, Traffic traffic) {
+    connections.send(peer, number, frame, traffic);
+  }
+
+  @Override
+  public LinkLoad load(String peer) {
+    return connections.load(peer);
   }
 
   @Override

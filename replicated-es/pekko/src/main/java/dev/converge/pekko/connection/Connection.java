@@ -1,20 +1,23 @@
 package dev.converge.pekko.connection;
 
 import dev.converge.pekko.connection.Frame.Kind;
+import dev.converge.pekko.peer.LinkLoad;
+import dev.converge.pekko.peer.Traffic;
 import dev.converge.pekko.wire.WireException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
  * One end of a connection, without its socket: consumes received bytes, and provides those to
- * write. The calling end sends messages, and the listening end only heartbeats. Queued messages are
- * dropped with the connection, so nothing old arrives over the next one. Single-threaded; time is
- * an argument.
+ * write. The calling end sends messages, and the listening end only heartbeats and the echoes that
+ * drive the {@link SendWindow}. Queued messages are dropped with the connection, so nothing old
+ * arrives over the next one. Single-threaded; time is an argument.
  */
 final class Connection {
   /**
@@ -46,22 +49,64 @@ final class Connection {
   @SuppressWarnings("ArrayRecordComponent") // never compared
   record Message(int channel, byte[] bytes) {}
 
+  /** The parts of a message that is not complete. */
+  private static final class Parts {
+    private final List<byte[]> parts = new ArrayList<>();
+    private int bytes;
+
+    void add(Frame frame) {
+      parts.add(frame.payload());
+      bytes += frame.payload().length;
+      if (bytes > QUEUE_BYTES) {
+        throw new WireException("a message exceeds " + QUEUE_BYTES + " bytes", null);
+      }
+    }
+
+    Message complete(Frame last) {
+      add(last);
+      ByteBuffer whole = ByteBuffer.allocate(bytes);
+      parts.forEach(whole::put);
+      parts.clear();
+      bytes = 0;
+      return new Message(last.channel(), whole.array());
+    }
+  }
+
+  private static final int ECHO_BYTES = 8;
+  private static final int ROWS_WAIT = 1;
+  private static final int BULK_WAITS = 2;
+
   private final Handshake handshake;
   private final FrameReader reader = new FrameReader();
   private final SendQueue queue = new SendQueue(QUEUE_BYTES);
   private final Deque<Frame> answers = new ArrayDeque<>();
 
-  /** The parts of a message that is not complete. */
-  private final List<byte[]> parts = new ArrayList<>();
+  private final Parts bulkParts = new Parts();
+  private final Parts rowParts = new Parts();
+  private final Backlog rows = new Backlog();
+  private final Backlog bulk = new Backlog();
+  private final boolean isCaller;
+
+  /** Null at the listening end, and unless the peer echoes marks. */
+  private @Nullable SendWindow window;
+
+  /** The number of marks received, and when the last one arrived. */
+  private int marks;
+
+  private long markedAt;
+
+  /** The first echo has no mark; it tells the caller that this end echoes. */
+  private boolean owesEcho;
 
   private long silence = SILENCE;
-  private int partBytes;
   private long heardAt;
   private long lookedAt;
   private long wroteAt;
   private @Nullable String end;
 
-  private Connection(Handshake handshake, long now) {
+  private Connection(Handshake handshake, boolean isCaller, long now) {
+    this.isCaller = isCaller;
+    this.owesEcho = !isCaller;
     this.handshake = handshake;
     this.heardAt = now;
     this.lookedAt = now;
@@ -70,14 +115,14 @@ final class Connection {
 
   /** Creates the connecting side. */
   static Connection caller(Handshake handshake, long now) {
-    Connection connection = new Connection(handshake, now);
+    Connection connection = new Connection(handshake, true, now);
     connection.answers.add(handshake.hello());
     return connection;
   }
 
   /** Creates the accepting side. */
   static Connection listener(Handshake handshake, long now) {
-    return new Connection(handshake, now);
+    return new Connection(handshake, false, now);
   }
 
   /** Sets the silence, in milliseconds, that ends this connection. */
@@ -107,8 +152,9 @@ final class Connection {
   }
 
   /** Sends a message, if it is up and not too many wait. */
-  boolean send(int channel, byte[] message) {
-    return isUp() && queue.offer(channel, message);
+  boolean send(int channel, byte[] message, Traffic traffic, long now) {
+    // A peer that does not echo assembles one message at a time, and control messages need none.
+    return isUp() && queue.offer(channel, message, window == null ? Traffic.CONTROL : traffic, now);
   }
 
   /** Takes bytes that came, and gives the messages that they complete. */
@@ -121,7 +167,7 @@ final class Connection {
         if (frame == null) {
           break;
         }
-        take(frame, messages);
+        take(frame, messages, now);
       }
     } catch (WireException e) {
       String why = String.valueOf(e.getMessage());
@@ -134,8 +180,11 @@ final class Connection {
     return messages;
   }
 
-  private void take(Frame frame, List<Message> messages) {
+  private void take(Frame frame, List<Message> messages, long now) {
     if (frame.kind() == Kind.ALIVE) {
+      if (handshake.isDone()) {
+        alive(ByteBuffer.wrap(frame.payload()), now);
+      }
       return;
     }
     if (frame.kind() == Kind.REFUSED) {
@@ -147,41 +196,80 @@ final class Connection {
       if (answer != null) {
         answers.add(answer);
       }
-    } else if (frame.kind() == Kind.WHOLE) {
-      messages.add(new Message(frame.channel(), frame.payload()));
-    } else if (frame.kind() == Kind.PART || frame.kind() == Kind.LAST) {
-      part(frame, messages);
     } else {
-      throw new WireException("unexpected " + frame.kind() + " frame", null);
+      switch (frame.kind()) {
+        case WHOLE -> messages.add(new Message(frame.channel(), frame.payload()));
+        case PART -> bulkParts.add(frame);
+        case LAST -> messages.add(bulkParts.complete(frame));
+        case ROWS_PART -> rowParts.add(frame);
+        case ROWS_LAST -> messages.add(rowParts.complete(frame));
+        default -> throw new WireException("unexpected " + frame.kind() + " frame", null);
+      }
     }
   }
 
-  private void part(Frame frame, List<Message> messages) {
-    parts.add(frame.payload());
-    partBytes += frame.payload().length;
-    if (partBytes > QUEUE_BYTES) {
-      throw new WireException("a message exceeds " + QUEUE_BYTES + " bytes", null);
-    }
-    if (frame.kind() == Kind.LAST) {
-      ByteBuffer whole = ByteBuffer.allocate(partBytes);
-      parts.forEach(whole::put);
-      messages.add(new Message(frame.channel(), whole.array()));
-      parts.clear();
-      partBytes = 0;
+  private void alive(ByteBuffer payload, long now) {
+    if (isCaller && payload.remaining() >= ECHO_BYTES) {
+      window = window == null ? new SendWindow(now) : window;
+      window.echoed(payload.getInt(), payload.getInt(), now);
+    } else if (!isCaller && payload.hasRemaining()) {
+      int waiting = payload.get();
+      rows.set((waiting & ROWS_WAIT) != 0, now);
+      bulk.set((waiting & BULK_WAITS) != 0, now);
+      marks++;
+      markedAt = now;
+      owesEcho = true;
     }
   }
 
-  /** Returns the next bytes to write, at most 64 KiB; null if there are none. */
+  /** Returns the next bytes to write, at most about 64 KiB; null if there are none yet. */
   byte @Nullable [] next(long now) {
     Frame answer = answers.poll();
-    byte[] out = answer != null ? answer.bytes() : end == null ? queue.next() : null;
-    if (out == null && end == null && now - wroteAt >= HEARTBEAT) {
-      out = new Frame(Kind.ALIVE, 0, new byte[0]).bytes();
-    }
+    byte[] out = answer != null ? answer.bytes() : end == null ? nextFrames(now) : null;
     if (out != null) {
       wroteAt = now;
     }
     return out;
+  }
+
+  private byte @Nullable [] nextFrames(long now) {
+    if (owesEcho && handshake.isDone()) {
+      owesEcho = false;
+      return aliveFrame(
+          ByteBuffer.allocate(ECHO_BYTES).putInt(marks).putInt((int) markedAt).array());
+    }
+    int room = window == null ? Frame.MAX_PAYLOAD : window.room();
+    byte[] out = room == 0 ? null : queue.next(room);
+    if (isCaller) {
+      rows.set(queue.waited(Traffic.ROWS, now) >= Backlog.NOTICED_AFTER, now);
+      bulk.set(queue.waited(Traffic.BULK, now) >= Backlog.NOTICED_AFTER, now);
+    }
+    if (out == null && now - wroteAt >= HEARTBEAT) {
+      out = aliveFrame(new byte[0]);
+    }
+    return out != null && window != null && window.wrote(out.length, now) ? marked(out) : out;
+  }
+
+  private byte[] marked(byte[] frames) {
+    int waiting = (rows.isWaiting() ? ROWS_WAIT : 0) | (bulk.isWaiting() ? BULK_WAITS : 0);
+    byte[] out = Arrays.copyOf(frames, frames.length + Frame.HEADER + 1);
+    Frame.write(out, frames.length, Kind.ALIVE, 0, new byte[] {(byte) waiting}, 0, 1);
+    return out;
+  }
+
+  private static byte[] aliveFrame(byte[] payload) {
+    return new Frame(Kind.ALIVE, 0, payload).bytes();
+  }
+
+  /** Returns what this connection knows of the link's load. */
+  LinkLoad load(long now) {
+    return new LinkLoad(
+        isCaller && rows.isRecent(now),
+        isCaller && bulk.isRecent(now),
+        !isCaller && rows.isRecent(now),
+        !isCaller && bulk.isRecent(now),
+        window == null ? 0 : window.roundTrip(now),
+        window == null ? 0 : window.minRoundTrip());
   }
 
   /**
@@ -204,6 +292,6 @@ final class Connection {
 
   /** Returns the number of message bytes buffered at this end. */
   long waitingBytes() {
-    return queue.bytes() + partBytes;
+    return queue.bytes() + bulkParts.bytes + rowParts.bytes;
   }
 }

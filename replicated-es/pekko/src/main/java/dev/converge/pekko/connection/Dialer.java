@@ -1,6 +1,8 @@
 package dev.converge.pekko.connection;
 
 import dev.converge.pekko.connection.Connection.Message;
+import dev.converge.pekko.peer.LinkLoad;
+import dev.converge.pekko.peer.Traffic;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -166,10 +168,16 @@ final class Dialer implements Remote, SocketHandler.Owner {
   }
 
   @Override
-  public void send(int channel, byte[] message) {
+  public LinkLoad load() {
+    Line open = line;
+    return open == null ? LinkLoad.IDLE : open.load();
+  }
+
+  @Override
+  public void send(int channel, byte[] message, Traffic traffic) {
     Line open = line;
     if (open != null) {
-      open.send(channel, message);
+      open.send(channel, message, traffic);
     }
   }
 

@@ -11,18 +11,23 @@ package dev.converge.pekko.connection;
 record Frame(Kind kind, int channel, byte[] payload) {
   static final int HEADER = 4;
 
-  /**
-   * The largest payload, 64 KiB with the header. It bounds how long a small message waits behind a
-   * large one.
-   */
+  /** The largest payload, 64 KiB with the header. */
   static final int MAX_PAYLOAD = (64 << 10) - HEADER;
+
+  /** The number of channels. */
+  static final int CHANNELS = 256;
 
   /** The channel of partition 0 of several; the others follow. Part of the wire format. */
   static final int FIRST_PARTITION_CHANNEL = 64;
 
   /** Kinds of frames; their order is part of the wire format. */
   enum Kind {
-    /** Says only that the sender lives. */
+    /**
+     * Says that the sender lives. From the caller, a payload of one byte makes it a mark of the
+     * {@link SendWindow}: bit 0 says that rows wait, and bit 1 that bulk messages do. From the
+     * listener, eight bytes make it an echo: the number of marks received, and when the last one
+     * arrived, in milliseconds. Releases up to 0.6.0 ignore the payload.
+     */
     ALIVE,
     /** The names of caller and callee, and the caller's nonce. */
     HELLO,
@@ -37,7 +42,11 @@ record Frame(Kind kind, int channel, byte[] payload) {
     /** A part of a longer one, which goes on. */
     PART,
     /** The end of the longer one. */
-    LAST
+    LAST,
+    /** Like {@link #PART}, for a second message at the same time; only to a peer that echoes. */
+    ROWS_PART,
+    /** The end of that message. */
+    ROWS_LAST
   }
 
   byte[] bytes() {

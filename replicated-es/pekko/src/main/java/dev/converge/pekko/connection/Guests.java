@@ -1,34 +1,45 @@
 package dev.converge.pekko.connection;
 
+import dev.converge.pekko.peer.LinkLoad;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
 /**
- * The listening addresses of the nodes that are connected to this node, whether peers or not. A
- * region has an entry for each connection of its workers. Thread-safe.
+ * The incoming connections of this node, whether from peers or not. A region has an entry for each
+ * connection of its workers. Thread-safe.
  */
 final class Guests {
-  private final Map<String, List<String>> addresses = new HashMap<>();
+  private final Map<String, List<Line>> lines = new HashMap<>();
 
-  synchronized void add(String name, String address) {
-    addresses.computeIfAbsent(name, first -> new ArrayList<>()).add(address);
+  synchronized void add(String name, Line line) {
+    lines.computeIfAbsent(name, first -> new ArrayList<>()).add(line);
   }
 
-  synchronized void remove(String name, String address) {
-    List<String> open = addresses.get(name);
-    if (open != null && open.remove(address) && open.isEmpty()) {
-      addresses.remove(name);
+  synchronized void remove(String name, Line line) {
+    List<Line> open = lines.get(name);
+    if (open != null && open.remove(line) && open.isEmpty()) {
+      lines.remove(name);
     }
   }
 
   synchronized boolean isConnected(String name) {
-    return addresses.containsKey(name);
+    return lines.containsKey(name);
   }
 
-  /** Returns the addresses of a node or region, with that of the newest connection last. */
-  synchronized List<String> addressesOf(String name) {
-    return List.copyOf(addresses.getOrDefault(name, List.of()));
+  /**
+   * Returns the listening addresses of a node or region, with that of the newest connection last.
+   */
+  List<String> addressesOf(String name) {
+    return linesOf(name).stream().map(Line::address).toList();
+  }
+
+  LinkLoad load(String name) {
+    return linesOf(name).stream().map(Line::load).reduce(LinkLoad.IDLE, LinkLoad::and);
+  }
+
+  private synchronized List<Line> linesOf(String name) {
+    return List.copyOf(lines.getOrDefault(name, List.of()));
   }
 }

@@ -1,6 +1,8 @@
 package dev.converge.pekko.connection;
 
 import dev.converge.pekko.connection.Connection.Message;
+import dev.converge.pekko.peer.LinkLoad;
+import dev.converge.pekko.peer.Traffic;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.Predicate;
@@ -64,10 +66,10 @@ final class Line {
     return connection.mismatch();
   }
 
-  void send(int channel, byte[] message) {
+  void send(int channel, byte[] message, Traffic traffic) {
     Runnable toWake;
     synchronized (this) {
-      toWake = connection.send(channel, message) && isIdle ? wake : null;
+      toWake = connection.send(channel, message, traffic, now()) && isIdle ? wake : null;
       isIdle = isIdle && toWake == null;
     }
     if (toWake != null) {
@@ -91,6 +93,10 @@ final class Line {
 
   synchronized void close(String why) {
     connection.close(why);
+  }
+
+  synchronized LinkLoad load() {
+    return connection.load(now());
   }
 
   synchronized long waitingBytes() {

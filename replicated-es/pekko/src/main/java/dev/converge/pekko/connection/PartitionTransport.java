@@ -1,7 +1,9 @@
 package dev.converge.pekko.connection;
 
 import dev.converge.pekko.partition.PartitionId;
+import dev.converge.pekko.peer.LinkLoad;
 import dev.converge.pekko.peer.PeerTransport;
+import dev.converge.pekko.peer.Traffic;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -28,9 +30,19 @@ public final class PartitionTransport implements PeerTransport, AutoCloseable {
 
   @Override
   public void send(String peer, byte[] frame) {
+    send(peer, frame, Traffic.ofLength(frame.length));
+  }
+
+  @Override
+  public void send(String peer, byte[] frame, Traffic traffic) {
     if (!isClosed) {
-      connections.send(partition.nodeName(peer), channel, frame);
+      connections.send(partition.nodeName(peer), channel, frame, traffic);
     }
+  }
+
+  @Override
+  public LinkLoad load(String peer) {
+    return connections.load(partition.nodeName(peer));
   }
 
   @Override

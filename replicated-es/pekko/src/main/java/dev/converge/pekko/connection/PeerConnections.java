@@ -3,7 +3,9 @@ package dev.converge.pekko.connection;
 import dev.converge.pekko.connection.Connection.Message;
 import dev.converge.pekko.partition.PartitionId;
 import dev.converge.pekko.partition.PartitionLayout;
+import dev.converge.pekko.peer.LinkLoad;
 import dev.converge.pekko.peer.PeerTransport;
+import dev.converge.pekko.peer.Traffic;
 import dev.converge.pekko.region.Region;
 import java.time.Duration;
 import java.util.List;
@@ -58,7 +60,7 @@ public final class PeerConnections implements AutoCloseable {
       address = line.address();
       strangers.decrementAndGet();
       local.mismatches().remove(name);
-      guests.add(name, address);
+      guests.add(name, line);
       callBack(name);
     }
 
@@ -74,7 +76,7 @@ public final class PeerConnections implements AutoCloseable {
     @Override
     public void ended(Line line, String why) {
       if (isProved) {
-        guests.remove(name, address);
+        guests.remove(name, line);
         callBack(name); // another worker of that region may still be connected
       } else {
         strangers.decrementAndGet();
@@ -301,10 +303,15 @@ public final class PeerConnections implements AutoCloseable {
         this, partitionPeers, partition, ChannelNumbers.of(partition, channel));
   }
 
-  void send(String peer, int channel, byte[] message) {
+  LinkLoad load(String peer) {
+    Remote known = peers.get(peer);
+    return known == null ? LinkLoad.IDLE : known.load().and(guests.load(peer));
+  }
+
+  void send(String peer, int channel, byte[] message, Traffic traffic) {
     Remote known = peers.get(peer);
     if (known != null) {
-      known.send(channel, message);
+      known.send(channel, message, traffic);
     }
   }
 

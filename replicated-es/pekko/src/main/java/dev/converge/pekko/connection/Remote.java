@@ -1,5 +1,7 @@
 package dev.converge.pekko.connection;
 
+import dev.converge.pekko.peer.LinkLoad;
+import dev.converge.pekko.peer.Traffic;
 import java.util.Optional;
 
 /** The outgoing connections to one peer. Addresses are {@code host:port}. Thread-safe. */
@@ -31,7 +33,10 @@ interface Remote {
   String trouble();
 
   /** Sends a message, or drops it if the peer is not connected. */
-  void send(int channel, byte[] message);
+  void send(int channel, byte[] message, Traffic traffic);
+
+  /** Returns the load of the outgoing connections. */
+  LinkLoad load();
 
   /** Closes the connections, which are then opened again. */
   void disconnect(String why);

@@ -1,5 +1,7 @@
 package dev.converge.pekko.connection;
 
+import dev.converge.pekko.peer.LinkLoad;
+import dev.converge.pekko.peer.Traffic;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -116,7 +118,12 @@ final class RemoteRegion implements Remote {
   }
 
   @Override
-  public void send(int channel, byte[] message) {
+  public LinkLoad load() {
+    return dialers.values().stream().map(Dialer::load).reduce(LinkLoad.IDLE, LinkLoad::and);
+  }
+
+  @Override
+  public void send(int channel, byte[] message, Traffic traffic) {
     int partition = ChannelNumbers.partitionOf(channel, link.local().layout());
     String address;
     synchronized (routes) {
@@ -124,7 +131,7 @@ final class RemoteRegion implements Remote {
     }
     Dialer dialer = address == null ? null : dialers.get(address);
     if (dialer != null) {
-      dialer.send(channel, message);
+      dialer.send(channel, message, traffic);
     }
   }
 

@@ -1,173 +1,205 @@
 package dev.converge.pekko.connection;
 
 import dev.converge.pekko.connection.Frame.Kind;
+import dev.converge.pekko.peer.Traffic;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Messages that wait to be written to a connection, bounded in bytes. Those of one frame go ahead
- * of longer ones, which take turns with them frame by frame; else the order stays.
+ * Messages that wait to be written to a connection, bounded in bytes. The kinds of {@link Traffic}
+ * take turns slice by slice. Within a kind, channels take turns message by message, and each keeps
+ * its order.
  *
- * <p>The node's own channels form one lane, and each of several partitions has another. Lanes take
- * turns message by message. They share the bound: a full queue drops the newest messages of its
- * longest lane, so that a partition that catches up cannot crowd out the others. Not thread-safe.
+ * <p>Channels share the bound: a full queue drops the newest messages of its longest channel, so
+ * that a partition that catches up cannot crowd out the others. Not thread-safe.
  */
 final class SendQueue {
   @SuppressWarnings("ArrayRecordComponent") // never compared
-  private record Message(int channel, byte[] bytes) {
-    int size() {
-      return Frame.HEADER + bytes.length;
+  private record Piece(Kind kind, int channel, byte[] message, int offset, int length) {}
+
+  /** The messages of one kind. */
+  private final class Stream {
+    private final Kind part;
+    private final Kind last;
+    private final Map<Integer, Deque<byte[]>> queues = new HashMap<>();
+
+    /** The channels that have messages, in the order of their turns. */
+    private final Deque<Integer> turns = new ArrayDeque<>();
+
+    /** The message that is partly written. The receiver assembles one of each kind at a time. */
+    private byte @Nullable [] writing;
+
+    private int channel;
+    private int written;
+    private long waitingSince;
+
+    /** Creates a stream that splits messages into such frames, unless they are {@code WHOLE}. */
+    Stream(Kind part, Kind last) {
+      this.part = part;
+      this.last = last;
     }
-  }
 
-  private static final class Lane {
-    final Deque<Message> small = new ArrayDeque<>();
-    final Deque<Message> large = new ArrayDeque<>();
+    boolean isEmpty() {
+      return writing == null && turns.isEmpty();
+    }
 
-    /** The size of both queues, which excludes a message that is partly written. */
-    long bytes;
+    private Deque<byte[]> queue(int of) {
+      return queues.computeIfAbsent(of, first -> new ArrayDeque<>());
+    }
+
+    void add(int to, byte[] message, long now) {
+      waitingSince = isEmpty() ? now : waitingSince;
+      if (queue(to).isEmpty()) {
+        turns.add(to);
+      }
+      queue(to).add(message);
+      channelBytes[to] += size(message);
+      bytes += size(message);
+    }
+
+    boolean dropNewest(int of) {
+      byte[] message = queue(of).pollLast();
+      if (message == null) {
+        return false;
+      }
+      channelBytes[of] -= size(message);
+      bytes -= size(message);
+      if (queue(of).isEmpty()) {
+        turns.remove(of);
+      }
+      return true;
+    }
+
+    /** Takes whole messages that fit into {@code most} bytes, or else a part of the next one. */
+    void take(int most, List<Piece> pieces) {
+      int left = most;
+      while (writing == null && !turns.isEmpty()) {
+        channel = turns.element();
+        byte[] message = queue(channel).element();
+        if (message.length > left && !pieces.isEmpty()) {
+          return;
+        }
+        endTurn();
+        if (message.length <= left || part == Kind.WHOLE) {
+          pieces.add(new Piece(Kind.WHOLE, channel, message, 0, message.length));
+          bytes -= size(message);
+          left -= size(message);
+        } else {
+          writing = message;
+          written = 0;
+        }
+      }
+      byte[] message = writing;
+      if (message != null) {
+        int length = Math.min(most, message.length - written);
+        boolean isLast = written + length == message.length;
+        pieces.add(new Piece(isLast ? last : part, channel, message, written, length));
+        written += length;
+        if (isLast) {
+          writing = null;
+          bytes -= size(message);
+        }
+      }
+    }
+
+    private void endTurn() {
+      turns.remove();
+      channelBytes[channel] -= size(queue(channel).remove());
+      if (!queue(channel).isEmpty()) {
+        turns.add(channel);
+      }
+    }
   }
 
   private final long maxBytes;
-  private final List<Lane> lanes = new ArrayList<>();
+  private final Map<Traffic, Stream> streams = new EnumMap<>(Traffic.class);
+  private final Deque<Stream> turns = new ArrayDeque<>();
+  private final List<Piece> pieces = new ArrayList<>();
 
-  /** The lanes that have small messages, in the order of their turns. */
-  private final Deque<Lane> smallTurns = new ArrayDeque<>();
+  /** The size of each channel's messages, without those that are partly written. */
+  private final long[] channelBytes = new long[Frame.CHANNELS];
 
-  private final Deque<Lane> largeTurns = new ArrayDeque<>();
-  private final List<Message> batch = new ArrayList<>();
   private long bytes;
-
-  /** The large message that is partly written. The receiver assembles one at a time. */
-  private @Nullable Message writing;
-
-  /** The number of bytes already written of that message. */
-  private int written;
-
-  private boolean isLargeNext;
 
   SendQueue(long maxBytes) {
     this.maxBytes = maxBytes;
+    streams.put(Traffic.CONTROL, new Stream(Kind.WHOLE, Kind.WHOLE));
+    streams.put(Traffic.ROWS, new Stream(Kind.ROWS_PART, Kind.ROWS_LAST));
+    streams.put(Traffic.BULK, new Stream(Kind.PART, Kind.LAST));
+    turns.addAll(streams.values());
   }
 
-  /** Adds a message, unless the queue is full and the message's lane would be the longest. */
-  boolean offer(int channel, byte[] content) {
-    Message message = new Message(channel, content);
-    Lane lane = laneOf(channel);
-    while (bytes + message.size() > maxBytes) {
-      Lane longest = longest();
-      if (longest.bytes <= lane.bytes + message.size()) {
+  private Stream stream(Traffic traffic) {
+    return Objects.requireNonNull(streams.get(traffic));
+  }
+
+  private static int size(byte[] message) {
+    return Frame.HEADER + message.length;
+  }
+
+  /** Adds a message, unless the queue is full and the message's channel would be the longest. */
+  boolean offer(int channel, byte[] message, Traffic traffic, long now) {
+    while (bytes + size(message) > maxBytes) {
+      int longest = longest();
+      if (channelBytes[longest] <= channelBytes[channel] + size(message)) {
         return false;
       }
-      dropNewest(longest);
+      if (!stream(Traffic.BULK).dropNewest(longest) && !stream(Traffic.ROWS).dropNewest(longest)) {
+        stream(Traffic.CONTROL).dropNewest(longest);
+      }
     }
-    boolean isSmall = content.length <= Frame.MAX_PAYLOAD;
-    Deque<Message> queue = isSmall ? lane.small : lane.large;
-    if (queue.isEmpty()) {
-      (isSmall ? smallTurns : largeTurns).add(lane);
-    }
-    queue.add(message);
-    lane.bytes += message.size();
-    bytes += message.size();
+    boolean exceedsFrame = traffic == Traffic.CONTROL && message.length > Frame.MAX_PAYLOAD;
+    stream(exceedsFrame ? Traffic.BULK : traffic).add(channel, message, now);
     return true;
   }
 
-  private Lane laneOf(int channel) {
-    int index = Math.max(0, channel - Frame.FIRST_PARTITION_CHANNEL + 1);
-    while (lanes.size() <= index) {
-      lanes.add(new Lane());
-    }
-    return lanes.get(index);
-  }
-
-  private Lane longest() {
-    Lane longest = lanes.get(0);
-    for (Lane lane : lanes) {
-      if (lane.bytes > longest.bytes) {
-        longest = lane;
-      }
+  private int longest() {
+    int longest = 0;
+    for (int channel = 1; channel < channelBytes.length; channel++) {
+      longest = channelBytes[channel] > channelBytes[longest] ? channel : longest;
     }
     return longest;
   }
 
-  /** Prefers a large message, because heartbeats and acknowledgements are small. */
-  private void dropNewest(Lane lane) {
-    boolean isSmall = lane.large.isEmpty();
-    Deque<Message> queue = isSmall ? lane.small : lane.large;
-    int size = queue.removeLast().size();
-    lane.bytes -= size;
-    bytes -= size;
-    if (queue.isEmpty()) {
-      (isSmall ? smallTurns : largeTurns).remove(lane);
+  /**
+   * Returns the next frames to write; null if there are none.
+   *
+   * @param most the size of a slice, up to {@link Frame#MAX_PAYLOAD}; a control message may exceed
+   *     it
+   */
+  byte @Nullable [] next(int most) {
+    for (int i = 0; i < turns.size() && pieces.isEmpty(); i++) {
+      Stream stream = turns.remove();
+      turns.add(stream);
+      stream.take(most, pieces);
     }
-  }
-
-  /** Returns the next bytes to write, at most 64 KiB; null if there are none. */
-  byte @Nullable [] next() {
-    boolean hasLarge = writing != null || !largeTurns.isEmpty();
-    if (hasLarge && (smallTurns.isEmpty() || isLargeNext)) {
-      isLargeNext = false;
-      return part(writing != null ? writing : take(largeTurns, largeTurns.element().large));
+    if (pieces.isEmpty()) {
+      return null;
     }
-    isLargeNext = true;
-    return smallTurns.isEmpty() ? null : whole();
-  }
-
-  /** Removes the first message of {@code queue}, whose lane has the turn, and ends that turn. */
-  private static Message take(Deque<Lane> turns, Deque<Message> queue) {
-    Lane lane = turns.remove();
-    Message message = queue.remove();
-    lane.bytes -= message.size();
-    if (!queue.isEmpty()) {
-      turns.add(lane);
-    }
-    return message;
-  }
-
-  private byte[] whole() {
     int size = 0;
-    while (!smallTurns.isEmpty()) {
-      Deque<Message> queue = smallTurns.element().small;
-      if (size + queue.element().size() > Frame.HEADER + Frame.MAX_PAYLOAD) {
-        break;
-      }
-      size += queue.element().size();
-      batch.add(take(smallTurns, queue));
+    for (Piece piece : pieces) {
+      size += Frame.HEADER + piece.length();
     }
     byte[] out = new byte[size];
     int at = 0;
-    for (Message next : batch) {
-      at = Frame.write(out, at, Kind.WHOLE, next.channel(), next.bytes(), 0, next.bytes().length);
+    for (Piece it : pieces) {
+      at = Frame.write(out, at, it.kind(), it.channel(), it.message(), it.offset(), it.length());
     }
-    batch.clear();
-    bytes -= size;
+    pieces.clear();
     return out;
   }
 
-  private byte[] part(Message message) {
-    int length = Math.min(Frame.MAX_PAYLOAD, message.bytes().length - written);
-    boolean isLast = written + length == message.bytes().length;
-    byte[] out = new byte[Frame.HEADER + length];
-    Frame.write(
-        out,
-        0,
-        isLast ? Kind.LAST : Kind.PART,
-        message.channel(),
-        message.bytes(),
-        written,
-        length);
-    if (isLast) {
-      writing = null;
-      written = 0;
-      bytes -= message.size();
-    } else {
-      writing = message;
-      written += length;
-    }
-    return out;
+  /** Returns for how long such messages have waited without a break; 0 if none waits. */
+  long waited(Traffic traffic, long now) {
+    Stream stream = stream(traffic);
+    return stream.isEmpty() ? 0 : now - stream.waitingSince;
   }
 
   long bytes() {

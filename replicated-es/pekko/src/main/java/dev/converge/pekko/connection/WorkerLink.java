@@ -3,6 +3,7 @@ package dev.converge.pekko.connection;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.converge.pekko.connection.Connection.Message;
+import dev.converge.pekko.peer.Traffic;
 import dev.converge.pekko.region.Region;
 import java.util.List;
 import java.util.Map;
@@ -155,7 +156,8 @@ final class WorkerLink {
   void tellWorkers(Dialer connection) {
     List<String> addresses = ownWorkers;
     if (!addresses.isEmpty()) {
-      connection.send(ChannelNumbers.WORKERS, String.join("\n", addresses).getBytes(UTF_8));
+      connection.send(
+          ChannelNumbers.WORKERS, String.join("\n", addresses).getBytes(UTF_8), Traffic.CONTROL);
     }
   }
 }

@@ -12,6 +12,7 @@
  *   Connection  bytes in, messages out, and the other way round; whether the other end lives
  *     Handshake who is there, and does it know the secret
  *     SendQueue what is to be written next
+ *     SendWindow how much of it may be written now
  *     FrameReader
  * </pre>
  *

@@ -15,6 +15,16 @@ public interface PeerTransport {
    */
   void send(String peer, byte[] frame);
 
+  /** Sends a frame whose kind does not follow from {@linkplain Traffic#ofLength its length}. */
+  default void send(String peer, byte[] frame, Traffic traffic) {
+    send(peer, frame);
+  }
+
+  /** Returns the present use of the link to that peer. */
+  default LinkLoad load(String peer) {
+    return LinkLoad.IDLE;
+  }
+
   /** Sets the receiver of incoming messages. Set once, before anything is sent. Must not block. */
   void onReceive(Consumer<byte[]> receiver);
 

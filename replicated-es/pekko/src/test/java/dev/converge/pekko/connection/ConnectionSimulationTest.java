@@ -3,6 +3,7 @@ package dev.converge.pekko.connection;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.pekko.connection.Connection.Message;
+import dev.converge.pekko.peer.Traffic;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -203,7 +204,8 @@ class ConnectionSimulationTest {
       Socket socket = up.get(peer);
       if (socket != null) {
         int length = random.nextInt(50) == 0 ? 64 + random.nextInt(300_000) : 8;
-        socket.connection.send(1, message(length, random.nextLong()));
+        Traffic traffic = Traffic.values()[random.nextInt(3)];
+        socket.connection.send(1, message(length, random.nextLong()), traffic, now);
         socket.write();
       }
     }

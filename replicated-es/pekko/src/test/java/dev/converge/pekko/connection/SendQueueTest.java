@@ -3,6 +3,7 @@ package dev.converge.pekko.connection;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.pekko.connection.Frame.Kind;
+import dev.converge.pekko.peer.Traffic;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -13,8 +14,12 @@ import org.junit.jupiter.api.Test;
 class SendQueueTest {
   private final SendQueue queue = new SendQueue(1 << 20);
 
+  private boolean offer(int channel, byte[] message) {
+    return queue.offer(channel, message, Traffic.ofLength(message.length), 0);
+  }
+
   private List<Kind> nextKinds() {
-    byte[] next = Objects.requireNonNull(queue.next());
+    byte[] next = Objects.requireNonNull(queue.next(Frame.MAX_PAYLOAD));
     assertThat(next.length).isLessThanOrEqualTo(64 << 10);
     ByteBuffer bytes = ByteBuffer.wrap(next);
     List<Kind> kinds = new ArrayList<>();
@@ -29,7 +34,9 @@ class SendQueueTest {
   private List<Integer> drainChannels() {
     List<Integer> channels = new ArrayList<>();
     FrameReader reader = new FrameReader();
-    for (byte[] next = queue.next(); next != null; next = queue.next()) {
+    for (byte[] next = queue.next(Frame.MAX_PAYLOAD);
+        next != null;
+        next = queue.next(Frame.MAX_PAYLOAD)) {
       ByteBuffer bytes = ByteBuffer.wrap(next);
       for (Frame f = reader.next(bytes, 1 << 16); f != null; f = reader.next(bytes, 1 << 16)) {
         if (f.kind() != Kind.PART) {
@@ -42,18 +49,26 @@ class SendQueueTest {
   }
 
   @Test
-  void the_channels_of_a_node_with_one_partition_keep_their_order() {
-    for (int channel : new int[] {0, 0, 1, 0, 2}) {
-      queue.offer(channel, new byte[10]);
+  void rows_keep_their_order_and_share_the_link_with_bulk_in_slices() {
+    queue.offer(0, new byte[3_000], Traffic.BULK, 0);
+    queue.offer(0, new byte[2_000], Traffic.ROWS, 0);
+    queue.offer(0, new byte[10], Traffic.ROWS, 0);
+    List<Kind> kinds = new ArrayList<>();
+    for (byte[] next = queue.next(1_400); next != null; next = queue.next(1_400)) {
+      assertThat(next.length).isLessThanOrEqualTo(Frame.HEADER + 1_400);
+      kinds.add(new FrameReader().next(ByteBuffer.wrap(next), 1_400).kind());
     }
-    assertThat(drainChannels()).containsExactly(0, 0, 1, 0, 2);
+    assertThat(kinds)
+        .containsExactly(
+            Kind.ROWS_PART, Kind.PART, Kind.ROWS_LAST, Kind.PART, Kind.WHOLE, Kind.LAST);
+    assertThat(queue.bytes()).isZero();
   }
 
   @Test
   void partitions_and_the_node_take_turns_with_small_and_with_large_messages() {
     for (int size : new int[] {10, 100_000}) {
       for (int channel : new int[] {64, 64, 64, 127, 127, 1}) {
-        assertThat(queue.offer(channel, new byte[size])).isTrue();
+        assertThat(offer(channel, new byte[size])).isTrue();
       }
       assertThat(drainChannels()).containsExactly(64, 127, 1, 64, 127, 64);
     }
@@ -63,7 +78,7 @@ class SendQueueTest {
   void all_partitions_share_one_bound_and_each_keeps_its_share() {
     for (int channel = 64; channel < 128; channel++) {
       for (int i = 0; i < 300; i++) {
-        queue.offer(channel, new byte[4_096 - Frame.HEADER]);
+        offer(channel, new byte[4_096 - Frame.HEADER]);
         assertThat(queue.bytes()).isLessThanOrEqualTo(1 << 20);
       }
     }
@@ -76,40 +91,40 @@ class SendQueueTest {
 
   @Test
   void a_message_that_is_partly_written_is_never_dropped_for_another_partition() {
-    assertThat(queue.offer(64, new byte[900_000])).isTrue();
-    assertThat(queue.offer(64, new byte[148_000])).isTrue();
+    assertThat(offer(64, new byte[900_000])).isTrue();
+    assertThat(offer(64, new byte[148_000])).isTrue();
     assertThat(nextKinds()).containsExactly(Kind.PART);
-    assertThat(queue.offer(65, new byte[100_000])).as("displaces the waiting one").isTrue();
-    assertThat(queue.offer(66, new byte[100_000])).isFalse();
+    assertThat(offer(65, new byte[100_000])).as("displaces the waiting one").isTrue();
+    assertThat(offer(66, new byte[100_000])).isFalse();
     assertThat(drainChannels()).containsExactly(64, 65);
   }
 
   @Test
   void small_messages_wait_for_no_more_than_a_part_of_a_large_one() {
-    queue.offer(0, new byte[200_000]);
+    offer(0, new byte[200_000]);
     assertThat(nextKinds()).containsExactly(Kind.PART);
-    queue.offer(1, new byte[10]);
-    queue.offer(1, new byte[20]);
+    offer(1, new byte[10]);
+    offer(1, new byte[20]);
     assertThat(nextKinds()).containsExactly(Kind.WHOLE, Kind.WHOLE);
-    queue.offer(1, new byte[30]);
+    offer(1, new byte[30]);
     assertThat(nextKinds()).as("nor does the large one starve").containsExactly(Kind.PART);
     assertThat(nextKinds()).containsExactly(Kind.WHOLE);
     assertThat(nextKinds()).containsExactly(Kind.PART);
     assertThat(nextKinds()).containsExactly(Kind.LAST);
-    assertThat(queue.next()).isNull();
+    assertThat(queue.next(Frame.MAX_PAYLOAD)).isNull();
     assertThat(queue.bytes()).isZero();
   }
 
   @Test
   void what_does_not_fit_is_refused_until_something_is_written() {
     int size = 300_000;
-    assertThat(queue.offer(0, new byte[size])).isTrue();
-    assertThat(queue.offer(0, new byte[size])).isTrue();
-    assertThat(queue.offer(0, new byte[size])).isTrue();
-    assertThat(queue.offer(0, new byte[size])).isFalse();
+    assertThat(offer(0, new byte[size])).isTrue();
+    assertThat(offer(0, new byte[size])).isTrue();
+    assertThat(offer(0, new byte[size])).isTrue();
+    assertThat(offer(0, new byte[size])).isFalse();
     for (int i = 0; i < 5; i++) {
       nextKinds();
     }
-    assertThat(queue.offer(0, new byte[size])).isTrue();
+    assertThat(offer(0, new byte[size])).isTrue();
   }
 }
