@@ -22,8 +22,11 @@ final class SendWindow {
 
   private static final long MIN = 2L * MIN_SLICE;
 
-  /** As much as TCP sends without an acknowledgement after a pause. */
-  private static final long INITIAL = 16 << 10;
+  /** Several peers that begin at once must not hold up a narrow line's heartbeats for too long. */
+  private static final long INITIAL = 4L * MIN_SLICE;
+
+  /** What a larger window keeps after a pause: as much as TCP then sends at once. */
+  private static final long RESTART = 10L * MIN_SLICE;
 
   private static final long MAX = 32 << 20;
 
@@ -140,7 +143,9 @@ final class SendWindow {
     // A window that is not used says nothing about the link, which may have narrowed (RFC 2861).
     peak = Math.max(peak, inFlight);
     if (now - peakSince >= Math.max(PERIOD, 4 * roundTrip)) {
-      size = peak < size / 2 ? Math.max(INITIAL, 2 * peak) : size;
+      if (peak < size / 2) {
+        size = Math.max(Math.max(INITIAL, Math.min(size, RESTART)), 2 * peak);
+      }
       peak = 0;
       peakSince = now;
     }

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -17,14 +18,23 @@ import org.jspecify.annotations.Nullable;
  * Plans the requests for rows that are not pushed: rows of unreachable origins, gaps, dependencies
  * of other rows, and rows that membership needs.
  *
- * <p>A reachable origin gets some time to send its log itself. After that, or at once if it is
- * unreachable, a peer that reports having the rows gets a request, and then the next one if nothing
- * arrives. Each peer has at most one request in flight, whose response is one page, so requests
- * cannot multiply. Single-threaded, without clock or I/O. A plan costs O(peers × replicas).
+ * <p>A reachable origin gets some time to send its log itself. If many rows are missing then, they
+ * may just be slow, so the origin is asked first, and twice: its first response travels behind the
+ * rows that it has sent, and only the second repeats them; see {@link LogSender#lacks}. After that,
+ * or at once if the origin is unreachable, a peer that reports having the rows gets a request, and
+ * then the next one if nothing arrives. No request expires while its peer's rows wait for the link.
+ *
+ * <p>Each peer has at most one request in flight, whose response is one page, so requests cannot
+ * multiply. Single-threaded, without clock or I/O. A plan costs O(peers × replicas).
  */
 final class Fetches {
   /** The most logs in one request. */
   static final int MAX_LOGS = 64;
+
+  /** The size of a first page from another peer, which the origin may be about to send too. */
+  private static final int FEW_ROWS = 256;
+
+  private static final int ATTEMPTS_AT_ORIGIN = 2;
 
   /** The fetch state of one log. */
   private static final class Want {
@@ -34,12 +44,24 @@ final class Fetches {
     long since;
     int attempts;
     long notBefore;
+
+    /** The size of the next page from another peer; it grows while responses are quick. */
+    long pageRows = FEW_ROWS;
+
+    /** The peer of the last request, whether that is the origin, and whether it has responded. */
+    String asked = "";
+
+    boolean isOriginAsked;
+    boolean isAnswered;
+
+    /** The time before which a response counts as quick. */
+    long quickUntil;
   }
 
-  private record Pending(Map<ReplicaId, PeerMessage.Range> wanted, long until) {}
+  private record Pending(Map<ReplicaId, PeerMessage.Range> wanted, long timeout, long until) {}
 
   /** A peer that is up. */
-  record Source(ReplicaId replica, VersionVector held) {}
+  record Source(ReplicaId replica, VersionVector held, LinkLoad load) {}
 
   /** A fetch to send to a peer. */
   record Request(String peer, PeerMessage.Fetch fetch) {}
@@ -67,6 +89,7 @@ final class Fetches {
   private final Map<ReplicaId, Want> wants = new HashMap<>();
   private final Map<String, Pending> pending = new HashMap<>();
   private final Map<String, VersionVector> goals = new TreeMap<>();
+  private long othersDueAt = Long.MIN_VALUE;
 
   Fetches(ReplicaId self, LogReceiver receiver, MembershipSide membership, LinkSettings settings) {
     this.self = self;
@@ -82,7 +105,12 @@ final class Fetches {
     upTo.forEach((origin, lsn) -> wants.remove(origin));
   }
 
-  /** Forgets the pending request to a peer that has restarted. */
+  /** Gives the other peers time to connect, and to send their logs, after the first has done so. */
+  void awaitOthers(long now) {
+    othersDueAt = now + timing.fetchAgain();
+  }
+
+  /** Forgets the pending request to a peer that has restarted or has a new connection. */
   void restarted(String peer) {
     pending.remove(peer);
   }
@@ -101,12 +129,21 @@ final class Fetches {
     }
     for (Map.Entry<ReplicaId, PeerMessage.Range> entry : done.wanted().entrySet()) {
       Want want = wants.get(entry.getKey());
-      if (want != null && receiver.end(entry.getKey()) > entry.getValue().after()) {
+      if (want == null) {
+        continue;
+      }
+      want.isAnswered = true;
+      if (receiver.end(entry.getKey()) > entry.getValue().after()) {
+        if (!want.isOriginAsked && now < want.quickUntil) {
+          want.pageRows = Math.min(maxRows, 2 * want.pageRows);
+        }
         want.attempts = 0;
         want.notBefore = now;
         // What had to be asked for does not come by itself: the next page is not waited for.
         want.end = receiver.end(entry.getKey());
         want.since = now - timing.fetchAfter();
+      } else if (want.isOriginAsked && want.attempts <= ATTEMPTS_AT_ORIGIN) {
+        want.notBefore = want.attempts < ATTEMPTS_AT_ORIGIN ? now : now + timing.fetchAfter();
       }
     }
   }
@@ -117,7 +154,12 @@ final class Fetches {
    * @param sources the peers that are up
    */
   List<Request> plan(long now, Map<String, Source> sources) {
-    pending.values().removeIf(asked -> now >= asked.until() || hasCome(asked));
+    pending.replaceAll(
+        (peer, asked) ->
+            sources.containsKey(peer) && sources.get(peer).load().receivesRows()
+                ? new Pending(asked.wanted(), asked.timeout(), now + asked.timeout())
+                : asked);
+    pending.values().removeIf(asked -> now >= asked.until());
     Map<ReplicaId, Target> targets = targets(sources);
     wants.keySet().retainAll(targets.keySet());
     Map<String, Map<ReplicaId, PeerMessage.Range>> requests = new TreeMap<>();
@@ -129,7 +171,8 @@ final class Fetches {
           for (ReplicaId origin : wanted.keySet()) {
             attempts = Math.max(attempts, wantOf(origin).attempts);
           }
-          pending.put(peer, new Pending(wanted, now + pause(attempts)));
+          long timeout = pause(attempts) + roundTrip(sources, peer);
+          pending.put(peer, new Pending(wanted, timeout, now + timeout));
           plan.add(new Request(peer, new PeerMessage.Fetch(wanted)));
         });
     return plan;
@@ -138,15 +181,6 @@ final class Fetches {
   /** Returns whether the last plan left nothing to wait for. */
   boolean isIdle() {
     return wants.isEmpty() && pending.isEmpty() && goals.isEmpty();
-  }
-
-  private boolean hasCome(Pending asked) {
-    for (Map.Entry<ReplicaId, PeerMessage.Range> entry : asked.wanted().entrySet()) {
-      if (receiver.end(entry.getKey()) < entry.getValue().upTo()) {
-        return false;
-      }
-    }
-    return true;
   }
 
   private Map<ReplicaId, Target> targets(Map<String, Source> sources) {
@@ -209,25 +243,52 @@ final class Fetches {
     if (end >= target.upTo() || isAsked(origin) || (!isMissing && !receiver.hasRoom())) {
       return;
     }
-    boolean comesByItself =
-        !target.isGoal()
-            && sources.values().stream().anyMatch(source -> source.replica().equals(origin));
-    if (now < want.notBefore || (comesByItself && now < want.since + timing.fetchAfter())) {
+    Map.Entry<String, Source> writer =
+        sources.entrySet().stream()
+            .filter(source -> source.getValue().replica().equals(origin))
+            .findFirst()
+            .orElse(null);
+    if (writer != null && receiver.isStoring(origin)) {
+      want.since = now; // the origin sends more once these rows are acknowledged
       return;
     }
-    String peer = choose(origin, end, target, want.attempts, sources);
-    if (peer == null) {
+    long dueAt =
+        writer == null
+            ? othersDueAt
+            : want.since + timing.fetchAfter() + writer.getValue().load().minRoundTrip();
+    if (now < want.notBefore || (!target.isGoal() && now < dueAt)) {
       return;
     }
+
+    boolean mayBeSlow =
+        writer != null
+            && want.attempts < ATTEMPTS_AT_ORIGIN
+            && (want.attempts == 0 || want.isAnswered)
+            && (target.upTo() - end > FEW_ROWS || writer.getValue().load().receivesRows());
+    String peer =
+        writer != null && mayBeSlow ? writer.getKey() : choose(origin, end, target, want, sources);
+    if (peer == null || pending.containsKey(peer)) {
+      return;
+    }
+    boolean isOrigin = writer != null && peer.equals(writer.getKey());
     long upTo = Math.min(target.upTo(), receiver.firstBehind(origin, end) - 1);
-    upTo = Math.min(upTo, end + maxRows);
+    upTo = Math.min(upTo, end + (isOrigin ? maxRows : Math.min(maxRows, want.pageRows)));
     Map<ReplicaId, PeerMessage.Range> request =
         requests.computeIfAbsent(peer, p -> new TreeMap<>());
     if (request.size() < MAX_LOGS) {
       request.put(origin, new PeerMessage.Range(end, upTo));
       want.notBefore = now + pause(want.attempts);
       want.attempts++;
+      want.asked = peer;
+      want.isOriginAsked = isOrigin;
+      want.isAnswered = false;
+      want.quickUntil = now + timing.fetchAgain() + 2 * roundTrip(sources, peer);
     }
+  }
+
+  private static long roundTrip(Map<String, Source> sources, String peer) {
+    Source source = sources.get(peer);
+    return source == null ? 0 : source.load().minRoundTrip();
   }
 
   private boolean isAsked(ReplicaId origin) {
@@ -240,7 +301,7 @@ final class Fetches {
 
   /** Chooses a peer that has the rows and no pending request, rotating with each attempt. */
   private @Nullable String choose(
-      ReplicaId origin, long end, Target target, int attempts, Map<String, Source> sources) {
+      ReplicaId origin, long end, Target target, Want want, Map<String, Source> sources) {
     String first = target.askFirst();
     TreeSet<String> free = new TreeSet<>();
     sources.forEach(
@@ -250,13 +311,15 @@ final class Fetches {
           }
         });
     free.removeAll(pending.keySet());
-    if (first != null && free.contains(first) && (target.isGoal() || attempts == 0)) {
+    if (first != null && free.contains(first) && (target.isGoal() || want.attempts == 0)) {
       return first;
     }
     if (target.isGoal() || free.isEmpty()) {
       return null;
     }
-    List<String> choice = List.copyOf(free);
-    return choice.get(Math.floorMod(attempts + self.name().hashCode(), choice.size()));
+    if (want.attempts == 0) {
+      return List.copyOf(free).get(Math.floorMod(self.name().hashCode(), free.size()));
+    }
+    return Objects.requireNonNullElse(free.higher(want.asked), free.first());
   }
 }

@@ -216,7 +216,7 @@ final class HandshakeDriver {
   /** Asks for the hash of a row of the own log; without an answer all is compared again. */
   private void askHash(Peer peer, long lsn, long comparison, Consumer<byte[]> then) {
     CompletableFuture<byte[]> answer = new CompletableFuture<>();
-    questions.ask(peer.name, ROW_HASH, question(self, lsn), link.now() + HASH_LIMIT, answer);
+    questions.ask(peer.name, ROW_HASH, question(self, lsn), link.now(), HASH_LIMIT, answer);
     answer.whenComplete(
         (theirs, error) -> {
           if (comparison != peer.comparison) {

@@ -16,6 +16,9 @@ interface LinkEffects extends Executor {
   /** Sends a message, or loses it. */
   void send(String peer, PeerMessage message);
 
+  /** Returns the present use of the link to a peer. */
+  LinkLoad load(String peer);
+
   /**
    * Reads from the database; see {@link dev.converge.pekko.journal.ReplicaLog#log}.
    *

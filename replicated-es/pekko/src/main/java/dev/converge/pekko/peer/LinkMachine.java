@@ -37,7 +37,7 @@ import org.slf4j.spi.LoggingEventBuilder;
  * a batch stored   → Progress at once to who sent it
  * Progress         → acknowledges own rows; shows what to fetch, and from whom
  * Fetch            → a page of any log, from memory or from the database
- * tick             → handshakes, heartbeats, losses, rows again, requests again
+ * tick             → handshakes, heartbeats, losses, requests again
  * </pre>
  *
  * <p>Single-threaded. The clock is a source of monotonic milliseconds.
@@ -153,6 +153,7 @@ final class LinkMachine {
   private void ended(Peer peer) {
     peer.comparison++;
     peer.sender.stop();
+    takeHeldBack(peer);
     questions.lost(peer.name);
   }
 
@@ -161,6 +162,7 @@ final class LinkMachine {
     Peer peer = peers.get(name);
     if (peer != null) {
       peer.sender.stop();
+      fetches.restarted(name);
       peer.peering.newWay(millis.getAsLong());
     }
   }
@@ -227,7 +229,7 @@ final class LinkMachine {
       if (peer.peering.helloIsDue(now)) {
         greeter.hello(peer);
       }
-      peer.sender.tick(now);
+
       pump(peer, now);
     }
     for (String name : receiver.repeated()) {
@@ -283,8 +285,8 @@ final class LinkMachine {
       if (peer.peering.hello(envelope.from(), envelope.session(), hello, session, now)) {
         if (wasUp && !peer.peering.isUp()) {
           ended(peer);
-          fetches.restarted(peer.name);
         }
+        fetches.restarted(peer.name);
         membership.greeted(peer.name, hello.greeting());
         clock(peer, hello.state());
         greeter.greeted(peer, hello);
@@ -304,7 +306,7 @@ final class LinkMachine {
         questions.refuse(peer, ask, "the nodes belong to different replica sets");
       }
     } else if (message instanceof PeerMessage.Answer answer) {
-      questions.answered(peer.name, answer);
+      questions.answered(peer.name, answer, now);
     } else if (peer.peering.isUp()) {
       if (message instanceof Rows rows && exchangesRows(peer)) {
         rows(peer, rows, now);
@@ -313,7 +315,18 @@ final class LinkMachine {
       } else if (message instanceof PeerMessage.Fetch fetch && exchangesRows(peer)) {
         server.serve(peer, fetch);
       }
+    } else if (message instanceof Rows rows
+        && peer.heldBackBytes < settings.limits().windowBytes()) {
+      peer.heldBack.add(rows);
+      peer.heldBackBytes += 1 + RowSize.of(rows.rows());
     }
+  }
+
+  private static List<Rows> takeHeldBack(Peer peer) {
+    List<Rows> rows = List.copyOf(peer.heldBack);
+    peer.heldBack.clear();
+    peer.heldBackBytes = 0;
+    return rows;
   }
 
   private boolean exchangesRows(Peer peer) {
@@ -353,7 +366,11 @@ final class LinkMachine {
 
   private void clock(Peer peer, Progress progress) {
     peer.clock.heard(progress.wallMillis(), millis.getAsLong());
-    if (peer.clock.sample(progress.wallMillis(), wallMillis.getAsLong())) {
+    if (peer.clock.sample(
+        progress.wallMillis(),
+        wallMillis.getAsLong(),
+        effects.load(peer.name),
+        millis.getAsLong())) {
       if (peer.clock.isOff()) {
         data(peer, Level.WARN)
             .log(
@@ -396,13 +413,19 @@ final class LinkMachine {
       greeter.hello(peer);
       return;
     }
-    peer.sender.acked(ownLsn, now);
+    peer.takesPushes = takesPushes(progress);
+    peer.sender.acked(ownLsn, now, effects.load(peer.name).minRoundTrip());
     membership.told(from, progress.epoch(), progress.confirmed(), progress.promises());
     if (sendable < last) {
       sendIfDue(now);
     }
     pump(peer, now);
     plan(now);
+  }
+
+  /** A peer that has yet to join gets a copy instead, and would drop the rows. */
+  private boolean takesPushes(Progress state) {
+    return state.confirms() && (state.epoch() >= 0 || membership.epoch() < 0);
   }
 
   /**
@@ -518,7 +541,7 @@ final class LinkMachine {
   }
 
   private void pump(Peer peer, long now) {
-    if (!exchangesRows(peer)) {
+    if (!exchangesRows(peer) || !peer.takesPushes || !log.isConfirmed()) {
       return;
     }
     for (LogSender.Step step = peer.sender.step(now, sendable);
@@ -550,7 +573,8 @@ final class LinkMachine {
     for (Peer peer : peers.values()) {
       ReplicaId replica = peer.peering.replica();
       if (exchangesRows(peer) && replica != null) {
-        sources.put(peer.name, new Fetches.Source(replica, peer.peering.held()));
+        sources.put(
+            peer.name, new Fetches.Source(replica, peer.peering.held(), effects.load(peer.name)));
       }
     }
     for (Fetches.Request request : fetches.plan(now, sources)) {
@@ -586,6 +610,9 @@ final class LinkMachine {
       return;
     }
     long now = millis.getAsLong();
+    if (peers.size() > 1 && peers.values().stream().noneMatch(it -> it.peering.isReachable(now))) {
+      fetches.awaitOthers(now);
+    }
     peer.peering.up(now);
     peer.met = replica;
     receiver.dropIncomplete(replica);
@@ -613,6 +640,10 @@ final class LinkMachine {
         hello.greeting());
     // What was committed since the Hello was written is news to the peer.
     peer.tellSoon = true;
+    peer.takesPushes = takesPushes(state);
+    for (Rows rows : takeHeldBack(peer)) {
+      receive(peer, replica, rows, now);
+    }
     pump(peer, now);
     plan(now);
   }
@@ -648,7 +679,7 @@ final class LinkMachine {
       answer.completeExceptionally(new PeerException(name + " belongs to a different replica set"));
       return;
     }
-    questions.ask(name, topic, body, millis.getAsLong() + limitMillis, answer);
+    questions.ask(name, topic, body, millis.getAsLong(), limitMillis, answer);
   }
 
   void onAsk(String topic, AskHandler handler) {

@@ -29,13 +29,12 @@ public record LinkSettings(Timing timing, Limits limits) {
    * @param lostAfter a peer that said nothing for so long is lost
    * @param greetAfter the first pause between attempts to reach a peer; they double
    * @param greetAtMost the longest such pause, before jitter of up to a half
-   * @param resendAfter the least time after which rows without an acknowledgement are sent again;
-   *     longer where round trips are, four times as long as none is known, and doubled each time
-   * @param resendAtMost the longest such time
-   * @param fetchAfter how long a reachable origin has to bring its rows itself before another is
-   *     asked
-   * @param fetchAgain how long an answer to that may take before the next one is asked; doubled
-   *     each time
+   * @param resendAfter ignored; rows are sent again when the peer asks for them
+   * @param resendAtMost ignored
+   * @param fetchAfter how long a reachable origin has to bring its rows itself before they are
+   *     requested
+   * @param fetchAgain how long a response may take, while no rows arrive, before the next peer is
+   *     asked; doubled each time
    * @param fetchAtMost the longest such time
    * @param tellWithin peers that wait for no acknowledgement are told of commits within this time
    * @param storeAgain the pause after the journal failed to store rows
@@ -98,7 +97,8 @@ public record LinkSettings(Timing timing, Limits limits) {
    *
    * @param frameBytes the longest frame: well below the transport's own limit
    * @param chunkBytes rows in one message
-   * @param windowBytes rows that are under way to one peer, without acknowledgement
+   * @param windowBytes rows that are in flight to one peer, without acknowledgement; a link with a
+   *     long round trip gets a multiple
    * @param windowRows the same in rows
    * @param recentBytes rows that were committed lately and are kept in memory, for all peers
    * @param earlyBytes rows that came before what they need, of all logs

@@ -425,6 +425,11 @@ final class LogReceiver {
     }
   }
 
+  /** Returns whether rows of a log have arrived that will be stored without further ones of it. */
+  boolean isStoring(ReplicaId origin) {
+    return end(origin) > log.held().get(origin) + incomplete.getOrDefault(origin, List.of()).size();
+  }
+
   /** Returns whether there is much room for early rows. */
   boolean hasRoom() {
     return earlyBytes < maxEarlyBytes / 2 && earlyRows < limits.earlyRows() / 2;

@@ -10,17 +10,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the local log to one peer: go-back-N with acknowledgements of what is <em>stored</em>, as
- * in any text on sliding windows (Tanenbaum, <em>Computer Networks</em>). Rows come from memory, or
- * page by page from the database.
+ * Sends the local log to one peer, in a sliding window that moves with acknowledgements of what is
+ * <em>stored</em>. Rows come from memory, or page by page from the database.
  *
  * <pre>
  * acked ≤ ... next - 1        in flight: at most a window of them
- * next ... last               to be sent; next = acked + 1 after a time-out
+ * next ... last               to be sent
  * </pre>
  *
- * <p>After a time-out one chunk goes as a probe, until something is acknowledged: a peer that
- * stores nothing, because of fencing or an unreachable database, costs almost nothing.
+ * <p>It has no timer, because it cannot tell slow rows from lost ones. Rows are sent again after a
+ * handshake, or when the peer {@linkplain #lacks says that it lacks them}. A peer that stores
+ * nothing, because of fencing or an unreachable database, therefore costs one window.
  * Single-threaded, without clock or I/O.
  */
 final class LogSender {
@@ -36,12 +36,18 @@ final class LogSender {
     record Compacted(long after) implements Step {}
   }
 
-  private record Sent(long upTo, long bytes, int rows, long at, boolean isFirst) {}
+  /**
+   * The most windows in flight: what a peer with the same limits can hold if its journal stalls.
+   */
+  static final int MAX_WINDOWS = 6;
+
+  /** A chunk, and the number of windows that were in flight with it. */
+  private record Sent(long upTo, long bytes, int rows, long at, double windows) {}
 
   private final ReplicaId self;
   private final RecentRows recent;
   private final LinkSettings.Limits limits;
-  private final RoundTrips trips;
+
   private final Deque<Sent> underWay = new ArrayDeque<>();
 
   private final long pause;
@@ -56,23 +62,27 @@ final class LogSender {
 
   private boolean isUp;
   private boolean reads;
-  private boolean probes;
 
   /** Set while the rows behind {@code acked} are not to be had. */
   private boolean isStuck;
 
-  /** The last row of a batch that has filled the window. A peer acknowledges none of it earlier. */
+  /** The last row of the batch that is being sent. A peer acknowledges none of it earlier. */
   private long batchEnd;
 
   private long acked;
   private long next;
 
-  /** The highest that was ever sent. */
-  private long sentUpTo;
+  /** The rows up to this one were sent before the response to the peer's last fetch. */
+  private long barrier;
+
+  /** The number of windows that may be in flight. */
+  private double windows = 1;
+
+  private double roundTrip = -1;
 
   private long bytes;
   private int rows;
-  private long waitsSince;
+
   private long resends;
 
   LogSender(ReplicaId self, RecentRows recent, LinkSettings settings) {
@@ -80,7 +90,6 @@ final class LogSender {
     this.recent = recent;
     this.limits = settings.limits();
     this.pause = settings.timing().storeAgain();
-    this.trips = new RoundTrips(settings.timing().resendAfter(), settings.timing().resendAtMost());
   }
 
   /**
@@ -89,11 +98,9 @@ final class LogSender {
    */
   void start(long held) {
     isUp = true;
-    probes = false;
     isStuck = false;
     acked = held;
-    sentUpTo = held;
-    trips.progressed();
+    barrier = held;
     goBack();
   }
 
@@ -109,40 +116,53 @@ final class LogSender {
     bytes = 0;
     rows = 0;
     batchEnd = 0;
+    windows = 1;
     next = acked + 1;
   }
 
-  /** Records that the peer has stored the local log up to {@code lsn}. */
-  void acked(long lsn, long now) {
+  /**
+   * Records that the peer has stored the local log up to {@code lsn}.
+   *
+   * @param networkRoundTrip the link's round trip without queueing
+   */
+  void acked(long lsn, long now, long networkRoundTrip) {
     if (!isUp || lsn <= acked) {
       return;
     }
     acked = lsn;
     next = Math.max(next, lsn + 1);
-    sentUpTo = Math.max(sentUpTo, lsn);
-    probes = false;
     isStuck = false;
-    waitsSince = now;
-    trips.progressed();
     Sent newest = null;
     while (!underWay.isEmpty() && underWay.element().upTo() <= lsn) {
       newest = underWay.remove();
       bytes -= newest.bytes();
       rows -= newest.rows();
     }
-    if (newest != null && newest.isFirst()) {
-      trips.measured(now - newest.at());
+    if (newest != null) {
+      long took = now - newest.at();
+      roundTrip = roundTrip < 0 ? took : 0.875 * roundTrip + 0.125 * took;
+      // One window keeps the peer's journal busy. Those in the network come on top, twice, so that
+      // the rate can grow.
+      double inNetwork =
+          newest.windows() * networkRoundTrip / Math.max(1, Math.max(took, networkRoundTrip));
+      windows = Math.min(MAX_WINDOWS, 1 + 2 * inNetwork);
     }
   }
 
-  /** Rewinds for retransmission if an acknowledgement is overdue. */
-  void tick(long now) {
-    if (isUp && !underWay.isEmpty() && now - waitsSince >= trips.limit()) {
-      trips.timedOut();
-      probes = true;
-      resends++;
-      goBack();
+  /**
+   * Handles the peer's request for the rows behind {@code after}, and returns the last row that the
+   * response should have. Rows that may still be on their way are left out, and so are those that
+   * will follow. The response travels behind them, so what the peer lacks at its next request is
+   * lost.
+   */
+  long lacks(long after) {
+    if (!isUp || isStuck) {
+      return Long.MAX_VALUE;
     }
+    long lostUpTo = barrier;
+    barrier = next - 1;
+    resends += after < lostUpTo ? 1 : 0;
+    return lostUpTo;
   }
 
   /**
@@ -154,8 +174,8 @@ final class LogSender {
     if (!isUp || isStuck || next > last || (next > batchEnd && !hasRoom())) {
       return null;
     }
-    int maxRows = Math.min(limits.windowRows() - rows, limits.pageRows());
-    long maxBytes = Math.min(limits.chunkBytes(), Math.max(1, limits.windowBytes() - bytes));
+    int maxRows = Math.min(windowRows() - rows, limits.pageRows());
+    long maxBytes = Math.min(limits.chunkBytes(), Math.max(1, windowBytes() - bytes));
     if (!hasRoom()) {
       maxRows = (int) Math.min(batchEnd - next + 1, limits.pageRows());
       maxBytes = limits.chunkBytes();
@@ -181,8 +201,15 @@ final class LogSender {
   }
 
   private boolean hasRoom() {
-    return underWay.isEmpty()
-        || (!probes && bytes < limits.windowBytes() && rows < limits.windowRows());
+    return bytes < windowBytes() && rows < windowRows();
+  }
+
+  private long windowBytes() {
+    return (long) (windows * limits.windowBytes());
+  }
+
+  private int windowRows() {
+    return (int) (windows * limits.windowRows());
   }
 
   /**
@@ -228,16 +255,15 @@ final class LogSender {
 
   private void send(List<LogRow> chunk, long now) {
     long upTo = chunk.get(chunk.size() - 1).lsn();
-    if (underWay.isEmpty()) {
-      waitsSince = now;
-    }
     long size = RowSize.of(chunk);
-    underWay.add(new Sent(upTo, size, chunk.size(), now, chunk.get(0).lsn() > sentUpTo));
     bytes += size;
     rows += chunk.size();
+    double used =
+        Math.max((double) bytes / limits.windowBytes(), (double) rows / limits.windowRows());
+    underWay.add(new Sent(upTo, size, chunk.size(), now, used));
     next = upTo + 1;
-    batchEnd = hasRoom() ? 0 : upTo + BatchMark.following(chunk.get(chunk.size() - 1));
-    sentUpTo = Math.max(sentUpTo, upTo);
+    boolean mayFill = used >= 1; // only then is it worth decoding the row
+    batchEnd = mayFill ? upTo + BatchMark.following(chunk.get(chunk.size() - 1)) : 0;
     if (!page.isEmpty() && page.get(page.size() - 1).lsn() <= upTo) {
       page = List.of();
     }
@@ -253,13 +279,13 @@ final class LogSender {
     return bytes;
   }
 
-  /** Returns the number of retransmissions. */
+  /** Returns how often the peer asked for rows that were lost. */
   long resends() {
     return resends;
   }
 
   /** Returns the smoothed round trip, in milliseconds, with the peer's commit; -1 if unknown. */
   long roundTrip() {
-    return trips.smoothed();
+    return roundTrip < 0 ? -1 : Math.round(roundTrip);
   }
 }

@@ -52,7 +52,9 @@ final class LogServer {
       Map.Entry<ReplicaId, PeerMessage.Range> wanted = rest.next();
       ReplicaId origin = wanted.getKey();
       long after = wanted.getValue().after();
-      long upTo = Math.min(wanted.getValue().upTo(), log.held().get(origin));
+      boolean isPushed = origin.equals(log.self()) && peer.takesPushes;
+      long last = isPushed ? peer.sender.lacks(after) : Long.MAX_VALUE;
+      long upTo = Math.min(Math.min(wanted.getValue().upTo(), log.held().get(origin)), last);
       // Rows of a forked log would continue the peer's version of it, and damage its entities.
       if (upTo <= after || (peer.hasOtherVersion && origin.equals(log.self()))) {
         continue;

@@ -1,6 +1,9 @@
 package dev.converge.pekko.peer;
 
 import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.pekko.wire.PeerMessage;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +21,14 @@ final class Peer {
   boolean tellSoon;
 
   boolean tellNextTick;
+
+  /** Whether it stores and acknowledges what is pushed, by its last status message. */
+  boolean takesPushes;
+
+  /** Rows that it has sent after its end of the handshake was complete, and before this one's. */
+  final List<PeerMessage.Rows> heldBack = new ArrayList<>();
+
+  long heldBackBytes;
 
   /** A Hello waits for the database. */
   boolean greets;
@@ -48,6 +59,6 @@ final class Peer {
     this.name = name;
     this.sender = sender;
     this.peering = new PeerSession(settings, random);
-    this.clock = new ClockWatch(settings.timing().skewLimit());
+    this.clock = new ClockWatch(settings.timing().skewLimit(), settings.timing().heartbeat());
   }
 }

@@ -292,11 +292,16 @@ public final class PeerLink implements LinkSide, AutoCloseable {
       }
       try {
         for (byte[] frame : frames(message)) {
-          transport.send(peer, frame);
+          transport.send(peer, frame, Traffic.of(message));
         }
       } catch (WireException e) {
         LOG.error("cannot send a message to {}: {}", peer, e.getMessage());
       }
+    }
+
+    @Override
+    public LinkLoad load(String peer) {
+      return transport.load(peer);
     }
 
     private List<byte[]> frames(PeerMessage message) {

@@ -27,15 +27,21 @@ final class RequestRouter {
     handlers.put(topic, handler);
   }
 
-  void ask(String peer, String topic, byte[] body, long until, CompletableFuture<byte[]> answer) {
-    PeerMessage.Ask ask = asks.ask(peer, topic, body, until, answer);
+  void ask(
+      String peer,
+      String topic,
+      byte[] body,
+      long now,
+      long timeout,
+      CompletableFuture<byte[]> answer) {
+    PeerMessage.Ask ask = asks.ask(peer, topic, body, now, timeout, answer);
     if (ask != null) {
       effects.send(peer, ask);
     }
   }
 
-  void answered(String peer, PeerMessage.Answer answer) {
-    asks.answered(peer, answer);
+  void answered(String peer, PeerMessage.Answer answer, long now) {
+    asks.answered(peer, answer, now);
   }
 
   void lost(String peer) {
@@ -43,7 +49,7 @@ final class RequestRouter {
   }
 
   void tick(long now) {
-    asks.tick(now);
+    asks.tick(now, effects::load);
   }
 
   /** Returns whether no request waits for its response. */
@@ -80,7 +86,11 @@ final class RequestRouter {
       return;
     }
     if (error == null && body != null) {
-      effects.send(peer.name, new PeerMessage.Answer(ask.id(), body, null));
+      PeerMessage.Answer response = new PeerMessage.Answer(ask.id(), body, null);
+      if (Traffic.of(response) == Traffic.BULK) {
+        effects.send(peer.name, PendingRequests.announcement(response));
+      }
+      effects.send(peer.name, response);
     } else {
       refuse(peer, ask, error == null ? "no response" : message(error));
     }

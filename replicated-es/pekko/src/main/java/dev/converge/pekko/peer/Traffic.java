@@ -1,5 +1,7 @@
 package dev.converge.pekko.peer;
 
+import dev.converge.pekko.wire.PeerMessage;
+
 /** The kinds of messages that share a link. None waits until another kind has been sent. */
 public enum Traffic {
   /** Heartbeats, acknowledgements and other small messages. */
@@ -11,8 +13,21 @@ public enum Traffic {
 
   private static final int SMALL_BYTES = 2 << 10;
 
+  /** The requests that final writes and reads wait for hold a position for each log. */
+  private static final int SMALL_REQUEST_BYTES = 8 << 10;
+
   /** Returns the kind of a message of which only the length is known. */
   public static Traffic ofLength(int bytes) {
     return bytes <= SMALL_BYTES ? CONTROL : BULK;
+  }
+
+  static Traffic of(PeerMessage message) {
+    if (message instanceof PeerMessage.Ask ask) {
+      return ask.body().length <= SMALL_REQUEST_BYTES ? CONTROL : BULK;
+    }
+    if (message instanceof PeerMessage.Answer answer) {
+      return answer.body().length <= SMALL_REQUEST_BYTES ? CONTROL : BULK;
+    }
+    return message instanceof PeerMessage.Rows ? ROWS : CONTROL;
   }
 }

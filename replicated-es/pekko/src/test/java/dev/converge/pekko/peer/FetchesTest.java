@@ -35,7 +35,7 @@ class FetchesTest {
   private final Map<String, Source> sources = new TreeMap<>();
 
   private void up(String peer, ReplicaId replica, VersionVector held) {
-    sources.put(peer, new Source(replica, held));
+    sources.put(peer, new Source(replica, held, LinkLoad.IDLE));
   }
 
   private static VersionVector at(ReplicaId origin, long lsn) {
@@ -44,6 +44,12 @@ class FetchesTest {
 
   private static Request request(String peer, ReplicaId origin, long after, long upTo) {
     return new Request(peer, new PeerMessage.Fetch(Map.of(origin, new Range(after, upTo))));
+  }
+
+  private void arrive(String peer, long from, long to) {
+    receiver.offer(peer, rows(A, from, to));
+    log.commit(receiver.batch());
+    receiver.stored();
   }
 
   private List<Request> plan(long now) {
@@ -71,10 +77,44 @@ class FetchesTest {
     up("b", B, at(A, 5));
     assertThat(plan(0)).isEmpty();
     assertThat(plan(249)).isEmpty();
-    receiver.offer("a", rows(A, 1, 2));
+    arrive("a", 1, 2);
     assertThat(plan(250)).as("it does").isEmpty();
     assertThat(plan(499)).isEmpty();
     assertThat(plan(500)).hasSize(1);
+  }
+
+  @Test
+  void many_rows_are_asked_of_their_origin_twice_before_another_peer_is_asked() {
+    up("a", A, at(A, 1_000));
+    up("b", B, at(A, 1_000));
+    plan(0);
+    assertThat(plan(250)).containsExactly(request("a", A, 0, 10));
+    fetches.answered("a", 260);
+    assertThat(plan(260)).containsExactly(request("a", A, 0, 10));
+    fetches.answered("a", 270);
+    assertThat(plan(270)).isEmpty();
+    assertThat(plan(520)).containsExactly(request("b", A, 0, 10));
+  }
+
+  @Test
+  void a_request_does_not_expire_while_the_rows_of_its_peer_wait_for_the_link() {
+    sources.put("a", new Source(A, at(A, 5), new LinkLoad(false, false, true, false, 0, 0)));
+    up("b", B, at(A, 5));
+    plan(0);
+    assertThat(plan(250)).containsExactly(request("a", A, 0, 5));
+    for (long now = 300; now <= 600_000; now += 100) {
+      assertThat(plan(now)).isEmpty();
+    }
+    up("a", A, at(A, 5));
+    assertThat(plan(600_000 + 2_000)).containsExactly(request("b", A, 0, 5));
+  }
+
+  @Test
+  void nothing_is_asked_while_rows_of_a_reachable_origin_are_being_stored() {
+    up("a", A, at(A, 5));
+    receiver.offer("a", rows(A, 1, 2));
+    assertThat(plan(0)).isEmpty();
+    assertThat(plan(60_000)).isEmpty();
   }
 
   @Test
@@ -115,7 +155,7 @@ class FetchesTest {
     up("a", A, at(A, 25));
     assertThat(plan(0)).isEmpty();
     assertThat(plan(250)).containsExactly(request("a", A, 0, 10));
-    receiver.offer("a", rows(A, 1, 10));
+    arrive("a", 1, 10);
     fetches.answered("a", 260);
     assertThat(plan(260)).containsExactly(request("a", A, 10, 20));
   }

@@ -448,7 +448,7 @@ class LinkSimulationTest {
     assertThat(world.node(2).membership.told.get(first)).isEqualTo(VersionVector.empty());
     world.sent.clear();
     world.run(60_000);
-    assertThat(world.sent.get("Rows")).as("probes only").isLessThan(2 * 20);
+    assertThat(world.sent).doesNotContainKey("Rows");
     for (int i = 0; i < 2; i++) {
       world.node(i).membership.fenced.clear();
       world.node(i).membership.mayNotStore.clear();
@@ -591,18 +591,9 @@ class LinkSimulationTest {
   }
 
   @Test
-  void without_going_back_and_asking_lost_rows_stay_lost() {
-    LinkSettings never =
-        SETTINGS.with(
-            new LinkSettings.Timing(
-                20, 1_000, 5_000, 200, 10_000, 1L << 40, 1L << 40, 250, 1_000, 10_000, 50, 500,
-                2_000));
+  void without_asking_lost_rows_stay_lost() {
     assertThat(comesTogether(SETTINGS, 0.2, message -> message)).isTrue();
-    assertThat(comesTogether(SETTINGS, 0.2, LinkSimulationTest::noFetch))
-        .as("going back alone is enough")
-        .isTrue();
-    assertThat(comesTogether(never, 0.2, message -> message)).as("asking alone is enough").isTrue();
-    assertThat(comesTogether(never, 0.2, LinkSimulationTest::noFetch)).isFalse();
+    assertThat(comesTogether(SETTINGS, 0.2, LinkSimulationTest::noFetch)).isFalse();
   }
 
   private static @Nullable PeerMessage noFetch(@Nullable PeerMessage message) {

@@ -2,6 +2,8 @@ package dev.converge.pekko.peer;
 
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.pekko.connection.SimulatedLink;
+import dev.converge.pekko.connection.SimulatedLink.Way;
 import dev.converge.pekko.journal.JournalException;
 import dev.converge.pekko.wire.Forms;
 import dev.converge.pekko.wire.Frames;
@@ -20,6 +22,7 @@ import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -59,6 +62,7 @@ final class LinkWorld {
   final Set<String> cuts = new HashSet<>();
   final Map<String, Integer> slow = new HashMap<>();
 
+  private final Map<String, SimulatedLink> links = new HashMap<>();
   private final PriorityQueue<Due> agenda = new PriorityQueue<>();
   private final Map<RowName, LogRow> truth = new HashMap<>();
   private long now = 1_000_000;
@@ -75,6 +79,10 @@ final class LinkWorld {
 
   static String name(int i) {
     return "n" + (i + 1);
+  }
+
+  private static int indexOf(String name) {
+    return Integer.parseInt(name.substring(1)) - 1;
   }
 
   Node node(int i) {
@@ -109,7 +117,7 @@ final class LinkWorld {
     while (now < until) {
       run(50);
       VersionVector first = node(0).log.held();
-      if (first.equals(union()) && nodes.stream().allMatch(node -> node.log.held().equals(first))) {
+      if (nodes.stream().allMatch(node -> node.log.held().equals(first)) && first.equals(union())) {
         return true;
       }
     }
@@ -136,7 +144,30 @@ final class LinkWorld {
     doubling = 0;
   }
 
-  private void send(int from, int to, byte[] frame) {
+  /** Replaces the network that loses messages with real connections over these ways. */
+  void connect(BiFunction<Integer, Integer, Way> ways) {
+    for (Node from : nodes) {
+      for (Node to : nodes) {
+        int a = from.index();
+        int b = to.index();
+        if (a != b) {
+          links.put(
+              a + "-" + b,
+              new SimulatedLink(
+                  ways.apply(a, b), ways.apply(b, a), this::now, this::later, to::receive));
+        }
+      }
+    }
+  }
+
+  private void send(int from, int to, byte[] frame, Traffic traffic) {
+    SimulatedLink link = links.get(from + "-" + to);
+    if (link != null) {
+      if (!cuts.contains(from + "-" + to) && node(to).machine != null) {
+        link.send(0, frame, traffic);
+      }
+      return;
+    }
     if (random.nextDouble() < loss) {
       return;
     }
@@ -165,6 +196,7 @@ final class LinkWorld {
     private int life;
     long wallOffset;
     int commitDelay = 2;
+    int rowsPerMilli = Integer.MAX_VALUE;
     private boolean ownUnderWay;
 
     Node(ReplicaId self) {
@@ -179,7 +211,7 @@ final class LinkWorld {
     void start() {
       life++;
       session = random.nextLong() | 1;
-      frames = new Frames(4_096, session);
+      frames = new Frames(settings.limits().frameBytes(), session);
       membership = new FakeMembership(log);
       LinkMachine made =
           new LinkMachine(
@@ -252,9 +284,16 @@ final class LinkWorld {
 
     /** Commits so many own rows at once, now. */
     void commit(int rows) {
+      commit(rows, 20);
+    }
+
+    /** Commits rows that cannot be compressed. */
+    void commit(int rows, int bytes) {
       List<LogRow> lot = new ArrayList<>();
       for (int i = 0; i < rows; i++) {
-        LogRow row = log.nextOwn(new byte[20], i);
+        byte[] payload = new byte[bytes];
+        new SplittableRandom(truth.size()).nextBytes(payload);
+        LogRow row = log.nextOwn(payload, i);
         truth.put(new RowName(row.origin(), row.lsn()), row);
         lot.add(row);
       }
@@ -300,6 +339,7 @@ final class LinkWorld {
         LinkSettings.Limits limits = settings.limits();
         // The next row of a log needs no room.
         long heads = nodes.size() * 2L * 5_000;
+        long window = limits.windowBytes() * (links.isEmpty() ? 1 : LogSender.MAX_WINDOWS);
         require(running.earlyBytes() <= limits.earlyBytes() + heads, "early rows");
         require(
             running.readyBytes() <= 3 * limits.batchBytes() + heads + largestBatch,
@@ -307,8 +347,7 @@ final class LinkWorld {
         require(running.recentBytes() <= limits.recentBytes() + heads, "recent rows");
         for (Peer peer : running.peers()) {
           require(
-              peer.sender.bytes()
-                  <= limits.windowBytes() + limits.chunkBytes() + heads + largestBatch,
+              peer.sender.bytes() <= window + limits.chunkBytes() + heads + largestBatch,
               "rows under way");
         }
       }
@@ -337,8 +376,17 @@ final class LinkWorld {
         byte[] bytes =
             PeerMessageCodec.encode(new PeerEnvelope(log.self(), session, Forms.FIRST, mutated));
         for (byte[] frame : frames.split(log.self().name(), bytes)) {
-          LinkWorld.this.send(index(), Integer.parseInt(peer.substring(1)) - 1, frame);
+          LinkWorld.this.send(index(), indexOf(peer), frame, Traffic.of(mutated));
         }
+      }
+
+      @Override
+      public LinkLoad load(String peer) {
+        SimulatedLink out = links.get(index() + "-" + indexOf(peer));
+        SimulatedLink in = links.get(indexOf(peer) + "-" + index());
+        return out == null || in == null
+            ? LinkLoad.IDLE
+            : out.loadAtSender().and(in.loadAtReceiver());
       }
 
       @Override
@@ -366,7 +414,7 @@ final class LinkWorld {
       public void store(List<LogRow> rows, Consumer<@Nullable Throwable> then) {
         rows.forEach(LinkWorld.this::checkTruth);
         after(
-            1 + random.nextInt(commitDelay * 2),
+            1 + random.nextInt(commitDelay * 2) + rows.size() / rowsPerMilli,
             () -> log.store(rows).whenComplete((nothing, error) -> then.accept(error)));
       }
 

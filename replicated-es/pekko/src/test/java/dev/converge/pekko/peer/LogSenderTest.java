@@ -46,7 +46,7 @@ class LogSenderTest {
     sender.stop();
     commit(1);
     assertThat(sender.step(0, last)).isNull();
-    sender.tick(100_000);
+
     assertThat(sender.step(100_000, last)).isNull();
   }
 
@@ -55,57 +55,48 @@ class LogSenderTest {
     commit(20);
     sender.start(0);
     assertThat(pump(0)).containsExactly(1L, 2L, 3L, 4L, 5L, 6L);
-    sender.acked(2, 10);
+    sender.acked(2, 10, 0);
     assertThat(pump(10)).containsExactly(7L, 8L);
-    sender.acked(1, 20);
+    sender.acked(1, 20, 0);
     assertThat(pump(20)).isEmpty();
-    sender.acked(8, 30);
+    sender.acked(8, 30, 0);
     assertThat(pump(30)).hasSize(6);
     commit(10);
-    sender.acked(20, 40);
+    sender.acked(20, 40, 0);
     assertThat(pump(40)).containsExactly(21L, 22L, 23L, 24L, 25L, 26L);
     assertThat(sender.bytes()).isPositive();
   }
 
   @Test
-  void without_an_acknowledgement_it_goes_back_with_one_probe_and_longer_and_longer_pauses() {
-    commit(6);
+  void only_rows_that_the_peer_still_lacks_after_a_response_are_sent_again() {
+    commit(20);
     sender.start(0);
     assertThat(pump(0)).hasSize(6);
-    sender.tick(999);
-    assertThat(pump(999)).isEmpty();
-    sender.tick(1_000);
-    assertThat(pump(1_000)).containsExactly(1L, 2L);
-    sender.tick(2_999);
-    assertThat(pump(2_999)).isEmpty();
-    sender.tick(3_000);
-    assertThat(pump(3_000)).containsExactly(1L, 2L);
-    long pauses = 0;
-    for (long now = 3_001; now < 600_000; now++) {
-      sender.tick(now);
-      pauses += pump(now).isEmpty() ? 0 : 1;
-    }
-    assertThat(pauses).isLessThan(600_000 / 5_000 + 6);
-    sender.acked(2, 600_000);
-    assertThat(pump(600_000)).containsExactly(3L, 4L, 5L, 6L);
-    assertThat(sender.resends()).isEqualTo(pauses + 2);
+    assertThat(pump(600_000)).isEmpty();
+
+    assertThat(sender.lacks(0)).as("they may be on their way").isZero();
+    assertThat(sender.lacks(6)).as("the others will follow").isEqualTo(6);
+    assertThat(sender.resends()).isZero();
+    assertThat(sender.lacks(2)).isEqualTo(6);
+    assertThat(sender.resends()).isEqualTo(1);
+
+    sender.stop();
+    assertThat(sender.lacks(6)).isEqualTo(Long.MAX_VALUE);
   }
 
   @Test
-  void the_time_out_follows_the_round_trips_and_repetitions_are_not_measured() {
-    commit(1);
+  void the_window_grows_by_what_the_network_holds_but_not_by_what_waits_at_the_peer() {
+    commit(1_000);
     sender.start(0);
-    pump(0);
-    sender.acked(1, 400);
-    assertThat(sender.roundTrip()).isEqualTo(400);
-    commit(1);
-    pump(1_000);
-    sender.tick(1_000 + 1_199);
-    assertThat(pump(2_199)).isEmpty();
-    sender.tick(1_000 + 1_200);
-    assertThat(pump(2_200)).containsExactly(2L);
-    sender.acked(2, 2_201);
-    assertThat(sender.roundTrip()).isEqualTo(400);
+    List<Integer> windows = new ArrayList<>();
+    long now = 0;
+    for (long took : new long[] {250, 250, 250, 25_000, 25_000}) {
+      List<Long> sent = pump(now);
+      windows.add(sent.size());
+      now += took;
+      sender.acked(sent.get(sent.size() - 1), now, 250);
+    }
+    assertThat(windows).containsExactly(6, 18, 36, 36, 6);
   }
 
   @Test
@@ -136,7 +127,7 @@ class LogSenderTest {
     sender.page(0, rows(A, 1, 2), 0);
     assertThat(lsns(((Step.Send) step(0)).rows())).containsExactly(1L, 2L);
     assertThat(step(0)).isEqualTo(new Step.Read(2));
-    sender.tick(1_000);
+    sender.start(0);
     sender.page(2, rows(A, 3, 4), 1_001);
     assertThat(step(1_001)).isEqualTo(new Step.Read(0));
     sender.page(0, rows(A, 1, 2), 1_002);
@@ -161,9 +152,9 @@ class LogSenderTest {
     sender.page(2, rows(A, 6, 7), 1);
     assertThat(step(1)).isEqualTo(new Step.Compacted(2));
     assertThat(sender.step(2, last)).isNull();
-    sender.tick(60_000);
+
     assertThat(sender.step(60_000, last)).isNull();
-    sender.acked(5, 60_001);
+    sender.acked(5, 60_001, 0);
     assertThat(step(60_001)).isEqualTo(new Step.Read(5));
   }
 
@@ -181,7 +172,7 @@ class LogSenderTest {
     List<LogRow> first = ((Step.Send) java.util.Objects.requireNonNull(one.step(0, 3))).rows();
     assertThat(lsns(first)).containsExactly(1L);
     assertThat(one.step(0, 3)).isNull();
-    one.acked(1, 5);
+    one.acked(1, 5, 0);
     assertThat(one.step(5, 3)).isInstanceOf(Step.Send.class);
   }
 }

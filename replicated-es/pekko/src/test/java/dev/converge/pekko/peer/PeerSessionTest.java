@@ -147,32 +147,57 @@ class PeerSessionTest {
 
   @Test
   void a_clock_that_is_off_is_said_once_and_the_way_does_not_count() {
-    ClockWatch watch = new ClockWatch(2_000);
+    ClockWatch watch = new ClockWatch(2_000, 1_000);
     assertThat(watch.skew()).isEmpty();
-    assertThat(watch.sample(10_000, 10_300)).isFalse();
-    assertThat(watch.sample(11_000, 11_010)).isFalse();
+    assertThat(sample(watch, 10_000, 10_300)).isFalse();
+    assertThat(sample(watch, 11_000, 11_010)).isFalse();
     assertThat(watch.skew()).hasValue(-10);
-    assertThat(watch.sample(20_000, 17_000)).isTrue();
+    assertThat(sample(watch, 20_000, 17_000)).isTrue();
     assertThat(watch.isOff()).isTrue();
-    assertThat(watch.sample(21_000, 18_000)).isFalse();
+    assertThat(sample(watch, 21_000, 18_000)).isFalse();
     for (int i = 0; i < 7; i++) {
-      assertThat(watch.sample(22_000, 22_001)).isFalse();
+      assertThat(sample(watch, 22_000, 22_001)).isFalse();
     }
-    assertThat(watch.sample(23_000, 23_001)).as("right again").isTrue();
+    assertThat(sample(watch, 23_000, 23_001)).as("right again").isTrue();
     for (int i = 0; i < 8; i++) {
-      watch.sample(0, 50_000);
+      sample(watch, 0, 50_000);
     }
     assertThat(watch.isOff()).as("behind").isTrue();
-    assertThat(watch.sample(Long.MIN_VALUE, 50_000)).isFalse();
+    assertThat(sample(watch, Long.MIN_VALUE, 50_000)).isFalse();
   }
 
   @Test
   void first_messages_that_waited_for_a_node_that_starts_say_nothing_of_clocks() {
-    ClockWatch watch = new ClockWatch(2_000);
+    ClockWatch watch = new ClockWatch(2_000, 1_000);
     for (int i = 1; i < 8; i++) {
-      assertThat(watch.sample(10_000, 17_000)).as("message %d", i).isFalse();
+      assertThat(sample(watch, 10_000, 17_000)).as("message %d", i).isFalse();
     }
-    assertThat(watch.sample(18_000, 18_001)).isFalse();
+    assertThat(sample(watch, 18_000, 18_001)).isFalse();
     assertThat(watch.isOff()).isFalse();
+  }
+
+  @Test
+  void queueing_is_not_taken_for_a_wrong_clock() {
+    ClockWatch watch = new ClockWatch(2_000, 1_000);
+    LinkLoad distant = new LinkLoad(false, false, false, false, 600, 600);
+    LinkLoad congested = new LinkLoad(false, false, false, false, 5_600, 600);
+    long now = 0;
+    for (; now < 10_000; now += 1_000) {
+      watch.sample(now - 300, now, distant, now);
+    }
+    assertThat(watch.skew()).hasValue(0);
+    for (int i = 0; i < 100; i++) {
+      assertThat(watch.sample(now - 4_000, now, distant, now)).as("a burst of late ones").isFalse();
+    }
+    for (; now < 60_000; now += 1_000) {
+      assertThat(watch.sample(now - 5_300, now, congested, now)).as("a lasting queue").isFalse();
+    }
+    assertThat(watch.sample(now - 5_300, now, distant, now)).as("no queue explains it").isTrue();
+  }
+
+  private long heartbeats;
+
+  private boolean sample(ClockWatch watch, long theirs, long mine) {
+    return watch.sample(theirs, mine, LinkLoad.IDLE, 1_000 * heartbeats++);
   }
 }
