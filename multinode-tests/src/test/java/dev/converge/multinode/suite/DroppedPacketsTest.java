@@ -3,12 +3,9 @@ package dev.converge.multinode.suite;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterAll;
@@ -18,7 +15,6 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.opentest4j.TestAbortedException;
 
 /**
  * Three nodes between which packets vanish, as behind a cable that is out: no connection is closed.
@@ -40,66 +36,21 @@ class DroppedPacketsTest {
   private static final String VALUE = "\"value\":";
   private static final long SPARE_BYTES = 16 << 20;
 
-  @TempDir static Path folder = Path.of(".");
-
-  private final List<Process> processes = new ArrayList<>();
-  private final Namespaces network = network();
-
-  private static Namespaces network() {
-    try {
-      return Namespaces.of(NODES);
-    } catch (IOException e) {
-      throw new TestAbortedException("no network namespaces here: " + e.getMessage(), e);
-    }
-  }
+  private NamespacedNodes nodes;
 
   @BeforeAll
-  void start() throws IOException {
+  void start(@TempDir Path folder) throws IOException {
+    nodes = new NamespacedNodes(folder, NODES, "");
     for (int i = 1; i <= NODES; i++) {
-      Path config = folder.resolve("node-" + i + ".conf");
-      Files.writeString(config, config(i));
-      List<String> command =
-          network.inside(
-              i,
-              Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-              "-Xmx256m",
-              "-XX:+UseSerialGC",
-              "-XX:TieredStopAtLevel=1",
-              "dev.converge.node.cli.Main",
-              "node",
-              "--supervised",
-              "--config",
-              config.toString());
-      ProcessBuilder process = new ProcessBuilder(command).redirectErrorStream(true);
-      process.redirectOutput(folder.resolve("node-" + i + ".log").toFile());
-      process.environment().put("CLASSPATH", System.getProperty("java.class.path"));
-      processes.add(process.start());
+      nodes.start(i);
     }
   }
 
   @AfterAll
-  void stop() throws InterruptedException {
-    for (Process process : processes) {
-      process.destroyForcibly().waitFor(20, TimeUnit.SECONDS);
+  void stop() {
+    if (nodes != null) {
+      nodes.close();
     }
-    network.close();
-  }
-
-  private String config(int node) {
-    StringBuilder peers = new StringBuilder();
-    for (int i = 1; i <= NODES; i++) {
-      peers.append("{ name = node-").append(i).append(", ").append(endpoints(i)).append(" } ");
-    }
-    return String.format(
-        "converge { node { name = node-%d, data-dir = \"%s\" }, %s, peers = [ %s ] }%n"
-            + "pekko.fail-mixed-versions = off%n",
-        node, folder.resolve("data-" + node), endpoints(node), peers);
-  }
-
-  private static String endpoints(int node) {
-    String host = Namespaces.address(node);
-    return String.format(
-        "http { host = %s, port = 8551 }, remote { host = %s, port = 25551 }", host, host);
   }
 
   /** The output of the last request that failed, with the status and body of its response. */
@@ -107,12 +58,8 @@ class DroppedPacketsTest {
 
   /** An answer to a request that is made where the node is; empty if there is none. */
   private String ask(int node, String path, String... options) {
-    List<String> command =
-        network.inside(node, "curl", "-sS", "--fail-with-body", "--max-time", "5");
-    command.addAll(List.of(options));
-    command.add("http://" + Namespaces.address(node) + ":8551" + path);
     try {
-      return Namespaces.run(command);
+      return nodes.request(node, path, Duration.ofSeconds(5), options);
     } catch (IOException e) {
       lastFailure = String.valueOf(e.getMessage());
       return "";
@@ -131,11 +78,7 @@ class DroppedPacketsTest {
     if (!isWritten(node, key)) {
       throw new AssertionError(
           "node-%d did not accept %s: %s%nIts log:%n%s"
-              .formatted(
-                  node,
-                  key,
-                  lastFailure,
-                  Files.readString(folder.resolve("node-" + node + ".log"))));
+              .formatted(node, key, lastFailure, nodes.log(node)));
     }
   }
 
@@ -163,7 +106,7 @@ class DroppedPacketsTest {
   /** Bytes that are in use at a node, without garbage. */
   private long heap(int node) throws IOException {
     String tool = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
-    String pid = Long.toString(processes.get(node - 1).pid());
+    String pid = Long.toString(nodes.pid(node));
     String histogram = Namespaces.run(List.of(tool, pid, "GC.class_histogram")).strip();
     String[] total = histogram.substring(histogram.lastIndexOf('\n') + 1).trim().split(" +");
     return Long.parseLong(total[2]);
@@ -181,7 +124,7 @@ class DroppedPacketsTest {
     await("it is whole", STARTS, () -> isEverywhere(cut + "before"));
     long before = heap(2);
 
-    network.cut(1, isDeaf);
+    nodes.network().cut(1, isDeaf);
     long end = System.nanoTime() + CUT.toNanos();
     for (int i = 0; System.nanoTime() < end; i++) {
       write(1, cut + "here-" + i);
@@ -192,7 +135,7 @@ class DroppedPacketsTest {
     write(2, cut + "last-there");
     assertThat(isEverywhere(cut + "last-here")).as("it is cut off").isFalse();
     assertThat(heap(2)).as("the heap of a node that talks to it").isLessThan(before + SPARE_BYTES);
-    network.heal(1);
+    nodes.network().heal(1);
     long healed = System.nanoTime();
     await(
         "it goes on",

@@ -1,5 +1,6 @@
 package dev.converge.multinode.suite;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -8,13 +9,19 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Network namespaces of the test's own, one for each node, on a bridge in a further one: no
- * interface of the machine itself takes part. Linux as root, with {@code ip} and {@code nft}.
+ * interface of the machine itself takes part. Linux as root, with iproute2 and {@code nft}.
  */
 public final class Namespaces implements AutoCloseable {
   private static final long LIMIT_SECONDS = 20;
 
   private final String prefix = "converge-" + ProcessHandle.current().pid() + "-";
   private final int nodes;
+
+  /** A direction of a node's link. */
+  enum Way {
+    IN,
+    OUT
+  }
 
   private Namespaces(int nodes) {
     this.nodes = nodes;
@@ -86,6 +93,32 @@ public final class Namespaces implements AutoCloseable {
 
   void heal(int node) throws IOException {
     run(inside(node, "nft", "delete", "table", "inet", "cut"));
+  }
+
+  /** Limits the rate of one direction of a node's link, whose queue holds 300 ms. */
+  void limit(int node, Way way, long bitsPerSecond) throws IOException {
+    // The bucket must hold what the link passes between two ticks of the kernel.
+    long burst = Math.max(16 << 10, bitsPerSecond / 1_000);
+    tc(
+        node,
+        way,
+        "qdisc replace dev %s root tbf rate "
+            + bitsPerSecond
+            + " burst "
+            + burst
+            + " latency 300ms");
+  }
+
+  /** Returns the bytes, with all headers, that have passed a direction since its first limit. */
+  long bytes(int node, Way way) throws IOException {
+    String statistics = tc(node, way, "-statistics -json qdisc show dev %s");
+    return new ObjectMapper().readTree(statistics).required(0).required("bytes").asLong();
+  }
+
+  private String tc(int node, Way way, String arguments) throws IOException {
+    String device = way == Way.IN ? "node" + node : "eth0";
+    String command = "tc " + arguments.formatted(device);
+    return run(inside(way == Way.IN ? 0 : node, command.split(" ", -1)));
   }
 
   private static void run(String... command) throws IOException {
