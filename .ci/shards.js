@@ -21,6 +21,7 @@ export const SHARDS = {
   postgres: 'multinode/postgres/* DatabaseFailoverTest *OnPostgresqlTest',
   regions: `@region RegionNemesisTest LocalRegionsProcessTest LostAccessInRegionTest node/region/*
     LinearizableRegionsTest cluster-node/sharding/*`,
+  links: 'NarrowLinkTest',
   faults: 'multinode-tests/* node/disk/*',
   cores: 'crdt/* replicated-es/* node/store/* LifecycleTest',
   devices: `edge/* node/device/* node/sync/* node/files/* cluster-node/access/* Sync* *Device* *UnderRulesTest
@@ -46,6 +47,8 @@ const outages = (option) => ({
   method: 'clients*',
   options: `${RANDOM} -Dconverge.outages=900 ${option}`,
 });
+/** @param {string} cases */
+const links = (cases) => ({ tests: 'NarrowLinkTest', method: 'aTransfer*', options: `-Dconverge.links=${cases}` });
 
 /**
  * The long forms of -Pfull. The simulations get no seed, because they would then run only that one.
@@ -56,6 +59,12 @@ export const SOAKS = {
   'outages-three': outages('-Dconverge.nodes=3'),
   'outages-partitions': outages('-Dconverge.partitions.count=4'),
   'outages-five': outages('-Dconverge.nodes=5'),
+  'links-in': links('p1.+-in'),
+  'links-out': links('p1.+-out'),
+  'links-both': links('p1.+-both'),
+  'links-partitions-in': links('p4.+-in'),
+  'links-partitions-out': links('p4.+-out'),
+  'links-partitions-both': links('p4.+-both'),
   'many-logs': { tests: 'AgedClusterTest' },
   'many-logs-upgrade': { tests: 'ManyLogsUpgradeTest' },
   mistakes: { tests: 'OperatorNemesisTest', options: RANDOM },
