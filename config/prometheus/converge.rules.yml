@@ -153,8 +153,15 @@ groups:
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} frequently retransmits to {{ $labels.peer }}; check for packet loss"
+          summary: "{{ $labels.instance }} often has to send rows to {{ $labels.peer }} again; check for an overloaded peer or broken connections"
           runbook: docs/security.md#ports-and-the-link-secret
+      - alert: ConvergeLinkNarrow
+        expr: converge_peer_link_narrow == 1
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "The link from {{ $labels.instance }} to {{ $labels.peer }} carries less than is written; add bandwidth or write less"
+          runbook: docs/troubleshooting.md#a-link-is-too-narrow
       - alert: ConvergeClockOff
         expr: converge_peer_clock_off == 1
         for: 1m

@@ -138,6 +138,14 @@ tests:
         exp_samples: [ { labels: '{instance="bad"}', value: 1 } ]
   - interval: 1m
     input_series:
+      - { series: 'converge_peer_link_narrow{peer="b",instance="bad"}', values: '1x30' }
+      - { series: 'converge_peer_link_narrow{peer="b",instance="good"}', values: '0x25 1x5' }
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="ConvergeLinkNarrow",alertstate="firing"})
+        eval_time: 28m
+        exp_samples: [ { labels: '{instance="bad"}', value: 1 } ]
+  - interval: 1m
+    input_series:
       - { series: 'converge_peer_clock_off{peer="b",instance="bad"}', values: '1x30' }
       - { series: 'converge_peer_clock_off{peer="b",instance="good"}', values: '0x30' }
     promql_expr_test:

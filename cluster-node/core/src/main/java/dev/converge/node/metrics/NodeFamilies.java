@@ -238,6 +238,11 @@ final class NodeFamilies {
         "1 if the peer's clock skew exceeds the allowed maximum.",
         peers,
         peer -> bit(peer.clockIsOff()));
+    perPeer(
+        "converge_peer_link_narrow",
+        "1 if the link to the peer has been full for a minute, and carries less than is written.",
+        peers,
+        peer -> bit(peer.saturation().fallsBehind()));
     perPeerTotal(
         "converge_peer_rows_sent",
         "Rows sent to the peer since startup, including retransmissions.",

@@ -4,6 +4,7 @@ import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.pekko.partition.PartitionId;
 import dev.converge.pekko.peer.PeerStatus;
+import dev.converge.pekko.peer.PeerStatus.Saturation;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -78,6 +79,7 @@ final class PeerTotals {
         sent.total,
         received.total,
         resends.total,
-        all.stream().mapToLong(PeerStatus::convergedMillis).min().orElse(0));
+        all.stream().mapToLong(PeerStatus::convergedMillis).min().orElse(0),
+        up.stream().map(PeerStatus::saturation).reduce(Saturation.NONE, Saturation::plus));
   }
 }

@@ -12,6 +12,7 @@ import dev.converge.pekko.TypesStatus;
 import dev.converge.pekko.membership.ReplicasStatus;
 import dev.converge.pekko.peer.LinkReport;
 import dev.converge.pekko.peer.PeerStatus;
+import dev.converge.pekko.peer.PeerStatus.Saturation;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -133,6 +134,10 @@ final class ReportJson {
             .put("received", peer.rowsReceived())
             .put("resends", peer.resends())
             .put("converged", peer.convergedMillis());
+    if (!peer.saturation().equals(Saturation.NONE)) {
+      json.put("written", peer.saturation().written())
+          .put("delivered", peer.saturation().delivered());
+    }
     json.set("held", byReplica(peer.held().entries()));
     ReplicaId replica = peer.replica();
     return replica == null ? json : json.put("replica", replica.toString());
@@ -151,7 +156,8 @@ final class ReportJson {
         json.path("sent").asLong(),
         json.path("received").asLong(),
         json.path("resends").asLong(),
-        json.path("converged").asLong());
+        json.path("converged").asLong(),
+        new Saturation(json.path("written").asDouble(), json.path("delivered").asDouble()));
   }
 
   private static ObjectNode replicas(ReplicasStatus status) {

@@ -39,6 +39,7 @@ final class Admissions {
   private final Proposals proposals;
   private final LogSummary summary;
   private final Predicate<ReplicaId> isAlive;
+  private final PageSizes pageSizes;
 
   /** The epochs whose records this replica has written, or is writing. */
   private final Set<Long> writing = new HashSet<>();
@@ -59,6 +60,7 @@ final class Admissions {
     this.proposals = proposals;
     this.summary = summary;
     this.isAlive = isAlive;
+    this.pageSizes = new PageSizes(context.settings.pageBytes());
   }
 
   /** Handles a request to join. */
@@ -204,11 +206,11 @@ final class Admissions {
       return response;
     }
     byte[] cursor = JoinCodec.readCursor(request);
+    int bytes = pageSizes.next(joiner, cursor.length == 0, context.nanos());
     context.blocking(
         () -> {
           try {
-            response.complete(
-                JoinCodec.page(context.log.exportPage(cursor, context.settings.pageBytes())));
+            response.complete(JoinCodec.page(context.log.exportPage(cursor, bytes)));
           } catch (RuntimeException e) {
             response.completeExceptionally(e);
           }

@@ -229,7 +229,8 @@ final class LinkMachine {
       if (peer.peering.helloIsDue(now)) {
         greeter.hello(peer);
       }
-
+      boolean isSaturated = peer.peering.isUp() && effects.load(peer.name).sendsRows();
+      peer.rates.update(now, isSaturated, last, peer.sender.acked());
       pump(peer, now);
     }
     for (String name : receiver.repeated()) {

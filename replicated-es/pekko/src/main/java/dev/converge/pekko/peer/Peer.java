@@ -13,6 +13,7 @@ final class Peer {
   final PeerSession peering;
   final LogSender sender;
   final ClockWatch clock;
+  final SaturationWatch rates = new SaturationWatch();
 
   /** The peer's replica id at the last handshake. */
   @Nullable ReplicaId met;

@@ -411,6 +411,12 @@ public final class PeerLink implements LinkSide, AutoCloseable {
   }
 
   @Override
+  public long sessionOf(String peer) {
+    Peer found = machine.peer(peer);
+    return found == null ? 0 : found.peering.session();
+  }
+
+  @Override
   public @Nullable PeerTime timeOf(String peer) {
     Peer found = machine.peer(peer);
     return found == null ? null : found.clock.last(machine.now());

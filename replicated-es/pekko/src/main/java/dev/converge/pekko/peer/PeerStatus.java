@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param resends how often rows had to be sent again
  * @param convergedMillis the last time at which it had this node's whole log and nothing that this
  *     node lacked, in epoch milliseconds; 0 if never since the start
+ * @param saturation the rates of the last minute, if the link to the peer was full throughout
  */
 public record PeerStatus(
     String name,
@@ -33,7 +34,60 @@ public record PeerStatus(
     long rowsSent,
     long rowsReceived,
     long resends,
-    long convergedMillis) {
+    long convergedMillis,
+    Saturation saturation) {
+
+  /**
+   * The rates on a link that is full, in rows per second.
+   *
+   * @param written the rate at which this node's log grows
+   * @param delivered the rate at which the peer stores it
+   */
+  public record Saturation(double written, double delivered) {
+    /** The rates of a link that is not full. */
+    public static final Saturation NONE = new Saturation(0, 0);
+
+    /** Returns whether the link is too narrow, so that the peer falls further behind. */
+    public boolean fallsBehind() {
+      return written > delivered;
+    }
+
+    /** Returns the sum of two partitions' rates. */
+    public Saturation plus(Saturation other) {
+      return new Saturation(written + other.written, delivered + other.delivered);
+    }
+  }
+
+  /** Creates the status of a peer whose link is not full. */
+  public PeerStatus(
+      String name,
+      boolean isUp,
+      @Nullable ReplicaId replica,
+      VersionVector held,
+      long acknowledged,
+      long roundTripMillis,
+      long clockSkewMillis,
+      boolean clockIsOff,
+      long rowsSent,
+      long rowsReceived,
+      long resends,
+      long convergedMillis) {
+    this(
+        name,
+        isUp,
+        replica,
+        held,
+        acknowledged,
+        roundTripMillis,
+        clockSkewMillis,
+        clockIsOff,
+        rowsSent,
+        rowsReceived,
+        resends,
+        convergedMillis,
+        Saturation.NONE);
+  }
+
   static PeerStatus of(Peer peer) {
     return new PeerStatus(
         peer.name,
@@ -47,6 +101,7 @@ public record PeerStatus(
         peer.rowsSent,
         peer.rowsReceived,
         peer.sender.resends(),
-        peer.convergedMillis);
+        peer.convergedMillis,
+        peer.rates.saturation());
   }
 }

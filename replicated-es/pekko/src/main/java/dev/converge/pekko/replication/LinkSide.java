@@ -25,6 +25,11 @@ public interface LinkSide {
   /** Returns whether something was heard of that peer lately. */
   boolean isReachable(String peer);
 
+  /** Returns a number that identifies the peer's running replica; 0 if it is unreachable. */
+  default long sessionOf(String peer) {
+    return 0;
+  }
+
   /**
    * A peer's wall clock.
    *
@@ -74,7 +79,8 @@ public interface LinkSide {
   void removePeer(String peer);
 
   /**
-   * Asks a peer something, once: question and answer may be lost.
+   * Asks a peer something, once: question and answer may be lost. If either is large, the time in
+   * which it waits for a narrow link does not count towards the limit.
    *
    * @param topic who is to answer there, see {@link #onAsk}
    * @return completes on the loop's thread; fails with a {@link

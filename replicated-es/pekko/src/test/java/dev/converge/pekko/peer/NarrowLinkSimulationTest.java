@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.pekko.connection.SimulatedLink.Way;
 import dev.converge.pekko.peer.LinkWorld.Node;
+import dev.converge.pekko.peer.PeerStatus.Saturation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -123,6 +124,36 @@ class NarrowLinkSimulationTest {
     System.out.println(far + " against " + near);
     assertThat(far.millis()).isLessThan(2 * near.millis());
     assertThat(far.bytesIn()).isLessThan(near.bytesIn() * 11 / 10);
+  }
+
+  /** Writes rows of about 1,070 bytes on the wire, and returns the first node's rates. */
+  private static Saturation writeFor(LinkWorld world, int seconds, int rowsPerSecond) {
+    for (int i = 0; i < seconds; i++) {
+      world.node(0).commit(rowsPerSecond, 1_000);
+      world.run(1_000);
+    }
+    assertThat(PeerStatus.of(world.node(0).machine().peer("n2")).saturation())
+        .isEqualTo(Saturation.NONE);
+    return PeerStatus.of(world.node(0).machine().peer("n3")).saturation();
+  }
+
+  @Test
+  void aLinkThatStaysNarrowerThanTheWriteRateIsReportedWithBothRates() {
+    LinkWorld world = Line.of(512_000, 512_000, 80).world();
+    for (int i = 0; i < 24; i++) {
+      assertThat(writeFor(world, 5, 48 + i % 5).fallsBehind()).as("it is enough").isFalse();
+    }
+    world.run(5_000);
+    assertThat(writeFor(world, 50, 100).fallsBehind()).as("a burst").isFalse();
+
+    Saturation rates = writeFor(world, 30, 100);
+    assertThat(rates.fallsBehind()).isTrue();
+    assertThat(rates.written()).isBetween(98.0, 102.0);
+    assertThat(rates.delivered()).isBetween(50.0, 62.0);
+
+    rates = writeFor(world, 65, 30);
+    assertThat(rates.delivered()).isGreaterThan(50.0);
+    assertThat(rates.fallsBehind()).as("the peer gains").isFalse();
   }
 
   private static CompletableFuture<byte[]> ask(LinkWorld world, String topic, int bytes) {

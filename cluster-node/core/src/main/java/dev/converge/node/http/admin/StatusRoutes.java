@@ -160,6 +160,11 @@ final class StatusRoutes {
         .ifPresent(set -> add(alarms, "journal-growing", journalGrowing(set)));
     state.replicas().ifPresent(set -> addNotes(alarms, set, scopes));
     state.replicas().ifPresent(set -> addSuspended(alarms, set));
+    for (PeerStatus peer : new TreeMap<>(state.peers()).values()) {
+      if (peer.saturation().fallsBehind()) {
+        add(alarms, "link-narrow", linkNarrow(peer)).put("peer", peer.name());
+      }
+    }
     if (scopes.isAll()) { // The texts of these may name any entity.
       new TreeMap<>(entities.hookFailures())
           .entrySet().stream()
@@ -251,6 +256,16 @@ final class StatusRoutes {
         add(alarms, "member-suspended", name + " is suspended and " + state).put("peer", name);
       }
     }
+  }
+
+  private static String linkNarrow(PeerStatus peer) {
+    return String.format(
+        Locale.ROOT,
+        "the link to %s is too narrow: in the last minute, this node wrote %.1f rows per second and"
+            + " the link carried %.1f, so the peer falls behind; add bandwidth or write less",
+        peer.name(),
+        peer.saturation().written(),
+        peer.saturation().delivered());
   }
 
   private String journalGrowing(ReplicasStatus set) {

@@ -25,6 +25,7 @@ import dev.converge.pekko.ReplicaNames;
 import dev.converge.pekko.TypesStatus;
 import dev.converge.pekko.membership.ReplicasStatus;
 import dev.converge.pekko.peer.LinkReport;
+import dev.converge.pekko.peer.PeerStatus;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -59,7 +60,22 @@ class StatusRoutesTest {
           ENTITIES,
           0,
           0,
-          Map.of(),
+          Map.of(
+              "b",
+              new PeerStatus(
+                  "b",
+                  true,
+                  null,
+                  VersionVector.empty(),
+                  0,
+                  1,
+                  0,
+                  false,
+                  0,
+                  0,
+                  0,
+                  0,
+                  new PeerStatus.Saturation(100, 57.25))),
           List.of(new LinkReport(LinkReport.Kind.DAMAGED, "b", SELF, 1, "hash")),
           Optional.empty(),
           Optional.empty(),
@@ -92,11 +108,14 @@ class StatusRoutesTest {
               "differing",
               "too-late",
               "parked",
+              "link-narrow",
               "hook",
               "link-damaged");
       assertThat(status.at("/typeDifferences/0/there").asText()).isEqualTo("revision 1");
       assertThat(status.path("notReady").asText()).isEqualTo("database-unavailable");
       assertThat(status.toString()).contains("db.internal", "scopes are not required");
+      assertThat(status.toString())
+          .contains("wrote 100.0 rows per second and the link carried 57.3");
 
       requests.who =
           new Principal(
@@ -104,7 +123,8 @@ class StatusRoutesTest {
       JsonNode narrow = requests.call("GET", "/v1/status", "").body();
       assertThat(narrow.toString()).doesNotContain("db.internal", "scopes are not required");
       assertThat(narrow.findValuesAsText("kind"))
-          .containsExactly("database-unavailable", "disk-low", "store-large", "damaged");
+          .containsExactly(
+              "database-unavailable", "disk-low", "store-large", "damaged", "link-narrow");
       assertThat(narrow.at("/alarms/3"))
           .hasToString(
               "{\"kind\":\"damaged\",\"detail\":\"row 3\",\"type\":\"cart\",\"id\":\"mine/1\"}");

@@ -34,6 +34,7 @@ const ALARMS = {
   projection: ['stops a projection', 'troubleshooting.html#a-projection-is-stuck'],
   'linearizable-mismatch': ['differs in a linearizable option', 'linearizable.html#changing-the-option'],
   'layout-mismatch': ['is refused for its partition layout', 'troubleshooting.html#a-node-does-not-start'],
+  'link-narrow': ['falls behind on a narrow link', 'troubleshooting.html#a-link-is-too-narrow'],
   'link-contradiction': ['has rows that contradict the log', 'troubleshooting.html#a-link-reports-a-fault'],
   'link-damaged': ['sent a corrupt row', 'troubleshooting.html#a-link-reports-a-fault'],
   'link-compacted': ['needs rows that were compacted', 'troubleshooting.html#a-link-reports-a-fault'],
