@@ -32,8 +32,8 @@ final class PeerFiles {
   /** A shard, and the last entity of the previous page. Response: keys; none after the end. */
   private static final String LIST = "files-list-1";
 
-  /** Small enough not to delay the events on the same connection. */
-  private static final int PIECE_BYTES = 256 << 10;
+  /** Small enough not to delay other large responses on the same connection for long. */
+  static final int PIECE_BYTES = 256 << 10;
 
   private static final Duration QUICK = Duration.ofSeconds(3);
   private static final Duration SLOW = Duration.ofSeconds(30);

@@ -62,6 +62,9 @@ final class RegionFiles {
           Wire.of(Question.class, MILLIS.at("limit")),
           Wire.REST);
 
+  /** Far longer than a narrow link needs, because the host's request times out by itself. */
+  private static final Duration RELAY_TIMEOUT = Duration.ofMinutes(10);
+
   /** The size of the files in a worker's custody. */
   private static final String FACT = "files";
 
@@ -148,7 +151,7 @@ final class RegionFiles {
     @Override
     public CompletionStage<byte[]> ask(String peer, String topic, byte[] question, Duration limit) {
       return RELAY
-          .withTimeout(Region.DEFAULT_TIMEOUT.plus(limit))
+          .withTimeout(RELAY_TIMEOUT)
           .call(region, RELAYING, new Question(peer, topic, limit, question));
     }
 

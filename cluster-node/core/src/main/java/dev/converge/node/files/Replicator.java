@@ -5,6 +5,7 @@ import dev.converge.node.files.FileStatistics.Count;
 import dev.converge.pekko.threads.Failures;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -13,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
@@ -37,7 +39,9 @@ final class Replicator {
   private final Map<FileKey, CompletableFuture<Boolean>> running = new ConcurrentHashMap<>();
   private final Set<FileKey> offers = ConcurrentHashMap.newKeySet();
 
-  /** The peers that have a file, and those that did not say. */
+  /**
+   * The peers that have a file, the quickest and thus nearest first, and those that did not say.
+   */
   private record Holders(Set<String> having, Set<String> silent) {}
 
   /**
@@ -126,7 +130,7 @@ final class Replicator {
 
   private CompletionStage<Holders> locate(FileKey key, Set<String> nodes, boolean isOffer) {
     Set<String> reachable = peers.reachable();
-    Set<String> having = new ConcurrentSkipListSet<>();
+    Set<String> having = new CopyOnWriteArraySet<>();
     Set<String> silent = new ConcurrentSkipListSet<>(nodes);
     silent.remove(self);
     List<CompletableFuture<?>> answers = new ArrayList<>();
@@ -144,7 +148,7 @@ final class Replicator {
               .toCompletableFuture());
     }
     return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
-        .handle((done, error) -> new Holders(new TreeSet<>(having), new TreeSet<>(silent)));
+        .handle((done, error) -> new Holders(new LinkedHashSet<>(having), new TreeSet<>(silent)));
   }
 
   private boolean copyFromAny(FileKey key, long size, Holders holders) {
@@ -175,8 +179,9 @@ final class Replicator {
   private void copy(String peer, FileKey key, long size)
       throws IOException, ExecutionException, InterruptedException {
     long offset = local.copyOffset(key);
+    ReadAhead pieces = new ReadAhead(at -> peers.read(peer, key, at), size, System::nanoTime);
     do {
-      byte[] piece = peers.read(peer, key, offset).toCompletableFuture().get();
+      byte[] piece = pieces.at(offset);
       if (piece.length == 0 && offset < size) {
         throw new IOException("its copy ends at byte " + offset + " of " + size);
       }
