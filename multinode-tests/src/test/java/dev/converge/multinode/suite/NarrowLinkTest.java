@@ -45,6 +45,9 @@ class NarrowLinkTest {
   private static final Duration SLACK = Duration.ofSeconds(30);
   private static final Duration LONGEST_PAUSE = Duration.ofSeconds(3);
 
+  /** After this time, no connection keeps the window that it has learned on the fast link. */
+  private static final Duration WINDOW_DECAY = Duration.ofSeconds(3);
+
   /** Joins come first, because they copy all that the cluster has. */
   enum Work {
     JOIN,
@@ -176,6 +179,9 @@ class NarrowLinkTest {
     prepare(it).forEach(payload -> pending.addAll(payload.atAllNodes()));
     List<String> earlier = cluster.warnings();
     cluster.limit(narrow, it.kilobits() * 1_000L);
+    if (!narrow.isEmpty()) {
+      LockSupport.parkNanos(WINDOW_DECAY.toNanos());
+    }
     Map<Way, Long> bytes = new EnumMap<>(Way.class);
     for (Way way : Way.values()) {
       bytes.put(way, -cluster.bytes(way));
