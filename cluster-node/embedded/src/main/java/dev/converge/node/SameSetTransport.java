@@ -2,6 +2,7 @@ package dev.converge.node;
 
 import dev.converge.pekko.Partition;
 import dev.converge.pekko.partition.PartitionId;
+import dev.converge.pekko.peer.LinkLoad;
 import dev.converge.pekko.peer.PeerTransport;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -88,6 +89,11 @@ final class SameSetTransport implements PeerTransport {
   @Override
   public void onReceive(Consumer<byte[]> receiver) {
     transport.onReceive(receiver);
+  }
+
+  @Override
+  public LinkLoad load(String peer) {
+    return transport.load(peer);
   }
 
   @Override

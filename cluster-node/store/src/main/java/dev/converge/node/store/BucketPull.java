@@ -6,9 +6,11 @@ import dev.converge.crdt.clock.CausalContext;
 import dev.converge.node.store.bucket.Buckets;
 import dev.converge.node.store.bucket.DotRuns;
 import dev.converge.node.store.bucket.Page;
+import dev.converge.node.store.sync.LinkTimeout;
 import dev.converge.node.store.sync.Quorum;
 import dev.converge.node.store.sync.StoreMessage.BucketDots;
 import dev.converge.node.store.sync.StoreMessage.BucketPosition;
+import dev.converge.pekko.peer.LinkLoad;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -23,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * Not thread-safe.
  */
 final class BucketPull {
-  /** The silence after which a pull is abandoned. */
+  /** The silence after which a pull is abandoned, unless its messages wait for the link. */
   static final long TIMEOUT_MILLIS = 3_000;
 
   /** The maximum number of dots in one request. */
@@ -33,7 +35,8 @@ final class BucketPull {
   final @Nullable Quorum reading;
   private final LocalStore store;
   private final Writer writer;
-  private long lastMillis;
+  private final InterruptedPages interrupted;
+  private final LinkTimeout timeout;
   private boolean isProgress;
 
   /** The position from which to continue reading a bucket of several pages. */
@@ -45,10 +48,11 @@ final class BucketPull {
    */
   private static final class Incoming {
     final Page page;
-    ORMap<String, Variant> given = Buckets.EMPTY;
+    ORMap<String, Variant> given;
 
-    Incoming(Page page) {
+    Incoming(Page page, ORMap<String, Variant> given) {
       this.page = page;
+      this.given = given;
     }
   }
 
@@ -60,18 +64,24 @@ final class BucketPull {
    * @param reading the read that waits for it; null if none does
    */
   BucketPull(
-      long number, @Nullable Quorum reading, LocalStore store, Writer writer, long nowMillis) {
+      long number,
+      @Nullable Quorum reading,
+      LocalStore store,
+      Writer writer,
+      InterruptedPages interrupted,
+      long nowMillis) {
     this.writer = writer;
     this.number = number;
     this.reading = reading;
     this.store = store;
-    this.lastMillis = nowMillis;
+    this.interrupted = interrupted;
+    this.timeout = new LinkTimeout(TIMEOUT_MILLIS, nowMillis);
   }
 
   /** Handles a page from the peer; returns the position to continue from, or null at the end. */
   @Nullable BucketPosition page(Page page, long nowMillis) {
-    lastMillis = nowMillis;
-    Incoming incoming = new Incoming(page);
+    timeout.restart(nowMillis);
+    Incoming incoming = new Incoming(page, interrupted.take(page));
     open.put(page.bucket(), incoming);
     finishIfComplete(incoming);
     next = page.end() == null ? null : new BucketPosition(page.bucket(), page.end());
@@ -87,7 +97,7 @@ final class BucketPull {
 
   /** Handles a requested delta. */
   void given(int bucket, ByteString delta, long nowMillis) {
-    lastMillis = nowMillis;
+    timeout.restart(nowMillis);
     Incoming incoming = open.get(bucket);
     if (incoming != null) {
       isProgress = true;
@@ -137,7 +147,23 @@ final class BucketPull {
     return open.isEmpty() && next == null;
   }
 
-  boolean hasTimedOut(long nowMillis) {
-    return nowMillis - lastMillis > TIMEOUT_MILLIS;
+  /** Returns whether deltas of this bucket are requested, or are about to be. */
+  boolean isFetching(int bucket) {
+    return open.containsKey(bucket);
+  }
+
+  /** Returns whether some deltas of this bucket have arrived, and others are still to come. */
+  boolean hasPartOf(int bucket) {
+    Incoming incoming = open.get(bucket);
+    return incoming != null && !Buckets.store(incoming.given).isEmpty();
+  }
+
+  boolean hasTimedOut(long nowMillis, LinkLoad load) {
+    return timeout.hasExpired(nowMillis, load, load.sendsBulk() || load.receivesBulk());
+  }
+
+  /** Leaves the incomplete pages to a later pull. */
+  void abandon() {
+    open.forEach((bucket, incoming) -> interrupted.keep(bucket, incoming.given));
   }
 }

@@ -354,6 +354,11 @@ public final class LocalStore {
     return taken;
   }
 
+  /** Returns whether a bucket has changed since it was last taken. */
+  boolean isChanged(int index) {
+    return isChanged.get(index) != 0;
+  }
+
   /** Requeues {@code taken} after a failed save. */
   public void notSaved(List<BucketChanges> taken) {
     for (BucketChanges each : taken) {

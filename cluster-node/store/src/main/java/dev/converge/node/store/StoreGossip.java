@@ -5,12 +5,14 @@ import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.node.store.bucket.Buckets;
 import dev.converge.node.store.bucket.Page;
 import dev.converge.node.store.bucket.PeerTracker;
+import dev.converge.node.store.sync.LinkTimeout;
 import dev.converge.node.store.sync.PeerQueue;
 import dev.converge.node.store.sync.Quorum;
 import dev.converge.node.store.sync.StoreMessage;
 import dev.converge.node.store.sync.StoreMessage.Body;
 import dev.converge.node.store.sync.StoreMessage.BucketDots;
 import dev.converge.node.store.sync.StoreMessage.BucketPosition;
+import dev.converge.node.store.sync.StoreMessage.ChangedDigests;
 import dev.converge.node.store.sync.StoreMessage.Close;
 import dev.converge.node.store.sync.StoreMessage.Closed;
 import dev.converge.node.store.sync.StoreMessage.Compare;
@@ -24,14 +26,20 @@ import dev.converge.node.store.sync.StoreMessage.Part;
 import dev.converge.node.store.sync.StoreMessage.Push;
 import dev.converge.node.store.sync.StoreMessage.PushAck;
 import dev.converge.node.store.sync.StoreMessage.Sender;
+import dev.converge.node.store.sync.StoreMessage.Status;
+import dev.converge.pekko.peer.LinkLoad;
 import dev.converge.pekko.wire.SharedReplicaIds;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,7 +50,7 @@ import org.jspecify.annotations.Nullable;
  * <caption>Anti-entropy, driven by the node that lacks data</caption>
  * <tr><th>Request</th><th>Response</th></tr>
  * <tr><td>{@link Compare} the entire store</td>
- *     <td>{@link Equal}, or the {@link Digests} of all buckets</td></tr>
+ *     <td>{@link Equal}, the {@link Digests} of all buckets, or the {@link ChangedDigests}</td></tr>
  * <tr><td>{@link PageRequest} for differing buckets</td>
  *     <td>{@link PageResponse} with their observed and live dots</td></tr>
  * <tr><td>{@link DeltaRequest} for missing dots</td>
@@ -50,10 +58,9 @@ import org.jspecify.annotations.Nullable;
  * </table>
  *
  * <p>The requesting node sets the pace, with one pull of limited size in flight for each peer.
- * {@link SyncResponder} implements the responding side. Joined data is kept even if a pull fails. A
- * bucket is requested only if it is empty locally or differs in several consecutive comparisons,
- * because pushes in flight also cause differences. A difference does not count if the peer's copy
- * is one that this node has had, or if this node has since had the peer's previous copy.
+ * {@link PeerDigests} decides which buckets to pull, and {@link SyncResponder} implements the
+ * responding side. Received data is kept even if a pull fails. So that it crosses a narrow link
+ * only once, a bucket is pulled from one peer at a time, and not while a push to it is on its way.
  *
  * <p>This is a state machine: it takes inputs and the time, updates the {@link LocalStore}, and
  * returns the messages to send. Not thread-safe.
@@ -68,16 +75,11 @@ final class StoreGossip {
   /** The interval at which a read repeats its request. */
   private static final long RETRY_MILLIS = 1_000;
 
-  /**
-   * A differing bucket is requested after two comparisons. If the peer keeps pushing to it, that
-   * peer's writes are all here and the other nodes push their own. It is then requested after 32
-   * comparisons, or after eight while another node is silent.
-   */
-  private static final int STRIKES = 32;
+  /** What a small message may spend in the queues of a busy link, there and back. */
+  private static final long LATE_MILLIS = 400;
 
-  private static final int STRIKE = 16;
-  private static final int PUSHED_STRIKE = 1;
-  private static final int RELAYED_STRIKE = 4;
+  /** A response with more digests waits for the link like other bulk data. */
+  private static final int MANY_DIGESTS = 150;
 
   private static final int BUCKETS_PER_PULL = 256;
 
@@ -127,27 +129,25 @@ final class StoreGossip {
 
     long compareAt;
 
-    long heardAt;
-
     /**
      * True if the peer has been silent for so long that it only gets occasional comparisons: a dead
      * connection may stay open for minutes, buffering everything sent.
      */
     boolean isSilent;
 
-    /**
-     * The consecutive mismatches of each bucket, weighted higher if it was not pushed in between.
-     */
-    final int[] strikes = new int[Buckets.COUNT];
+    final PeerDigests digests = new PeerDigests();
+    final LinkTimeout silence;
 
-    /** Buckets that the peer has pushed something of since the last comparison. */
-    BitSet pushed = new BitSet();
+    /** The load of the link at the last tick. */
+    LinkLoad load = LinkLoad.IDLE;
 
-    /** The same for the interval before, since a busy peer pauses for about one interval. */
-    BitSet pushedBefore = new BitSet();
+    /** The time of the first comparison since the last response; null if there is none. */
+    @Nullable Long unansweredSince;
 
-    /** The peer's digests at the last comparison; null if they were equal to the local ones. */
-    long @Nullable [] digests;
+    /** The wait for the last digests to arrive at the peer, if they were many. */
+    @Nullable LinkTimeout sendingDigests;
+
+    long sentVersion;
 
     /** True once everything that the peer had at some comparison has arrived. */
     boolean isMet;
@@ -161,6 +161,9 @@ final class StoreGossip {
     /** The anti-entropy pull in flight. */
     @Nullable BucketPull pull;
 
+    /** The buckets for which that pull awaits pages. */
+    final BitSet requested = new BitSet();
+
     /** The pulls of quorum reads, by number. */
     final Map<Long, BucketPull> reads = new HashMap<>();
 
@@ -169,9 +172,43 @@ final class StoreGossip {
       this.at = at;
       this.system = system;
       this.compareAt = nowMillis;
-      this.heardAt = nowMillis;
-      // Differences at the first comparison are missed writes, not pushes in flight.
-      Arrays.fill(strikes, STRIKES - PUSHED_STRIKE);
+      this.silence = new LinkTimeout(PeerTracker.SILENCE_MILLIS, nowMillis);
+    }
+
+    /** Returns whether the response to a comparison is late, but is still expected. */
+    boolean isResponseQueued(long now) {
+      long waited = unansweredSince == null ? 0 : now - unansweredSince;
+      return waited > load.minRoundTrip() + LATE_MILLIS
+          && (load.receivesBulk() || waited < PeerTracker.SILENCE_MILLIS);
+    }
+
+    Stream<BucketPull> pulls() {
+      return Stream.concat(Stream.ofNullable(pull), reads.values().stream());
+    }
+
+    boolean isFetching(int bucket) {
+      return (pull != null && requested.get(bucket))
+          || pulls().anyMatch(it -> it.isFetching(bucket));
+    }
+
+    void abandonPull() {
+      if (pull != null) {
+        pull.abandon();
+      }
+      pull = null;
+      todo.clear();
+    }
+
+    void abandonReads(Predicate<BucketPull> which) {
+      for (BucketPull read : reads.values().stream().filter(which).toList()) {
+        read.abandon();
+        reads.remove(read.number);
+      }
+    }
+
+    void abandonAll() {
+      abandonPull();
+      abandonReads(read -> true);
     }
   }
 
@@ -180,6 +217,8 @@ final class StoreGossip {
   private final int nodes;
   private final RestartGapCloser restartGaps;
   private final SyncResponder responder;
+  private final Function<String, LinkLoad> loads;
+  private final InterruptedPages interrupted = new InterruptedPages();
   private final Map<String, Peer> peers = new TreeMap<>();
 
   /** The latest process run of each node. Messages from earlier runs are ignored. */
@@ -199,11 +238,21 @@ final class StoreGossip {
    * @param nodes the number of configured nodes
    */
   public StoreGossip(LocalStore store, Writer writer, int nodes) {
-    this(store, writer, nodes, 0);
+    this(store, writer, nodes, 0, peer -> LinkLoad.IDLE);
   }
 
-  /** Creates a state machine whose requests are numbered after {@code lastNumber}. */
-  StoreGossip(LocalStore store, Writer writer, int nodes, long lastNumber) {
+  /**
+   * Creates a state machine whose requests are numbered after {@code lastNumber}.
+   *
+   * @param loads the present load of the link to each peer
+   */
+  StoreGossip(
+      LocalStore store,
+      Writer writer,
+      int nodes,
+      long lastNumber,
+      Function<String, LinkLoad> loads) {
+    this.loads = loads;
     this.lastNumber = lastNumber;
     this.store = store;
     this.writer = writer;
@@ -262,7 +311,7 @@ final class StoreGossip {
     } else if (input instanceof Up up) {
       up(up, nowMillis);
     } else if (input instanceof Down down) {
-      peers.computeIfPresent(down.peer(), (at, peer) -> peer.system == down.system() ? null : peer);
+      down(down);
     } else {
       tick(nowMillis);
     }
@@ -277,10 +326,21 @@ final class StoreGossip {
   private void up(Up up, long now) {
     Peer known = peers.get(up.peer());
     if (known == null || known.system != up.system()) {
+      if (known != null) {
+        known.abandonAll();
+      }
       Peer peer = new Peer(up.peer(), up.system(), new PeerQueue(() -> ++lastNumber), now);
       peers.put(up.peer(), peer);
       open.values().forEach(quorum -> requestQuorum(peer, quorum, now));
       compare(peer, now);
+    }
+  }
+
+  private void down(Down down) {
+    Peer peer = peers.get(down.peer());
+    if (peer != null && peer.system == down.system()) {
+      peer.abandonAll();
+      peers.remove(peer.at);
     }
   }
 
@@ -289,19 +349,20 @@ final class StoreGossip {
     open.values().removeIf(quorum -> quorum.done().isDone());
     boolean isRetry = now >= retryAt;
     retryAt = isRetry ? now + RETRY_MILLIS : retryAt;
+    if (isRetry) {
+      interrupted.dropJoined(store);
+    }
     for (Peer peer : peers.values()) {
-      if (now - peer.heardAt > PeerTracker.SILENCE_MILLIS) {
+      peer.load = loads.apply(peer.at);
+      if (peer.silence.hasExpired(now, peer.load, peer.load.receivesBulk())) {
         silent(peer, now);
         continue;
       }
-      peer.queue.tick(now);
+      peer.queue.tick(now, peer.load);
       pushNext(peer, now);
-      peer.reads.values().removeIf(pull -> pull.hasTimedOut(now) || done(pull));
-      if (peer.pull != null && peer.pull.hasTimedOut(now)) {
-        peer.pull = null;
-        peer.todo.clear();
-      }
-      if (peer.pull == null && now >= peer.compareAt) {
+      tickPulls(peer, now);
+      // During a pull, only a cheap comparison is worth learning what the peer is pushing.
+      if (now >= peer.compareAt && (peer.pull == null || peer.digests.version() > 0)) {
         compare(peer, now);
       }
       if (isRetry) {
@@ -313,22 +374,34 @@ final class StoreGossip {
     }
   }
 
+  private void tickPulls(Peer peer, long now) {
+    boolean isBusy = peer.load.receivesBulk();
+    // On a busy link, the deltas of a read that has timed out are still on their way.
+    peer.abandonReads(read -> read.hasTimedOut(now, peer.load) || (done(read) && !isBusy));
+    if (peer.pull != null && peer.pull.hasTimedOut(now, peer.load)) {
+      peer.abandonPull();
+    } else if (peer.pull == null && !peer.todo.isEmpty()) {
+      nextPull(peer, now);
+    }
+    // Time spent waiting for the link does not lengthen the pause after the round.
+    peer.roundSince = isBusy ? now : peer.roundSince;
+  }
+
   private void silent(Peer peer, long now) {
     if (!peer.isSilent) {
       peer.isSilent = true;
       peer.queue.clear();
-      peer.reads.clear();
-      peer.pull = null;
-      peer.todo.clear();
+      peer.abandonAll();
+      peer.digests.expire();
     }
     if (now >= peer.compareAt) {
       peer.compareAt = now + SILENT_COMPARE_MILLIS;
-      send(peer, new Compare(responder.root()));
+      send(peer, new Compare(responder.root(), 0));
     }
   }
 
   private void heard(Peer peer, long now) {
-    peer.heardAt = now;
+    peer.silence.restart(now);
     if (peer.isSilent) {
       peer.isSilent = false;
       peer.compareAt = now;
@@ -383,7 +456,7 @@ final class StoreGossip {
       return;
     }
     if (quorum.isRead()) {
-      BucketPull pull = new BucketPull(++lastNumber, quorum, store, writer, now);
+      BucketPull pull = new BucketPull(++lastNumber, quorum, store, writer, interrupted, now);
       peer.reads.put(pull.number, pull);
       send(peer, new PageRequest(pull.number, List.of(new BucketPosition(quorum.bucket(), null))));
     } else {
@@ -403,7 +476,10 @@ final class StoreGossip {
       store.peerTracker().ignored(sender.name(), now);
       return;
     }
-    processes.put(sender.name(), sender.process());
+    Long earlier = processes.put(sender.name(), sender.process());
+    if (earlier != null && earlier != sender.process()) {
+      peer.digests.expire();
+    }
     store.peerTracker().heard(sender.name(), now);
     heard(peer, now);
     Body body = message.body();
@@ -421,10 +497,10 @@ final class StoreGossip {
       }
       pushNext(peer, now);
     } else if (body instanceof Compare compare) {
-      send(peer, responder.respond(compare));
+      respond(peer, compare, now);
     } else if (body instanceof Equal equal) {
-      Arrays.fill(peer.strikes, 0);
-      peer.digests = null;
+      peer.unansweredSince = null;
+      peer.digests.allEqual();
       peer.isMet = true;
       if (equal.isAll()) {
         restartGaps.allEqual(sender.name());
@@ -438,7 +514,14 @@ final class StoreGossip {
     } else if (body instanceof Closed closed) {
       closed.buckets().forEach(bucket -> restartGaps.closed(sender.name(), bucket));
     } else if (body instanceof Digests digests) {
-      differs(peer, sender.name(), digests, now);
+      peer.unansweredSince = null;
+      peer.digests.update(digests);
+      differs(peer, sender.name(), digests.status(), now);
+    } else if (body instanceof ChangedDigests changes) {
+      peer.unansweredSince = null;
+      if (peer.digests.update(changes)) {
+        differs(peer, sender.name(), changes.status(), now);
+      }
     } else if (body instanceof PageRequest request) {
       send(peer, responder.respond(request));
     } else if (body instanceof PageResponse pages) {
@@ -463,10 +546,10 @@ final class StoreGossip {
       CausalContext here = Buckets.context(store.bucket(part.bucket()).state());
       if (!here.containsRange(replica, sender.process() + 1, part.base())) {
         isComplete = false;
-        peer.strikes[part.bucket()] = STRIKES;
+        peer.digests.missed(part.bucket());
         continue;
       }
-      peer.pushed.set(part.bucket());
+      peer.digests.pushed(part.bucket());
       store.joinUnannounced(part.bucket(), BucketCodec.decode(part.delta().toArrayUnsafe()));
       if (push.isAwaited()) {
         buckets.add(part.bucket());
@@ -481,47 +564,69 @@ final class StoreGossip {
 
   private void compare(Peer peer, long now) {
     peer.compareAt = now + COMPARE_MILLIS;
-    send(peer, new Compare(responder.root()));
+    peer.unansweredSince = Objects.requireNonNullElse(peer.unansweredSince, now);
+    send(peer, new Compare(responder.root(), peer.digests.version()));
     List<BucketDots> open = restartGaps.open();
     if (!open.isEmpty()) {
       send(peer, new Close(open));
     }
   }
 
-  private void differs(Peer peer, String name, Digests theirs, long now) {
-    long[] previous = peer.digests != null ? peer.digests : new long[Buckets.COUNT];
-    peer.digests = previous;
-    int pushedStrike = hearsAll() ? PUSHED_STRIKE : RELAYED_STRIKE;
-    for (int i = 0; i < Buckets.COUNT; i++) {
-      LocalBucket bucket = store.bucket(i);
-      long their = theirs.digests().get(i);
-      long own = bucket.digest();
-      if (their == own) {
-        peer.strikes[i] = 0;
-        if (!theirs.partial().get(i)) {
-          restartGaps.equal(name, i);
-          store.peerTracker().same(name, i);
-        }
-      } else if (their != 0 && !bucket.hasHad(their)) {
-        if (peer.strikes[i] < STRIKES && bucket.hasHad(previous[i])) {
-          peer.strikes[i] = 0;
-        }
-        peer.strikes[i] += peer.pushed.get(i) || peer.pushedBefore.get(i) ? pushedStrike : STRIKE;
-        if (own == 0 || peer.strikes[i] >= STRIKES) {
-          peer.strikes[i] = 0;
-          peer.todo.putIfAbsent(i, new BucketPosition(i, null));
-        }
-      } else if (their != 0 && peer.strikes[i] < STRIKES) {
-        peer.strikes[i] = 0;
-      }
-      previous[i] = their;
+  /** Responds to a comparison, unless a large response to an earlier one is still on its way. */
+  private void respond(Peer peer, Compare compare, long now) {
+    if (peer.sendingDigests != null
+        && compare.since() != peer.sentVersion
+        && !peer.sendingDigests.hasExpired(now, peer.load, peer.load.sendsBulk())) {
+      return;
     }
-    peer.pushedBefore = peer.pushed;
-    peer.pushed = new BitSet();
-    peer.roundSince = now;
+    Body response = responder.respond(compare, () -> pushing(peer));
+    boolean isLarge =
+        response instanceof Digests
+            || (response instanceof ChangedDigests it && it.changed().size() > MANY_DIGESTS);
+    peer.sendingDigests = isLarge ? new LinkTimeout(COMPARE_MILLIS / 4, now) : null;
+    peer.sentVersion = responder.version();
+    send(peer, response);
+  }
+
+  private BitSet pushing(Peer peer) {
+    BitSet buckets = peer.queue.buckets();
+    if (!wantsWrites()) {
+      IntStream.range(0, Buckets.COUNT).filter(store::isChanged).forEach(buckets::set);
+    }
+    return buckets;
+  }
+
+  private void differs(Peer peer, String name, Status status, long now) {
+    for (int i = 0; i < Buckets.COUNT; i++) {
+      if (isEqual(peer, i) && !status.partial().get(i)) {
+        restartGaps.equal(name, i);
+        store.peerTracker().same(name, i);
+      }
+    }
     if (peer.pull == null) {
+      // The first round must bring all that the peer has, also while its pushes never end.
+      BitSet expected = peer.isMet ? expectedPushes(now) : new BitSet();
+      BitSet due = peer.digests.compare(store, expected, hearsAll());
+      due.stream().forEach(i -> peer.todo.putIfAbsent(i, new BucketPosition(i, null)));
+      peer.roundSince = now;
       nextPull(peer, now);
     }
+  }
+
+  private boolean isEqual(Peer peer, int bucket) {
+    return peer.digests.of(bucket) == store.bucket(bucket).digest();
+  }
+
+  /** Returns the buckets of which a push may be on its way. */
+  private BitSet expectedPushes(long now) {
+    BitSet expected = new BitSet();
+    for (Peer peer : peers.values()) {
+      expected.or(peer.digests.pushing());
+      if (peer.isResponseQueued(now)) {
+        expected.set(0, Buckets.COUNT); // its report may be queued behind a push
+      }
+    }
+    return expected;
   }
 
   private boolean hearsAll() {
@@ -532,6 +637,7 @@ final class StoreGossip {
 
   private void nextPull(Peer peer, long now) {
     peer.pull = null;
+    peer.todo.keySet().removeIf(bucket -> isEqual(peer, bucket));
     if (peer.todo.isEmpty()) {
       peer.isMet = true;
       return;
@@ -541,10 +647,16 @@ final class StoreGossip {
       if (positions.size() == BUCKETS_PER_PULL) {
         break;
       }
-      positions.add(position);
+      if (peers.values().stream().noneMatch(it -> it.isFetching(position.bucket()))) {
+        positions.add(position);
+      }
     }
-    peer.pull = new BucketPull(++lastNumber, null, store, writer, now);
-    send(peer, new PageRequest(peer.pull.number, positions));
+    if (!positions.isEmpty()) {
+      peer.pull = new BucketPull(++lastNumber, null, store, writer, interrupted, now);
+      peer.requested.clear();
+      positions.forEach(position -> peer.requested.set(position.bucket()));
+      send(peer, new PageRequest(peer.pull.number, positions));
+    }
   }
 
   private static @Nullable BucketPull pull(Peer peer, long number) {
@@ -555,6 +667,9 @@ final class StoreGossip {
     BucketPull pull = pull(peer, pages.pull());
     if (pull == null) {
       return;
+    }
+    if (pull.reading == null) {
+      peer.requested.clear();
     }
     for (Page page : pages.pages()) {
       BucketPosition more = pull.page(page, now);
@@ -573,7 +688,11 @@ final class StoreGossip {
   private void continuePull(Peer peer, BucketPull pull, boolean isFirst, long now) {
     List<BucketDots> wanted = pull.wanted(isFirst);
     if (!wanted.isEmpty()) {
-      send(peer, new DeltaRequest(pull.number, wanted));
+      if (pull.reading != null && isSlowlyFetched(pull.reading.bucket(), pull, peer)) {
+        peer.reads.remove(pull.number); // a tick repeats the read
+      } else {
+        send(peer, new DeltaRequest(pull.number, wanted));
+      }
       return;
     }
     if (pull.reading == null) {
@@ -593,6 +712,22 @@ final class StoreGossip {
     if (pull.isComplete()) {
       pull.reading.reachedBy(peer.at);
     }
+  }
+
+  /**
+   * Returns whether another pull is in a long transfer of a bucket, on a link that a read from
+   * {@code asked} may share. A peer that is much closer is behind another link.
+   */
+  private boolean isSlowlyFetched(int bucket, BucketPull read, Peer asked) {
+    for (Peer peer : peers.values()) {
+      Predicate<BucketPull> isSlow =
+          pull -> pull.hasPartOf(bucket) || (pull.isFetching(bucket) && peer.load.receivesBulk());
+      if (peer.load.minRoundTrip() <= 2 * asked.load.minRoundTrip()
+          && peer.pulls().filter(pull -> pull != read).anyMatch(isSlow)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private void given(Peer peer, DeltaResponse given, long now) {

@@ -12,6 +12,7 @@ import dev.converge.node.store.sync.StoreMessage.Part;
 import dev.converge.node.store.sync.StoreMessage.Sender;
 import dev.converge.node.store.sync.StoreSerializer;
 import dev.converge.node.store.type.WireFormatException;
+import dev.converge.pekko.peer.LinkLoad;
 import dev.converge.pekko.peer.PeerTransport;
 import dev.converge.pekko.threads.SerialExecutor;
 import java.time.Duration;
@@ -96,7 +97,7 @@ public final class StoreLoop implements AutoCloseable {
       StoreResources resources,
       CompletableFuture<Throwable> ended) {
     this.store = store;
-    this.exchange = new StoreGossip(store, writer, nodes, resources.firstRequest());
+    this.exchange = new StoreGossip(store, writer, nodes, resources.firstRequest(), this::load);
     this.buckets = resources.buckets();
     this.self = new Sender(writer.replica().name(), process, 0);
     this.thread = resources.exchange("converge-store-exchange", ended);
@@ -218,6 +219,11 @@ public final class StoreLoop implements AutoCloseable {
       }
     }
     return null;
+  }
+
+  private LinkLoad load(String peer) {
+    PeerTransport transport = transportTo(peer);
+    return transport == null ? LinkLoad.IDLE : transport.load(peer);
   }
 
   private void renew(String peer) {

@@ -7,6 +7,7 @@ import dev.converge.node.store.bucket.Page;
 import dev.converge.node.store.sync.StoreMessage.Body;
 import dev.converge.node.store.sync.StoreMessage.BucketDots;
 import dev.converge.node.store.sync.StoreMessage.BucketPosition;
+import dev.converge.node.store.sync.StoreMessage.ChangedDigests;
 import dev.converge.node.store.sync.StoreMessage.Close;
 import dev.converge.node.store.sync.StoreMessage.Compare;
 import dev.converge.node.store.sync.StoreMessage.DeltaRequest;
@@ -17,14 +18,20 @@ import dev.converge.node.store.sync.StoreMessage.PageRequest;
 import dev.converge.node.store.sync.StoreMessage.PageResponse;
 import dev.converge.node.store.sync.StoreMessage.Part;
 import dev.converge.node.store.sync.StoreMessage.Sender;
+import dev.converge.node.store.sync.StoreMessage.Status;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.IntToLongFunction;
+import java.util.function.Supplier;
 import org.apache.pekko.util.ByteString;
 
 /**
  * The responding side of {@link StoreGossip}, which serves the requests of a peer that lacks data.
- * No response depends on an earlier one, so it keeps no state for the peer. Not thread-safe.
+ * It keeps no state for any peer. Not thread-safe.
  */
 final class SyncResponder {
   private static final int MAX_MESSAGE_RUNS = 20_000;
@@ -33,34 +40,58 @@ final class SyncResponder {
 
   private final LocalStore store;
 
+  /** The digests in the last response to any peer, and the version in which each has changed. */
+  private final long[] digests = new long[Buckets.COUNT];
+
+  private final long[] changedIn = new long[Buckets.COUNT];
+  private long version;
+
   SyncResponder(LocalStore store) {
     this.store = store;
   }
 
-  /** Returns the digest of each bucket. */
-  List<Long> digests() {
-    List<Long> digests = new ArrayList<>(Buckets.COUNT);
-    for (int i = 0; i < Buckets.COUNT; i++) {
-      digests.add(store.bucket(i).digest());
-    }
-    return digests;
+  /** Returns the version of the digests in the last response that had any. */
+  long version() {
+    return version;
   }
 
   /** Returns one digest of all buckets. */
   long root() {
+    return root(i -> store.bucket(i).digest());
+  }
+
+  static long root(IntToLongFunction digestOfBucket) {
     long root = 0;
     for (int i = 0; i < Buckets.COUNT; i++) {
-      root += Digest.mix(store.bucket(i).digest() + i);
+      root += Digest.mix(digestOfBucket.applyAsLong(i) + i);
     }
     return root;
   }
 
-  /** Responds that the stores are equal, or else with the digests of all buckets. */
-  Body respond(Compare compare) {
+  /**
+   * Responds that the stores are equal, or else with the digests that the peer lacks. All of them
+   * take 32 KiB, which twice a second would fill a link of 512 kbit/s.
+   *
+   * @param pushing the buckets that are being pushed to the peer
+   */
+  Body respond(Compare compare, Supplier<BitSet> pushing) {
     BitSet partial = partial();
-    return root() == compare.root()
-        ? new Equal(partial.isEmpty())
-        : new Digests(digests(), partial);
+    if (root() == compare.root()) {
+      return new Equal(partial.isEmpty());
+    }
+    Status status = new Status(partial, pushing.get(), ++version);
+    Map<Integer, Long> changed = new TreeMap<>();
+    for (int i = 0; i < Buckets.COUNT; i++) {
+      long digest = store.bucket(i).digest();
+      changedIn[i] = digest == digests[i] ? changedIn[i] : version;
+      digests[i] = digest;
+      if (compare.since() > 0 && changedIn[i] > compare.since()) {
+        changed.put(i, digest);
+      }
+    }
+    return compare.since() == 0
+        ? new Digests(Arrays.stream(digests).boxed().toList(), status)
+        : new ChangedDigests(changed, root(i -> digests[i]), status);
   }
 
   private BitSet partial() {

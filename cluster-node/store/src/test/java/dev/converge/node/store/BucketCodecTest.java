@@ -17,8 +17,11 @@ import dev.converge.node.store.sync.StoreMessage;
 import dev.converge.node.store.sync.StoreSerializer;
 import dev.converge.node.store.type.WireFormatException;
 import java.math.BigDecimal;
+import java.util.BitSet;
+import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.Test;
@@ -165,11 +168,18 @@ class BucketCodecTest {
         List.of(new StoreMessage.Part(0, 0, delta), new StoreMessage.Part(4_095, 1L << 61, delta));
     Page page = Page.of(7, sample(), null);
     Dot dot = new Dot(R, 9);
+    BitSet ends = new BitSet();
+    ends.set(0);
+    ends.set(4_095);
+    StoreMessage.Status status = new StoreMessage.Status(BitSet.valueOf(new long[] {6}), ends, 8);
     for (StoreMessage.Body body :
         List.of(
             new StoreMessage.Push(1, true, parts),
             new StoreMessage.PushAck(2),
-            new StoreMessage.Compare(Long.MIN_VALUE),
+            new StoreMessage.Compare(Long.MIN_VALUE, 0),
+            new StoreMessage.Compare(1, 8),
+            new StoreMessage.Digests(Collections.nCopies(Buckets.COUNT, -1L), status),
+            new StoreMessage.ChangedDigests(Map.of(0, 0L, 4_095, -1L), 3, status),
             new StoreMessage.Equal(true),
             new StoreMessage.PageRequest(
                 3,
@@ -187,7 +197,7 @@ class BucketCodecTest {
       assertThat(serializer.fromBinary(bytes, serializer.manifest(message))).isEqualTo(message);
       assertThatThrownBy(() -> serializer.fromBinary(bytes, "other"))
           .isInstanceOf(IllegalArgumentException.class);
-      for (int length = 0; length < bytes.length; length++) {
+      for (int length = 0; length < bytes.length; length += 1 + bytes.length / 1_000) {
         byte[] cut = java.util.Arrays.copyOf(bytes, length);
         assertThatThrownBy(() -> serializer.fromBinary(cut, "store"))
             .isInstanceOf(WireFormatException.class);
@@ -222,7 +232,7 @@ class BucketCodecTest {
 
     StoreSerializer serializer = new StoreSerializer();
     StoreMessage message =
-        new StoreMessage(new StoreMessage.Sender("n1", 1, -7), new StoreMessage.Compare(9));
+        new StoreMessage(new StoreMessage.Sender("n1", 1, -7), new StoreMessage.Compare(9, 0));
     byte[] bytes = serializer.toBinary(message);
     assertThat(serializer.fromBinary(later(bytes, 2), "store")).isEqualTo(message);
     assertThatThrownBy(() -> serializer.fromBinary(later(bytes, 3), "store"))

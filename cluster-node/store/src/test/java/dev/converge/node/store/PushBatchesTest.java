@@ -18,8 +18,10 @@ import dev.converge.pekko.threads.SerialExecutor;
 import dev.converge.pekko.threads.ThreadScheduler;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Delayed;
@@ -71,7 +73,7 @@ class PushBatchesTest {
   }
 
   private StoreMessage.Body digestsThere() {
-    return new SyncResponder(there).respond(new StoreMessage.Compare(0));
+    return new SyncResponder(there).respond(new StoreMessage.Compare(0, 0), BitSet::new);
   }
 
   private boolean pullsAfter(StoreMessage.Body digests) {
@@ -103,6 +105,27 @@ class PushBatchesTest {
     increment(there, "k");
     assertThat(pullsAfter(digestsThere())).isFalse();
     assertThat(pullsAfter(digestsThere())).isTrue();
+  }
+
+  @Test
+  void onlyAPeerThatVersionsItsDigestsIsAskedForChangesAndAWrongResultIsDiscarded() {
+    meet();
+    List<Long> empty = Collections.nCopies(Buckets.COUNT, 0L);
+    receive(new StoreMessage.Digests(empty, status(0)));
+    assertThat(sinceOfComparisonAt(1_000)).as("an older release").isZero();
+    receive(new StoreMessage.Digests(empty, status(5)));
+    assertThat(sinceOfComparisonAt(2_000)).isEqualTo(5);
+
+    assertThat(pullsAfter(new StoreMessage.ChangedDigests(Map.of(1, 7L), 0, status(6)))).isFalse();
+    assertThat(sinceOfComparisonAt(3_000)).isZero();
+  }
+
+  private static StoreMessage.Status status(long version) {
+    return new StoreMessage.Status(new BitSet(), new BitSet(), version);
+  }
+
+  private long sinceOfComparisonAt(long millis) {
+    return ((StoreMessage.Compare) sync.step(StoreGossip.Tick.TICK, millis).get(0).body()).since();
   }
 
   @Test

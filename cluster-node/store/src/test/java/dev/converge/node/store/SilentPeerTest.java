@@ -54,7 +54,7 @@ class SilentPeerTest {
 
     Quorum write = new Quorum(1, 2, 0, DELTA, 2);
     assertThat(step(new StoreGossip.Await(write))).isEmpty();
-    assertThat(says(new StoreMessage.Compare(0)))
+    assertThat(says(new StoreMessage.Compare(0, 0)))
         .as("who waits for it waits no longer than it is away")
         .anyMatch(body -> body instanceof StoreMessage.Push push && push.isAwaited());
     assertThat(step(StoreGossip.Tick.TICK)).anyMatch(StoreMessage.Compare.class::isInstance);

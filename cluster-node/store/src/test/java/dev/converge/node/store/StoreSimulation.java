@@ -9,12 +9,14 @@ import dev.converge.node.store.sync.StoreMessage;
 import dev.converge.node.store.sync.StoreMessage.Part;
 import dev.converge.node.store.sync.StoreSerializer;
 import dev.converge.pekko.NodeClock;
+import dev.converge.pekko.peer.LinkLoad;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
@@ -49,6 +51,9 @@ final class StoreSimulation {
   private long now = 1_000;
   private long lastProcess;
   long messages;
+
+  /** If set, no message is lost or doubled, and those of one node cross this link. */
+  @Nullable SimulatedLink link;
 
   private record Flight(String from, String to, StoreMessage message, long at) {}
 
@@ -93,7 +98,13 @@ final class StoreSimulation {
           (index, state) -> store.load(index, BucketCodec.decode(BucketCodec.encode(state))));
       writer = newWriter();
       self = new StoreMessage.Sender(name, writer.life(), writer.life());
-      exchange = new StoreGossip(store, writer, nodes.size());
+      exchange =
+          new StoreGossip(
+              store,
+              writer,
+              nodes.size(),
+              0,
+              peer -> link == null ? LinkLoad.IDLE : link.load(name, peer));
       for (SimulatedNode other : nodes) {
         if (other != this && other.isUp()) {
           step(new StoreGossip.Up(other.name, other.self.system()));
@@ -135,6 +146,14 @@ final class StoreSimulation {
         throw new AssertionError("a message of " + bytes.length + " bytes");
       }
       StoreMessage read = (StoreMessage) SERIALIZER.fromBinary(bytes, "store");
+      if (link != null) {
+        link.send(
+            name,
+            outgoing.peer(),
+            bytes.length,
+            delay -> flights.add(new Flight(name, outgoing.peer(), read, now + delay)));
+        return;
+      }
       int copies = random.nextInt(100) < 10 ? 0 : random.nextInt(100) < 5 ? 2 : 1;
       for (int i = 0; i < copies; i++) {
         long delay = random.nextInt(20) == 0 ? random.nextInt(2_000) : random.nextInt(20);
@@ -278,10 +297,28 @@ final class StoreSimulation {
     cuts.clear();
   }
 
+  /** Replaces the connections of a node, which loses what they have queued. */
+  void reconnect(SimulatedNode node) {
+    Objects.requireNonNull(link).clear();
+    flights.removeIf(it -> it.from().equals(node.name) || it.to().equals(node.name));
+    for (SimulatedNode other : nodes) {
+      if (other != node) {
+        node.step(new StoreGossip.Down(other.name, other.self.system()));
+        other.step(new StoreGossip.Down(node.name, node.self.system()));
+        node.step(new StoreGossip.Up(other.name, other.self.system()));
+        other.step(new StoreGossip.Up(node.name, node.self.system()));
+      }
+    }
+  }
+
   /** Advances time: messages arrive, clocks tick, and writes are pushed and saved. */
   void pass(long millis) {
     for (long end = now + millis; now < end; ) {
-      now += 1 + random.nextInt(10);
+      int step = 1 + random.nextInt(10);
+      now += step;
+      if (link != null) {
+        link.pass(step);
+      }
       List<Flight> due = new ArrayList<>();
       flights.removeIf(flight -> flight.at() <= now && due.add(flight));
       for (Flight flight : due) {

@@ -1,6 +1,7 @@
 package dev.converge.node.store.region;
 
 import dev.converge.pekko.Partition;
+import dev.converge.pekko.peer.LinkLoad;
 import dev.converge.pekko.peer.PeerTransport;
 import java.util.function.Consumer;
 
@@ -29,6 +30,11 @@ record ShareTransport(PeerTransport transport, Partition partition) implements P
   @Override
   public void onNewWay(Consumer<String> listener) {
     transport.onNewWay(replica -> listener.accept(partition.id().nodeName(replica)));
+  }
+
+  @Override
+  public LinkLoad load(String peer) {
+    return transport.load(partition.id().replicaName(peer));
   }
 
   @Override

@@ -1,7 +1,10 @@
 package dev.converge.node.store.sync;
 
+import dev.converge.pekko.peer.LinkLoad;
+import dev.converge.pekko.peer.Traffic;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
@@ -21,10 +24,15 @@ public final class PeerQueue {
   /** The maximum size of the queue, including awaited deltas. */
   static final int MAX_BYTES = 8 << 20;
 
-  /** A batch that is not acknowledged in this time is considered lost. */
+  /** A batch that is not acknowledged in this time is lost, unless it waits for the link. */
   static final long LOST_AFTER_MILLIS = 1_000;
 
   private static final int MAX_PARTS = 1_000;
+
+  /** Upper estimates of what a message and each of its parts add to the deltas. */
+  private static final int MESSAGE_BYTES = 300;
+
+  private static final int PART_BYTES = 16;
 
   /**
    * A delta to push.
@@ -55,7 +63,8 @@ public final class PeerQueue {
   private final Deque<Item> queue = new ArrayDeque<>();
   private long queuedBytes;
   private @Nullable Batch inFlight;
-  private long sentAt;
+  private boolean isBulkInFlight;
+  private final LinkTimeout timeout = new LinkTimeout(LOST_AFTER_MILLIS, 0);
   private final LongSupplier numbers;
 
   /**
@@ -100,6 +109,16 @@ public final class PeerQueue {
     return batch.items();
   }
 
+  /** Returns the buckets of the items that are queued or in flight. */
+  public BitSet buckets() {
+    BitSet buckets = new BitSet();
+    queue.forEach(item -> buckets.set(item.bucket()));
+    if (inFlight != null) {
+      inFlight.items().forEach(item -> buckets.set(item.bucket()));
+    }
+    return buckets;
+  }
+
   /** Drops all items, including awaited ones. */
   public void clear() {
     inFlight = null;
@@ -108,9 +127,9 @@ public final class PeerQueue {
   }
 
   /** Abandons a batch that has timed out, keeping only the awaited items of it and of the queue. */
-  public void tick(long nowMillis) {
+  public void tick(long nowMillis, LinkLoad load) {
     Batch lost = inFlight;
-    if (lost == null || nowMillis - sentAt < LOST_AFTER_MILLIS) {
+    if (lost == null || !timeout.hasExpired(nowMillis, load, isBulkInFlight && load.sendsBulk())) {
       return;
     }
     inFlight = null;
@@ -128,7 +147,7 @@ public final class PeerQueue {
       return Optional.empty();
     }
     List<Item> items = new ArrayList<>();
-    long bytes = 0;
+    int bytes = 0;
     while (!queue.isEmpty() && items.size() < MAX_PARTS) {
       int size = queue.element().delta().size();
       if (bytes > 0 && bytes + size > BATCH_BYTES) {
@@ -138,7 +157,9 @@ public final class PeerQueue {
       bytes += size;
     }
     queuedBytes -= bytes;
-    sentAt = nowMillis;
+    isBulkInFlight =
+        Traffic.ofLength(MESSAGE_BYTES + items.size() * PART_BYTES + bytes) == Traffic.BULK;
+    timeout.restart(nowMillis);
     Batch batch = new Batch(numbers.getAsLong(), items);
     inFlight = batch;
     return Optional.of(batch);

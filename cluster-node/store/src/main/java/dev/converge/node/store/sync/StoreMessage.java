@@ -5,6 +5,7 @@ import dev.converge.node.store.bucket.DotRuns;
 import dev.converge.node.store.bucket.Page;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Map;
 import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
@@ -58,8 +59,9 @@ public record StoreMessage(Sender from, Body body) {
    * Requests a comparison of the two stores.
    *
    * @param root the digest of all of the sender's buckets
+   * @param since the version of the receiver's digests that the sender has; 0 for none
    */
-  public record Compare(long root) implements Body {}
+  public record Compare(long root, long since) implements Body {}
 
   /**
    * Reports that the stores are equal.
@@ -72,9 +74,28 @@ public record StoreMessage(Sender from, Body body) {
    * The digests of the buckets, sent when the stores differ.
    *
    * @param digests by bucket
-   * @param partial the buckets in which the sender has unsaved changes that the digest omits
+   * @param status what else the sender reports
    */
-  public record Digests(List<Long> digests, BitSet partial) implements Body {}
+  public record Digests(List<Long> digests, Status status) implements Body {}
+
+  /**
+   * The digests that have changed since the version in a {@link Compare}.
+   *
+   * @param changed by bucket
+   * @param root the digest of all buckets, with which the receiver checks its result
+   * @param status what else the sender reports
+   */
+  public record ChangedDigests(Map<Integer, Long> changed, long root, Status status)
+      implements Body {}
+
+  /**
+   * What accompanies digests. Releases up to 0.6.0 send only {@code partial}.
+   *
+   * @param partial the buckets in which the sender has unsaved changes that the digest omits
+   * @param pushing the buckets for which the sender has a push to the receiver queued or in flight
+   * @param version the version of the digests; 0 if the sender cannot report changes
+   */
+  public record Status(BitSet partial, BitSet pushing, long version) {}
 
   /**
    * Requests the pages of some buckets.

@@ -13,6 +13,7 @@ import dev.converge.node.store.bucket.Page;
 import dev.converge.node.store.sync.StoreMessage.Body;
 import dev.converge.node.store.sync.StoreMessage.BucketDots;
 import dev.converge.node.store.sync.StoreMessage.BucketPosition;
+import dev.converge.node.store.sync.StoreMessage.ChangedDigests;
 import dev.converge.node.store.sync.StoreMessage.Close;
 import dev.converge.node.store.sync.StoreMessage.Closed;
 import dev.converge.node.store.sync.StoreMessage.Compare;
@@ -26,11 +27,15 @@ import dev.converge.node.store.sync.StoreMessage.Part;
 import dev.converge.node.store.sync.StoreMessage.Push;
 import dev.converge.node.store.sync.StoreMessage.PushAck;
 import dev.converge.node.store.sync.StoreMessage.Sender;
+import dev.converge.node.store.sync.StoreMessage.Status;
 import dev.converge.node.store.type.StoreFormat;
 import dev.converge.node.store.type.WireFormatException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.apache.pekko.serialization.SerializerWithStringManifest;
@@ -61,6 +66,13 @@ public final class StoreSerializer extends SerializerWithStringManifest {
 
   /** Sent only between the partitions of regions, so releases without regions never see it. */
   private static final int RANGE_DIGESTS = 12;
+
+  /** Sent only to a peer that has given its digests a version. */
+  private static final int COMPARE_SINCE = 13;
+
+  private static final int CHANGED_DIGESTS = 14;
+
+  private static final int BUCKET_SET_BYTES = Buckets.COUNT / Byte.SIZE;
 
   @Override
   public int identifier() {
@@ -98,7 +110,11 @@ public final class StoreSerializer extends SerializerWithStringManifest {
     } else if (body instanceof PushAck ack) {
       out.writeByte(PUSH_ACK).writeVarint(ack.batch());
     } else if (body instanceof Compare compare) {
-      out.writeByte(COMPARE).writeLong(compare.root());
+      if (compare.since() == 0) {
+        out.writeByte(COMPARE).writeLong(compare.root());
+      } else {
+        out.writeByte(COMPARE_SINCE).writeLong(compare.root()).writeVarint(compare.since());
+      }
     } else if (body instanceof Equal equal) {
       out.writeByte(EQUAL).writeBoolean(equal.isAll());
     } else if (body instanceof Digests digests) {
@@ -110,7 +126,13 @@ public final class StoreSerializer extends SerializerWithStringManifest {
       for (long digest : digests.digests().subList(buckets.first(), buckets.end())) {
         out.writeLong(digest);
       }
-      out.writeBytes(digests.partial().toByteArray());
+      out.writeBytes(asOneBucketSet(digests.status()));
+    } else if (body instanceof ChangedDigests digests) {
+      writeAll(
+          out.writeByte(CHANGED_DIGESTS),
+          List.copyOf(digests.changed().entrySet()),
+          (o, it) -> o.writeVarint(it.getKey()).writeLong(it.getValue()));
+      writeStatus(out.writeLong(digests.root()), digests.status());
     } else if (body instanceof PageRequest request) {
       out.writeByte(PAGE_REQUEST).writeVarint(request.pull());
       writeAll(
@@ -133,6 +155,31 @@ public final class StoreSerializer extends SerializerWithStringManifest {
       out.writeByte(CLOSED);
       writeAll(out, closed.buckets(), (o, bucket) -> o.writeVarint(bucket));
     }
+  }
+
+  private static BinaryWriter writeStatus(BinaryWriter out, Status status) {
+    writeBuckets(out, status.partial());
+    writeBuckets(out, status.pushing());
+    return out.writeVarint(status.version());
+  }
+
+  /** Writes the distances between the buckets, so that a few cost only a few bytes. */
+  private static void writeBuckets(BinaryWriter out, BitSet buckets) {
+    out.writeVarint(buckets.cardinality());
+    for (int last = 0, i = buckets.nextSetBit(0); i >= 0; last = i, i = buckets.nextSetBit(i + 1)) {
+      out.writeVarint(i - last);
+    }
+  }
+
+  /**
+   * Appends the status to the bits of the partial buckets. Older releases ignore bits beyond the
+   * last bucket, whereas the first release would refuse any other addition.
+   */
+  private static byte[] asOneBucketSet(Status status) {
+    byte[] rest = writeStatus(new BinaryWriter(), status).toByteArray();
+    byte[] all = Arrays.copyOf(status.partial().toByteArray(), BUCKET_SET_BYTES + rest.length);
+    System.arraycopy(rest, 0, all, BUCKET_SET_BYTES, rest.length);
+    return all;
   }
 
   private static void writeWanted(BinaryWriter out, BucketDots wanted) {
@@ -193,7 +240,9 @@ public final class StoreSerializer extends SerializerWithStringManifest {
       case PUSH ->
           new Push(in.readNatural(), in.readBoolean(), readAll(in, 2, StoreSerializer::part));
       case PUSH_ACK -> new PushAck(in.readNatural());
-      case COMPARE -> new Compare(in.readLong());
+      case COMPARE -> new Compare(in.readLong(), 0);
+      case COMPARE_SINCE -> new Compare(in.readLong(), in.readNatural());
+      case CHANGED_DIGESTS -> changedDigests(in);
       case EQUAL -> new Equal(in.readBoolean());
       case DIGESTS -> digests(in, BucketRange.ALL);
       case RANGE_DIGESTS -> digests(in, new BucketRange(bucket(in), in.readInt(Buckets.COUNT)));
@@ -221,7 +270,33 @@ public final class StoreSerializer extends SerializerWithStringManifest {
     for (int i = 0; i < Buckets.COUNT; i++) {
       digests.add(buckets.contains(i) ? in.readLong() : 0L);
     }
-    return new Digests(digests, BitSet.valueOf(in.readBytes()));
+    byte[] set = in.readBytes();
+    if (set.length <= BUCKET_SET_BYTES) {
+      return new Digests(digests, new Status(BitSet.valueOf(set), new BitSet(), 0));
+    }
+    byte[] rest = Arrays.copyOfRange(set, BUCKET_SET_BYTES, set.length);
+    return new Digests(digests, status(new BinaryReader(rest, DecodingLimits.DEFAULT)));
+  }
+
+  private static ChangedDigests changedDigests(BinaryReader in) {
+    Map<Integer, Long> changed = new TreeMap<>();
+    for (int left = in.readCount(1 + Long.BYTES); left > 0; left--) {
+      changed.put(bucket(in), in.readLong());
+    }
+    return new ChangedDigests(changed, in.readLong(), status(in));
+  }
+
+  private static Status status(BinaryReader in) {
+    return new Status(buckets(in), buckets(in), in.readNatural());
+  }
+
+  private static BitSet buckets(BinaryReader in) {
+    BitSet buckets = new BitSet();
+    for (int bucket = 0, left = in.readCount(1); left > 0; left--) {
+      bucket += in.readInt(Buckets.COUNT - 1 - bucket);
+      buckets.set(bucket);
+    }
+    return buckets;
   }
 
   private static <T> List<T> readAll(

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.node.store.sync.PeerQueue.Batch;
 import dev.converge.node.store.sync.PeerQueue.Item;
+import dev.converge.pekko.peer.LinkLoad;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.Test;
@@ -47,12 +48,26 @@ class PeerQueueTest {
     Item waits = awaited(2);
     queue.add(waits, 0);
     queue.add(item(3, 10), 0);
-    queue.tick(PeerQueue.LOST_AFTER_MILLIS - 1);
+    queue.tick(PeerQueue.LOST_AFTER_MILLIS - 1, LinkLoad.IDLE);
     assertThat(queue.next(0)).isEmpty();
-    queue.tick(PeerQueue.LOST_AFTER_MILLIS);
+    queue.tick(PeerQueue.LOST_AFTER_MILLIS, LinkLoad.IDLE);
     assertThat(queue.next(1_000).orElseThrow().items()).containsExactly(waits);
-    queue.tick(2_000);
+    queue.tick(2_000, LinkLoad.IDLE);
     assertThat(queue.next(2_000).orElseThrow().items()).containsExactly(waits);
+  }
+
+  @Test
+  void onABusyLinkOnlyALargeBatchGetsMoreTimeAndItsLossIsStillNoticed() {
+    LinkLoad busy = new LinkLoad(false, true, false, false, 0, 0);
+    queue.add(item(1, 10), 0);
+    queue.tick(1_000, busy);
+    assertThat(queue.isIdle()).isTrue();
+
+    queue.add(item(1, 100_000), 1_000);
+    queue.tick(60_000, busy);
+    assertThat(queue.isIdle()).isFalse();
+    queue.tick(120_000, busy);
+    assertThat(queue.isIdle()).isTrue();
   }
 
   @Test
