@@ -77,7 +77,7 @@ final class CatchUp {
   private boolean copyAll(String peer) throws InterruptedException {
     boolean isComplete = true;
     try {
-      for (int shard = 0; shard < FileStore.SHARDS; shard++) {
+      for (int shard : peers.differingShards(peer, store)) {
         EntityKey after = BEFORE_ALL;
         Map<EntityKey, Set<String>> page;
         do {

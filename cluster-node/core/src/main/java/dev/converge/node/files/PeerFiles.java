@@ -3,24 +3,30 @@ package dev.converge.node.files;
 import dev.converge.crdt.binary.BinaryReader;
 import dev.converge.crdt.binary.BinaryWriter;
 import dev.converge.crdt.binary.DecodingLimits;
+import dev.converge.crdt.platform.Sha256;
 import dev.converge.pekko.EntityKey;
 import dev.converge.pekko.PeerQuestions;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
 /**
  * The requests for files between nodes, over the links that replicate entities. Each topic ends
- * with the version of its format. Thread-safe; nothing blocks.
+ * with the version of its format. Thread-safe; only {@link #differingShards} blocks.
  */
 final class PeerFiles {
   /** A key, and whether the peer should copy the file if it lacks it. Response: a boolean. */
@@ -31,6 +37,9 @@ final class PeerFiles {
 
   /** A shard, and the last entity of the previous page. Response: keys; none after the end. */
   private static final String LIST = "files-list-1";
+
+  /** Nothing. Response: the number and the digest of each shard that has files. */
+  private static final String SHARDS = "files-shards-1";
 
   /** Small enough not to delay other large responses on the same connection for long. */
   static final int PIECE_BYTES = 256 << 10;
@@ -69,11 +78,35 @@ final class PeerFiles {
             return in.readNBytes(PIECE_BYTES);
           }
         });
+    answer(SHARDS, executor, request -> digests(store));
     answer(
         LIST,
         executor,
         request ->
             page(store, request.readInt(FileStore.SHARDS - 1), EntityKey.of(request.readString())));
+  }
+
+  private static byte[] digests(FileStore store) throws IOException {
+    BinaryWriter digests = new BinaryWriter();
+    for (int shard = 0; shard < FileStore.SHARDS; shard++) {
+      long digest = digest(store, shard);
+      if (digest != 0) {
+        digests.writeVarint(shard).writeLong(digest);
+      }
+    }
+    return digests.toByteArray();
+  }
+
+  /** Returns the sum of the hashes of a shard's keys. */
+  private static long digest(FileStore store, int shard) throws IOException {
+    long sum = 0;
+    for (EntityKey entity : store.entities(shard)) {
+      for (String hash : store.list(entity).keySet()) {
+        byte[] key = new FileKey(entity, hash).writeTo(new BinaryWriter()).toByteArray();
+        sum += ByteBuffer.wrap(Sha256.digest().digest(key)).getLong();
+      }
+    }
+    return sum;
   }
 
   private static byte[] page(FileStore store, int shard, EntityKey after) throws IOException {
@@ -118,6 +151,25 @@ final class PeerFiles {
   CompletionStage<byte[]> read(String peer, FileKey key, long offset) {
     byte[] request = key.writeTo(new BinaryWriter()).writeVarint(offset).toByteArray();
     return questions.ask(peer, READ, request, SLOW);
+  }
+
+  /** Returns the shards in which a peer may have files that {@code own} lacks. Blocks. */
+  List<Integer> differingShards(String peer, FileStore own) throws InterruptedException {
+    List<Integer> shards = new ArrayList<>();
+    try {
+      BinaryReader in =
+          reader(questions.ask(peer, SHARDS, new byte[0], SLOW).toCompletableFuture().get());
+      while (in.remaining() > 0) {
+        int shard = in.readInt(FileStore.SHARDS - 1);
+        if (in.readLong() != digest(own, shard)) {
+          shards.add(shard);
+        }
+      }
+      return shards;
+    } catch (ExecutionException | IOException e) {
+      // Releases up to 0.6.0 do not know the request, and a slow disk may not answer it in time.
+      return IntStream.range(0, FileStore.SHARDS).boxed().toList();
+    }
   }
 
   /** Returns the hashes of the next entities of a shard, in order. */
