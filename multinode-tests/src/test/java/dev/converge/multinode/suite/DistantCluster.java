@@ -159,6 +159,8 @@ final class DistantCluster implements AutoCloseable {
           .log(node)
           .lines()
           .filter(line -> line.contains("suspending ") || line.contains(" ms ahead of "))
+          // Until it has its copy, a joiner gives no watermarks, and final writes must go on.
+          .filter(line -> !line.contains(": still joining for "))
           .forEach(warnings::add);
     }
     return warnings;

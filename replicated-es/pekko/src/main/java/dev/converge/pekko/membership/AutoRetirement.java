@@ -219,7 +219,7 @@ final class AutoRetirement {
           "{} {}: {} for {} s (converge.replicas.{}-after)",
           action == Action.RETIRE ? "retiring" : "suspending",
           silent,
-          stalls.stalledFor(limit).isEmpty() ? "unreachable" : "holding finality back",
+          cause(silent),
           limit.toSeconds(),
           action.verb);
     }
@@ -233,6 +233,13 @@ final class AutoRetirement {
           isProposing = false;
           LOG.warn("cannot {} {} yet: {}", action.verb, silent, error.getMessage());
         });
+  }
+
+  private String cause(Set<ReplicaId> silent) {
+    if (!stalls.stalledFor(limit).isEmpty()) {
+      return "holding finality back";
+    }
+    return silent.stream().allMatch(peers::isAlive) ? "still joining" : "unreachable";
   }
 
   static byte[] encode(Set<ReplicaId> silent) {

@@ -128,6 +128,7 @@ record LinkAdapter(MembershipContext context, Incarnation incarnation) implement
   @Override
   public void told(
       ReplicaId from, long epoch, VersionVector held, Map<ReplicaId, Promise> promises) {
+    incarnation.peers().reported(from.name(), epoch);
     Member member = incarnation.member();
     if (!context.isOver() && member != null && incarnation.peers().isOfSameSet(from)) {
       incarnation.confirmations().confirmed(from, held);

@@ -7,7 +7,9 @@ import dev.converge.pekko.membership.codec.NodeDescription;
 import dev.converge.pekko.membership.codec.VersionedReader;
 import dev.converge.pekko.membership.codec.VersionedWriter;
 import dev.converge.pekko.wire.WireException;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Supplier;
@@ -28,6 +30,9 @@ final class Peers {
   private final Supplier<TreeSet<ReplicaId>> first;
   private final Map<String, Bootstrap.Peer> met = new TreeMap<>();
   private final Map<String, String> addresses = new TreeMap<>();
+
+  /** The peers whose last status message had an epoch. */
+  private final Set<String> withEpoch = new HashSet<>();
 
   /**
    * Creates an empty list of peers.
@@ -189,11 +194,34 @@ final class Peers {
     for (String peer : context.link.peers()) {
       if (context.link.isReachable(peer)) {
         boolean isSame = context.link.replicaOf(peer).filter(this::isOfSameSet).isPresent();
-        if (all || !isSame) {
+        if (all || (!isSame && !awaitsJoin(peer))) {
           send(peer, new Message.Hello(description(), !isSame));
         }
       }
     }
+  }
+
+  /** Records the epoch that a peer has reported; -1 if it has none. */
+  void reported(String peer, long epoch) {
+    if (epoch < 0) {
+      withEpoch.remove(peer);
+    } else {
+      withEpoch.add(peer);
+    }
+  }
+
+  /**
+   * Returns whether nothing changes between this node and a peer until one of them has joined.
+   * Asking meanwhile would take much of a narrow link from the copy.
+   */
+  private boolean awaitsJoin(String peer) {
+    Bootstrap.Peer known = met.get(peer);
+    NodeDescription.State there = known == null ? null : known.description().state();
+    return state.get() == NodeDescription.State.JOINING
+        ? there == NodeDescription.State.FORMED
+        : state.get() == NodeDescription.State.FORMED
+            && there == NodeDescription.State.JOINING
+            && !withEpoch.contains(peer);
   }
 
   void send(String peer, Message message) {
