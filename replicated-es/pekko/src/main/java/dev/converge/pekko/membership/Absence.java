@@ -179,18 +179,18 @@ final class Absence implements Resumption.Listener {
   }
 
   /** Returns the phase of the return; null if this member is not absent. */
-  @Nullable String phase() {
+  @Nullable ReplicaPhase phase() {
     if (resumption.isCopying()) {
-      return "copying";
+      return ReplicaPhase.COPYING;
     }
     if (reopening.holdsWrites() && !reopening.isLeaving()) {
-      return "returning";
+      return ReplicaPhase.RETURNING;
     }
     if (epochs.roster().suspended().contains(context.self())) {
-      return "suspended";
+      return ReplicaPhase.SUSPENDED;
     }
     if (isResuming) {
-      return "returning";
+      return ReplicaPhase.RETURNING;
     }
     return null;
   }

@@ -38,6 +38,52 @@ import org.slf4j.LoggerFactory;
  * The lifecycle of one incarnation: unformed or joining, then a member, then ended. Calls from the
  * peer link arrive through {@link LinkAdapter}. Called on the loop, except for {@link #start} and
  * the methods marked as thread-safe.
+ *
+ * <p>A process starts in the {@link ReplicaPhase} that its journal implies: unformed if that is
+ * new, and checking if it may have lost commits. A replica with unrecovered writes in its attic is
+ * recovering before it becomes active.
+ *
+ * <table>
+ * <caption>The states of a replica, and their transitions</caption>
+ * <tr><th>State</th><th>Commands</th><th>On</th><th>Becomes</th></tr>
+ * <tr><td rowspan="2">unformed</td><td rowspan="2">Accepted after asking the peers</td>
+ *       <td>the configured nodes found a set</td><td>active</td></tr>
+ *   <tr><td>the peers have a set</td><td>joining</td></tr>
+ * <tr><td rowspan="2">joining</td><td rowspan="2">Refused</td>
+ *       <td>its join record, and a copy of a journal</td><td>active</td></tr>
+ *   <tr><td>it had written, or its copy is too old</td><td>over</td></tr>
+ * <tr><td rowspan="3">checking</td><td rowspan="3">Refused</td>
+ *       <td>all members report, and nothing is missing</td><td>active</td></tr>
+ *   <tr><td>a peer has more</td><td>fetching</td></tr>
+ *   <tr><td>its {@link Succession successor} is admitted</td><td>over</td></tr>
+ * <tr><td>fetching</td><td>Refused</td>
+ *       <td>all lost rows are stored</td><td>checking or active</td></tr>
+ * <tr><td rowspan="3">active</td><td rowspan="3">Accepted</td>
+ *       <td>it learns of its suspension or retirement</td><td>suspended</td></tr>
+ *   <tr><td>a peer has more of its log</td><td>fetching</td></tr>
+ *   <tr><td>its database loses commits</td><td>over</td></tr>
+ * <tr><td rowspan="4">suspended</td><td rowspan="4">Accepted</td>
+ *       <td>a quorum, and it can {@link Reopening reopen} its log</td><td>returning</td></tr>
+ *   <tr><td>a quorum, and a successor can keep its journal</td><td>over</td></tr>
+ *   <tr><td>a quorum, and it needs a copy ({@link Resumption})</td><td>copying</td></tr>
+ *   <tr><td>a quorum, and it is retired</td><td>over</td></tr>
+ * <tr><td rowspan="2">copying</td><td rowspan="2">Accepted</td>
+ *       <td>the copy is complete</td><td>over</td></tr>
+ *   <tr><td>the copy fails</td><td>suspended</td></tr>
+ * <tr><td rowspan="3">returning</td><td rowspan="3">Refused</td>
+ *       <td>its admission and its join record</td><td>active</td></tr>
+ *   <tr><td>it loses the quorum before asking to reopen</td><td>suspended</td></tr>
+ *   <tr><td>as a successor, it gets another tail</td><td>copying or over</td></tr>
+ * <tr><td>recovering</td><td>Refused</td>
+ *       <td>each write of the attic is stored, or has an alarm</td><td>active</td></tr>
+ * <tr><td>any</td><td></td>
+ *       <td>its log has forked, or an operator lets it rejoin</td><td>over</td></tr>
+ * <tr><td rowspan="4">over</td><td rowspan="4">Refused</td>
+ *       <td>a restart with an empty journal</td><td>joining</td></tr>
+ *   <tr><td>a restart with a {@link Handover}</td><td>returning</td></tr>
+ *   <tr><td>a restart as an admitted successor</td><td>active</td></tr>
+ *   <tr><td>a restart after lost commits</td><td>checking</td></tr>
+ * </table>
  */
 final class Incarnation {
   /** The name of the stored summary of joins and floors. */

@@ -27,7 +27,6 @@ import dev.converge.pekko.wire.LogRow;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -608,14 +607,14 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener {
   }
 
   /** Returns the phase for {@link ReplicasStatus}. */
-  String phase() {
-    String absent = absence.phase();
+  ReplicaPhase phase() {
+    ReplicaPhase absent = absence.phase();
     if (absent != null) {
       return absent;
     }
     return accepts && !recovery.isDone()
-        ? "recovering"
-        : lifecycle.phase().name().toLowerCase(Locale.ROOT);
+        ? ReplicaPhase.RECOVERING
+        : ReplicaPhase.of(lifecycle.phase());
   }
 
   LifecycleDriver lifecycle() {

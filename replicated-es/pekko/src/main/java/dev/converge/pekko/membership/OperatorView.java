@@ -10,7 +10,6 @@ import dev.converge.pekko.membership.codec.NodeDescription;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -65,7 +64,8 @@ final class OperatorView {
       return new ReplicasStatus(
           context.self(),
           -1,
-          state.name().toLowerCase(Locale.ROOT),
+          (state == NodeDescription.State.UNFORMED ? ReplicaPhase.UNFORMED : ReplicaPhase.JOINING)
+              .text(),
           refusal,
           List.of(),
           HybridTimestamp.ZERO,
@@ -96,7 +96,7 @@ final class OperatorView {
     return new ReplicasStatus(
         context.self(),
         member.set().epoch(),
-        member.phase(),
+        member.phase().text(),
         refusal,
         members,
         finalTime,
