@@ -19,6 +19,12 @@ function cpuOfTree(pid) {
   }
 }
 
+/** Returns the bytes that a process has read and written, in files and on sockets. */
+function bytesOf(pid) {
+  const counts = fs.readFileSync(`/proc/${pid}/io`, 'utf8').matchAll(/^[rw]char: (\d+)$/gm);
+  return [...counts].reduce((sum, [, count]) => sum + Number(count), 0);
+}
+
 function postgresqlProgram(name) {
   const debian = '/usr/lib/postgresql';
   const directory = process.env.PGBIN ?? path.join(debian, fs.readdirSync(debian).toSorted().at(-1), 'bin');
@@ -123,6 +129,8 @@ async function startNode(self, all, partitions, server, command, { headers, env,
     },
     /** Returns the CPU time of the node and of its database server, in microseconds. */
     cpu: () => cpuOfTree(child.pid) + (server?.cpu() ?? 0),
+    /** Returns the bytes that the node has read and written: on links, in files, and to its database server. */
+    bytes: () => bytesOf(child.pid),
     gcLog: () => fs.readFileSync(gcLog, 'utf8'),
     threads: () => fs.readdirSync(`/proc/${child.pid}/task`).length,
     /** Forces a full collection, and returns the MB of heap that it leaves. */

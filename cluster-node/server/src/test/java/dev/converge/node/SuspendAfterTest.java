@@ -323,5 +323,8 @@ class SuspendAfterTest {
     awaitActive(0, 1, 2);
     cluster.settle();
     awaitConfirmations(2, 2 * round * ORDERS);
+    assertThat(cluster.node(2).partitions().open())
+        .as("a return in place")
+        .anyMatch(it -> Handover.removedTailOf(it.database()).isPresent());
   }
 }

@@ -53,6 +53,12 @@ interface DatabaseLocation {
   /** Works like {@link #moveUp}, and makes the closed next database the current one. */
   void promoteNext(ReplicaId former);
 
+  /** Moves the closed next database to the former ones, atomically and durably. */
+  void moveNextUp(ReplicaId former);
+
+  /** Undoes {@link #moveNextUp}, if that was done. */
+  void dropAttic(ReplicaId former);
+
   /** Completes a {@link #promoteNext} that a crash has interrupted. */
   default void finishPromotion() {}
 
@@ -123,16 +129,32 @@ interface DatabaseLocation {
 
     @Override
     public void moveUp(ReplicaId former) {
+      moveUp(folder, former);
+    }
+
+    @Override
+    public void moveNextUp(ReplicaId former) {
+      moveUp(nextFolder(), former);
+    }
+
+    @Override
+    public void dropAttic(ReplicaId former) {
+      if (Files.isDirectory(place(former))) {
+        deleteFiles(place(former), NAME);
+      }
+    }
+
+    private void moveUp(Path source, ReplicaId former) {
       Path directory = place(former);
       try {
         Files.createDirectories(directory);
-        file(folder, NAME).moveTo(file(directory, NAME));
+        file(source, NAME).moveTo(file(directory, NAME));
       } catch (IOException e) {
         throw new JournalException(
             "cannot move the database of "
                 + former
                 + " from "
-                + folder
+                + source
                 + " to "
                 + directory
                 + "; move it manually, then start the node: "
@@ -271,6 +293,18 @@ interface DatabaseLocation {
     @Override
     public void promoteNext(ReplicaId former) {
       attic.promoteNext(former);
+    }
+
+    @Override
+    public void moveNextUp(ReplicaId former) {
+      attic.moveNext(former);
+    }
+
+    @Override
+    public void dropAttic(ReplicaId former) {
+      if (!present.dialect().isFile()) {
+        attic.dropMoved(former);
+      }
     }
   }
 }

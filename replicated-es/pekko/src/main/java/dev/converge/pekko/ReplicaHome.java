@@ -32,8 +32,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>If the database's incarnation has ended, opening moves it to the attic and creates an empty
  * one. A database with a successor incarnation stays in place under the new id. A suspended member
- * may prepare the <em>next</em> database beside its own, which then takes the place of the empty
- * one. After a crash at any point, the next open resumes the operation. Not thread-safe.
+ * moves only its tail to the attic ({@link InPlaceReturn}), or prepares a copy as the <em>next</em>
+ * database beside its own, which then takes the place of the empty one. After a crash at any point,
+ * the next open resumes the operation. Not thread-safe.
  */
 public final class ReplicaHome implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaHome.class);
@@ -139,6 +140,7 @@ public final class ReplicaHome implements AutoCloseable {
     JournalDatabase database = present.get();
     List<JournalDatabase> attics = new ArrayList<>();
     try {
+      InPlaceReturn.discardAttempt(database, place);
       if (Replicas.isOver(database)) {
         ReplicaId former = database.self();
         database.close();
@@ -159,7 +161,7 @@ public final class ReplicaHome implements AutoCloseable {
       }
       Handover handover = Handover.dueIn(database).orElse(null);
       if (handover != null) {
-        handOver(handover, database, place);
+        handOver(handover, database, place, present);
         database = present.get();
       }
       place.dropNext();
@@ -179,10 +181,19 @@ public final class ReplicaHome implements AutoCloseable {
   /**
    * Gives a suspended member's place to its successor, unless the copy is gone. Closes {@code old}.
    */
-  private static void handOver(Handover handover, JournalDatabase old, DatabaseLocation place) {
+  private static void handOver(
+      Handover handover,
+      JournalDatabase old,
+      DatabaseLocation place,
+      Supplier<JournalDatabase> present) {
+    if (handover.way() == Handover.Way.WITHOUT_TAIL) {
+      InPlaceReturn.run(
+          handover, old, place, present, () -> openNext(place, old, old.self().incarnation()));
+      return;
+    }
     ReplicaId successor = handover.successor();
     Map<String, String> renamed = HookMarks.renamedAfter(old.self());
-    if (!handover.isToCopy()) {
+    if (handover.way() == Handover.Way.SAME_JOURNAL) {
       old.handOver(successor, handover.states(old), renamed);
       LOG.info("{} returns as {}, with the same journal", old.self(), successor);
       return;

@@ -1,13 +1,14 @@
 package dev.converge.node.access;
 
-import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.node.derived.DerivedFile;
 import dev.converge.node.derived.DerivedTables;
+import dev.converge.node.derived.Renewal;
 import dev.converge.pekko.SessionToken;
 import dev.converge.pekko.journal.JournalGroup;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -100,7 +101,8 @@ final class GroupFile implements AutoCloseable {
       VersionVector grantedAt) {}
 
   private final DerivedTables tables;
-  private final String owner;
+  private final Renewal renewal;
+  private final String rules;
   private final Supplier<VersionVector> held;
   private final VersionVector heldAtOpening;
 
@@ -125,13 +127,14 @@ final class GroupFile implements AutoCloseable {
    */
   GroupFile(
       Path directory,
-      ReplicaId self,
+      Renewal renewal,
       String rules,
       Set<String> indexes,
       Supplier<VersionVector> held,
       JournalGroup group)
       throws SQLException {
-    this.owner = self.name() + '~' + self.incarnation() + ' ' + rules;
+    this.renewal = renewal;
+    this.rules = rules;
     this.held = held;
     this.heldAtOpening = held.get();
     this.format = indexes.isEmpty() ? FORMAT : FORMAT_WITH_KEYS;
@@ -177,21 +180,46 @@ final class GroupFile implements AutoCloseable {
           if (row.getInt("format") != FORMAT && row.getInt("format") != FORMAT_WITH_KEYS) {
             throw new SQLException("it has format version " + row.getInt("format"));
           }
-          if (!owner.equals(row.getString("owner"))) {
+          String[] owner = row.getString("owner").split(" ", 2);
+          if (owner.length < 2 || !rules.equals(owner[1]) || !renewal.accepts(owner[0])) {
             throw new SQLException("it belongs to other access rules or another incarnation");
           }
-          if (!held.get().covers(positions(row.getString("seen")))) {
+          if (!held.get().covers(renewal.cut(positions(row.getString("seen"))))) {
             throw new SQLException("it includes events that the journal has lost");
           }
           progress =
               new Progress(
-                  positions(row.getString("up_to")),
+                  renewal.cut(positions(row.getString("up_to"))),
                   row.getString("build_after"),
                   step,
                   row.getInt("is_marked") != 0,
-                  positions(row.getString("granted_at")));
+                  renewal.cut(positions(row.getString("granted_at"))));
           return false;
         });
+    if (renewal.isDue()) {
+      cutSteps(sql);
+    }
+  }
+
+  /** Keeps each step covering the one before. Only the newest ones can name removed rows. */
+  private void cutSteps(StatementCache sql) throws SQLException {
+    Map<Long, VersionVector> steps = new HashMap<>();
+    sql.query(
+        "SELECT number, up_to FROM step ORDER BY number DESC",
+        row -> {
+          VersionVector upTo = positions(row.getString(2));
+          VersionVector kept = renewal.cut(upTo);
+          if (!kept.equals(upTo)) {
+            steps.put(row.getLong(1), kept);
+          }
+          return !kept.equals(upTo);
+        });
+    for (Map.Entry<Long, VersionVector> step : steps.entrySet()) {
+      sql.update(
+          "UPDATE step SET up_to = ? WHERE number = ?",
+          SessionToken.of(step.getValue()).text(),
+          step.getKey());
+    }
   }
 
   /** Stores the progress. States may be newer than {@link #upTo}, but not newer than "seen". */
@@ -203,13 +231,17 @@ final class GroupFile implements AutoCloseable {
     sql.update(
         "REPLACE INTO progress VALUES (?, ?, ?, ?, ?, ?, ?)",
         format,
-        owner,
+        renewal.owner() + ' ' + rules,
         SessionToken.of(next.upTo()).text(),
         SessionToken.of(held.get()).text(),
         next.buildAfter(),
         next.isMarked() ? 1 : 0,
         SessionToken.of(next.grantedAt()).text());
     return next;
+  }
+
+  Renewal renewal() {
+    return renewal;
   }
 
   /** Returns the log positions up to which every row is reflected in the entries. */

@@ -3,13 +3,13 @@ package dev.converge.node.access;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.node.derived.JournalFollower;
 import dev.converge.node.derived.ManagedFile;
+import dev.converge.node.derived.Renewal;
 import dev.converge.node.index.IndexDefinition;
 import dev.converge.node.security.access.AccessRules;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.entity.LocalRef;
 import dev.converge.pekko.journal.JournalDatabase;
-import dev.converge.pekko.membership.Handover;
 import dev.converge.pekko.wire.LogRow;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -63,7 +63,7 @@ final class GroupFollower extends JournalFollower<GroupUpdater> {
     GroupFile file =
         new GroupFile(
             directory,
-            Handover.journalIdOf(journal),
+            Renewal.of(journal),
             rules.hash(),
             indexes.keySet(),
             journal::held,

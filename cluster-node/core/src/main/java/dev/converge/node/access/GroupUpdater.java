@@ -4,6 +4,7 @@ import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.fold.UserCode;
 import dev.converge.node.changes.KeyPage;
 import dev.converge.node.derived.PendingChanges;
+import dev.converge.node.derived.Renewal;
 import dev.converge.node.derived.Updater;
 import dev.converge.node.entity.Document.Status;
 import dev.converge.node.index.IndexDefinition;
@@ -218,6 +219,11 @@ final class GroupUpdater implements Updater {
   }
 
   @Override
+  public Renewal renewal() {
+    return file.renewal();
+  }
+
+  @Override
   public void saveProgress() throws SQLException {
     file.saveProgress();
   }
@@ -304,7 +310,7 @@ final class GroupUpdater implements Updater {
     if (!isWanted.getAsBoolean()) {
       throw new CancellationException();
     }
-    if (partition.database().isErased(key)) {
+    if (partition.database().isErased(key) || isRemoved(key)) {
       return new Judged(key, Link.none(key), Set.of(), Map.of(), true, sortKeys(type, null, true));
     }
     if (needsState(type.name())) {
@@ -318,6 +324,11 @@ final class GroupUpdater implements Updater {
             : judgeState(type, key, known, reached).sortKeys();
     return new Judged(
         key, new Link(key, Status.LIVE, null, parent), Set.of(), Map.of(), true, keys);
+  }
+
+  /** Returns whether all events of an entity were in a removed tail. */
+  private boolean isRemoved(String key) {
+    return file.renewal().isDue() && !partition.database().persistenceIds(key, "", 1).contains(key);
   }
 
   private Judged judgeState(

@@ -4,9 +4,9 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.node.derived.ManagedFile;
+import dev.converge.node.derived.Renewal;
 import dev.converge.pekko.journal.JournalDatabase;
 import dev.converge.pekko.journal.JournalException;
-import dev.converge.pekko.membership.Handover;
 import dev.converge.pekko.threads.ThreadScheduler;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -78,11 +78,7 @@ public final class ScopeFollower {
   private ScopeIndex index(@Nullable VersionVector start) throws SQLException, IOException {
     try {
       return new ScopeIndex(
-          directory,
-          Handover.journalIdOf(log),
-          start == null ? log.held() : start,
-          log::log,
-          log.group());
+          directory, Renewal.of(log), start == null ? log.held() : start, log::log, log.group());
     } catch (SQLException | JournalException e) {
       if (ManagedFile.isDamage(e)) {
         throw e;

@@ -5,6 +5,7 @@ import dev.converge.crdt.clock.VersionVector;
 import dev.converge.node.derived.DerivedFile;
 import dev.converge.node.derived.LogPage;
 import dev.converge.node.derived.ManagedFile;
+import dev.converge.node.derived.Renewal;
 import dev.converge.pekko.SessionToken;
 import dev.converge.pekko.journal.JournalGroup;
 import dev.converge.pekko.journal.Tables;
@@ -43,7 +44,7 @@ final class ScopeIndex implements ManagedFile.Open {
   private record Progress(VersionVector since, VersionVector upTo) {}
 
   private final Tables tables;
-  private final ReplicaId self;
+  private final Renewal renewal;
   private final Rows rows;
   private Progress progress;
 
@@ -59,9 +60,9 @@ final class ScopeIndex implements ManagedFile.Open {
   }
 
   /** Opens the index, or begins one at {@code held} if there is none that fits this journal. */
-  ScopeIndex(Path directory, ReplicaId self, VersionVector held, Rows rows, JournalGroup group)
+  ScopeIndex(Path directory, Renewal renewal, VersionVector held, Rows rows, JournalGroup group)
       throws SQLException {
-    this.self = self;
+    this.renewal = renewal;
     this.rows = rows;
     this.tables = Tables.open(file(directory).address(), ScopeIndex::definitions, group);
     try {
@@ -74,16 +75,22 @@ final class ScopeIndex implements ManagedFile.Open {
 
   private Progress resume(Connection connection, VersionVector held) throws SQLException {
     try (Statement statement = connection.createStatement()) {
+      Progress stored = null;
       try (ResultSet row = statement.executeQuery("SELECT replica, since, up_to FROM progress")) {
-        if (row.next() && row.getString(1).equals(name(self))) {
-          VersionVector upTo = SessionToken.parse(row.getString(3)).positions();
-          if (held.covers(upTo)) {
-            return new Progress(SessionToken.parse(row.getString(2)).positions(), upTo);
-          }
+        if (row.next() && renewal.accepts(row.getString(1))) {
+          stored =
+              new Progress(
+                  renewal.cut(SessionToken.parse(row.getString(2)).positions()),
+                  renewal.cut(SessionToken.parse(row.getString(3)).positions()));
         }
       }
-      statement.execute("DELETE FROM latest");
+      // An entry from a removed row stays. It stands for the entity's earlier rows in that log.
+      renewal.end();
       statement.execute("DELETE FROM progress");
+      if (stored != null && held.covers(stored.upTo())) {
+        return save(connection, stored);
+      }
+      statement.execute("DELETE FROM latest");
     }
     return save(connection, new Progress(held, held));
   }
@@ -91,7 +98,7 @@ final class ScopeIndex implements ManagedFile.Open {
   private Progress save(Connection connection, Progress next) throws SQLException {
     try (PreparedStatement put =
         connection.prepareStatement("REPLACE INTO progress VALUES (?, ?, ?)")) {
-      put.setString(1, name(self));
+      put.setString(1, renewal.owner());
       put.setString(2, SessionToken.of(next.since()).text());
       put.setString(3, SessionToken.of(next.upTo()).text());
       put.executeUpdate();

@@ -8,6 +8,7 @@ import dev.converge.crdt.clock.VersionVector;
 import dev.converge.edge.protocol.Filter;
 import dev.converge.node.changes.KeyPage;
 import dev.converge.node.changes.KeySelection;
+import dev.converge.node.derived.Renewal;
 import dev.converge.node.entity.Document.Status;
 import dev.converge.node.security.access.AccessRules;
 import dev.converge.node.security.access.Chain.Link;
@@ -65,7 +66,13 @@ class DeferredMarksTest {
   }
 
   private GroupFile open(String name) throws SQLException {
-    return new GroupFile(folder.resolve(name), SELF, "rules", Set.of("i"), () -> at(held), group);
+    return new GroupFile(
+        folder.resolve(name),
+        new Renewal(SELF, Optional.empty()),
+        "rules",
+        Set.of("i"),
+        () -> at(held),
+        group);
   }
 
   private static GroupChanges write(GroupFile file, long lsn, Judged entity) throws SQLException {

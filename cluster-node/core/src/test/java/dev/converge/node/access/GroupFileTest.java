@@ -8,6 +8,7 @@ import dev.converge.crdt.clock.VersionVector;
 import dev.converge.edge.protocol.Filter;
 import dev.converge.node.changes.KeyPage;
 import dev.converge.node.changes.KeySelection;
+import dev.converge.node.derived.Renewal;
 import dev.converge.node.entity.Document.Status;
 import dev.converge.node.security.access.Chain;
 import dev.converge.node.security.access.Chain.Link;
@@ -23,6 +24,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -48,7 +50,8 @@ class GroupFileTest {
   }
 
   private GroupFile open(Path folder, String rules) throws SQLException {
-    return new GroupFile(folder, SELF, rules, Set.of(), () -> at(held), group);
+    return new GroupFile(
+        folder, new Renewal(SELF, Optional.empty()), rules, Set.of(), () -> at(held), group);
   }
 
   private GroupChanges write(GroupFile file, GroupFile.Change change) throws SQLException {

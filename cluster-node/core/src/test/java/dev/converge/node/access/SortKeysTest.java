@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.node.derived.Renewal;
 import dev.converge.node.index.KeyRange;
 import dev.converge.node.index.KeyRange.Position;
 import dev.converge.node.index.SortedCandidates;
@@ -56,7 +57,12 @@ class SortKeysTest {
 
   private GroupFile open(String... indexes) throws SQLException {
     return new GroupFile(
-        folder, ReplicaId.of("n"), "rules", Set.of(indexes), VersionVector::empty, group);
+        folder,
+        new Renewal(ReplicaId.of("n"), Optional.empty()),
+        "rules",
+        Set.of(indexes),
+        VersionVector::empty,
+        group);
   }
 
   private static void write(GroupFile file, GroupFile.Change change) throws SQLException {

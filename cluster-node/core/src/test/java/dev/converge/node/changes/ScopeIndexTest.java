@@ -7,6 +7,7 @@ import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.edge.protocol.Filter;
 import dev.converge.node.derived.ManagedFile;
+import dev.converge.node.derived.Renewal;
 import dev.converge.pekko.journal.JournalGroup;
 import dev.converge.pekko.journal.Tables;
 import dev.converge.pekko.partition.PartitionLayout;
@@ -17,6 +18,7 @@ import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
@@ -44,7 +46,7 @@ class ScopeIndexTest {
   private ScopeIndex open(ReplicaId self) throws SQLException {
     return new ScopeIndex(
         folder,
-        self,
+        new Renewal(self, Optional.empty()),
         held,
         (origin, after, rows, bytes) ->
             journal.stream()

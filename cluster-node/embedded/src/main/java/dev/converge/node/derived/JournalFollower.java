@@ -258,9 +258,11 @@ public abstract class JournalFollower<U extends Updater> implements StateReader.
     if (updater.upTo().covers(heldAtOpening)) {
       updater.update(repaired, Map.of(), updater.upTo());
       repaired.clear();
+      renew(updater);
     }
     Remaining remaining = updater.build();
-    if (remaining != Remaining.REQUIRED && repaired.isEmpty()) {
+    boolean isRenewing = updater.renewal().isDue();
+    if (remaining != Remaining.REQUIRED && repaired.isEmpty() && !isRenewing) {
       reached = new Progress(updater.upTo(), batch.invalidations());
     }
     long now = worker.nanoTime();
@@ -269,7 +271,16 @@ public abstract class JournalFollower<U extends Updater> implements StateReader.
       updater.saveProgress();
       savedAt = now;
     }
-    return remaining != Remaining.NOTHING || !updater.upTo().covers(batch.to());
+    return isRenewing || remaining != Remaining.NOTHING || !updater.upTo().covers(batch.to());
+  }
+
+  private void renew(U updater) throws SQLException {
+    Renewal renewal = updater.renewal();
+    if (renewal.isDue()) {
+      updater.update(renewal.page(), Map.of(), updater.upTo());
+      renewal.advance();
+      updater.saveProgress();
+    }
   }
 
   /** Takes the previous host's file, unless that is done. The first update does so. Blocks. */

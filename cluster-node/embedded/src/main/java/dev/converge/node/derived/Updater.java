@@ -43,6 +43,9 @@ public interface Updater extends ManagedFile.Open {
   /** Indexes a page of the entities that no new row names: for a build, or as a retry. */
   Remaining build() throws SQLException;
 
+  /** Returns the entities whose entries are from before the removal of a tail. */
+  Renewal renewal();
+
   /** Does periodic work, if any is due at this monotonic time. */
   default void maintain(long nanoTime) throws SQLException {}
 

@@ -1,9 +1,9 @@
 package dev.converge.node.index;
 
-import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.node.derived.DerivedFile;
 import dev.converge.node.derived.DerivedTables;
+import dev.converge.node.derived.Renewal;
 import dev.converge.node.index.IndexCatalog.Stored;
 import dev.converge.node.index.KeyRange.Position;
 import dev.converge.node.index.TextTables.Rewrite;
@@ -45,7 +45,7 @@ final class IndexFile implements AutoCloseable {
               + " PRIMARY KEY (sort_key, id)) WITHOUT ROWID");
 
   private final DerivedTables tables;
-  private final String replica;
+  private final Renewal renewal;
   private final Supplier<VersionVector> held;
 
   private final AtomicLong scrubbed = new AtomicLong();
@@ -68,12 +68,12 @@ final class IndexFile implements AutoCloseable {
    */
   IndexFile(
       Path directory,
-      ReplicaId self,
+      Renewal renewal,
       Supplier<VersionVector> held,
       List<IndexDefinition> indexes,
       JournalGroup group)
       throws SQLException {
-    this.replica = self.name() + '~' + self.incarnation();
+    this.renewal = renewal;
     this.held = held;
     this.textIndexes = indexes.stream().filter(IndexDefinition::isText).toList();
     this.upTo = held.get(); // a new file gets the earlier rows from its builds
@@ -101,13 +101,13 @@ final class IndexFile implements AutoCloseable {
         if (row.getInt("format") != FORMAT && row.getInt("format") != FORMAT_WITH_TEXT) {
           throw new SQLException("it has format version " + row.getInt("format"));
         }
-        if (!replica.equals(row.getString("replica"))) {
+        if (!renewal.accepts(row.getString("replica"))) {
           throw new SQLException("it belongs to another incarnation");
         }
-        if (!upTo.covers(SessionToken.parse(row.getString("seen")).positions())) {
+        if (!upTo.covers(renewal.cut(SessionToken.parse(row.getString("seen")).positions()))) {
           throw new SQLException("it includes events that the journal has lost");
         }
-        upTo = SessionToken.parse(row.getString("up_to")).positions();
+        upTo = renewal.cut(SessionToken.parse(row.getString("up_to")).positions());
         stamp = row.getLong("stamp");
         erasures = row.getLong("needs_scrub");
       }
@@ -127,7 +127,7 @@ final class IndexFile implements AutoCloseable {
     try (PreparedStatement put =
         connection.prepareStatement("REPLACE INTO progress VALUES (?, ?, ?, ?, ?, ?)")) {
       put.setInt(1, textIndexes.isEmpty() ? FORMAT : FORMAT_WITH_TEXT);
-      put.setString(2, replica);
+      put.setString(2, renewal.owner());
       put.setString(3, SessionToken.of(upTo).text());
       put.setString(4, SessionToken.of(held.get()).text());
       put.setLong(5, stamp);
@@ -172,6 +172,10 @@ final class IndexFile implements AutoCloseable {
 
   void saveProgress() throws SQLException {
     tables.write(this::save);
+  }
+
+  Renewal renewal() {
+    return renewal;
   }
 
   Stored stored(IndexDefinition index) {

@@ -2,6 +2,7 @@ package dev.converge.node.index;
 
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.node.derived.PendingChanges.Change;
+import dev.converge.node.derived.Renewal;
 import dev.converge.node.derived.Updater;
 import dev.converge.node.index.KeyRange.Position;
 import dev.converge.pekko.Partition;
@@ -167,6 +168,11 @@ final class IndexUpdater implements Updater {
     return file.read(
         connection ->
             IndexReads.scan(connection, number, retry.markers(), IndexReads.ALL_IDS, false, limit));
+  }
+
+  @Override
+  public Renewal renewal() {
+    return file.renewal();
   }
 
   @Override

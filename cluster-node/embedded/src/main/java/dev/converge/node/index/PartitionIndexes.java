@@ -3,8 +3,8 @@ package dev.converge.node.index;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.node.derived.JournalFollower;
 import dev.converge.node.derived.ManagedFile;
+import dev.converge.node.derived.Renewal;
 import dev.converge.pekko.journal.JournalDatabase;
-import dev.converge.pekko.membership.Handover;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -37,8 +37,7 @@ final class PartitionIndexes extends JournalFollower<IndexUpdater> {
   protected IndexUpdater open() throws SQLException {
     List<IndexDefinition> all = types.stream().flatMap(type -> type.indexes().stream()).toList();
     IndexFile file =
-        new IndexFile(
-            directory, Handover.journalIdOf(journal), journal::held, all, journal.group());
+        new IndexFile(directory, Renewal.of(journal), journal::held, all, journal.group());
     try {
       return new IndexUpdater(file, partition(), types, () -> !isClosed());
     } catch (SQLException | RuntimeException e) {

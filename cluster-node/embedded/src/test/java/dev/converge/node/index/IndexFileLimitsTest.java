@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.node.derived.Renewal;
 import dev.converge.node.entity.ListType;
 import dev.converge.node.index.KeyRange.Position;
 import dev.converge.pekko.EntityType;
@@ -18,6 +19,7 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -46,7 +48,8 @@ class IndexFileLimitsTest {
   }
 
   private IndexFile open() throws SQLException {
-    return new IndexFile(folder, SELF, () -> held, List.of(INDEX), group);
+    return new IndexFile(
+        folder, new Renewal(SELF, Optional.empty()), () -> held, List.of(INDEX), group);
   }
 
   private static void put(IndexFile file, String id, int value) throws SQLException {

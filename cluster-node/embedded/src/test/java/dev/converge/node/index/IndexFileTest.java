@@ -10,6 +10,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.fold.EventContext;
+import dev.converge.node.derived.Renewal;
 import dev.converge.node.entity.ListType;
 import dev.converge.node.index.KeyRange.Position;
 import dev.converge.node.json.Json;
@@ -95,7 +96,8 @@ class IndexFileTest {
   }
 
   private IndexFile open(ReplicaId self, IndexDefinition... indexes) throws SQLException {
-    return new IndexFile(folder, self, () -> held, List.of(indexes), group);
+    return new IndexFile(
+        folder, new Renewal(self, Optional.empty()), () -> held, List.of(indexes), group);
   }
 
   private static void put(IndexFile file, String id, JsonNode state, IndexDefinition... indexes)

@@ -10,6 +10,7 @@ import dev.converge.crdt.binary.BinaryReader;
 import dev.converge.crdt.binary.BinaryWriter;
 import dev.converge.crdt.binary.DecodingLimits;
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.node.derived.Renewal;
 import dev.converge.node.index.IndexQuery.Match;
 import dev.converge.node.index.KeyRange.Position;
 import dev.converge.node.json.Json;
@@ -28,6 +29,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -56,7 +58,13 @@ class TextIndexTest {
   }
 
   private void open(IndexDefinition index) throws SQLException {
-    file = new IndexFile(folder, IndexFileTest.SELF, VersionVector::empty, List.of(index), group);
+    file =
+        new IndexFile(
+            folder,
+            new Renewal(IndexFileTest.SELF, Optional.empty()),
+            VersionVector::empty,
+            List.of(index),
+            group);
   }
 
   @AfterEach

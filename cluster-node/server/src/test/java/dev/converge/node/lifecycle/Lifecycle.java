@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import dev.converge.node.NodeInternals;
 import dev.converge.node.config.DatabaseConfig;
 import dev.converge.node.lifecycle.ClockedCluster.Deployment;
 import dev.converge.node.lifecycle.TroubledDevice.Trouble;
@@ -13,6 +14,7 @@ import dev.converge.node.testing.Desk;
 import dev.converge.node.testing.Requests.Response;
 import dev.converge.node.testing.Waits;
 import dev.converge.pekko.membership.BootId;
+import dev.converge.pekko.membership.Handover;
 import dev.converge.pekko.wire.Forms;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -172,6 +174,7 @@ final class Lifecycle implements AutoCloseable {
     }
     if (hasReboot) {
       take(new Step("a node is suspended", this::suspension));
+      take(new Step("a node returns with a tail", this::tail));
       take(new Step("a node is released", this::release));
     }
     take(new Step("end", this::end));
@@ -376,6 +379,33 @@ final class Lifecycle implements AutoCloseable {
     cluster.pass(Duration.ofDays(2));
     traffic();
     cluster.start(deployment(versions[2]), 2);
+  }
+
+  /** Only the isolated node writes, so the later positions of its events change no state. */
+  private void tail() {
+    deliverEverything();
+    consumers.allowRepeats();
+    cluster.node(2).faults().cut(Set.of(cluster.name(0), cluster.name(1)));
+    for (int i = 0; i < 8; i++) {
+      write(2, oracle.everything());
+    }
+    batch(2, oracle.everything());
+    cluster.write(2, "counter/unrelated", json("{'command':'increment'}")).expect(200);
+    Waits.await("the suspension")
+        .until(
+            () ->
+                NodeInternals.partitions(cluster.node(0)).open().stream()
+                    .noneMatch(it -> it.replicas().suspended().isEmpty()));
+    cluster.node(2).faults().heal();
+    Waits.await("a return with the same journal")
+        .ignoreExceptions()
+        .until(
+            () ->
+                cluster.node(2).isReady()
+                    && NodeInternals.partitions(cluster.node(2)).open().stream()
+                        .anyMatch(it -> Handover.removedTailOf(it.database()).isPresent())
+                    && NodeInternals.partitions(cluster.node(0)).open().stream()
+                        .noneMatch(it -> it.replicas().hasPendingTail()));
   }
 
   /** The others compact what the absent node lacks, so it returns on a copy. */

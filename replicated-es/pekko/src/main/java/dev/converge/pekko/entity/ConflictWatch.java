@@ -4,10 +4,12 @@ import dev.converge.crdt.clock.VersionVector;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.entity.command.LiveEntity;
 import dev.converge.pekko.journal.JournalException;
+import dev.converge.pekko.journal.RemovedTail;
 import dev.converge.pekko.wire.CborRecords;
 import dev.converge.pekko.wire.Keys;
 import dev.converge.pekko.wire.LogRow;
 import dev.converge.pekko.wire.WireException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -62,12 +64,13 @@ final class ConflictWatch {
       byte[] bytes = runtime.log().state(STATE).orElse(null);
       if (bytes != null) {
         Conflicts stored = CborRecords.readPartial(bytes, Conflicts.class);
-        progress =
-            new ConflictScan.Progress(
-                CborRecords.vector(stored.scanned()),
-                stored.notLoaded(),
-                stored.sweeps(),
-                stored.types());
+        VersionVector scanned = CborRecords.vector(stored.scanned());
+        List<String> pending = new ArrayList<>(stored.notLoaded());
+        if (!runtime.log().held().covers(scanned)) {
+          // The removed events may have opened or resolved conflicts.
+          RemovedTail.in(runtime.log()).ifPresent(tail -> pending.addAll(tail.keys()));
+        }
+        progress = new ConflictScan.Progress(scanned, pending, stored.sweeps(), stored.types());
         stored.keys().stream().filter(key -> !runtime.isErased(key)).forEach(conflicted::add);
         setAside.putAll(stored.setAside());
         setAside.keySet().retainAll(conflicted);

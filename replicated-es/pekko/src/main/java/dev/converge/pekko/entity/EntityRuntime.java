@@ -10,7 +10,6 @@ import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityErasedException;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.EntityUnavailableException;
-import dev.converge.pekko.Erasure;
 import dev.converge.pekko.entity.command.EventRecovery;
 import dev.converge.pekko.entity.command.WaitingLimit;
 import dev.converge.pekko.entity.command.WriteProgress;
@@ -459,12 +458,12 @@ public final class EntityRuntime implements EntityHost {
   /** See {@link dev.converge.pekko.membership.ReplicasHost#recover}. */
   public CompletionStage<Dot> recover(
       String key, EventRecord former, OriginId name, CausalContext seen) {
-    if (Erased.isErased(former) || isErased(key)) {
+    if (Erased.isErased(former) || (isErased(key) && !Erased.isRecord(former))) {
       return CompletableFuture.completedFuture(former.dot()); // erased events are not recovered
     }
     recoveredType(key);
     if (Erased.isRecord(former)) {
-      return erase(key, Erasure.of(former).reason()).thenApply(EventRecord::dot);
+      return ErasureRecovery.run(this, key, former);
     }
     return recover(new LostWrite(key, List.of(former), name, seen), work -> give(key, work))
         .thenApply(result -> result.written().get(0));

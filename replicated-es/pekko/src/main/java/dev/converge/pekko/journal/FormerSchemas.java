@@ -140,13 +140,18 @@ public final class FormerSchemas {
 
   private String moveAside(Connection connection, String schema, ReplicaId former)
       throws SQLException {
+    String formerSchema = atticOf(schema, former);
+    requireOwner(connection, address, schema);
+    execute(connection, "CREATE SCHEMA " + quoted(formerSchema));
+    moveTables(connection, schema, formerSchema);
+    return formerSchema;
+  }
+
+  private static String atticOf(String schema, ReplicaId former) throws SQLException {
     String formerSchema = schema + FORMER_INFIX + former.incarnation();
     if (formerSchema.getBytes(StandardCharsets.UTF_8).length > LONGEST_NAME) {
       throw new SQLException("the schema name " + formerSchema + " is too long");
     }
-    requireOwner(connection, address, schema);
-    execute(connection, "CREATE SCHEMA " + quoted(formerSchema));
-    moveTables(connection, schema, formerSchema);
     return formerSchema;
   }
 
@@ -209,6 +214,34 @@ public final class FormerSchemas {
             drop(connection, next);
           }
           return schema;
+        });
+  }
+
+  /** Makes the next tables those of a former incarnation, and leaves the present ones. */
+  public void moveNext(ReplicaId former) {
+    transaction(
+        "move the unreplicated writes of " + former + " to a separate schema",
+        (connection, schema) -> {
+          String formerSchema = atticOf(schema, former);
+          requireOwner(connection, address, schema);
+          execute(
+              connection,
+              "ALTER SCHEMA " + quoted(schema + NEXT) + " RENAME TO " + quoted(formerSchema));
+          return formerSchema;
+        });
+  }
+
+  /** Undoes {@link #moveNext}, if that was done. */
+  public void dropMoved(ReplicaId former) {
+    transaction(
+        "drop the unused schema of " + former,
+        (connection, schema) -> {
+          String formerSchema = schema + FORMER_INFIX + former.incarnation();
+          if (numbered(connection, schema + FORMER_INFIX).contains(formerSchema)) {
+            requireOwner(connection, address, schema);
+            drop(connection, formerSchema);
+          }
+          return formerSchema;
         });
   }
 

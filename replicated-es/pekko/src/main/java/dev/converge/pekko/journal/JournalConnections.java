@@ -215,7 +215,7 @@ public final class JournalConnections implements AutoCloseable {
    * particular. The classes of SQLSTATE: connection, transaction state (which includes a read-only
    * server), authorization, shutdown.
    */
-  static boolean isOfServer(SQLException error) {
+  public static boolean isOfServer(SQLException error) {
     String state = error.getSQLState();
     return error instanceof SQLTransientException
         || (state != null && Stream.of("08", "25", "28", "57P").anyMatch(state::startsWith));

@@ -257,13 +257,25 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
    */
   public void handOver(
       ReplicaId successor, Map<String, byte[]> states, Map<String, String> renamed) {
+    handOver(successor, states, renamed, connection -> 0);
+  }
+
+  /** Works like the other overload, and begins the transaction with further statements. */
+  void handOver(
+      ReplicaId successor,
+      Map<String, byte[]> states,
+      Map<String, String> renamed,
+      WriteAccess.Work<?> first) {
     commits.finish();
     commits.close();
     try {
       WriteAccess writing = connections.writing();
       int next = replicas.numberOf(writing, successor);
       writing.transaction(
-          connection -> HandOver.run(connection, replicas.numberOf(self), next, states, renamed));
+          connection -> {
+            first.run(connection);
+            return HandOver.run(connection, replicas.numberOf(self), next, states, renamed);
+          });
     } catch (SQLException e) {
       throw new JournalException(
           "cannot continue " + self + " as " + successor + ": " + e.getMessage(), e);

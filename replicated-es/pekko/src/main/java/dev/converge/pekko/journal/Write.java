@@ -7,6 +7,7 @@ import dev.converge.pekko.journal.row.Row;
 import dev.converge.pekko.journal.write.Batch;
 import dev.converge.pekko.journal.write.Job;
 import dev.converge.pekko.journal.write.LogHead;
+import dev.converge.pekko.wire.Erased;
 import dev.converge.pekko.wire.EventRecord;
 import dev.converge.pekko.wire.LogEntry;
 import dev.converge.pekko.wire.LogRow;
@@ -49,11 +50,16 @@ public record Write(String persistenceId, List<Row> rows, CompletableFuture<Void
   @Override
   @SuppressWarnings("NullAway") // null is the only value of Void
   public Runnable plan(Batch batch) {
-    if (batch.isErased(persistenceId)) {
+    if (batch.isErased(persistenceId) && !isMissingRecord(batch)) {
       throw new ErasedException(persistenceId);
     }
     batch.take(appendTo(batch.head(), batch.after()));
     return () -> done.complete(null);
+  }
+
+  private boolean isMissingRecord(Batch batch) {
+    EventRecord first = rows.get(0).event();
+    return first != null && Erased.isRecord(first) && batch.lacksErasureRecord(persistenceId);
   }
 
   /**

@@ -113,12 +113,11 @@ final class Absence implements Resumption.Listener {
   }
 
   @Override
-  public void handOver(ReplicaId successor, boolean isToCopy, long recalledIn) {
+  public void handOver(ReplicaId successor, Handover.Way way, long recalledIn) {
     if (!member.isOver()) {
       member.stop();
-      boolean isIntact = !isToCopy && lossCheck.isIntact();
-      listener.handOver(
-          new Handover(successor, isToCopy, isIntact ? journalId : successor, recalledIn));
+      boolean isIntact = way != Handover.Way.COPY && lossCheck.isIntact();
+      listener.handOver(new Handover(successor, way, isIntact ? journalId : successor, recalledIn));
     }
   }
 

@@ -66,7 +66,8 @@ record FormerJournal(long after, long givenUpUntilMillis, List<String> doubts) {
                       || (origin.name().equals(former.self().name())
                           && cutOffs.containsKey(origin));
               long held = cutOffs.getOrDefault(origin, present.held().get(origin));
-              if (isOrphan && !others.contains(origin) && mayHaveEvent(former, origin, held)) {
+              boolean isRecovered = origin.equals(former.self()) || others.contains(origin);
+              if (isOrphan && !isRecovered && mayHaveEvent(former, origin, held)) {
                 doubts.add("rows %d to %d of %s".formatted(held + 1, end, origin));
               }
             });

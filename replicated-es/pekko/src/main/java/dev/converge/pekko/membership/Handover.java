@@ -4,6 +4,7 @@ import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.membership.Membership;
+import dev.converge.pekko.journal.RemovedTail;
 import dev.converge.pekko.journal.ReplicaLog;
 import dev.converge.pekko.membership.codec.MembershipCodec;
 import dev.converge.pekko.membership.codec.VersionedReader;
@@ -12,6 +13,7 @@ import dev.converge.pekko.membership.frontier.LogSummary;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
 
 /**
  * A suspended member's stored decision to continue as its next incarnation. It takes effect when
@@ -19,22 +21,53 @@ import java.util.TreeMap;
  *
  * <p>For Converge's own modules; not part of the API.
  *
- * @param isToCopy whether the successor has a copy of a member's journal, instead of this one
- * @param journalId the successor's {@link #journalIdOf}
+ * @param journalId the {@link #journalIdOf} with which derived files are valid for the successor;
+ *     for {@link Way#WITHOUT_TAIL}, once they are renewed
  * @param recalledIn the epoch of the recall after which the copy was begun; 0 if there was none
  */
-public record Handover(
-    ReplicaId successor, boolean isToCopy, ReplicaId journalId, long recalledIn) {
+public record Handover(ReplicaId successor, Way way, ReplicaId journalId, long recalledIn) {
   static final String STATE = "handover";
   private static final int FORMAT_VERSION = 1;
   private static final int WITH_RECALL = 2;
 
+  /** Stored only until the tail is removed. Older releases must not open the journal meanwhile. */
+  private static final int REMOVES_TAIL = 3;
+
+  /** The journal that the successor gets. */
+  public enum Way {
+    /** This one, which has no tail. */
+    SAME_JOURNAL,
+    /** This one, after its {@link Tail} has moved to the attic. */
+    WITHOUT_TAIL,
+    /** A copy of a member's. */
+    COPY
+  }
+
   /** Returns the handover that is due in a journal. Blocks on the database. */
   public static Optional<Handover> dueIn(ReplicaLog log) {
-    return in(log)
-        .filter(it -> it.successor.incarnation() > log.self().incarnation())
+    return pendingIn(log)
         // A command that was in flight may have committed after the decision.
-        .filter(it -> it.isToCopy || !membershipIn(log).roster().hasTail(log.held()));
+        .filter(
+            it -> it.way != Way.SAME_JOURNAL || !membershipIn(log).roster().hasTail(log.held()));
+  }
+
+  private static Optional<Handover> pendingIn(ReplicaLog log) {
+    return in(log).filter(it -> it.successor.incarnation() > log.self().incarnation());
+  }
+
+  /** Returns whether the removal of a journal's tail is due. Blocks on the database. */
+  public static boolean removesTailOf(ReplicaLog log) {
+    return pendingIn(log).filter(it -> it.way == Way.WITHOUT_TAIL).isPresent();
+  }
+
+  /** Replaces this decision by one for a copy, which the member makes once it runs again. */
+  public CompletionStage<Void> askForCopy(ReplicaLog log) {
+    return log.putState(STATE, new Handover(successor, Way.COPY, successor, 0).encode());
+  }
+
+  /** Returns whether this incarnation has decided on a copy that it does not have. May block. */
+  static boolean wantedCopy(ReplicaLog log) {
+    return pendingIn(log).filter(it -> it.way == Way.COPY).isPresent();
   }
 
   /** Returns whether a journal belongs to a successor that has not begun yet. May block. */
@@ -54,6 +87,11 @@ public record Handover(
         .orElse(log.self());
   }
 
+  /** Returns what a journal lost when it got its {@link #journalIdOf}, if known. May block. */
+  public static Optional<RemovedTail> removedTailOf(ReplicaLog log) {
+    return RemovedTail.in(log).filter(it -> it.after().equals(journalIdOf(log)));
+  }
+
   /** Returns the {@link #recalledIn} with which a journal was handed over, or 0. May block. */
   static long recallOf(ReplicaLog log) {
     return in(log)
@@ -66,7 +104,7 @@ public record Handover(
     return log.state(STATE).map(Handover::decode);
   }
 
-  private static Membership membershipIn(ReplicaLog log) {
+  static Membership membershipIn(ReplicaLog log) {
     return Membership.of(MembershipCodec.durable(log.state(Epochs.STATE).orElseThrow()));
   }
 
@@ -76,29 +114,40 @@ public record Handover(
     Membership membership = membershipIn(former).resumingAs(successor, VersionVector.empty());
     states.put(Epochs.STATE, MembershipCodec.durable(membership.durable()));
     states.put(Succession.STATE, new Succession.Choice(successor, false).encode());
-    if (isToCopy) {
+    if (way != Way.SAME_JOURNAL) {
       states.put(Incarnation.MARKS, new LogSummary().encode());
     }
     return states;
   }
 
   byte[] encode() {
+    int version =
+        way == Way.WITHOUT_TAIL ? REMOVES_TAIL : recalledIn > 0 ? WITH_RECALL : FORMAT_VERSION;
     return VersionedWriter.write(
-        recalledIn > 0 ? WITH_RECALL : FORMAT_VERSION,
+        version,
         out -> {
-          out.replica(successor).flag(isToCopy).replica(journalId);
-          if (recalledIn > 0) {
+          out.replica(successor).flag(way == Way.COPY).replica(journalId);
+          if (version >= WITH_RECALL) {
             out.number(recalledIn);
           }
         });
   }
 
   static Handover decode(byte[] bytes) {
-    boolean hasRecall = VersionedReader.hasVersion(bytes, WITH_RECALL);
+    int version =
+        VersionedReader.hasVersion(bytes, REMOVES_TAIL)
+            ? REMOVES_TAIL
+            : VersionedReader.hasVersion(bytes, WITH_RECALL) ? WITH_RECALL : FORMAT_VERSION;
+    Way withoutCopy = version == REMOVES_TAIL ? Way.WITHOUT_TAIL : Way.SAME_JOURNAL;
     return VersionedReader.read(
         "the successor of a suspended member",
-        hasRecall ? WITH_RECALL : FORMAT_VERSION,
+        version,
         bytes,
-        in -> new Handover(in.replica(), in.flag(), in.replica(), hasRecall ? in.number() : 0));
+        in ->
+            new Handover(
+                in.replica(),
+                in.flag() ? Way.COPY : withoutCopy,
+                in.replica(),
+                version >= WITH_RECALL ? in.number() : 0));
   }
 }

@@ -61,7 +61,9 @@ final class LostEventRecovery {
   /** What each former database may have that is neither recovered nor known to be present. */
   private final Map<ReplicaId, String> doubts = new LinkedHashMap<>();
 
+  /** The former incarnations whose whole logs are in the attic. */
   private final List<ReplicaId> formerIds;
+
   private long rows;
   private long rowsDone;
   private String failure = "";
@@ -72,7 +74,11 @@ final class LostEventRecovery {
       MembershipContext context, List<ReplicaLog> formerLogs, Supplier<Membership> membership) {
     this.context = context;
     this.membership = membership;
-    this.formerIds = formerLogs.stream().map(ReplicaLog::self).toList();
+    this.formerIds =
+        formerLogs.stream()
+            .filter(it -> it.state(Tail.ONLY).isEmpty())
+            .map(ReplicaLog::self)
+            .toList();
     for (ReplicaLog former : formerLogs) {
       if (loadDoubt(former, formerLogs) || context.log.state(doneState(former)).isPresent()) {
         recovered.add(former.self());

@@ -30,10 +30,13 @@ import org.slf4j.LoggerFactory;
  * <tr><td>retired</td><td>ends, and joins with an empty journal</td></tr>
  * <tr><td>suspended, without a tail</td><td>catches up, and asks for its {@link Reopening}; if its
  *     database is in doubt, hands its journal to a successor</td></tr>
- * <tr><td>suspended or a successor, with a tail</td><td>copies a member's journal for a
- *     successor</td></tr>
- * <tr><td>released</td><td>asks to be recalled, and continues as if it had a tail</td></tr>
- * <tr><td>a successor without a tail</td><td>catches up, and asks to be admitted</td></tr>
+ * <tr><td>suspended or a successor, with a tail</td><td>hands its journal to a successor
+ *     without the {@link Tail}</td></tr>
+ * <tr><td>the same, but its log may have forked or the {@link TailCheck} fails</td><td>copies a
+ *     member's journal for a successor</td></tr>
+ * <tr><td>released</td><td>asks to be recalled, and copies a member's journal</td></tr>
+ * <tr><td>a successor without a tail</td><td>catches up, and asks to be admitted; copies
+ *     if it {@linkplain CatchUpWatch cannot} catch up</td></tr>
  * <tr><td>admitted, but its join record is cut off</td><td>asks for another sponsor</td></tr>
  * </table>
  */
@@ -52,7 +55,7 @@ final class Resumption {
     void rejoin();
 
     /** Ends this incarnation with a {@link Handover}. */
-    void handOver(ReplicaId successor, boolean isToCopy, long recalledIn);
+    void handOver(ReplicaId successor, Handover.Way way, long recalledIn);
 
     /**
      * Returns whether the database is known to have all votes, or every member has reported on it.
@@ -72,6 +75,8 @@ final class Resumption {
   private final Reopening reopening;
   private final Listener listener;
   private final QuorumProbe probe;
+  private final TailCheck tailCheck;
+  private final CatchUpWatch watch;
 
   /** The latest epoch that each peer has reported. */
   private final Map<ReplicaId, Long> peerEpochs = new TreeMap<>();
@@ -105,6 +110,8 @@ final class Resumption {
     this.summary = summary;
     this.listener = listener;
     this.probe = new QuorumProbe(context, epochs, peers);
+    this.tailCheck = new TailCheck(context, epochs);
+    this.watch = new CatchUpWatch(context);
     this.journalRecall = Handover.recallOf(context.log);
     this.nextRequestAt = context.nanos();
   }
@@ -130,14 +137,12 @@ final class Resumption {
     Roster roster = epochs.roster();
     ReplicaId self = context.self();
     ReplicaId seat = roster.seatOf(self);
-    // The members may have compacted rows that this journal lacks.
-    boolean isOutdated =
-        seat != null && (roster.isReleased(seat) || roster.recalledIn(seat) > journalRecall);
-    boolean needsCopy =
-        isOutdated || roster.hasTail(context.log.held()) || listener.mayHaveForked();
+    boolean hasTail = roster.hasTail(context.log.held());
+    String copyReason = copyReason(seat, hasTail);
+    boolean staysAsItIs = copyReason == null && !hasTail;
     boolean reopens =
         roster.suspended().contains(self)
-            && !needsCopy
+            && staysAsItIs
             && (reopening.isRequested()
                 || (probe.hasQuorum() && listener.mayReopen() && !isDelayed()));
     reopening.prepare(reopens);
@@ -152,24 +157,41 @@ final class Resumption {
       status = "waiting for a majority of the members";
     } else if (seat == null) {
       listener.rejoin();
-    } else if (reopens || (!roster.suspended().contains(self) && !needsCopy)) {
+    } else if (reopens || (!roster.suspended().contains(self) && staysAsItIs)) {
       catchUp();
     } else if (reopening.isRequested()) {
       status = "withdrawing its request to reopen its log";
     } else if (!listener.mayHandOver()) {
       status = "waiting for all members to report on the commits that it may have lost";
     } else if (!isDelayed()) {
-      if (!needsCopy) {
-        listener.handOver(context.nextIncarnation(), false, 0);
+      if (staysAsItIs) {
+        listener.handOver(context.nextIncarnation(), Handover.Way.SAME_JOURNAL, 0);
+      } else if (copyReason == null) {
+        removeTail();
       } else if (roster.isReleased(seat)) {
         status = "it was released, and asks the members to keep rows for it again";
         requestAdmission(TOPIC);
       } else if (copiedFor != null) {
-        listener.handOver(copiedFor, true, copyRecall);
+        listener.handOver(copiedFor, Handover.Way.COPY, copyRecall);
       } else if (!isCopying) {
-        beginCopy(roster.recalledIn(seat));
+        beginCopy(roster.recalledIn(seat), copyReason);
       }
     }
+  }
+
+  /** Returns why this journal cannot continue; null if it can. */
+  private @Nullable String copyReason(@Nullable ReplicaId seat, boolean hasTail) {
+    Roster roster = epochs.roster();
+    if (seat != null && (roster.isReleased(seat) || roster.recalledIn(seat) > journalRecall)) {
+      return "was released"; // the members may have compacted rows that this journal lacks
+    }
+    if (listener.mayHaveForked()) {
+      return "may have written to an older copy of its database";
+    }
+    if (watch.isStalled()) {
+      return "does not receive the rows that it has missed";
+    }
+    return hasTail ? tailCheck.obstacle() : null;
   }
 
   private boolean isDelayed() {
@@ -194,7 +216,15 @@ final class Resumption {
     return true;
   }
 
-  private void beginCopy(long recalledIn) {
+  private void removeTail() {
+    status = "comparing its journal with a member's";
+    NavigableMap<ReplicaId, VersionVector> members = probe.responding();
+    if (!members.isEmpty() && tailCheck.advance(anyOf(members.keySet()))) {
+      listener.handOver(context.nextIncarnation(), Handover.Way.WITHOUT_TAIL, journalRecall);
+    }
+  }
+
+  private void beginCopy(long recalledIn, String reason) {
     // Others may have compacted whatever this replica has confirmed.
     VersionVector needed = epochs.membership().reachable(context.log.held());
     NavigableMap<ReplicaId, VersionVector> sources = probe.responding();
@@ -207,11 +237,7 @@ final class Resumption {
     }
     String peer = anyOf(sources.keySet()).name();
     ReplicaId successor = context.nextIncarnation();
-    LOG.info(
-        "{} {}, and copies the journal of {}",
-        context.self(),
-        recalledIn > 0 ? "was released" : "has rows that the members lack",
-        peer);
+    LOG.info("{} {}, and copies the journal of {}", context.self(), reason, peer);
     isCopying = true;
     copyRecall = recalledIn;
     context.then(
@@ -272,6 +298,9 @@ final class Resumption {
               .mapToLong(end -> end.getValue() - held.get(end.getKey()))
               .sum();
       status = "catching up, " + missing + " rows behind";
+      if (!reopening.isPreparing()) {
+        watch.behind();
+      }
     }
   }
 

@@ -128,7 +128,7 @@ class EpochCheckpointTest extends SimScript {
 
     SimDisk disk = world.node("n5").disk();
     assertThat(world.books().reopenings).isOne();
-    assertThat(world.books().copies).isEqualTo(12);
+    assertThat(world.books().returnsInPlace).isEqualTo(12);
     assertThat(MembershipCodec.durable(disk.states.get(Epochs.STATE)).history().decisions())
         .hasSize(4);
     assertThat(LogSummary.decode(disk.states.get(Incarnation.MARKS)).joins())
@@ -202,6 +202,9 @@ class EpochCheckpointTest extends SimScript {
         JoinCodec.Request::decode,
         "9f02" + historyHex + "00ff");
     check(
-        new Handover(b, true, b, 9), Handover::encode, Handover::decode, "9f02616201f561620109ff");
+        new Handover(b, Handover.Way.COPY, b, 9),
+        Handover::encode,
+        Handover::decode,
+        "9f02616201f561620109ff");
   }
 }

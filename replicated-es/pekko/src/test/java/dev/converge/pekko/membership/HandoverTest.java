@@ -51,7 +51,14 @@ class HandoverTest {
       if (hasTail) {
         log.append((watermark, held) -> new LogEntry.Floor(none));
       }
-      log.putState(Handover.STATE, new Handover(SUCCESSOR, isToCopy, SUCCESSOR, 0).encode())
+      log.putState(
+              Handover.STATE,
+              new Handover(
+                      SUCCESSOR,
+                      isToCopy ? Handover.Way.COPY : Handover.Way.SAME_JOURNAL,
+                      SUCCESSOR,
+                      0)
+                  .encode())
           .toCompletableFuture()
           .join();
     }

@@ -46,6 +46,7 @@ final class SimBooks {
   int comebacks;
   int carried;
   int copies;
+  int returnsInPlace;
   int reopenings;
   int recalls;
 
@@ -252,6 +253,20 @@ final class SimBooks {
     finals.put(successor, finals.getOrDefault(former, HybridTimestamp.ZERO));
     waiting.put(successor, waiting.getOrDefault(former, new HashMap<>()));
     missed.put(successor, missed.getOrDefault(former, new HashSet<>()));
+  }
+
+  /** Checks that no removed row was final. */
+  void removedTail(SimDisk disk, List<LogRow> removed) {
+    returnsInPlace++;
+    world.send(disk.id + " removes " + removed.size() + " rows");
+    for (LogRow row : removed) {
+      waiting.computeIfAbsent(disk.id, id -> new HashMap<>()).remove(place(row));
+      require(
+          world.hasMistakes
+              || !(row.entry() instanceof LogEntry.Event event)
+              || !finalRows.containsKey(name(event, event.record())),
+          disk.id + " removes the final row " + place(row));
+    }
   }
 
   void cameBack() {

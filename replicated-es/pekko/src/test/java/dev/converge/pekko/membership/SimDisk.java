@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +41,9 @@ final class SimDisk {
 
   /** No transaction ends before this time, in nanoseconds. */
   long hangsUntil;
+
+  /** In a saved tail, the rows that the journal does not have. */
+  VersionVector savedAfter = VersionVector.empty();
 
   private record Commit(int arrivals, Map<String, byte[]> states, Promise promise) {}
 
@@ -75,6 +79,7 @@ final class SimDisk {
     arrivals.forEach(copy::store);
     copy.states.putAll(states);
     copy.promise = promise;
+    copy.savedAfter = savedAfter;
     copy.flush();
     return copy;
   }
@@ -98,9 +103,18 @@ final class SimDisk {
     return keep(arrivals.size() - rows);
   }
 
+  /** Removes the rows beyond cut-offs, and returns them. Fails if another row depends on one. */
+  List<LogRow> remove(Map<ReplicaId, Long> cutOffs) {
+    return keep(row -> row.lsn() <= cutOffs.getOrDefault(row.origin(), Long.MAX_VALUE));
+  }
+
   private List<LogRow> keep(int keep) {
-    List<LogRow> kept = List.copyOf(arrivals.subList(0, keep));
-    List<LogRow> gone = List.copyOf(arrivals.subList(keep, arrivals.size()));
+    return keep(row -> row.position() <= keep);
+  }
+
+  private List<LogRow> keep(Predicate<LogRow> stays) {
+    List<LogRow> kept = arrivals.stream().filter(stays).toList();
+    List<LogRow> gone = arrivals.stream().filter(stays.negate()).toList();
     logs.clear();
     arrivals.clear();
     held = VersionVector.empty();
@@ -174,7 +188,7 @@ final class SimDisk {
 
   @Nullable LogRow row(ReplicaId origin, long lsn) {
     List<LogRow> log = log(origin);
-    return lsn >= 1 && lsn <= log.size() ? log.get((int) lsn - 1) : null;
+    return lsn > savedAfter.get(origin) && lsn <= log.size() ? log.get((int) lsn - 1) : null;
   }
 
   @Override

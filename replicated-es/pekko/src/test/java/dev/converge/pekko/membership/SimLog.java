@@ -260,7 +260,7 @@ final class SimLog implements ReplicaLog {
   @Override
   public List<LogRow> log(ReplicaId origin, long after, int maxRows, long maxBytes) {
     List<LogRow> log = disk.log(origin);
-    int from = (int) Math.min(after, log.size());
+    int from = (int) Math.min(Math.max(after, disk.savedAfter.get(origin)), log.size());
     return List.copyOf(log.subList(from, Math.min(log.size(), from + Math.min(maxRows, 7))));
   }
 

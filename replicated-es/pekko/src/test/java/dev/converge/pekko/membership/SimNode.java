@@ -40,6 +40,9 @@ final class SimNode {
   /** So few that a node which was down for a moment needs a checkpoint. */
   int keptDecisions = 1;
 
+  /** False if its snapshots include its tails, so that it must return on a copy. */
+  boolean mayKeepJournal = true;
+
   private @Nullable SimDisk copy;
 
   SimNode(SimWorld world, String name, Set<String> configured) {
@@ -185,8 +188,10 @@ final class SimNode {
   /** Does what opening the journal of a suspended member does. */
   private void handOver(Handover handover) {
     Map<String, byte[]> states = handover.states(SimLog.attic(world, disk));
-    if (!handover.isToCopy()) {
+    if (handover.way() == Handover.Way.SAME_JOURNAL) {
       continueAs(handover.successor(), states);
+    } else if (handover.way() == Handover.Way.WITHOUT_TAIL) {
+      removeTail(handover);
     } else if (copy != null && copy.id.equals(handover.successor())) {
       copy.timeline = disk.timeline;
       copy.states.putAll(disk.states);
@@ -196,6 +201,28 @@ final class SimNode {
       disk = copy;
       world.books().copies++;
     }
+  }
+
+  private void removeTail(Handover handover) {
+    ReplicaLog log = SimLog.attic(world, disk);
+    Tail tail;
+    try {
+      tail = Tail.of(log, (key, kept) -> mayKeepJournal);
+    } catch (MembershipException e) {
+      world.send(disk.id + " needs a copy: " + e.getMessage());
+      disk.states.put(
+          Handover.STATE,
+          new Handover(handover.successor(), Handover.Way.COPY, handover.successor(), 0).encode());
+      return;
+    }
+    SimDisk saved = disk.copy();
+    saved.savedAfter = Handover.membershipIn(log).reachable(disk.held);
+    saved.states.clear();
+    saved.states.putAll(Tail.savedStates(disk.states));
+    attics.add(saved);
+    Map<String, byte[]> states = tail.states(handover);
+    world.books().removedTail(disk, disk.remove(tail.cutOffs()));
+    continueAs(handover.successor(), states);
   }
 
   boolean isUpgraded() {

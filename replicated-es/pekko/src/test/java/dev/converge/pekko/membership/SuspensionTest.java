@@ -73,7 +73,8 @@ class SuspensionTest extends SimScript {
     world.heal();
     await("the tail", () -> !replicas("n1").awaitsTail(token));
     world.books().check(world.node("n1").disk());
-    assertThat(world.books().copies).isOne();
+    assertThat(world.books().returnsInPlace).isOne();
+    assertThat(world.books().copies).isZero();
     SimRun.converge(world, faults);
   }
 
@@ -132,7 +133,8 @@ class SuspensionTest extends SimScript {
     world.node("n3").crash();
     world.heal();
     assertThat(finalizes("n1")).isTrue();
-    assertThat(world.books().copies).isEqualTo(2);
+    assertThat(world.books().returnsInPlace).isEqualTo(2);
+    assertThat(world.books().copies).isZero();
     SimRun.converge(world, faults);
   }
 
@@ -257,7 +259,8 @@ class SuspensionTest extends SimScript {
 
   @Test
   void storedValuesKeepTheirFormats() {
-    Handover handover = new Handover(new ReplicaId("n3", 2), false, new ReplicaId("n3", 1), 0);
+    Handover handover =
+        new Handover(new ReplicaId("n3", 2), Handover.Way.SAME_JOURNAL, new ReplicaId("n3", 1), 0);
     assertThat(Handover.decode(HexFormat.of().parseHex("9f01626e3302f4626e3301ff")))
         .isEqualTo(handover);
     assertThat(SuspensionConsent.decode(HexFormat.of().parseHex("9f0101626e33ff")))
@@ -278,13 +281,24 @@ class SuspensionTest extends SimScript {
 
   @ParameterizedTest
   @Tag("integration")
-  @CsvSource({"3, n3, true", "3, n3, false", "3, n1, true", "3, n2, true", "5, n3, true"})
-  void aNodeMayDieAtEveryPointOfAReturn(int size, String victim, boolean hasTail) {
+  @CsvSource({
+    "3, n3, WITHOUT_TAIL",
+    "3, n3, COPY",
+    "3, n3, SAME_JOURNAL",
+    "3, n1, WITHOUT_TAIL",
+    "3, n1, COPY",
+    "3, n2, WITHOUT_TAIL",
+    "3, n2, COPY",
+    "5, n3, WITHOUT_TAIL",
+    "5, n3, COPY"
+  })
+  void aNodeMayDieAtEveryPointOfAReturn(int size, String victim, Handover.Way way) {
     boolean isAfterTheReturn = false;
     for (int commits = 0; !isAfterTheReturn; commits++) {
       form(size);
+      world.node("n3").mayKeepJournal = way != Handover.Way.COPY;
       isolate("n3");
-      if (hasTail) {
+      if (way != Handover.Way.SAME_JOURNAL) {
         write("n3");
         write("n3");
       }
@@ -302,6 +316,7 @@ class SuspensionTest extends SimScript {
           .isTrue();
       SimRun.converge(world, faults);
       assertThat(world.books().comebacks).as("returns without the vote").isZero();
+      assertThat(world.books().copies > 0).as("a copy").isEqualTo(way == Handover.Way.COPY);
     }
   }
 
@@ -343,7 +358,7 @@ class SuspensionTest extends SimScript {
       returns +=
           releaseMillis > 0
               ? world.books().recalls
-              : world.books().copies + world.books().reopenings;
+              : world.books().returnsInPlace + world.books().reopenings;
     }
     assertThat(returns).isPositive();
   }

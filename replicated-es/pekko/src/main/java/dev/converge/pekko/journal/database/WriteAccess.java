@@ -39,13 +39,18 @@ public record WriteAccess(WriteLock turns, DataSource source, Guard guard) {
    * @throws SQLException if it was not committed
    */
   public <T> T transaction(Work<T> work) throws SQLException {
+    return transaction(false, work);
+  }
+
+  /** Works like the other overload; a forced transaction is on the disk on return. */
+  public <T> T transaction(boolean forced, Work<T> work) throws SQLException {
     try (WriteLock.Turn turn = turns.take();
         Connection connection = source.getConnection()) {
-      turn.begin(connection, false);
+      turn.begin(connection, forced);
       try {
         guard.check(connection);
         T result = work.run(connection);
-        turn.commit(connection);
+        turn.commit(connection, forced);
         return result;
       } catch (SQLException | RuntimeException e) {
         Rollback.after(e, connection);

@@ -50,6 +50,9 @@ public final class ErasedEntities {
   /** The entities at {@link Stage#DECIDED}. */
   private final Set<String> decided = ConcurrentHashMap.newKeySet();
 
+  /** The entities of which only rows without contents are stored, and no record. */
+  private final Set<String> withoutRecord = ConcurrentHashMap.newKeySet();
+
   /** The first record of recently erased entities. Guarded by itself. */
   private final Map<String, EventRecord> records = new LinkedHashMap<>();
 
@@ -65,6 +68,11 @@ public final class ErasedEntities {
 
   public boolean contains(String key) {
     return all.contains(key);
+  }
+
+  /** Returns whether an entity is erased, but no record of that is stored. */
+  public boolean lacksRecord(String key) {
+    return withoutRecord.contains(key);
   }
 
   /** Returns the first record of an entity's erasure, if it is cached. */
@@ -148,13 +156,17 @@ public final class ErasedEntities {
   public void read(Connection connection) throws SQLException {
     KeyHashes found = new KeyHashes();
     Set<String> unfinished = new HashSet<>();
+    withoutRecord.clear();
     try (PreparedStatement query =
         connection.prepareStatement(
-            "SELECT \"persistence_id\", \"stage\" FROM \"erased_entity\"")) {
+            "SELECT \"persistence_id\", \"stage\", \"record\" IS NULL FROM \"erased_entity\"")) {
       query.setFetchSize(PAGE);
       try (ResultSet rows = query.executeQuery()) {
         while (rows.next()) {
           found.add(rows.getString(1));
+          if (rows.getBoolean(3)) {
+            withoutRecord.add(rows.getString(1));
+          }
           if (rows.getInt(2) <= Stage.DECIDED.code) {
             unfinished.add(rows.getString(1));
           }
@@ -201,12 +213,20 @@ public final class ErasedEntities {
             bytes,
             Stage.DECIDED.code);
       } else if (bytes != null) {
-        Statements.update(
-            connection,
-            "UPDATE \"erased_entity\" SET \"record\" = ? WHERE \"persistence_id\" = ?",
-            bytes,
-            one.getKey());
+        setRecord(connection, one.getKey(), bytes);
       }
+    }
+  }
+
+  /** Replaces the encoded record of an erased entity; null if the journal has none. */
+  public static void setRecord(Connection connection, String key, byte @Nullable [] record)
+      throws SQLException {
+    try (PreparedStatement update =
+        connection.prepareStatement(
+            "UPDATE \"erased_entity\" SET \"record\" = ? WHERE \"persistence_id\" = ?")) {
+      update.setBytes(1, record);
+      update.setString(2, key);
+      update.executeUpdate();
     }
   }
 
@@ -219,6 +239,9 @@ public final class ErasedEntities {
         (key, record) -> {
           if (record != null) {
             cache(key, record);
+            withoutRecord.remove(key);
+          } else if (!contains(key)) {
+            withoutRecord.add(key);
           }
           if (!contains(key)) {
             // In this order, under the lock that the eraser takes to list them: it must read rows
@@ -234,6 +257,7 @@ public final class ErasedEntities {
 
   /** Resets the state after all rows were dropped. */
   public void clear() {
+    withoutRecord.clear();
     replace(new KeyHashes(), Set.of());
   }
 

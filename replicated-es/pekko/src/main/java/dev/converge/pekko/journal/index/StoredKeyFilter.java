@@ -6,6 +6,7 @@ import dev.converge.pekko.threads.SerialExecutor;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -19,9 +20,18 @@ public final class StoredKeyFilter implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(StoredKeyFilter.class);
   private static final int PAGE = 5_000;
 
+  /**
+   * The number of questions after which the keys of a large database are loaded. That costs
+   * O(entities), which a journal that is opened for a few writes, as in a return, would never earn
+   * back.
+   */
+  private static final int QUESTIONS = 1_000;
+
   private final KeyFilter filter = new KeyFilter(0);
   private final KeyFilter withSnapshot = new KeyFilter(0);
   private final int partitions;
+  private final AtomicInteger questions = new AtomicInteger();
+  private volatile Runnable load = () -> {};
   private volatile @Nullable SerialExecutor loading;
   private volatile boolean isComplete;
   private volatile boolean isClosed;
@@ -56,14 +66,22 @@ public final class StoredKeyFilter implements AutoCloseable {
 
   /** See {@code ReplicaLog.mayHave}. */
   public boolean mayHave(String key) {
-    return !isComplete || filter.mayContain(key);
+    if (isComplete) {
+      return filter.mayContain(key);
+    }
+    if (questions.incrementAndGet() == QUESTIONS) {
+      load.run();
+    }
+    return true;
   }
 
-  /** Reads the keys of the database: of a small one at once, otherwise in the background. */
+  /**
+   * Reads the keys of a small database at once, and otherwise in the background once it is busy.
+   */
   public void read(DataSource source, SerialExecutor background) {
     if (!read(source, 1)) {
       loading = background;
-      background.execute(() -> read(source, Integer.MAX_VALUE));
+      load = () -> background.execute(() -> read(source, Integer.MAX_VALUE));
     }
   }
 

@@ -51,6 +51,11 @@ public final class Batch {
     return erased.contains(key) || erasing.containsKey(key);
   }
 
+  /** Returns whether an entity was erased before this batch, and still has no record of that. */
+  public boolean lacksErasureRecord(String key) {
+    return erased.lacksRecord(key) && erasing.get(key) == null;
+  }
+
   /**
    * Returns the entities that the batch erases, each with its first erasure record if that is among
    * the rows.

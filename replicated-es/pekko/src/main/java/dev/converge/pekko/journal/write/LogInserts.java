@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The SQL statements that a transaction writes with. Used by one thread. */
 public final class LogInserts {
-  private static final String INSERT =
+  public static final String INSERT =
       "INSERT INTO \"event_log\" (" + Columns.EVENT + ") VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)";
   private static final String MESSAGE =
       "INSERT INTO \"message_log\" (" + Columns.MESSAGE + ") VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)";
@@ -189,7 +189,8 @@ public final class LogInserts {
         origin);
   }
 
-  static void put(Connection connection, String name, byte[] value) throws SQLException {
+  /** Stores a named value. */
+  public static void put(Connection connection, String name, byte[] value) throws SQLException {
     upsert(
         connection,
         "UPDATE \"converge_state\" SET \"content\" = ? WHERE \"name\" = ?",

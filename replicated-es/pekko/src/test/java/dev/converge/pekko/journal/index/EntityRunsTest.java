@@ -110,6 +110,7 @@ class EntityRunsTest {
     database.close();
     database = place.open();
     assertThat(database.entityRows("k9999", 0, 10)).as("while keys are being read").hasSize(1);
+    assertThat(IntStream.range(0, 1_000)).allMatch(i -> database.mayHave("k1"));
     Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> !database.mayHave("new"));
     assertThat(IntStream.rangeClosed(1, stored)).allMatch(i -> database.mayHave("k" + i));
     assertThat(database.checkpoints("only a checkpoint")).hasSize(1);

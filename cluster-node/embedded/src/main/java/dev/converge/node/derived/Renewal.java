@@ -1,0 +1,84 @@
+package dev.converge.node.derived;
+
+import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.crdt.clock.VersionVector;
+import dev.converge.pekko.journal.RemovedTail;
+import dev.converge.pekko.journal.ReplicaLog;
+import dev.converge.pekko.membership.Handover;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Decides whether a derived file belongs to a journal, and which of its entries are outdated
+ * because a return in place has removed a tail. The file keeps naming the journal's former id until
+ * those are renewed, so the renewal begins again after a crash. For one opening of a file; not
+ * thread-safe.
+ */
+public final class Renewal {
+  private final ReplicaId journal;
+  private final Optional<RemovedTail> removed;
+
+  /** Present while the file has outdated entries. */
+  private Optional<RemovedTail> due = Optional.empty();
+
+  private int renewed;
+
+  /**
+   * Creates the renewal of a file that is not opened yet.
+   *
+   * @param journal see {@link Handover#journalIdOf}
+   * @param removed see {@link Handover#removedTailOf}
+   */
+  public Renewal(ReplicaId journal, Optional<RemovedTail> removed) {
+    this.journal = journal;
+    this.removed = removed;
+  }
+
+  /** Reads what a journal has stored. Blocks. */
+  public static Renewal of(ReplicaLog log) {
+    return new Renewal(Handover.journalIdOf(log), Handover.removedTailOf(log));
+  }
+
+  /** Returns whether a file that has stored this {@link #owner} can be used, and begins if so. */
+  public boolean accepts(String owner) {
+    due = removed.filter(tail -> owner.equals(name(tail.before())));
+    return owner.equals(owner());
+  }
+
+  /** Returns the name of the journal that the file must store with its next write. */
+  public String owner() {
+    return name(due.map(RemovedTail::before).orElse(journal));
+  }
+
+  private static String name(ReplicaId replica) {
+    return replica.name() + '~' + replica.incarnation();
+  }
+
+  /** Returns whether the file may have entries or positions from the removed rows. */
+  public boolean isDue() {
+    return due.isPresent();
+  }
+
+  /** Returns positions that the file has stored, without the removed rows. */
+  public VersionVector cut(VersionVector stored) {
+    return due.map(tail -> tail.cut(stored)).orElse(stored);
+  }
+
+  /** Returns the next entities to index again; call {@link #advance} once they are written. */
+  public List<String> page() {
+    List<String> keys = due.map(RemovedTail::keys).orElse(List.of());
+    return keys.subList(
+        Math.min(renewed, keys.size()), Math.min(renewed + Updater.PAGE, keys.size()));
+  }
+
+  /** Passes the {@link #page}, and ends the renewal after the last. */
+  public void advance() {
+    renewed += Updater.PAGE;
+    due = due.filter(tail -> renewed < tail.keys().size());
+  }
+
+  /** Ends the renewal of a file that only has to {@link #cut} its positions. */
+  public void end() {
+    due = Optional.empty();
+  }
+}
