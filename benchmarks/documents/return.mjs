@@ -1,5 +1,6 @@
 // What the return of a suspended node with ten unreplicated writes costs, by the size of the database. It reports CPU
-// time and bytes, so the machine need not be idle. It fails if the larger size costs over 1.5 times as much.
+// time and bytes, so the machine need not be idle. It fails if the larger size takes over 1.5 times the CPU time
+// or the bytes between the nodes.
 //
 //   node benchmarks/documents/return.mjs [sqlite|postgresql] [DOCUMENTS...]    10000 and 1000000 by default
 import fs from 'node:fs';
@@ -16,13 +17,17 @@ const RETURNS = 3;
 const MAX_RATIO = 1.5;
 const LIMIT_MILLIS = 3_600_000;
 
+/** Has no limit: it varies with the depth of B-trees, and with the up to 32,768 rows that a start reads again. */
+const ALL_IO = 'All reads and writes of the nodes, also of cached files, kB';
+
 /** Work that a node continues in the background after its return counts too. */
 const AFTERWARDS_MILLIS = 5000;
 
 const get = async (node, route) => JSON.parse(await request('GET', `${node.url}/v1/${route}`));
 const post = (node, route, body, headers) => request('POST', `${node.url}/v1/${route}`, JSON.stringify(body), headers);
 const patch = (state) => ({ command: 'patch', fields: { state } });
-const count = async (node, state) => (await get(node, `entities/note?index=by-state&equal="${state}"&count=true`)).count;
+const count = async (node, state) =>
+  (await get(node, `entities/note?index=by-state&equal="${state}"&count=true`)).count;
 const sum = (values) => values.reduce((a, b) => a + b, 0);
 
 async function until(what, attempt) {
@@ -53,8 +58,8 @@ async function fill(nodes, from, to) {
 const costs = (nodes) => ({
   'CPU time of the returning node, ms': nodes[2].cpu() / 1000,
   'CPU time of the other two, ms': sum(nodes.slice(0, 2).map((node) => node.cpu())) / 1000,
-  'kB that the returning node reads and writes': nodes[2].bytes() / 1000,
-  'kB that the other two read and write': sum(nodes.slice(0, 2).map((node) => node.bytes())) / 1000,
+  'Traffic between the nodes, kB': sum(nodes.map((node) => node.linkBytes())) / 1000,
+  [ALL_IO]: sum(nodes.map((node) => node.bytes())) / 1000,
 });
 
 /** Half of the writes change old documents, and the others create new ones. */
@@ -87,6 +92,7 @@ await run(async () => {
   }
   const nodes = await startNodes({
     nodes: 3,
+    isMetered: true,
     isOnPostgresql: database === 'postgresql',
     documents: { note: {} },
     indexes: { note: { 'by-state': 'fields.state' } },
@@ -108,11 +114,13 @@ await run(async () => {
     for (const [at, [name]] of returns[0].entries()) {
       const values = returns.map((one) => Math.round(one[at][1]));
       console.error(`${size} documents, ${name}: ${values.join(', ')}`);
-      (rows[name] ??= []).push(values.toSorted((a, b) => a - b)[RETURNS >> 1]);
+      rows[name] = [...(rows[name] ?? []), values.toSorted((a, b) => a - b)[RETURNS >> 1]];
     }
   }
   const ratio = (values) => values.at(-1) / values[0];
   console.log(`| Median of ${RETURNS} returns | ${SIZES.join(' | ')} | Ratio |\n${'| --- '.repeat(SIZES.length + 2)}|`);
-  for (const [name, row] of Object.entries(rows)) console.log(`| ${name} | ${row.join(' | ')} | ${ratio(row).toFixed(2)} |`);
-  if (Object.values(rows).some((row) => ratio(row) > MAX_RATIO)) throw new Error('the cost grows with the database');
+  for (const [name, row] of Object.entries(rows))
+    console.log(`| ${name} | ${row.join(' | ')} | ${ratio(row).toFixed(2)} |`);
+  const growing = Object.keys(rows).filter((name) => name !== ALL_IO && ratio(rows[name]) > MAX_RATIO);
+  if (growing.length > 0) throw new Error(`these grow with the database: ${growing.join('; ')}`);
 });

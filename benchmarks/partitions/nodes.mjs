@@ -2,6 +2,7 @@
 import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
 import fs from 'node:fs';
+import net from 'node:net';
 import path from 'node:path';
 import { childrenOf, collectedHeap, folder, freePorts, launcher, request, start } from '../documents/servers.mjs';
 
@@ -23,6 +24,23 @@ function cpuOfTree(pid) {
 function bytesOf(pid) {
   const counts = fs.readFileSync(`/proc/${pid}/io`, 'utf8').matchAll(/^[rw]char: (\d+)$/gm);
   return [...counts].reduce((sum, [, count]) => sum + Number(count), 0);
+}
+
+/** Forwards a port to a free one, and counts the bytes in both directions. */
+async function startMeter({ host, port }) {
+  const meter = { port: await freePorts(2), bytes: 0 };
+  const server = net.createServer({ noDelay: true }, (near) => {
+    const far = net.connect({ host, port: meter.port, noDelay: true });
+    for (const [from, to] of [
+      [near, far],
+      [far, near],
+    ]) {
+      from.on('data', (chunk) => (meter.bytes += chunk.length));
+      from.on('error', () => to.destroy()).pipe(to);
+    }
+  });
+  await once(server.listen(port, host), 'listening');
+  return meter;
 }
 
 function postgresqlProgram(name) {
@@ -83,7 +101,8 @@ export async function startPostgresql(...options) {
  * Starts a cluster with a heap of 512 MB for each node.
  *
  * @param options `partitions`; the number of `nodes`; `isOnPostgresql`, with a server for each node; the `command`;
- *   its `env`; an operator's `headers`, if the nodes require a token; any further settings of `converge`, such as `documents`
+ *   its `env`; an operator's `headers`, if the nodes require a token; `isMetered`, for `linkBytes`;
+ *   any further settings of `converge`, such as `documents`
  */
 export async function startNodes({ partitions, nodes = 1, isOnPostgresql = false, command = launcher, ...settings }) {
   const port = await freePorts(2 * nodes);
@@ -98,12 +117,15 @@ export async function startNodes({ partitions, nodes = 1, isOnPostgresql = false
   return Promise.all(all.map((self, i) => startNode(self, all, partitions, servers[i], command, settings)));
 }
 
-async function startNode(self, all, partitions, server, command, { headers, env, ...settings }) {
+async function startNode(self, all, partitions, server, command, { headers, env, isMetered, ...settings }) {
+  const meter = isMetered ? await startMeter(self.remote) : undefined;
   const name = `${self.name}-${++started}`;
   const [data, config, gcLog] = [name, `${name}.conf`, `gc-${name}.log`].map((file) => path.join(folder, file));
   const converge = {
     http: self.http,
-    remote: self.remote,
+    // The peers are configured with the meter's port, and the node announces that too.
+    remote: meter ? { ...self.remote, port: meter.port + 1 } : self.remote,
+    link: meter && { port: self.remote.port, 'bind-port': meter.port },
     peers: all.filter((peer) => peer !== self),
     database: server?.settings,
     ...settings,
@@ -131,6 +153,8 @@ async function startNode(self, all, partitions, server, command, { headers, env,
     cpu: () => cpuOfTree(child.pid) + (server?.cpu() ?? 0),
     /** Returns the bytes that the node has read and written: on links, in files, and to its database server. */
     bytes: () => bytesOf(child.pid),
+    /** Returns the bytes on the connections that its peers have opened to it. */
+    linkBytes: () => meter.bytes,
     gcLog: () => fs.readFileSync(gcLog, 'utf8'),
     threads: () => fs.readdirSync(`/proc/${child.pid}/task`).length,
     /** Forces a full collection, and returns the MB of heap that it leaves. */
