@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.node.region.TestRegion;
 import dev.converge.node.testing.Requests;
+import dev.converge.pekko.membership.Handover;
 import java.net.http.HttpRequest;
 import java.nio.file.Path;
 import java.util.List;
@@ -61,8 +62,12 @@ class RegionSuspensionTest {
       assertThat(resumed.expect(200).body().at("/state/value").asInt()).isEqualTo(10);
       awaitFinal(10, eu, us, ap);
       awaitSuspended(eu);
+      assertThat(us.node(1).partitions().open())
+          .as("the partitions have returned in place")
+          .hasSize(PARTITIONS)
+          .allMatch(it -> Handover.removedTailOf(it.database()).isPresent());
 
-      // A partition that moves must open the new journal, and not recover the tail again.
+      // A partition that moves must not recover the tail again.
       us.start(2);
       addEverywhere(us);
       awaitFinal(11, eu, us, ap);

@@ -310,7 +310,7 @@ final class GroupUpdater implements Updater {
     if (!isWanted.getAsBoolean()) {
       throw new CancellationException();
     }
-    if (partition.database().isErased(key) || isRemoved(key)) {
+    if (partition.database().isErased(key) || file.renewal().isGone(key)) {
       return new Judged(key, Link.none(key), Set.of(), Map.of(), true, sortKeys(type, null, true));
     }
     if (needsState(type.name())) {
@@ -324,11 +324,6 @@ final class GroupUpdater implements Updater {
             : judgeState(type, key, known, reached).sortKeys();
     return new Judged(
         key, new Link(key, Status.LIVE, null, parent), Set.of(), Map.of(), true, keys);
-  }
-
-  /** Returns whether all events of an entity were in a removed tail. */
-  private boolean isRemoved(String key) {
-    return file.renewal().isDue() && !partition.database().persistenceIds(key, "", 1).contains(key);
   }
 
   private Judged judgeState(

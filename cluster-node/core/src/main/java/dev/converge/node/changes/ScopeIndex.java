@@ -9,6 +9,7 @@ import dev.converge.node.derived.Renewal;
 import dev.converge.pekko.SessionToken;
 import dev.converge.pekko.journal.JournalGroup;
 import dev.converge.pekko.journal.Tables;
+import dev.converge.pekko.journal.database.Statements;
 import dev.converge.pekko.sql.ColumnTypes;
 import dev.converge.pekko.wire.LogRow;
 import java.nio.file.Path;
@@ -84,15 +85,27 @@ final class ScopeIndex implements ManagedFile.Open {
                   renewal.cut(SessionToken.parse(row.getString(3)).positions()));
         }
       }
-      // An entry from a removed row stays. It stands for the entity's earlier rows in that log.
-      renewal.end();
+
       statement.execute("DELETE FROM progress");
       if (stored != null && held.covers(stored.upTo())) {
+        renew(connection);
         return save(connection, stored);
       }
       statement.execute("DELETE FROM latest");
     }
     return save(connection, new Progress(held, held));
+  }
+
+  /** Keeps the other entries of removed rows, which also stand for earlier rows of their logs. */
+  private void renew(Connection connection) throws SQLException {
+    for (; renewal.isDue(); renewal.advance()) {
+      for (String key : renewal.page().stream().filter(renewal::isGone).toList()) {
+        for (ReplicaId origin : renewal.logs()) {
+          Statements.update(
+              connection, "DELETE FROM latest WHERE origin = ? AND entity = ?", name(origin), key);
+        }
+      }
+    }
   }
 
   private Progress save(Connection connection, Progress next) throws SQLException {

@@ -68,7 +68,7 @@ class DeferredMarksTest {
   private GroupFile open(String name) throws SQLException {
     return new GroupFile(
         folder.resolve(name),
-        new Renewal(SELF, Optional.empty()),
+        new Renewal(SELF, Optional.empty(), key -> true),
         "rules",
         Set.of("i"),
         () -> at(held),

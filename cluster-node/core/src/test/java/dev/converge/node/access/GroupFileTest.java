@@ -13,6 +13,7 @@ import dev.converge.node.entity.Document.Status;
 import dev.converge.node.security.access.Chain;
 import dev.converge.node.security.access.Chain.Link;
 import dev.converge.pekko.journal.JournalGroup;
+import dev.converge.pekko.journal.RemovedTail;
 import dev.converge.pekko.partition.PartitionLayout;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -51,7 +52,12 @@ class GroupFileTest {
 
   private GroupFile open(Path folder, String rules) throws SQLException {
     return new GroupFile(
-        folder, new Renewal(SELF, Optional.empty()), rules, Set.of(), () -> at(held), group);
+        folder,
+        new Renewal(SELF, Optional.empty(), key -> true),
+        rules,
+        Set.of(),
+        () -> at(held),
+        group);
   }
 
   private GroupChanges write(GroupFile file, GroupFile.Change change) throws SQLException {
@@ -77,6 +83,33 @@ class GroupFileTest {
       }
       for (int since = 0; since <= 40; since++) {
         assertThat(changed(file, "a", since)).isEqualTo(keys.subList((since + 1) / 2, 20));
+      }
+    }
+  }
+
+  @Test
+  void aRemovedTailLeavesTheStepsAndIsRenewedAgainAfterACrash(@TempDir Path folder)
+      throws Exception {
+    try (GroupFile file = open(folder, "rules")) {
+      place(file, "job|1", "a");
+      place(file, "job|2", "a");
+      place(file, "job|3", "a");
+    }
+    held = 2;
+    ReplicaId successor = new ReplicaId(SELF.name(), 99);
+    var removed = Optional.of(new RemovedTail(SELF, successor, Map.of(SELF, 2L), List.of("job|3")));
+    for (int start = 0; start < 3; start++) {
+      Renewal renewal = new Renewal(successor, removed, key -> true);
+      try (GroupFile file =
+          new GroupFile(folder, renewal, "rules", Set.of(), () -> at(held), group)) {
+        assertThat(file.upTo()).isEqualTo(at(2));
+        assertThat(changed(file, "a", 1)).contains("job|2").doesNotContain("job|1");
+        assertThat(changed(file, "a", 2)).isEmpty();
+        assertThat(renewal.page()).isEqualTo(start < 2 ? List.of("job|3") : List.of());
+        if (start == 1) {
+          renewal.advance();
+        }
+        file.saveProgress();
       }
     }
   }

@@ -9,6 +9,7 @@ import dev.converge.edge.protocol.Filter;
 import dev.converge.node.derived.ManagedFile;
 import dev.converge.node.derived.Renewal;
 import dev.converge.pekko.journal.JournalGroup;
+import dev.converge.pekko.journal.RemovedTail;
 import dev.converge.pekko.journal.Tables;
 import dev.converge.pekko.partition.PartitionLayout;
 import dev.converge.pekko.wire.LogEntry;
@@ -18,6 +19,7 @@ import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.stream.Collectors;
@@ -44,9 +46,13 @@ class ScopeIndexTest {
   }
 
   private ScopeIndex open(ReplicaId self) throws SQLException {
+    return open(new Renewal(self, Optional.empty(), key -> true));
+  }
+
+  private ScopeIndex open(Renewal renewal) throws SQLException {
     return new ScopeIndex(
         folder,
-        new Renewal(self, Optional.empty()),
+        renewal,
         held,
         (origin, after, rows, bytes) ->
             journal.stream()
@@ -81,6 +87,27 @@ class ScopeIndexTest {
 
     assertThatThrownBy(() -> open(A)).matches(ManagedFile::isDamage);
     assertThat(ManagedFile.isDamage(new SQLException("the disk is full", null, 13))).isFalse();
+  }
+
+  @Test
+  void aRemovedTailUnlistsOnlyTheEntitiesThatWereCreatedInIt() throws SQLException {
+    try (ScopeIndex index = open(A)) {
+      write(A, "x");
+      write(A, "y");
+      write(A, "x");
+      write(A, "z");
+      index.follow(held);
+    }
+    held = held.with(A, 2);
+    ReplicaId successor = new ReplicaId(A.name(), 99);
+    var removed = Optional.of(new RemovedTail(A, successor, Map.of(A, 2L), List.of("t|x", "t|z")));
+    for (int start = 0; start < 2; start++) {
+      try (ScopeIndex index = open(new Renewal(successor, removed, key -> !key.equals("t|z")))) {
+        assertThat(index.since(VersionVector.empty(), ALL, "", 9).orElseThrow().keys())
+            .containsExactly("t|x", "t|y");
+        assertThat(index.since(held, ALL, "", 9).orElseThrow().keys()).isEmpty();
+      }
+    }
   }
 
   @Test

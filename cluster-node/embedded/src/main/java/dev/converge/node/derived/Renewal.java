@@ -2,11 +2,13 @@ package dev.converge.node.derived;
 
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.pekko.journal.JournalDatabase;
 import dev.converge.pekko.journal.RemovedTail;
-import dev.converge.pekko.journal.ReplicaLog;
 import dev.converge.pekko.membership.Handover;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * Decides whether a derived file belongs to a journal, and which of its entries are outdated
@@ -17,6 +19,7 @@ import java.util.Optional;
 public final class Renewal {
   private final ReplicaId journal;
   private final Optional<RemovedTail> removed;
+  private final Predicate<String> isStored;
 
   /** Present while the file has outdated entries. */
   private Optional<RemovedTail> due = Optional.empty();
@@ -28,15 +31,20 @@ public final class Renewal {
    *
    * @param journal see {@link Handover#journalIdOf}
    * @param removed see {@link Handover#removedTailOf}
+   * @param isStored whether the journal has a row or a snapshot of an entity
    */
-  public Renewal(ReplicaId journal, Optional<RemovedTail> removed) {
+  public Renewal(ReplicaId journal, Optional<RemovedTail> removed, Predicate<String> isStored) {
+    this.isStored = isStored;
     this.journal = journal;
     this.removed = removed;
   }
 
   /** Reads what a journal has stored. Blocks. */
-  public static Renewal of(ReplicaLog log) {
-    return new Renewal(Handover.journalIdOf(log), Handover.removedTailOf(log));
+  public static Renewal of(JournalDatabase log) {
+    return new Renewal(
+        Handover.journalIdOf(log),
+        Handover.removedTailOf(log),
+        key -> log.persistenceIds(key, "", 1).contains(key));
   }
 
   /** Returns whether a file that has stored this {@link #owner} can be used, and begins if so. */
@@ -64,6 +72,11 @@ public final class Renewal {
     return due.map(tail -> tail.cut(stored)).orElse(stored);
   }
 
+  /** Returns the logs that have lost rows. */
+  public Set<ReplicaId> logs() {
+    return due.map(tail -> tail.cutOffs().keySet()).orElse(Set.of());
+  }
+
   /** Returns the next entities to index again; call {@link #advance} once they are written. */
   public List<String> page() {
     List<String> keys = due.map(RemovedTail::keys).orElse(List.of());
@@ -77,8 +90,8 @@ public final class Renewal {
     due = due.filter(tail -> renewed < tail.keys().size());
   }
 
-  /** Ends the renewal of a file that only has to {@link #cut} its positions. */
-  public void end() {
-    due = Optional.empty();
+  /** Returns whether the file may name an entity of which nothing is left. Blocks. */
+  public boolean isGone(String key) {
+    return isDue() && !isStored.test(key);
   }
 }

@@ -49,7 +49,11 @@ class IndexFileLimitsTest {
 
   private IndexFile open() throws SQLException {
     return new IndexFile(
-        folder, new Renewal(SELF, Optional.empty()), () -> held, List.of(INDEX), group);
+        folder,
+        new Renewal(SELF, Optional.empty(), key -> true),
+        () -> held,
+        List.of(INDEX),
+        group);
   }
 
   private static void put(IndexFile file, String id, int value) throws SQLException {

@@ -61,7 +61,7 @@ class TextIndexTest {
     file =
         new IndexFile(
             folder,
-            new Renewal(IndexFileTest.SELF, Optional.empty()),
+            new Renewal(IndexFileTest.SELF, Optional.empty(), key -> true),
             VersionVector::empty,
             List.of(index),
             group);

@@ -42,14 +42,12 @@ final class TailCheck {
    * @param member one that has just responded
    */
   boolean advance(ReplicaId member) {
-    // The handshake has compared the own log.
+
     for (Map.Entry<ReplicaId, Long> end : epochs.roster().cutOffs().entrySet()) {
       ReplicaId origin = end.getKey();
       long lsn = end.getValue();
-      if (lsn > 0
-          && context.log.held().get(origin) > lsn
-          && !origin.equals(context.self())
-          && !same.contains(new Dot(origin, lsn))) {
+      if (lsn > 0 && context.log.held().get(origin) > lsn && !same.contains(new Dot(origin, lsn))) {
+
         if (!isAsking) {
           compare(member, new Dot(origin, lsn));
         }

@@ -377,6 +377,11 @@ final class SimLink implements LinkSide {
   }
 
   @Override
+  public long sessionOf(String peer) {
+    return isReachable(peer) ? peer(peer).session : 0;
+  }
+
+  @Override
   public void hurry() {}
 
   @Override

@@ -316,7 +316,10 @@ class SuspensionTest extends SimScript {
           .isTrue();
       SimRun.converge(world, faults);
       assertThat(world.books().comebacks).as("returns without the vote").isZero();
-      assertThat(world.books().copies > 0).as("a copy").isEqualTo(way == Handover.Way.COPY);
+      // A successor that dies before its first row is confirmed takes a copy for its second return.
+      assertThat(world.books().returnsInPlace > 0)
+          .as("a return in place")
+          .isEqualTo(way == Handover.Way.WITHOUT_TAIL);
     }
   }
 
