@@ -10,6 +10,22 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} is down"
           runbook: docs/troubleshooting.md#nodes-are-unreachable
+      - alert: ConvergeClusterAbsent
+        # With service discovery, a pod that does not run is no target, so it has no "up" of 0.
+        expr: absent(up{job="converge"})
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "Prometheus finds no Converge node; check that the pods run, and that the job is named converge"
+          runbook: docs/troubleshooting.md#nodes-are-unreachable
+      - alert: ConvergeAlarm
+        # Covers every alarm of the status, also those of later releases. The delay outlasts a rolling restart.
+        expr: converge_alarms > 0
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.instance }} has the alarm {{ $labels.kind }}; run converge status for the details"
+          runbook: docs/monitoring.md#alarms
       - alert: ConvergeNodeNotReady
         expr: converge_node_ready == 0
         for: 1m

@@ -13,6 +13,24 @@ tests:
         exp_samples: [ { labels: '{instance="bad"}', value: 1 } ]
   - interval: 1m
     input_series:
+      - { series: 'up{job="converge",instance="good"}', values: '1x10 stale' }
+    promql_expr_test:
+      - expr: count by (job) (ALERTS{alertname="ConvergeClusterAbsent",alertstate="firing"})
+        eval_time: 10m
+        exp_samples: []
+      - expr: count by (job) (ALERTS{alertname="ConvergeClusterAbsent",alertstate="firing"})
+        eval_time: 13m
+        exp_samples: [ { labels: '{job="converge"}', value: 1 } ]
+  - interval: 1m
+    input_series:
+      - { series: 'converge_alarms{kind="foreign-peer",instance="bad"}', values: '1x30' }
+      - { series: 'converge_alarms{kind="member-suspended",instance="good"}', values: '0x25 1x5' }
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="ConvergeAlarm",alertstate="firing"})
+        eval_time: 28m
+        exp_samples: [ { labels: '{instance="bad"}', value: 1 } ]
+  - interval: 1m
+    input_series:
       - { series: 'converge_node_ready{instance="bad"}', values: '0x30' }
       - { series: 'converge_node_ready{instance="good"}', values: '1x30' }
     promql_expr_test:

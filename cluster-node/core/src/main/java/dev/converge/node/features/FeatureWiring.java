@@ -20,6 +20,7 @@ import dev.converge.node.http.server.HttpApi;
 import dev.converge.node.index.IndexDefinition;
 import dev.converge.node.index.IndexService;
 import dev.converge.node.lifecycle.StartupException;
+import dev.converge.node.metrics.AlarmKind;
 import dev.converge.node.metrics.NodeMetrics;
 import dev.converge.node.metrics.NodeStates;
 import dev.converge.node.metrics.RegionStates;
@@ -228,7 +229,8 @@ public final class FeatureWiring implements NodeFeatures {
     String detail =
         "the store ignores %s, whose clock at its start was behind the time of an earlier start. Correct its clock, and restart it";
     return store.ignoredPeers().stream()
-        .map(peer -> new StuckWork.Alarm("store-peer-ignored", null, detail.formatted(peer)))
+        .map(
+            peer -> new StuckWork.Alarm(AlarmKind.STORE_PEER_IGNORED, null, detail.formatted(peer)))
         .toList();
   }
 

@@ -40,6 +40,6 @@ final class LossMetrics {
         "acknowledged writes may be missing from the database, as detected at "
             + Instant.ofEpochMilli(detected)
             + "; keep the old primary's data, and see postgresql-recovery.md";
-    return List.of(new StuckWork.Alarm("lost-commits", null, detail));
+    return List.of(new StuckWork.Alarm(AlarmKind.LOST_COMMITS, null, detail));
   }
 }

@@ -23,7 +23,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.ToDoubleFunction;
 
-/** Derives metrics from a {@link NodeState} alone. */
+/** Derives metrics from a {@link NodeState} and the alarms. */
 final class NodeFamilies {
   private static final double MILLIS = 1_000;
 
@@ -34,8 +34,13 @@ final class NodeFamilies {
   }
 
   /** Adds those of {@code state} to {@code all}. */
-  static void add(NodeState state, MetricSnapshots.Builder all) {
+  static void add(NodeState state, Alarms alarms, MetricSnapshots.Builder all) {
     NodeFamilies families = new NodeFamilies(all);
+    families.gauges(
+        "converge_alarms",
+        "Alarms that the status shows, up to 20 of a kind for each node or worker.",
+        "kind",
+        alarms.counts(state));
     families.health(state.health());
     families.node(state);
     families.entities(state);

@@ -34,6 +34,7 @@ public final class NodeMetrics {
   private final HttpMetrics http = new HttpMetrics(registry);
   private final SyncMetrics sync = new SyncMetrics(registry);
   private final StuckWork stuck = new StuckWork();
+  private final Alarms alarms = new Alarms(stuck);
   private final Supplier<CompletionStage<NodeState>> states;
 
   /**
@@ -94,6 +95,7 @@ public final class NodeMetrics {
   /** Adds the metrics of a worker's region. Call it at most once. */
   public void addRegion(RegionStates added) {
     new RegionMetrics(registry, added::view).register(added::openings, added::calls);
+    alarms.addRegion(added::view);
   }
 
   /** Adds the metrics of the pools on PostgreSQL, if there are any. Call it at most once. */
@@ -135,6 +137,11 @@ public final class NodeMetrics {
     return stuck;
   }
 
+  /** Returns all alarms of the node. */
+  public Alarms alarms() {
+    return alarms;
+  }
+
   /**
    * Collects all metrics. O(live entities + peers + series).
    *
@@ -152,7 +159,7 @@ public final class NodeMetrics {
 
   private MetricSnapshots collected(NodeState state) {
     MetricSnapshots.Builder all = MetricSnapshots.builder();
-    NodeFamilies.add(state, all);
+    NodeFamilies.add(state, alarms, all);
     registry.scrape().stream().forEach(all::metricSnapshot);
     return all.build();
   }

@@ -45,7 +45,7 @@ record ProjectionMetrics(FeedReaders readers, LongSupplier wallMillis) {
       FeedReaders.Failure failure = reader.failure();
       if (failure != null) {
         String detail = "projection '" + reader.name() + "' is stuck: " + failure.cause();
-        alarms.add(new StuckWork.Alarm("projection", failure.entity(), detail));
+        alarms.add(new StuckWork.Alarm(AlarmKind.PROJECTION, failure.entity(), detail));
       }
     }
     return alarms;

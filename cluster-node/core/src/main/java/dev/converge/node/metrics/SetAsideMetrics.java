@@ -28,7 +28,7 @@ final class SetAsideMetrics {
         .map(
             one ->
                 new StuckWork.Alarm(
-                    "set-aside",
+                    AlarmKind.SET_ASIDE,
                     new EntityKey(Keys.typeOf(one.getKey()), Keys.idOf(one.getKey())),
                     SetAsideAlarm.describe(one.getValue())))
         .toList();

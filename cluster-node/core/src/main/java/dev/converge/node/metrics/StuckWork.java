@@ -44,7 +44,7 @@ public final class StuckWork {
    * @param entity the entity at which the work is stuck, if there is one
    * @param detail the cause, which may quote an application's exception
    */
-  public record Alarm(String kind, @Nullable EntityKey entity, String detail) {}
+  public record Alarm(AlarmKind kind, @Nullable EntityKey entity, String detail) {}
 
   /** Adds a supplier that must not block. */
   public void add(Supplier<List<Alarm>> source) {
@@ -76,7 +76,7 @@ public final class StuckWork {
 
   private ArrayNode own(int mostOfAKind) {
     ArrayNode all = Json.array();
-    Map<String, Integer> counts = new HashMap<>();
+    Map<AlarmKind, Integer> counts = new HashMap<>();
     for (Supplier<List<Alarm>> source : sources) {
       for (Alarm alarm : source.get()) {
         if (counts.merge(alarm.kind(), 1, Integer::sum) <= mostOfAKind) {
@@ -92,7 +92,7 @@ public final class StuckWork {
     if (detail.codePointCount(0, detail.length()) > DETAIL_LENGTH) {
       detail = detail.substring(0, detail.offsetByCodePoints(0, DETAIL_LENGTH)) + "...";
     }
-    ObjectNode json = Json.object().put("kind", alarm.kind()).put("detail", detail);
+    ObjectNode json = Json.object().put("kind", alarm.kind().code()).put("detail", detail);
     EntityKey entity = alarm.entity();
     if (entity != null) {
       json.put("type", entity.type()).put("id", entity.id());

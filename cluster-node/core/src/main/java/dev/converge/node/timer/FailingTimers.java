@@ -1,5 +1,6 @@
 package dev.converge.node.timer;
 
+import dev.converge.node.metrics.AlarmKind;
 import dev.converge.node.metrics.StuckWork;
 import dev.converge.pekko.EntityKey;
 import java.time.Instant;
@@ -95,6 +96,6 @@ final class FailingTimers {
     String detail =
         "%s of %s/%s has been due since %s: %s"
             .formatted(failure.subject(), key.type(), key.id(), failure.due(), failure.cause());
-    return new StuckWork.Alarm("timer", new EntityKey(key.type(), key.id()), detail);
+    return new StuckWork.Alarm(AlarmKind.TIMER, new EntityKey(key.type(), key.id()), detail);
   }
 }

@@ -1,5 +1,6 @@
 package dev.converge.node.timer;
 
+import dev.converge.node.metrics.AlarmKind;
 import dev.converge.node.metrics.StuckWork;
 import dev.converge.pekko.EntityKey;
 import dev.converge.pekko.EntityUnavailableException;
@@ -121,6 +122,6 @@ final class IdleTimers {
                 timer.id(),
                 result.due(),
                 cause == null ? "has left it set" : "was rejected (" + cause.getMessage() + ")");
-    return new StuckWork.Alarm("timer", new EntityKey(timer.type(), timer.id()), detail);
+    return new StuckWork.Alarm(AlarmKind.TIMER, new EntityKey(timer.type(), timer.id()), detail);
   }
 }

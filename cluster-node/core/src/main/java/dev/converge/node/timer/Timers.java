@@ -2,6 +2,7 @@ package dev.converge.node.timer;
 
 import dev.converge.node.config.TimerSettings;
 import dev.converge.node.index.IndexService;
+import dev.converge.node.metrics.AlarmKind;
 import dev.converge.node.metrics.StuckWork;
 import dev.converge.node.metrics.TimerMetrics;
 import dev.converge.pekko.Partition;
@@ -158,7 +159,7 @@ public final class Timers implements AutoCloseable {
     idle.alarms().limit(StuckWork.MOST_OF_A_KIND - alarms.size()).forEach(alarms::add);
     if (clockProblem != null) {
       log.clockPaused(clockProblem, thread.millis());
-      alarms.add(new StuckWork.Alarm("timers-paused", null, clockProblem));
+      alarms.add(new StuckWork.Alarm(AlarmKind.TIMERS_PAUSED, null, clockProblem));
     }
     metrics.backlog(overdue, paused, failing.size(), alarms);
   }

@@ -413,6 +413,12 @@ public final class ClockedCluster implements AutoCloseable {
     return response;
   }
 
+  public String metrics(int node) {
+    return HTTP.sendAsync(request(node, "/metrics").timeout(LIMIT).build(), BodyHandlers.ofString())
+        .join()
+        .body();
+  }
+
   public Response get(int node, String path) {
     return send(request(node, path));
   }

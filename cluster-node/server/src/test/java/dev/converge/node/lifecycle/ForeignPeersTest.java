@@ -97,6 +97,10 @@ class ForeignPeersTest {
 
     assertThat(operator.awaitAlarm(0, ALARM)).contains("node-2 belongs to", "converge rejoin");
     assertThat(operator.awaitAlarm(1, ALARM)).contains("node-1 belongs to", "converge rejoin");
+    if (!kind.equals("regions")) { // there, only the partition's host counts it
+      assertThat(cluster.metrics(0))
+          .containsPattern("converge_alarms\\{kind=\"foreign-peer\"} [1-9]");
+    }
     for (int node : List.of(0, 1)) {
       operator.eventually(() -> cluster.get(node, "/health/ready").expect(200));
       for (String level : List.of("final", "majority")) {

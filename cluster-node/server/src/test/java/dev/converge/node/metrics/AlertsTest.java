@@ -11,6 +11,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,6 +43,44 @@ class AlertsTest {
     assertThat(MonitoringFiles.found(MonitoringFiles.CASES, "alertname=\"(\\w+)\""))
         .isEqualTo(MonitoringFiles.found(MonitoringFiles.RULES, "alert: (\\w+)"));
     promtool("test", "rules", MonitoringFiles.CASES.toString());
+  }
+
+  @Test
+  void everyKindOfAlarmFiresAnAlert() throws Exception {
+    Map<String, Double> samples = new TreeMap<>();
+    for (boolean isDiskFull : new boolean[] {false, true}) {
+      String scrape = EveryAlarm.metrics(isDiskFull).scrape("").toCompletableFuture().join().body();
+      PrometheusText.of(scrape)
+          .samples()
+          .forEach((it, value) -> samples.merge(it, value, Math::max));
+    }
+    StringBuilder test =
+        new StringBuilder("rule_files: [ '" + MonitoringFiles.RULES.toAbsolutePath() + "' ]\n");
+    test.append("tests:\n- interval: 1m\n  input_series:\n");
+    samples.forEach(
+        (series, value) -> {
+          if (series.startsWith("converge_alarms")) {
+            test.append("  - { series: '" + series + "', values: '" + value + "x10' }\n");
+          }
+        });
+    test.append("  promql_expr_test:\n  - eval_time: 6m\n");
+    test.append(
+        "    expr: count by (kind) (ALERTS{alertname='ConvergeAlarm',alertstate='firing'})\n");
+    test.append("    exp_samples:\n");
+    for (String kind : Alarms.kinds()) {
+      test.append("    - { labels: '{kind=\"" + kind + "\"}', value: 1 }\n");
+    }
+
+    promtool("test", "rules", Files.writeString(folder.resolve("alarms.yml"), test).toString());
+  }
+
+  @Test
+  void everyKindOfAlarmIsInTheManual() throws Exception {
+    String manual = Files.readString(Path.of("../../docs/monitoring.md"));
+    String tables = manual.substring(manual.indexOf("## Alarms"), manual.indexOf("## Metrics"));
+    assertThat(Alarms.kinds())
+        .hasSizeGreaterThan(30)
+        .allSatisfy(kind -> assertThat(tables).contains("`" + kind + "`"));
   }
 
   @Test

@@ -127,6 +127,7 @@ class MetricsPageTest {
             List.of(
                 new PartitionStatus(new PartitionId(0, 2), Optional.empty(), 1, node.replicas())),
             List.of()),
+        new Alarms(new StuckWork()),
         all);
     return all.build();
   }

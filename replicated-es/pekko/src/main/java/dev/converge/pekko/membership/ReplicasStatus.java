@@ -5,6 +5,7 @@ import dev.converge.crdt.clock.ReplicaId;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -70,6 +71,11 @@ public record ReplicasStatus(
           "forked-log",
           DIVERGED,
           "forked-membership");
+
+  /** Returns the kinds of alarms that notes can raise. */
+  public static Set<String> alarmKinds() {
+    return Set.copyOf(ALARMS.values());
+  }
 
   /** Returns the kind of alarm that a note raises; null if it only informs. */
   public static @Nullable String alarmOf(String note) {

@@ -134,7 +134,7 @@ public final class AdminApi implements RouteGroup {
             placement.state(), cluster.faults()::cutOff, setup.names(), warnings, rulesHash)
         .addTo(
             router,
-            setup.metrics().stuck()::alarms,
+            setup.metrics().alarms(),
             json -> region.ifPresent(it -> RegionRoutes.addToStatus(json, it.view())));
     new RelayRoutes(context.system(), context.config(), access, placement.relayTarget())
         .addTo(router);

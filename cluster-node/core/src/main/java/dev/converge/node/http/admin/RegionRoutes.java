@@ -117,18 +117,5 @@ public final class RegionRoutes {
           .host()
           .ifPresent(host -> ((ObjectNode) partition).put("host", host));
     }
-    for (RegionView.Worker worker : view.workers()) {
-      if (!worker.isLive()) {
-        String name = worker.state().name();
-        status
-            .withArrayProperty("alarms")
-            .addObject()
-            .put("kind", "worker-unreachable")
-            .put(
-                "detail",
-                "worker " + name + " is unreachable; its partitions move once it is removed")
-            .put("worker", name);
-      }
-    }
   }
 }

@@ -1,0 +1,116 @@
+package dev.converge.node.metrics;
+
+import dev.converge.crdt.clock.HybridTimestamp;
+import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.crdt.clock.VersionVector;
+import dev.converge.node.health.Cause;
+import dev.converge.node.health.DiskSpace;
+import dev.converge.node.health.Health;
+import dev.converge.pekko.EntitiesStatus;
+import dev.converge.pekko.TypesStatus;
+import dev.converge.pekko.connection.LayoutMismatch;
+import dev.converge.pekko.membership.ReplicasStatus;
+import dev.converge.pekko.partition.PartitionLayout;
+import dev.converge.pekko.peer.LinkReport;
+import dev.converge.pekko.peer.PeerStatus;
+import dev.converge.pekko.region.Region.WorkerState;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The metrics of a node whose parts report every fault at once. */
+final class EveryAlarm {
+  private static final ReplicaId SELF = ReplicaId.of("a");
+  private static final ReplicaId PEER = ReplicaId.of("b");
+
+  private EveryAlarm() {}
+
+  /** A full disk takes the place of a low one, so no node has both alarms. */
+  static NodeMetrics metrics(boolean isDiskFull) {
+    NodeMetrics metrics =
+        new NodeMetrics(() -> CompletableFuture.completedFuture(state(isDiskFull)));
+    WorkerState lost = new WorkerState("w2", 1, "Up", false, List.of(), Map.of());
+    metrics.alarms().addRegion(() -> RegionView.of("a", "w1", 1, List.of(lost)));
+    metrics
+        .stuck()
+        .add(
+            () ->
+                Stream.of(
+                        AlarmKind.STORE_PEER_IGNORED,
+                        AlarmKind.LOST_COMMITS,
+                        AlarmKind.SET_ASIDE,
+                        AlarmKind.TIMER,
+                        AlarmKind.TIMERS_PAUSED,
+                        AlarmKind.PROJECTION)
+                    .map(kind -> new StuckWork.Alarm(kind, null, "detail"))
+                    .toList());
+    return metrics;
+  }
+
+  private static NodeState state(boolean isDiskFull) {
+    Map<String, String> entity = Map.of("cart/c", "detail");
+    PeerStatus.Saturation rates = new PeerStatus.Saturation(2, 1);
+    return new NodeState(
+        SELF,
+        new Health(
+            Stream.of(Cause.values())
+                .filter(it -> isDiskFull || it != Cause.DISK_FULL)
+                .collect(Collectors.toMap(it -> it, Cause::summary)),
+            Optional.of(new DiskSpace(1, 100)),
+            Map.of(0, "closed"),
+            Optional.of("the store is large")),
+        NodeMetricsTest.state(1, 1).cluster(),
+        VersionVector.empty(),
+        new EntitiesStatus(
+            0,
+            1,
+            0,
+            entity,
+            Map.of("cart/c", 2L),
+            entity,
+            Map.of("cart/c", List.of("b:1")),
+            1,
+            entity),
+        0,
+        0,
+        Map.of(
+            "b",
+            new PeerStatus(
+                "b", true, PEER, VersionVector.empty(), 0, 1, 0, false, 0, 0, 0, 0, rates)),
+        Stream.of(LinkReport.Kind.values())
+            .map(kind -> new LinkReport(kind, "b", PEER, 1, "detail"))
+            .toList(),
+        Optional.of(replicas()),
+        Optional.empty(),
+        new TypesStatus(
+            List.of(
+                new TypesStatus.Difference("cart", "b", "revision 1", "revision 1, linearizable")),
+            entity),
+        List.of(),
+        List.of(new LayoutMismatch("a", PartitionLayout.SINGLE, "c", PartitionLayout.SINGLE)));
+  }
+
+  private static ReplicasStatus replicas() {
+    return new ReplicasStatus(
+        SELF,
+        1,
+        "active",
+        null,
+        List.of(new ReplicasStatus.Member(PEER, false, Map.of(), 0, true, false)),
+        HybridTimestamp.ZERO,
+        Duration.ofHours(1).toMillis(),
+        List.of(),
+        List.of(),
+        List.of(),
+        List.of(
+            ReplicasStatus.UNRECOVERED,
+            ReplicasStatus.FOREIGN,
+            ReplicasStatus.EVENTS_AHEAD,
+            ReplicasStatus.FORKED,
+            ReplicasStatus.DIVERGED));
+  }
+}
