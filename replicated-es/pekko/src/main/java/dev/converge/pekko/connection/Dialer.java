@@ -3,6 +3,7 @@ package dev.converge.pekko.connection;
 import dev.converge.pekko.connection.Connection.Message;
 import dev.converge.pekko.peer.LinkLoad;
 import dev.converge.pekko.peer.Traffic;
+import java.net.InetAddress;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -21,6 +22,8 @@ final class Dialer implements Remote, SocketHandler.Owner {
 
   /** Guarded by this, like the other fields that are not volatile. */
   private final Caller caller;
+
+  private final CallerSource source = new CallerSource();
 
   private volatile @Nullable Line line;
   private volatile String trouble = "no connection attempt has been made yet";
@@ -66,7 +69,7 @@ final class Dialer implements Remote, SocketHandler.Owner {
               .withProcess(address.equals(caller.address()) ? knownProcess : LocalEnd.ANY_PROCESS);
       handshake = mine;
       dialed = address;
-      local.open(address, mine, this);
+      local.open(address, source.nextFor(address), mine, this);
     }
   }
 
@@ -88,16 +91,17 @@ final class Dialer implements Remote, SocketHandler.Owner {
   }
 
   @Override
-  public synchronized void callBack(String address) {
+  public synchronized void callBack(String address, @Nullable InetAddress from) {
     moved(address);
     if (line == null) {
       knownProcess = LocalEnd.ANY_PROCESS; // it may have restarted on the same port
     }
-    retryNow();
+    retryNow(address, from);
   }
 
-  /** Skips the pause before the next attempt. */
-  synchronized void retryNow() {
+  /** Skips the pause before the next attempt, because the peer has connected to this node. */
+  synchronized void retryNow(String address, @Nullable InetAddress from) {
+    source.calledFrom(address, from);
     caller.isThere(Line.now());
   }
 
@@ -110,6 +114,7 @@ final class Dialer implements Remote, SocketHandler.Owner {
     }
     synchronized (this) {
       caller.proved();
+      source.proved();
       refusals = 0;
       if (handshake != null && dialed.equals(caller.address())) {
         knownProcess = handshake.process();

@@ -39,7 +39,8 @@ final class Guests {
     return linesOf(name).stream().map(Line::load).reduce(LinkLoad.IDLE, LinkLoad::and);
   }
 
-  private synchronized List<Line> linesOf(String name) {
+  /** Returns the connections of a node or region, with the newest last. */
+  synchronized List<Line> linesOf(String name) {
     return List.copyOf(lines.getOrDefault(name, List.of()));
   }
 }

@@ -3,6 +3,7 @@ package dev.converge.pekko.connection;
 import dev.converge.pekko.connection.Connection.Message;
 import dev.converge.pekko.peer.LinkLoad;
 import dev.converge.pekko.peer.Traffic;
+import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.Predicate;
@@ -14,6 +15,7 @@ final class Line {
   private final Connection connection;
   private final Predicate<String> cut;
   private final ToLongFunction<String> delayNanos;
+  private volatile @Nullable InetAddress remoteHost;
   private boolean wasCut;
   private @Nullable Runnable wake;
 
@@ -38,6 +40,15 @@ final class Line {
   private boolean isCut() {
     wasCut |= cut.test(connection.peer());
     return wasCut;
+  }
+
+  void connectedTo(InetAddress host) {
+    remoteHost = host;
+  }
+
+  /** Returns the IP address of the other end; null before the socket is open. */
+  @Nullable InetAddress remoteHost() {
+    return remoteHost;
   }
 
   long delayNanos() {

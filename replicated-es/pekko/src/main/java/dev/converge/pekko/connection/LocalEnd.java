@@ -1,6 +1,7 @@
 package dev.converge.pekko.connection;
 
 import dev.converge.pekko.partition.PartitionLayout;
+import java.net.InetAddress;
 import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.List;
@@ -119,9 +120,10 @@ final class LocalEnd {
     return Handshake.caller(name, address(), peer, secret, number()).withLayout(layout);
   }
 
-  void open(String address, Handshake handshake, SocketHandler.Owner owner) {
+  void open(
+      String address, @Nullable InetAddress at, Handshake handshake, SocketHandler.Owner owner) {
     sockets.open(
-        address, new SocketHandler(lineOf(Connection.caller(handshake, Line.now())), owner));
+        address, at, new SocketHandler(lineOf(Connection.caller(handshake, Line.now())), owner));
   }
 
   private Line lineOf(Connection connection) {

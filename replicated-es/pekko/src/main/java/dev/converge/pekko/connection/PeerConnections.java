@@ -225,9 +225,10 @@ public final class PeerConnections implements AutoCloseable {
   /** Calls a peer that is connected to this node, where it says. */
   private void callBack(String name) {
     Remote peer = peers.get(name);
-    List<String> addresses = guests.addressesOf(name);
-    if (peer != null && !addresses.isEmpty()) {
-      peer.callBack(addresses.get(addresses.size() - 1));
+    List<Line> lines = guests.linesOf(name);
+    if (peer != null && !lines.isEmpty()) {
+      Line newest = lines.get(lines.size() - 1);
+      peer.callBack(newest.address(), newest.remoteHost());
     }
   }
 

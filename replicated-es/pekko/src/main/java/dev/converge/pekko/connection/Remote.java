@@ -2,7 +2,9 @@ package dev.converge.pekko.connection;
 
 import dev.converge.pekko.peer.LinkLoad;
 import dev.converge.pekko.peer.Traffic;
+import java.net.InetAddress;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** The outgoing connections to one peer. Addresses are {@code host:port}. Thread-safe. */
 interface Remote {
@@ -18,8 +20,8 @@ interface Remote {
   /** Records an address that the peer has announced through another node, or over HTTP. */
   void moved(String address);
 
-  /** Records that the peer has connected to this node, and listens at {@code address}. */
-  void callBack(String address);
+  /** Records that the peer has connected from {@code source}, and listens at {@code address}. */
+  void callBack(String address, @Nullable InetAddress source);
 
   boolean isUp();
 

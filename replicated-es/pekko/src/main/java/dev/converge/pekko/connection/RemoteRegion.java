@@ -2,6 +2,7 @@ package dev.converge.pekko.connection;
 
 import dev.converge.pekko.peer.LinkLoad;
 import dev.converge.pekko.peer.Traffic;
+import java.net.InetAddress;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -151,9 +152,9 @@ final class RemoteRegion implements Remote {
   }
 
   @Override
-  public void callBack(String address) {
+  public void callBack(String address, @Nullable InetAddress source) {
     announced = address;
-    dialer(address).ifPresent(Dialer::retryNow);
+    dialer(address).ifPresent(it -> it.retryNow(address, source));
   }
 
   @Override

@@ -94,8 +94,12 @@ final class Sockets {
     }
   }
 
-  /** Connects to an address; the handler hears of it if that fails. */
-  void open(String address, SocketHandler handler) {
+  /**
+   * Connects to an address; the handler hears of it if that fails.
+   *
+   * @param at replaces the lookup of the host name, which a certificate must still have
+   */
+  void open(String address, @Nullable InetAddress at, SocketHandler handler) {
     InetSocketAddress to = check(address);
     EventLoop thread = workers().next();
     CompletionStage<@Nullable InetSocketAddress> local =
@@ -104,7 +108,7 @@ final class Sockets {
             : resolve(settings.clientHost()).thenApply(host -> new InetSocketAddress(host, 0));
     // On the socket's thread, so that a failure is reported with its cause before the socket
     // closes.
-    resolve(to.getHostString())
+    (at != null ? CompletableFuture.completedFuture(at) : resolve(to.getHostString()))
         .thenAcceptBothAsync(
             local,
             (host, from) ->

@@ -3,6 +3,7 @@ package dev.converge.pekko.connection;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.entry;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.typesafe.config.ConfigFactory;
 import dev.converge.pekko.partition.PartitionLayout;
@@ -18,6 +19,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -97,6 +99,47 @@ class PeerConnectionsTest {
     a.transport.removePeer("b");
     await().atMost(LIMIT).until(() -> a.newWays.size() == 2);
     assertThat(a.transport.isUp("b")).isFalse();
+  }
+
+  @Test
+  void a_peer_whose_name_leads_to_its_old_address_is_called_where_it_has_called_from() {
+    Node a = new Node("a", Secret.NONE, 0);
+    for (String host : List.of("127.0.0.2", "127.0.0.3")) {
+      assumeTrue(canBind(host), "this system has only one loopback address");
+      ConnectionSettings moved =
+          new ConnectionSettings(
+              Secret.NONE,
+              "localhost",
+              0,
+              host,
+              List.of(0),
+              host,
+              Duration.ofSeconds(2),
+              Optional.empty());
+      Node b = new Node(PeerConnections.start(system, "b", moved));
+      a.connections.expect("b", b.connections.address());
+      b.connections.expect("a", a.connections.address());
+
+      await()
+          .atMost(LIMIT)
+          .until(
+              () -> {
+                a.transport.send("b", new byte[1]);
+                return !b.received.isEmpty();
+              });
+      b.connections.close();
+      b.transport.removePeer("a");
+      a.connections.disconnect("b", "it restarts");
+    }
+  }
+
+  private static boolean canBind(String host) {
+    try {
+      new ServerSocket(0, 1, InetAddress.getByName(host)).close();
+      return true;
+    } catch (IOException e) {
+      return false;
+    }
   }
 
   @Test
