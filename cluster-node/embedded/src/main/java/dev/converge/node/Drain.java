@@ -23,14 +23,24 @@ record Drain(Duration time, NodeFeatures features, PendingWrites writes) {
    */
   void await(Future<?> ended) throws InterruptedException {
     features.leave();
+    long end = System.nanoTime() + time.toNanos();
     Duration half = time.dividedBy(2);
+    if (!endsWithin(ended, half.toNanos())) {
+      features.moveStreams(half); // returns at once if no stream is open
+      if (!endsWithin(ended, end - System.nanoTime())) {
+        writes.await();
+      }
+    }
+  }
+
+  private static boolean endsWithin(Future<?> ended, long nanos) throws InterruptedException {
     try {
-      ended.get(half.toNanos(), TimeUnit.NANOSECONDS);
+      ended.get(nanos, TimeUnit.NANOSECONDS);
+      return true;
     } catch (TimeoutException stillRunning) {
-      features.moveStreams(half);
-      writes.await();
+      return false;
     } catch (ExecutionException | CancellationException e) {
-      // The node has ended as well.
+      return true; // the node has ended as well
     }
   }
 }
