@@ -11,6 +11,9 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,10 +24,22 @@ import org.jspecify.annotations.Nullable;
 public final class DataFolderLock implements AutoCloseable {
   private static final String FILE = "node.lock";
 
+  /** A byte beyond the content, because Windows lets no other process read a locked range. */
+  private static final long LOCKED_BYTE = Integer.MAX_VALUE;
+
+  /**
+   * The directories that this process has locked. Closing any channel of a file ends the process's
+   * POSIX lock on it, so a second node here must be refused before it opens the file.
+   */
+  private static final Set<Path> HELD = ConcurrentHashMap.newKeySet();
+
+  private final AtomicBoolean isClosed = new AtomicBoolean();
+  private final Path realFolder;
   private final FileChannel channel;
   private final FileLock lock;
 
-  private DataFolderLock(FileChannel channel, FileLock lock) {
+  private DataFolderLock(Path realFolder, FileChannel channel, FileLock lock) {
+    this.realFolder = realFolder;
     this.channel = channel;
     this.lock = lock;
   }
@@ -36,13 +51,26 @@ public final class DataFolderLock implements AutoCloseable {
    *     the folder cannot be created or written
    */
   public static DataFolderLock acquire(Path folder) throws StartupException {
+    Path realFolder;
     try {
-      Files.createDirectories(folder);
+      realFolder = Files.createDirectories(folder).toRealPath();
     } catch (FileAlreadyExistsException e) {
       throw new StartupException("The data directory " + folder + " is not a directory.", e);
     } catch (IOException e) {
       throw new StartupException(notWritable("created", folder, e), e);
     }
+    if (!HELD.add(realFolder)) {
+      throw new StartupException(inUse(folder, Long.toString(ProcessHandle.current().pid())));
+    }
+    try {
+      return lock(folder, realFolder);
+    } catch (StartupException | RuntimeException e) {
+      HELD.remove(realFolder);
+      throw e;
+    }
+  }
+
+  private static DataFolderLock lock(Path folder, Path realFolder) throws StartupException {
     FileChannel channel = null;
     try {
       channel =
@@ -53,13 +81,13 @@ public final class DataFolderLock implements AutoCloseable {
               StandardOpenOption.WRITE);
       FileLock lock = tryLock(channel);
       if (lock == null) {
-        String line = inUse(folder, channel);
+        String line = inUse(folder, holder(channel));
         channel.close();
         throw new StartupException(line);
       }
       byte[] pid = Long.toString(ProcessHandle.current().pid()).getBytes(StandardCharsets.UTF_8);
       channel.truncate(0).write(ByteBuffer.wrap(pid), 0);
-      return new DataFolderLock(channel, lock);
+      return new DataFolderLock(realFolder, channel, lock);
     } catch (IOException e) {
       closeQuietly(channel, e);
       throw new StartupException(notWritable("written", folder, e), e);
@@ -68,16 +96,19 @@ public final class DataFolderLock implements AutoCloseable {
 
   private static @Nullable FileLock tryLock(FileChannel channel) throws IOException {
     try {
-      return channel.tryLock();
+      return channel.tryLock(LOCKED_BYTE, 1, false);
     } catch (OverlappingFileLockException e) {
       return null;
     }
   }
 
-  private static String inUse(Path folder, FileChannel channel) throws IOException {
+  private static String holder(FileChannel channel) throws IOException {
     ByteBuffer content = ByteBuffer.allocate(20);
     channel.read(content, 0);
-    String pid = new String(content.array(), 0, content.position(), StandardCharsets.UTF_8).trim();
+    return new String(content.array(), 0, content.position(), StandardCharsets.UTF_8).trim();
+  }
+
+  private static String inUse(Path folder, String pid) {
     return "The data directory "
         + folder
         + " is in use by "
@@ -110,6 +141,9 @@ public final class DataFolderLock implements AutoCloseable {
       channel.close();
     } catch (IOException e) {
       // The lock ends with the channel, and the channel with the process: nothing can be done here.
+    }
+    if (!isClosed.getAndSet(true)) {
+      HELD.remove(realFolder);
     }
   }
 }

@@ -3,8 +3,11 @@ package dev.converge.node.lifecycle;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -25,6 +28,41 @@ class DataFolderLockTest {
     first.close();
     first.close();
     DataFolderLock.acquire(data).close();
+  }
+
+  @Test
+  void aRefusalInThisProcessLeavesTheDirectoryLockedForOthers() throws Exception {
+    Path data = folder.resolve("data");
+    DataFolderLock first = DataFolderLock.acquire(data);
+    assertThatThrownBy(() -> DataFolderLock.acquire(data.resolve("../data")))
+        .hasMessageContaining("is in use");
+
+    assertThat(lockInAnotherProcess(data)).isEqualTo("false");
+    first.close();
+    assertThat(lockInAnotherProcess(data)).isEqualTo("true");
+  }
+
+  /** Locks the whole file, as releases up to 0.6.0 do. */
+  static final class OtherProcess {
+    public static void main(String[] arguments) throws Exception {
+      try (FileChannel file = FileChannel.open(Path.of(arguments[0]), StandardOpenOption.WRITE)) {
+        System.out.print(file.tryLock() != null);
+      }
+    }
+  }
+
+  private static String lockInAnotherProcess(Path data) throws Exception {
+    Path classes =
+        Path.of(OtherProcess.class.getProtectionDomain().getCodeSource().getLocation().toURI());
+    Process other =
+        new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-cp",
+                classes.toString(),
+                OtherProcess.class.getName(),
+                data.resolve("node.lock").toString())
+            .start();
+    return new String(other.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
   }
 
   @Test
