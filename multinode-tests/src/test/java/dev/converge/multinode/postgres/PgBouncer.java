@@ -22,22 +22,25 @@ final class PgBouncer implements AutoCloseable {
         Files.writeString(
             directory.resolve("users"),
             "\"%s\" \"%s\"%n".formatted(Postgres.USER, Postgres.PASSWORD));
+    String manual = Files.readString(Path.of("../docs/postgresql.md"));
+    // The manual's text, so that PgBouncer is known to accept it. Later lines override earlier
+    // ones.
     String settings =
-        """
-        [databases]
-        converge = host=127.0.0.1 port=%d
-        [pgbouncer]
+        manual
+                .split("```ini\n", -1)[1]
+                .split("```", -1)[0]
+                .replace("host=pg-a", "host=127.0.0.1 port=" + server.port())
+                .replace("/etc/pgbouncer/userlist.txt", users.toString())
+            + """
         listen_addr = 127.0.0.1
         listen_port = %d
         unix_socket_dir =
-        auth_type = scram-sha-256
-        auth_file = %s
         pool_mode = %s
         default_pool_size = %d
         ; Consecutive transactions get different sessions, which exposes any state in them.
         server_round_robin = 1
         """
-            .formatted(server.port(), port, users, mode, size);
+                .formatted(port, mode, size);
     process =
         Programs.command("pgbouncer", Files.writeString(directory.resolve("ini"), settings))
             .redirectOutput(directory.resolve("log").toFile())
