@@ -88,7 +88,6 @@ final class JournalCopy {
     long now = context.nanos();
     long present = context.link.sessionOf(peer);
     if (bytes == 0
-        || session == 0
         || now - askedAt > MAX_PAUSE.toNanos()
         || now - failedAt > arrivedAt - startedAt
         || (present != 0 && present != session)) {

@@ -26,9 +26,7 @@ public interface LinkSide {
   boolean isReachable(String peer);
 
   /** Returns a number that identifies the peer's running replica; 0 if it is unreachable. */
-  default long sessionOf(String peer) {
-    return 0;
-  }
+  long sessionOf(String peer);
 
   /**
    * A peer's wall clock.

@@ -12,7 +12,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Deadlocks that {@link ReplicasSimulationTest} once found. They are scripted, because a seed
@@ -80,6 +83,41 @@ class MembershipScenariosTest {
 
     EpochChange change = requireNonNull(world.books().retirementOf(destroyed.disk().id));
     assertThat(change.retired()).contains(replaced);
+  }
+
+  @Tag("integration")
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aCopyContinuesAfterAShortPartitionButNotAfterARestartOfItsSource(boolean restarts) {
+    SimFaults faults = form(3);
+    for (int i = 0; i < 6_000; i++) {
+      requireNonNull(world.node("n1").process()).write("note-" + i % 50, "request " + i);
+      world.runUntil(world.now() / SimWorld.MS + 5);
+    }
+    SimRun.converge(world, faults);
+    List<SimNode> members = world.nodes().stream().filter(it -> it.process() != null).toList();
+    faults.useSpare();
+    SimNode joiner = world.node("n9");
+    await("most rows are copied", () -> joiner.disk().staged.size() > 5_000);
+
+    members.forEach(member -> world.cut(member, joiner));
+    if (restarts) {
+      members.forEach(SimNode::crash);
+      members.forEach(SimNode::start);
+    }
+    world.runUntil(world.now() / SimWorld.MS + 1_500);
+    world.heal();
+
+    int[] fewest = {Integer.MAX_VALUE};
+    await(
+        "the copy is complete",
+        () -> {
+          boolean isDone = !joiner.disk().held.isEmpty();
+          fewest[0] = isDone ? fewest[0] : Math.min(fewest[0], joiner.disk().staged.size());
+          return isDone;
+        });
+    assertThat(fewest[0] > 5_000).as("it has kept its pages").isEqualTo(!restarts);
+    SimRun.converge(world, faults);
   }
 
   /** Forms a replica set that has the simulated operator, but no random faults. */
