@@ -55,6 +55,14 @@ public record Utf8Files(@Nullable ConfigIncluder parser, List<Problem> faults)
     return config;
   }
 
+  /** Reads a file with a secret, which a redirection in Windows PowerShell writes as UTF-16. */
+  public static String readSecret(Path file) throws IOException {
+    byte[] bytes = Files.readAllBytes(file);
+    boolean isUtf16 = bytes.length > 1 && (bytes[0] & 0xFE) == 0xFE;
+    return new String(bytes, isUtf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8)
+        .replace(BYTE_ORDER_MARK, "");
+  }
+
   private Config read(Path file) throws IOException {
     ConfigParseOptions options =
         ConfigParseOptions.defaults().setAllowMissing(false).setIncluder(this);

@@ -1,7 +1,5 @@
 package dev.converge.node.config;
 
-import static java.nio.charset.StandardCharsets.UTF_16;
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -32,10 +30,7 @@ final class WebhookSecrets {
     if (Files.size(file) > MAX_FILE_BYTES) {
       throw new IOException("names " + file + ", which is too large for a secret; " + REMEDY);
     }
-    byte[] bytes = Files.readAllBytes(file);
-    // A redirection in Windows PowerShell writes UTF-16 with a byte order mark.
-    boolean isUtf16 = bytes.length > 1 && (bytes[0] & 0xFE) == 0xFE;
-    String text = new String(bytes, isUtf16 ? UTF_16 : UTF_8).replace("\uFEFF", "");
+    String text = Utf8Files.readSecret(file);
     List<SecretKeySpec> secrets = new ArrayList<>();
     for (String line : text.lines().map(String::strip).filter(it -> !it.isEmpty()).toList()) {
       byte[] secret = decoded(line.startsWith(PREFIX) ? line.substring(PREFIX.length()) : line);

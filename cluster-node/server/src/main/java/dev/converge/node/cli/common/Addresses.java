@@ -3,9 +3,9 @@ package dev.converge.node.cli.common;
 import dev.converge.edge.client.shell.RedactedAddress;
 import dev.converge.edge.mqtt.Broker;
 import dev.converge.node.cli.local.LocalLayout;
+import dev.converge.node.config.Utf8Files;
 import java.io.IOException;
 import java.net.URI;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -190,7 +190,7 @@ public final class Addresses {
           .filter(token -> !token.isEmpty());
     }
     try {
-      String token = Files.readString(tokenFile).strip();
+      String token = Utf8Files.readSecret(tokenFile).strip();
       if (token.isEmpty()) {
         throw new CommandFailedException("--token-file " + tokenFile + " is empty");
       }

@@ -70,6 +70,14 @@ class AddressesTest {
   }
 
   @Test
+  void aTokenFileWithAByteOrderMarkIsReadInItsEncoding() throws Exception {
+    for (String charset : List.of("UTF-8", "UTF-16LE", "UTF-16BE")) {
+      Path file = Files.write(folder.resolve("token"), "\uFEFFsecret\r\n".getBytes(charset));
+      assertThat(addresses(Map.of(), "--token-file", file.toString()).token()).hasValue("secret");
+    }
+  }
+
+  @Test
   void aLocalClusterWithAnAuthorityIsAskedByHttps() {
     assertThat(addresses(Map.of()).all()).contains(URI.create("http://127.0.0.1:8551"));
     assertThat(addresses(Map.of("CONVERGE_CA", "ca.crt")).all())
