@@ -9,6 +9,7 @@ import dev.converge.node.config.RegionSettings;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.lifecycle.StartupException;
 import dev.converge.pekko.EntityType;
+import dev.converge.pekko.entity.ActorLink;
 import dev.converge.pekko.replication.MachineClock;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,6 +17,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.ClassicActorSystemProvider;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Configures and starts a node with an application's entity types. Not thread-safe.
@@ -34,6 +38,7 @@ public final class NodeBuilder {
   private LongSupplier wallMillis = MachineClock.SYSTEM;
   private boolean hasHttp = true;
   private boolean runsActorPlugins;
+  private @Nullable ClassicActorSystemProvider serializers;
   private CompletableFuture<?> prepared = CompletableFuture.allOf();
 
   NodeBuilder(NodeConfig config) {
@@ -74,6 +79,15 @@ public final class NodeBuilder {
    */
   public NodeBuilder settings(Config more) {
     settings = more.withFallback(settings);
+    return this;
+  }
+
+  /**
+   * Lets the actor types use the serializers and Jackson modules of an actor system. By default,
+   * they use those of {@code application.conf} and of {@link #settings}.
+   */
+  public NodeBuilder serializersOf(ClassicActorSystemProvider system) {
+    serializers = system;
     return this;
   }
 
@@ -140,6 +154,11 @@ public final class NodeBuilder {
   NodeSetup setup() throws StartupException {
     List<EntityType<?, ?, ?>> unserved = new ArrayList<>(hosted);
     served.forEach(type -> unserved.remove(type.type()));
+    ClassicActorSystemProvider system = serializers;
+    if (system != null) {
+      Stream.concat(unserved.stream(), served.stream().map(HostedType::type))
+          .forEach(type -> ActorLink.Spawner.serializeWith(type, system, true));
+    }
     try {
       Optional<RegionSettings> region = RegionSettings.from(settings, config);
       return new NodeSetup(

@@ -54,8 +54,7 @@ record NodeWiring(
         setup.region().isPresent()
             ? StorageWiring.ofWorker(setup, features, network, layout, telemetry.api(), lifetime)
             : StorageWiring.ofNode(setup, features, network, layout, telemetry.api(), lifetime);
-    TypeWiring types =
-        TypeWiring.start(setup, storage.documents(), storage.partitions(), features, lifetime);
+    TypeWiring types = TypeWiring.start(setup, storage, features, lifetime);
     ReplicationWiring replication =
         ReplicationWiring.start(setup, network, storage, types, run, features, lifetime);
     ServiceWiring services =

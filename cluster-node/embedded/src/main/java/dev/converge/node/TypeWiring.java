@@ -5,7 +5,6 @@ import dev.converge.node.config.IndexSettings;
 import dev.converge.node.config.InvalidConfigException;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.entity.CrdtTypes;
-import dev.converge.node.entity.DocumentSettings;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.entity.Plugins;
 import dev.converge.node.entity.ReadyMadeTypes;
@@ -14,6 +13,8 @@ import dev.converge.node.lifecycle.OptionalLibrary;
 import dev.converge.node.lifecycle.StartupException;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.Partitions;
+import dev.converge.pekko.StorableTypes;
+import dev.converge.pekko.entity.ActorLink;
 import dev.converge.pekko.region.Region;
 import dev.converge.pekko.threads.ThreadScheduler;
 import java.time.Duration;
@@ -25,6 +26,7 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * The entity types of a node, with their indexes.
@@ -44,23 +46,30 @@ public record TypeWiring(
 
   /** Loads the types and validates what the configuration declares for them. */
   static TypeWiring start(
-      NodeSetup setup,
-      DocumentSettings documents,
-      Partitions partitions,
-      NodeFeatures features,
-      Lifetime lifetime)
+      NodeSetup setup, StorageWiring storage, NodeFeatures features, Lifetime lifetime)
       throws StartupException {
     NodeConfig config = setup.config();
+    Partitions partitions = storage.partitions();
     ClassLoader plugins = Plugins.in(config.entities().plugins());
     Set<String> custom = new HashSet<>();
     setup.ownTypes().forEach(type -> custom.add(type.name()));
     setup.servedTypes().forEach(type -> custom.add(type.type().name()));
     List<HostedType<?, ?, ?>> served =
         new ArrayList<>(
-            documents.applyTo(
-                ReadyMadeTypes.yielding(ReadyMadeTypes.with(config.documents(), plugins), custom),
-                nestedTypes(setup)));
+            storage
+                .documents()
+                .applyTo(
+                    ReadyMadeTypes.yielding(
+                        ReadyMadeTypes.with(config.documents(), plugins), custom),
+                    nestedTypes(setup)));
     served.addAll(setup.servedTypes());
+    Stream.concat(setup.ownTypes().stream(), served.stream().map(HostedType::type))
+        .forEach(
+            type -> {
+              ActorLink.Spawner.serializeWith(type, storage.system(), false);
+              var unused = StorableTypes.check(type); // each partition lists the warnings
+            });
+    served.forEach(HostedType::commands); // those of an actor type are derived only now
     features.addServedTypes(served);
     List<HostedType<?, ?, ?>> hosted =
         CrdtTypes.addedTo(served, setup.ownTypes(), config.entities());

@@ -1,6 +1,7 @@
 package dev.converge.pekko;
 
 import dev.converge.pekko.TypeCodecs.EntityClasses;
+import dev.converge.pekko.wire.ActorSerializers;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,6 +12,9 @@ import org.jspecify.annotations.Nullable;
 public interface ActorClasses {
   /** Returns the classes of the type's commands, events and states. */
   EntityClasses classes();
+
+  /** Returns the serialization of the actor system that runs the type. */
+  ActorSerializers serializers();
 
   /** Returns the factory of a type; null if the type has no actors. */
   static @Nullable ActorClasses of(EntityType<?, ?, ?> type) {

@@ -43,7 +43,7 @@ public final class EntityTestKit {
           ("entity type '" + type.name() + "' is linearizable, but the replicas of EntityTestKit")
               + " accept concurrent commands; test it with ClusterTestKit, or on one replica");
     }
-    ReplicatedEntity<C, E, S> entity = type.factory().apply("example");
+    ReplicatedEntity<C, E, S> entity = ExampleEntity.of(type.factory());
     StateCodec<S> states = type.states();
     KitChecks checks = new KitChecks(type);
     ReplicatedEntityTestKit<S, E, C> kit =

@@ -2,6 +2,8 @@ package dev.converge.pekko;
 
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.Module;
+import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.crdt.platform.Backports;
 import dev.converge.engine.conflict.Resolvers;
@@ -11,8 +13,7 @@ import dev.converge.engine.replica.TimerItem;
 import dev.converge.pekko.TypeCodecs.CborEventCodec;
 import dev.converge.pekko.TypeCodecs.CborStateCodec;
 import dev.converge.pekko.TypeCodecs.EntityClasses;
-import dev.converge.pekko.codec.Cbor;
-import dev.converge.pekko.codec.CborStates;
+import dev.converge.pekko.wire.CodecSettings;
 import dev.converge.pekko.wire.ConfiguredEntity;
 import dev.converge.pekko.wire.Keys;
 import dev.converge.pekko.wire.TypeGraph;
@@ -82,8 +83,11 @@ public record EntityType<C, E, S>(
               + " is registered for version "
               + upcasters.firstKey());
     }
+    CodecSettings settings = Revision.of(factory).codecSettings();
+    events = TypeCodecs.configured(events, settings);
     if (states != null) {
-      states = RevisedStates.of(name, states, Revision.of(factory));
+      states =
+          RevisedStates.of(name, TypeCodecs.configured(states, settings), Revision.of(factory));
     }
   }
 
@@ -102,30 +106,53 @@ public record EntityType<C, E, S>(
   /**
    * Defines a type from its entity class: {@code EntityType.of("room", Room::new)}. The event class
    * is inferred from the entity's type arguments, and events are encoded with {@link
-   * EventCodec#cbor}.
-   *
-   * @throws IllegalArgumentException if the event classes cannot be deserialized; the message
-   *     explains what to change
+   * EventCodec#cbor}. A node or a test kit refuses the type if they cannot be read.
    */
   public static <C, E, S> EntityType<C, E, S> of(
       String name, Supplier<ReplicatedEntity<C, E, S>> entity) {
     JavaType events = EntityClasses.of(entity.get()).events();
-    new TypeGraph(Cbor.MAPPER, events).requireReadable("The events of '" + name + "'");
-    return new EntityType<>(name, new CborEventCodec<>(events), id -> entity.get());
+    return new EntityType<>(
+        name,
+        new CborEventCodec<>(events, TypeGraph.Use.DATA, true, CodecSettings.NONE),
+        id -> entity.get());
+  }
+
+  /**
+   * Returns a copy whose default codecs and derived JSON use these Jackson modules. A module that
+   * changes the form of a class that is already stored must also read the earlier form.
+   */
+  public EntityType<C, E, S> withModules(Module... modules) {
+    return with(Revision.of(factory).withBehavior(behavior().withModules(Arrays.asList(modules))));
+  }
+
+  /** Works like {@link #withModules}, and gives {@code target} the annotations of {@code mixIn}. */
+  public EntityType<C, E, S> withMixIn(Class<?> target, Class<?> mixIn) {
+    return withModules(new SimpleModule().setMixInAnnotation(target, mixIn));
+  }
+
+  /**
+   * Returns a copy whose events are encoded by {@code codec}, which must also read those that are
+   * already stored.
+   *
+   * @throws IllegalArgumentException if the type has {@linkplain #withMigration migrations}
+   */
+  public EntityType<C, E, S> withEvents(EventCodec<E> codec) {
+    if (events instanceof MigratingCodec) {
+      throw new IllegalArgumentException(
+          "the migrations of entity type '"
+              + name
+              + "' need the default codec; use withUpcaster instead");
+    }
+    return new EntityType<>(name, codec, states, upcasters, finalHook, escalates, factory);
   }
 
   /**
    * Returns a copy that stores snapshots. The state class is inferred from the entity's type
-   * arguments.
-   *
-   * @throws IllegalArgumentException if the state classes cannot be deserialized; the message
-   *     explains what to change
+   * arguments. A node or a test kit refuses the type if it cannot be read.
    */
   public EntityType<C, E, S> withStates() {
     JavaType type = EntityClasses.of(this).states();
-    String what = "The states of '" + name + "'";
-    new TypeGraph(CborStates.MAPPER, type).requireReadable(what);
-    return withStates(new CborStateCodec<S>(type, false));
+    return withStates(new CborStateCodec<S>(type, false, CodecSettings.NONE));
   }
 
   /** Returns a copy that stores snapshots, with states encoded by {@code codec}. */
@@ -274,7 +301,7 @@ public record EntityType<C, E, S>(
       throw new IllegalArgumentException(
           "entity type '" + this.name + "' has two timers named '" + name + "'; rename one");
     }
-    long window = factory.apply("example").rememberRequestsMillis();
+    long window = ExampleEntity.of(factory).rememberRequestsMillis();
     if (window < EntityTimer.MIN_WINDOW_MILLIS) {
       throw new IllegalArgumentException(
           "entity type '"
@@ -418,7 +445,7 @@ public record EntityType<C, E, S>(
    *     or if the type declares {@link #concurrentWriters}
    */
   public EntityType<C, E, S> linearizable() {
-    ReplicatedEntity<C, E, S> entity = factory.apply("example");
+    ReplicatedEntity<C, E, S> entity = ExampleEntity.of(factory);
     // The resolver of a configured type still judges the events from before the option.
     boolean resolves =
         entity.conflicts() != Resolvers.<S, E>none() && !(entity instanceof ConfiguredEntity);
@@ -471,7 +498,7 @@ public record EntityType<C, E, S>(
 
   @Override
   public EntityModel<S, E> model() {
-    return new KitChecks(this).model(factory.apply("example").model());
+    return new KitChecks(this).model(ExampleEntity.of(factory).model());
   }
 
   /** Returns the persistence id of the entity {@code id}, which is also its key in the index. */

@@ -3,6 +3,8 @@ package dev.converge.pekko;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import dev.converge.pekko.TypeCodecs.CborEventCodec;
 import dev.converge.pekko.codec.Cbor;
+import dev.converge.pekko.wire.CodecSettings;
+import dev.converge.pekko.wire.TypeGraph;
 import dev.converge.pekko.wire.WireException;
 import java.util.function.Consumer;
 
@@ -68,6 +70,7 @@ public interface EventCodec<E> {
               + info.use()
               + "; use JsonTypeInfo.Id.NAME");
     }
-    return new CborEventCodec<>(Cbor.MAPPER.constructType(type));
+    return new CborEventCodec<>(
+        Cbor.MAPPER.constructType(type), TypeGraph.Use.DATA, false, CodecSettings.NONE);
   }
 }

@@ -20,9 +20,10 @@ public final class KitChecks {
     this.isStrict = isStrict;
   }
 
-  /** Creates the checks for a type. */
+  /** Creates the checks for a type, unless a node would refuse it. */
   public KitChecks(EntityType<?, ?, ?> type) {
     this(Revision.of(type.factory()).behavior().losses() == Revision.Losses.NONE);
+    StorableTypes.check(type).forEach(warnings);
   }
 
   /** Returns a model that reports the alarms and warnings of a node. */

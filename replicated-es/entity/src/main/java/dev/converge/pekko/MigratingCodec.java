@@ -52,6 +52,17 @@ final class MigratingCodec<E> implements EventCodec<E> {
     migrations.put(names.getOrDefault(className, former), new Entry(className, migration));
   }
 
+  private MigratingCodec(CborEventCodec<E> plain, MigratingCodec<E> other) {
+    this.plain = plain;
+    this.names = other.names;
+    migrations.putAll(other.migrations);
+  }
+
+  /** Returns the same migrations for another codec of the same classes. */
+  MigratingCodec<E> over(CborEventCodec<E> codec) {
+    return codec == plain ? this : new MigratingCodec<>(codec, this);
+  }
+
   @Override
   public byte[] encode(E event) {
     byte[] bytes = plain.encode(event);

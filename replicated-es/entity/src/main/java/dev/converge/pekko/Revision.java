@@ -1,6 +1,8 @@
 package dev.converge.pekko;
 
+import com.fasterxml.jackson.databind.Module;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.converge.pekko.wire.CodecSettings;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -39,6 +41,11 @@ record Revision<C, E, S>(
   @Override
   public ReplicatedEntity<C, E, S> apply(String id) {
     return factory.apply(id);
+  }
+
+  CodecSettings codecSettings() {
+    return new CodecSettings(
+        behavior.modules(), factory instanceof ActorClasses actors ? actors.serializers() : null);
   }
 
   Revision<C, E, S> withNumber(int revision) {
@@ -88,9 +95,11 @@ record Revision<C, E, S>(
       List<Class<?>> internal,
       @Nullable EventCodec<?> commands,
       Losses losses,
-      Writers writers) {
+      Writers writers,
+      List<Module> modules) {
     static <E, S> Behavior<E, S> none() {
-      return new Behavior<E, S>(List.of(), List.of(), null, Losses.TOLERATED, Writers.UNDECLARED);
+      return new Behavior<E, S>(
+          List.of(), List.of(), null, Losses.TOLERATED, Writers.UNDECLARED, List.of());
     }
 
     Behavior<E, S> withReaction(String type, NamedReaction<E, S> reaction) {
@@ -104,7 +113,7 @@ record Revision<C, E, S>(
       }
       List<NamedReaction<E, S>> more = new ArrayList<>(reactions);
       more.add(reaction);
-      return new Behavior<>(List.copyOf(more), internal, commands, losses, writers);
+      return new Behavior<>(List.copyOf(more), internal, commands, losses, writers, modules);
     }
 
     Behavior<E, S> withTargets(int index, List<String> types) {
@@ -116,25 +125,31 @@ record Revision<C, E, S>(
           index,
           new NamedReaction<>(
               old.name(), old.awaitsFinality(), old.events(), old.reaction(), targets));
-      return new Behavior<>(List.copyOf(changed), internal, commands, losses, writers);
+      return new Behavior<>(List.copyOf(changed), internal, commands, losses, writers, modules);
     }
 
     Behavior<E, S> withInternal(Class<?> command) {
       List<Class<?>> more = new ArrayList<>(internal);
       more.add(command);
-      return new Behavior<>(reactions, List.copyOf(more), commands, losses, writers);
+      return new Behavior<>(reactions, List.copyOf(more), commands, losses, writers, modules);
     }
 
     Behavior<E, S> withCommands(EventCodec<?> codec) {
-      return new Behavior<>(reactions, internal, codec, losses, writers);
+      return new Behavior<>(reactions, internal, codec, losses, writers, modules);
     }
 
     Behavior<E, S> accepting(Losses accepted) {
-      return new Behavior<>(reactions, internal, commands, accepted, writers);
+      return new Behavior<>(reactions, internal, commands, accepted, writers, modules);
     }
 
     Behavior<E, S> with(Writers declared) {
-      return new Behavior<>(reactions, internal, commands, losses, declared);
+      return new Behavior<>(reactions, internal, commands, losses, declared, modules);
+    }
+
+    Behavior<E, S> withModules(List<Module> added) {
+      List<Module> more = new ArrayList<>(modules);
+      more.addAll(added);
+      return new Behavior<>(reactions, internal, commands, losses, writers, List.copyOf(more));
     }
 
     boolean isInternal(Class<?> command) {

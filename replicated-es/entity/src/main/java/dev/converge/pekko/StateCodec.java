@@ -3,6 +3,7 @@ package dev.converge.pekko;
 import com.fasterxml.jackson.core.type.TypeReference;
 import dev.converge.pekko.TypeCodecs.CborStateCodec;
 import dev.converge.pekko.codec.CborStates;
+import dev.converge.pekko.wire.CodecSettings;
 import dev.converge.pekko.wire.WireException;
 
 /**
@@ -54,7 +55,7 @@ public interface StateCodec<S> {
    * for a generic type.
    */
   static <S> StateCodec<S> cbor(Class<S> type) {
-    return new CborStateCodec<>(CborStates.MAPPER.constructType(type));
+    return new CborStateCodec<>(CborStates.MAPPER.constructType(type), true, CodecSettings.NONE);
   }
 
   /**
@@ -62,6 +63,6 @@ public interface StateCodec<S> {
    * {}}.
    */
   static <S> StateCodec<S> cbor(TypeReference<S> type) {
-    return new CborStateCodec<>(CborStates.MAPPER.constructType(type));
+    return new CborStateCodec<>(CborStates.MAPPER.constructType(type), true, CodecSettings.NONE);
   }
 }

@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  * @param version the events that the state includes
  * @param hash SHA-256 over the version and the state's canonical bytes
  * @param codecVersion the state's format version; hashes of different format versions are not
- *     comparable
+ *     comparable. It is negated if the hash covers private fields or classes of libraries, which
+ *     releases up to 0.6.0 left out
  */
 @SuppressWarnings("ArrayRecordComponent") // with equals of its own
 public record StateHash(VersionVector version, byte[] hash, int codecVersion) {

@@ -79,7 +79,15 @@ public final class StoredStates {
 
   /** Returns the fields of a type's state that have no getter, as "Class.field". */
   public static List<String> fieldsWithoutGetter(EntityType<?, ?, ?> type) {
-    return names(new TypeGraph(CborStates.MAPPER, EntityClasses.of(type).states()).privateFields());
+    return names(graphOf(type).privateFields());
+  }
+
+  private static TypeGraph graphOf(EntityType<?, ?, ?> type) {
+    return TypeGraph.of(
+        CborStates.MAPPER,
+        EntityClasses.of(type).states(),
+        TypeGraph.Use.DATA,
+        TypeCodecs.settingsOf(type));
   }
 
   static String privateFields(CborStates<?> codec) {
@@ -103,6 +111,16 @@ public final class StoredStates {
     return RevisedStates.plain(codec) instanceof CborStateCodec<S> cbor
         ? cbor.canonical(state)
         : codec.encode(state);
+  }
+
+  /**
+   * Returns the {@link StateHash#codecVersion} of {@link #canonical}. It is negative if earlier
+   * releases hash other bytes, so that their nodes do not compare the two.
+   */
+  public static int hashVersion(StateCodec<?> codec) {
+    return RevisedStates.plain(codec) instanceof CborStateCodec<?> cbor && !cbor.hasPlainHash()
+        ? -codec.version()
+        : codec.version();
   }
 
   /** Describes the components of a type's events and state, to compare them between nodes. */
@@ -133,7 +151,7 @@ public final class StoredStates {
           : "";
     }
     try {
-      return new TypeGraph(CborStates.MAPPER, EntityClasses.of(type).states()).fingerprint();
+      return graphOf(type).fingerprint();
     } catch (RuntimeException e) {
       return ""; // a state that is never stored need not be of classes that can be described
     }

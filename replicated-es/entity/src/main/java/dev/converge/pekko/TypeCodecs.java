@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.type.TypeFactory;
 import dev.converge.pekko.codec.Cbor;
 import dev.converge.pekko.codec.CborStates;
+import dev.converge.pekko.wire.CodecSettings;
 import dev.converge.pekko.wire.ReplyRefs;
 import dev.converge.pekko.wire.TypeGraph;
 import java.util.List;
@@ -19,27 +20,55 @@ import java.util.function.Function;
 public final class TypeCodecs<C, S> {
   private final EventCodec<C> commands;
   private final StateCodec<S> states;
+  private final CodecSettings settings;
 
   /** The codec of {@link EventCodec#cbor}. */
   static final class CborEventCodec<E> extends Cbor<E> implements EventCodec<E> {
-    CborEventCodec(JavaType type) {
-      super(type);
-    }
+    /** Whether the class comes from the entity, so that all its declared parts must be readable. */
+    final boolean isInferred;
 
-    CborEventCodec(JavaType type, TypeGraph graph) {
-      super(type, graph);
+    CborEventCodec(JavaType type, TypeGraph.Use use, boolean isInferred, CodecSettings settings) {
+      super(type, use, settings);
+      this.isInferred = isInferred;
     }
   }
 
   /** The codec of {@link StateCodec#cbor}. */
   static final class CborStateCodec<S> extends CborStates<S> implements StateCodec<S> {
-    CborStateCodec(JavaType type) {
-      super(type, true);
+    CborStateCodec(JavaType type, boolean writesComputed, CodecSettings settings) {
+      super(type, writesComputed, settings);
     }
+  }
 
-    CborStateCodec(JavaType type, boolean writesComputed) {
-      super(type, writesComputed);
+  /** Returns a type's modules and serializers. */
+  public static CodecSettings settingsOf(EntityType<?, ?, ?> type) {
+    return Revision.of(type.factory()).codecSettings();
+  }
+
+  /** Returns a codec with a type's settings, if it is the default one. */
+  static <E> EventCodec<E> configured(EventCodec<E> codec, CodecSettings settings) {
+    if (codec instanceof MigratingCodec<E> migrating) {
+      return migrating.over((CborEventCodec<E>) configured(migrating.plain, settings));
     }
+    return codec instanceof CborEventCodec<E> cbor && isNew(settings, cbor.settings())
+        ? new CborEventCodec<>(cbor.type(), TypeGraph.Use.DATA, cbor.isInferred, settings)
+        : codec;
+  }
+
+  static <S> StateCodec<S> configured(StateCodec<S> codec, CodecSettings settings) {
+    if (!(RevisedStates.plain(codec) instanceof CborStateCodec<S> cbor)
+        || !isNew(settings, cbor.settings())) {
+      return codec;
+    }
+    StateCodec<S> plain = new CborStateCodec<>(cbor.type(), cbor.writesComputed(), settings);
+    return codec instanceof RevisedStates<S> it
+        ? new RevisedStates<>(plain, it.version(), it.migrations())
+        : plain;
+  }
+
+  /** A type without settings may have the codec of one that has some. */
+  private static boolean isNew(CodecSettings settings, CodecSettings present) {
+    return !settings.equals(CodecSettings.NONE) && !settings.equals(present);
   }
 
   /**
@@ -51,6 +80,7 @@ public final class TypeCodecs<C, S> {
   public TypeCodecs(EntityType<C, ?, S> type) {
     EventCodec<C> declared = (EventCodec<C>) Revision.of(type.factory()).behavior().commands();
     StateCodec<S> stored = type.states();
+    settings = settingsOf(type);
     commands = declared != null ? declared : derivedCommands(type);
     states = stored != null ? stored : derivedStates(type);
   }
@@ -58,10 +88,11 @@ public final class TypeCodecs<C, S> {
   private static <C> EventCodec<C> derivedCommands(EntityType<C, ?, ?> type) {
     try {
       JavaType commands = argument(type, EntityClasses::commands);
-      return new CborEventCodec<>(
-          commands,
-          TypeGraph.ofCommands(Cbor.MAPPER, commands, ActorClasses.of(type) != null)
-              .requireReadable("They"));
+      TypeGraph.Use use =
+          ActorClasses.of(type) != null ? TypeGraph.Use.ACTOR_COMMANDS : TypeGraph.Use.COMMANDS;
+      CborEventCodec<C> codec = new CborEventCodec<>(commands, use, true, settingsOf(type));
+      codec.graph().requireReadable("They");
+      return codec;
     } catch (IllegalArgumentException e) {
       throw cannotTravel(type, "commands", "withCommands", e);
     }
@@ -70,8 +101,11 @@ public final class TypeCodecs<C, S> {
   private static <S> StateCodec<S> derivedStates(EntityType<?, ?, S> type) {
     try {
       JavaType states = argument(type, EntityClasses::states);
-      new TypeGraph(CborStates.MAPPER, states).requireReadable("They");
-      return new CborStateCodec<>(states, false);
+      CborStateCodec<S> codec = new CborStateCodec<>(states, false, settingsOf(type));
+      if (StorableTypes.binding(codec.graph(), codec.settings()) == null) {
+        codec.graph().requireReadable("They");
+      }
+      return codec;
     } catch (IllegalArgumentException e) {
       throw cannotTravel(type, "states", "withStates", e);
     }
@@ -79,7 +113,7 @@ public final class TypeCodecs<C, S> {
 
   private static JavaType argument(
       EntityType<?, ?, ?> type, Function<EntityClasses, JavaType> which) {
-    ReplicatedEntity<?, ?, ?> entity = type.factory().apply("example");
+    ReplicatedEntity<?, ?, ?> entity = ExampleEntity.of(type.factory());
     ActorClasses actors = ActorClasses.of(type);
     JavaType argument =
         which.apply(actors != null ? actors.classes() : EntityClasses.declaredBy(entity));
@@ -105,6 +139,15 @@ public final class TypeCodecs<C, S> {
                 + " or declare a codec with EntityType.%s",
             what, type.name(), cause.getMessage(), method),
         cause);
+  }
+
+  /** Returns the codec of a command's reply, or throws an {@link IllegalArgumentException}. */
+  public EventCodec<Object> ofReply(JavaType reply, String what) {
+    var codec = new CborEventCodec<>(reply, TypeGraph.Use.DATA, true, settings);
+    if (StorableTypes.binding(codec.graph(), settings) == null) {
+      codec.graph().requireReadable(what);
+    }
+    return codec;
   }
 
   public EventCodec<C> commands() {
@@ -147,7 +190,7 @@ public final class TypeCodecs<C, S> {
     /** Reads them off one entity of {@code type}, which is made for the purpose. */
     public static EntityClasses of(EntityType<?, ?, ?> type) {
       ActorClasses actors = ActorClasses.of(type);
-      return actors != null ? actors.classes() : of(type.factory().apply("example"));
+      return actors != null ? actors.classes() : of(ExampleEntity.of(type.factory()));
     }
 
     static EntityClasses of(ReplicatedEntity<?, ?, ?> entity) {

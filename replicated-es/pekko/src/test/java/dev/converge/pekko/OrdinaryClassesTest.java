@@ -75,8 +75,8 @@ class OrdinaryClassesTest {
       assertThat(refusal != null).as("refused: %s", refusal).isEqualTo(isRefused);
       if (isRefused) {
         assertThat(refusal)
-            .hasMessageContainingAll(
-                emptyEvent.get().getClass().getSimpleName(), "nothing was stored");
+            .hasMessageContaining(emptyEvent.get().getClass().getSimpleName())
+            .hasMessageFindingMatch("nothing was stored|^The events of .* cannot be read");
       } else {
         assertThat(wasCompacted).as("compacted").isEqualTo(isCompacted);
       }
@@ -107,8 +107,12 @@ class OrdinaryClassesTest {
       cases.add(new Case(name + "-state", ways.get(0), way));
       cases.add(new Case(name + "-event", way, ways.get(0)));
     }
+    cases.forEach(it -> it.refusal = catchThrowable(() -> StorableTypes.check(it.type)));
     EntityType<?, ?, ?>[] types =
-        cases.stream().map(it -> it.type).toArray(EntityType<?, ?, ?>[]::new);
+        cases.stream()
+            .filter(it -> it.refusal == null)
+            .map(it -> it.type)
+            .toArray(EntityType<?, ?, ?>[]::new);
     try (TestCluster cluster = new TestCluster(folder)) {
       Node one = cluster.start("n1", types);
       Node two = cluster.start("n2", types);
@@ -152,7 +156,7 @@ class OrdinaryClassesTest {
     String word = "word" + model.size();
     for (Case it : cases) {
       it.step(() -> join(node.get(it.type, ID).run(add(it.emptyEvent.get(), word))));
-      if (model.isEmpty()) {
+      if (model.isEmpty() && it.refusal == null) {
         it.refusal = it.failure;
         it.failure = null;
       }

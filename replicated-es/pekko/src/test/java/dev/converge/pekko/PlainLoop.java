@@ -97,7 +97,8 @@ final class PlainLoop<E, S> {
   }
 
   /** Runs all programs in one cluster; a failure ends only its own program. */
-  static void run(Path folder, List<PlainLoop<?, ?>> all) {
+  static void run(Path folder, List<PlainLoop<?, ?>> programs) {
+    List<PlainLoop<?, ?>> all = programs.stream().filter(PlainLoop::isAccepted).toList();
     EntityType<?, ?, ?>[] types =
         all.stream().map(it -> it.type).toArray(EntityType<?, ?, ?>[]::new);
     try (TestCluster cluster = new TestCluster(folder)) {
@@ -128,6 +129,17 @@ final class PlainLoop<E, S> {
       List<String> warnings = nodes.get(0).entities.warnings();
       all.forEach(it -> it.warnings = it.own(warnings));
     }
+  }
+
+  /** A type none of whose events can be stored is refused as a whole. */
+  private boolean isAccepted() {
+    Throwable refusal = catchThrowable(() -> StorableTypes.check(type));
+    if (refusal != null) {
+      assertThat(refusal)
+          .hasMessageStartingWith("The events of '" + type.name() + "' cannot be read");
+      refusals.add(refusal);
+    }
+    return refusal == null;
   }
 
   private List<String> own(List<String> all) {

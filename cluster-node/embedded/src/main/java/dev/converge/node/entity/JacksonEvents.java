@@ -11,6 +11,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.node.json.BadInputException;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.EventCodec;
+import dev.converge.pekko.TypeCodecs;
 import dev.converge.pekko.TypeCodecs.EntityClasses;
 import dev.converge.pekko.codec.Cbor;
 import dev.converge.pekko.codec.StateTrees;
@@ -41,7 +42,8 @@ final class JacksonEvents<E> {
         type.events().getClass().getPackageName().equals(EventCodec.class.getPackageName());
     codec = isDefault ? type.events() : EventCodec.cbor((Class<E>) root);
     namesItsSubtypes = classOf(Cbor.MAPPER, events).hasAnnotation(JsonTypeInfo.class);
-    ObjectMapper mapper = new TypeGraph(Cbor.MAPPER, events).mapper();
+    ObjectMapper mapper =
+        TypeGraph.of(Cbor.MAPPER, events, TypeGraph.Use.DATA, TypeCodecs.settingsOf(type)).mapper();
     for (NamedType subtype :
         mapper
             .getSubtypeResolver()

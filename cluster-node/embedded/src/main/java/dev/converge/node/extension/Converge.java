@@ -201,7 +201,8 @@ public final class Converge implements Extension {
             () -> {
               try {
                 RunningNode node =
-                    launcher.start(ConvergeNode.builder(load(settings)).settings(GUEST));
+                    launcher.start(
+                        ConvergeNode.builder(load(settings)).settings(GUEST).serializersOf(system));
                 if (node instanceof RestartingNode restarting) {
                   restarting.attach(system);
                 } else {

@@ -333,8 +333,21 @@ public final class ReplicatedEntityTestKit<S, E, C> {
   }
 
   private void requireState(TestReplica<S, E, C> replica, String other, S state) {
-    if (!CopyingModel.areEqual(model, replica.state(), state)) {
+    // An equals may cover only some fields, or be missing.
+    String place =
+        model instanceof CopyingModel<S, E> copying
+            ? copying.difference(replica.state(), state)
+            : "";
+    if (place != null) {
       requireEqual("the states", replica.name(), replica.state(), other, state);
+      require(
+          place.isEmpty(),
+          "the states at "
+              + replica.name()
+              + " and at "
+              + other
+              + " are equal, but differ in "
+              + place);
     }
   }
 

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonMappingException;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.MapperFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.cfg.CoercionAction;
@@ -25,6 +26,9 @@ import com.fasterxml.jackson.databind.type.LogicalType;
 import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Fields;
 import dev.converge.node.json.Json;
+import dev.converge.pekko.EntityType;
+import dev.converge.pekko.TypeCodecs;
+import dev.converge.pekko.wire.Language;
 import dev.converge.pekko.wire.TypeGraph;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -61,7 +65,8 @@ final class DerivedCommands<C> {
               all -> all.setCoercion(CoercionInputShape.EmptyString, CoercionAction.Fail))
           .build();
 
-  private record Field(String name, boolean isOptional, ObjectNode schema) {}
+  /** A field; one that {@code hasDefault} is left out if it is absent. */
+  private record Field(String name, boolean isOptional, boolean hasDefault, ObjectNode schema) {}
 
   private record Command(JavaType type, List<Field> fields, @Nullable Object constant) {}
 
@@ -70,23 +75,32 @@ final class DerivedCommands<C> {
   private final DerivedSchemas schemas;
   private final Map<String, Command> commands = new TreeMap<>();
 
-  DerivedCommands(
-      String entityType, JavaType root, Predicate<Class<?>> isInternal, boolean ofActor) {
-    this.entityType = entityType;
-    ObjectMapper plain =
-        TypeGraph.ofCommands(STRICT, root, ofActor)
-            .requireReadable("The commands of '" + entityType + "'")
-            .mapper();
+  DerivedCommands(EntityType<C, ?, ?> owner, JavaType root, boolean ofActor) {
+    this.entityType = owner.name();
+    Predicate<Class<?>> isInternal = owner::isInternal;
+    TypeGraph.Use use = ofActor ? TypeGraph.Use.ACTOR_COMMANDS : TypeGraph.Use.COMMANDS;
+    TypeGraph graph =
+        TypeGraph.of(STRICT, root, use, TypeCodecs.settingsOf(owner))
+            .requireReadable("The commands of '" + entityType + "'");
+    ObjectMapper plain = graph.mapper();
+    if (!graph.isPlain()) {
+      plain = plain.copy();
+      for (Class<?> optional : graph.optionals()) {
+        plain
+            .configOverride(optional)
+            .setSetterInfo(JsonSetter.Value.forValueNulls(Nulls.AS_EMPTY));
+      }
+    }
     Map<String, JavaType> all = new TreeMap<>();
     if (root.isAbstract()) {
-      all.putAll(new DerivedSchemas(plain).subtypes(root));
+      all.putAll(new DerivedSchemas(graph).subtypes(root));
     }
     if (all.isEmpty()) {
       all.put(TypeGraph.nameOf(root.getRawClass()), root);
     }
     boolean hasInternal = all.values().removeIf(type -> isInternal.test(type.getRawClass()));
     this.mapper = hasInternal ? without(plain, isInternal) : plain;
-    this.schemas = new DerivedSchemas(mapper, isInternal);
+    this.schemas = new DerivedSchemas(mapper, graph.languages(), isInternal);
     all.forEach((name, type) -> add(name, type, root.isAbstract()));
   }
 
@@ -105,7 +119,9 @@ final class DerivedCommands<C> {
       }
       return;
     }
-    if (!type.isRecordType() && !(isSubtype && type.isConcrete())) {
+    if (!type.isRecordType()
+        && !(type.isConcrete()
+            && (isSubtype || Language.of(type.getRawClass()) != Language.JAVA))) {
       throw new IllegalArgumentException(
           "The commands of '"
               + entityType
@@ -115,19 +131,20 @@ final class DerivedCommands<C> {
               + " is neither. Wrap it in a record, or implement HostedType");
     }
     List<Field> fields = new ArrayList<>();
-    for (BeanPropertyDefinition property :
-        mapper.getDeserializationConfig().introspect(type).findProperties()) {
+    for (BeanPropertyDefinition property : schemas.inputs(type)) {
       if (property.getName().equals("command")) {
         throw new IllegalArgumentException(
             type.toCanonical()
                 + " has a component named 'command', which is reserved for the command name"
                 + " in HTTP requests: rename it with @JsonProperty");
       }
-      if (DerivedSchemas.isField(property)) {
-        fields.add(
-            new Field(
-                property.getName(), DerivedSchemas.isOptional(property), schemas.of(property)));
-      }
+      fields.add(
+          new Field(
+              property.getName(),
+              schemas.isOptional(property),
+              !property.getPrimaryType().isReferenceType()
+                  && property.getRawPrimaryType() != Optional.class,
+              schemas.of(property)));
     }
     commands.put(name, new Command(type, fields, null));
   }
@@ -147,11 +164,13 @@ final class DerivedCommands<C> {
     }
     ObjectNode given = Json.object();
     for (Field field : command.fields()) {
-      given.set(
-          field.name(),
+      JsonNode value =
           field.isOptional()
               ? fields.anyIfPresent(field.name(), field::schema)
-              : fields.any(field.name(), field::schema));
+              : fields.any(field.name(), field::schema);
+      if (value != null || !field.hasDefault()) {
+        given.set(field.name(), value);
+      }
     }
     try (JsonParser parser = mapper.treeAsTokens(given)) {
       parser.nextToken();

@@ -3,19 +3,26 @@ package dev.converge.node.entity;
 import static dev.converge.crdt.platform.Backports.listOf;
 
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.databind.AnnotationIntrospector;
 import com.fasterxml.jackson.databind.BeanDescription;
 import com.fasterxml.jackson.databind.DeserializationConfig;
 import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.deser.BeanDeserializerBase;
 import com.fasterxml.jackson.databind.introspect.AnnotatedClass;
+import com.fasterxml.jackson.databind.introspect.AnnotatedParameter;
 import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
 import com.fasterxml.jackson.databind.jsontype.NamedType;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.util.ClassUtil;
 import dev.converge.node.json.Json;
 import dev.converge.node.json.Schemas;
+import dev.converge.pekko.wire.Language;
+import dev.converge.pekko.wire.Obstacles;
 import dev.converge.pekko.wire.ReplyRefs;
+import dev.converge.pekko.wire.ScalaDefaults;
 import dev.converge.pekko.wire.TypeGraph;
 import java.math.BigInteger;
 import java.time.Duration;
@@ -30,6 +37,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * JSON Schemas of a user's classes, in the subset that {@link Schemas} has. A class with a
@@ -58,29 +66,79 @@ final class DerivedSchemas {
   private final Predicate<Class<?>> isHidden;
   private final List<JavaType> enclosing;
 
-  DerivedSchemas(ObjectMapper mapper) {
-    this(mapper, type -> false);
+  private final AnnotationIntrospector languages;
+
+  DerivedSchemas(TypeGraph graph) {
+    this(graph.mapper(), graph.languages(), type -> false);
   }
 
   /** Creates schemas that omit some subtypes. */
-  DerivedSchemas(ObjectMapper mapper, Predicate<Class<?>> isHidden) {
-    this(mapper, isHidden, List.of());
+  DerivedSchemas(
+      ObjectMapper mapper, AnnotationIntrospector languages, Predicate<Class<?>> isHidden) {
+    this(mapper, languages, isHidden, List.of());
   }
 
   private DerivedSchemas(
-      ObjectMapper mapper, Predicate<Class<?>> isHidden, List<JavaType> enclosing) {
+      ObjectMapper mapper,
+      AnnotationIntrospector languages,
+      Predicate<Class<?>> isHidden,
+      List<JavaType> enclosing) {
     this.mapper = mapper;
+    this.languages = languages;
     this.isHidden = isHidden;
     this.enclosing = enclosing;
   }
 
-  /** Returns whether a property appears in the JSON that clients send. */
-  static boolean isField(BeanPropertyDefinition property) {
-    return property.hasConstructorParameter() && !ReplyRefs.isRef(property.getRawPrimaryType());
+  /** Returns the properties that clients send: those of a class's creator, builder or delegate. */
+  List<BeanPropertyDefinition> inputs(JavaType type) {
+    DeserializationConfig config = mapper.getDeserializationConfig();
+    BeanDescription bean = config.introspect(type);
+    Class<?> builder = bean.findPOJOBuilder();
+    JavaType delegate = delegateOf(type);
+    BeanDescription reading =
+        builder != null
+            ? config.introspectForBuilder(mapper.constructType(builder), bean)
+            : delegate != null ? config.introspect(delegate) : bean;
+    // Kotlin adds a constructor without parameters if all have defaults, and Jackson prefers it.
+    boolean usesSetters =
+        reading != bean
+            || (Language.of(type.getRawClass()) == Language.KOTLIN
+                && bean.findDefaultConstructor() != null);
+    return listOf(
+        reading.findProperties().stream()
+            .filter(it -> usesSetters ? it.couldDeserialize() : it.hasConstructorParameter())
+            .filter(it -> !ReplyRefs.isRef(it.getRawPrimaryType())));
   }
 
-  static boolean isOptional(BeanPropertyDefinition property) {
-    return property.getRawPrimaryType() == Optional.class;
+  private @Nullable JavaType delegateOf(JavaType type) {
+    try {
+      JavaType delegate =
+          !type.isRecordType()
+                  && Obstacles.reader(mapper, type) instanceof BeanDeserializerBase reader
+              ? reader.getValueInstantiator().getDelegateType(mapper.getDeserializationConfig())
+              : null;
+      return delegate == null || delegate.getRawClass().getName().startsWith("java.")
+          ? null
+          : delegate;
+    } catch (JsonMappingException reportedOnUse) {
+      return null;
+    }
+  }
+
+  /** Returns whether a property may be absent, because it then is empty or has a default value. */
+  boolean isOptional(BeanPropertyDefinition property) {
+    AnnotatedParameter parameter = property.getConstructorParameter();
+    Class<?> owner = property.getPrimaryMember().getDeclaringClass();
+    return property.getRawPrimaryType() == Optional.class
+        || (property.getPrimaryType().isReferenceType()
+            && !property.getRawPrimaryType().getName().startsWith("java."))
+        || switch (Language.of(owner)) {
+          case JAVA -> false;
+          case KOTLIN ->
+              parameter == null || Boolean.FALSE.equals(languages.hasRequiredMarker(parameter));
+          case SCALA ->
+              parameter != null && ScalaDefaults.of(owner).containsKey(parameter.getIndex());
+        };
   }
 
   /** Lists the concrete subtypes of an abstract type by name. */
@@ -124,13 +182,14 @@ final class DerivedSchemas {
       return Schemas.text().put("format", FORMATS.get(raw));
     } else if (TEXTS.contains(raw) || raw.getName().startsWith("java.time.")) {
       return Schemas.text();
-    } else if (raw == Optional.class) {
+    } else if (raw == Optional.class
+        || (type.isReferenceType() && !raw.getName().startsWith("java."))) {
       return of(type.containedTypeOrUnknown(0));
     } else if (enclosing.contains(type)) {
       return Schemas.any();
     }
     return new DerivedSchemas(
-            mapper, isHidden, listOf(Stream.concat(enclosing.stream(), Stream.of(type))))
+            mapper, languages, isHidden, listOf(Stream.concat(enclosing.stream(), Stream.of(type))))
         .composite(type);
   }
 
@@ -143,15 +202,15 @@ final class DerivedSchemas {
     if (TypeGraph.hasOwnForm(bean)) {
       return Schemas.any();
     }
-    return type.isRecordType() ? object(bean) : alternatives(bean);
+    return type.isRecordType() || (type.isConcrete() && Language.isCaseClass(type.getRawClass()))
+        ? object(bean)
+        : alternatives(bean);
   }
 
   private ObjectNode object(BeanDescription bean) {
     ObjectNode schema = Json.object().put("type", "object");
-    for (BeanPropertyDefinition property : bean.findProperties()) {
-      if (isField(property)) {
-        add(schema, property.getName(), of(property), !isOptional(property));
-      }
+    for (BeanPropertyDefinition property : inputs(bean.getType())) {
+      add(schema, property.getName(), of(property), !isOptional(property));
     }
     return schema;
   }

@@ -13,12 +13,16 @@ import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Fields;
 import dev.converge.pekko.ActorClasses;
 import dev.converge.pekko.EntityType;
+import dev.converge.pekko.StorableTypes;
+import dev.converge.pekko.TypeCodecs;
 import dev.converge.pekko.TypeCodecs.EntityClasses;
+import dev.converge.pekko.codec.BoundSerializers;
 import dev.converge.pekko.codec.Cbor;
 import dev.converge.pekko.wire.TypeGraph;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * A {@link HostedType} whose JSON representation is derived from the entity's classes. Commands
@@ -46,10 +50,10 @@ public class DerivedType<C, E, S> implements HostedType<C, E, S> {
           .build();
 
   private final EntityType<C, E, S> type;
-  private final DerivedCommands<C> commands;
-  private final ObjectMapper events;
-  private final ObjectMapper states;
+  private final Supplier<Forms<C>> forms;
   private final EntityClasses classes;
+
+  private record Forms<C>(DerivedCommands<C> commands, TypeGraph events, TypeGraph states) {}
 
   /**
    * Derives the JSON representations of {@code type}.
@@ -60,17 +64,31 @@ public class DerivedType<C, E, S> implements HostedType<C, E, S> {
   protected DerivedType(EntityType<C, E, S> type) {
     this.type = type;
     this.classes = EntityClasses.of(type);
+    this.forms = TypeCodecs.settingsOf(type).lazily(this::derive);
+    // An actor type may get further modules from its node, which then derives the forms.
+    if (ActorClasses.of(type) == null) {
+      var unused = forms.get();
+    }
+  }
+
+  private Forms<C> derive() {
     boolean ofActor = ActorClasses.of(type) != null;
-    this.commands =
-        new DerivedCommands<>(type.name(), classes.commands(), type::isInternal, ofActor);
-    this.events = rendering(classes.events(), ofActor || type.events() instanceof Cbor);
-    this.states = rendering(classes.states(), ofActor);
+    var unused = StorableTypes.check(type);
+    return new Forms<>(
+        new DerivedCommands<>(type, classes.commands(), ofActor),
+        rendering(classes.events(), ofActor || type.events() instanceof Cbor, "events"),
+        rendering(classes.states(), ofActor, "states"));
   }
 
   /** Clients rely on the JSON of open types without "@type", where that could be served before. */
-  private static ObjectMapper rendering(JavaType type, boolean namesNested) {
-    return (namesNested ? new TypeGraph(WRITING, type) : TypeGraph.ofRendered(WRITING, type))
-        .mapper();
+  private TypeGraph rendering(JavaType root, boolean namesNested, String what) {
+    TypeGraph.Use use = namesNested ? TypeGraph.Use.RENDERING : TypeGraph.Use.PLAIN_RENDERING;
+    return TypeGraph.of(WRITING, root, use, TypeCodecs.settingsOf(type))
+        .requireJackson2("The " + what + " of '" + type.name() + "'");
+  }
+
+  private ObjectMapper states() {
+    return forms.get().states().mapper();
   }
 
   @Override
@@ -80,29 +98,29 @@ public class DerivedType<C, E, S> implements HostedType<C, E, S> {
 
   @Override
   public C command(String name, Fields fields) {
-    return commands.read(name, fields);
+    return forms.get().commands().read(name, fields);
   }
 
   @Override
   public List<String> commands() {
-    return commands.names();
+    return forms.get().commands().names();
   }
 
   @Override
   public ObjectNode stateSchema() {
-    return new DerivedSchemas(states).of(classes.states());
+    return new DerivedSchemas(forms.get().states()).of(forms.get().states().root());
   }
 
   @Override
   public JsonNode state(S state) {
-    return tree(states, classes.states(), state);
+    return tree(forms.get().states(), state);
   }
 
   @Override
   public S parseState(JsonNode state) {
     String cause = "it is null";
     try {
-      S parsed = states.readerFor(classes.states()).readValue(state);
+      S parsed = states().readerFor(forms.get().states().root()).readValue(state);
       if (parsed != null) {
         return parsed;
       }
@@ -115,28 +133,35 @@ public class DerivedType<C, E, S> implements HostedType<C, E, S> {
   private String complaint(JsonMappingException e) {
     String path = DerivedCommands.path(e);
     return (path.isEmpty() ? "it " : "field '" + path + "' ")
-        + DerivedCommands.complaint(e, states, new DerivedSchemas(states));
+        + DerivedCommands.complaint(e, states(), new DerivedSchemas(forms.get().states()));
   }
 
   @Override
   public JsonNode event(E event) {
-    return tree(events, classes.events(), event);
+    return tree(forms.get().events(), event);
   }
 
   /**
    * Writes a generic value by its declared type, without which the elements of a list would lose
    * their {@code @type}.
    */
-  private static JsonNode tree(ObjectMapper mapper, JavaType declared, Object value) {
+  private JsonNode tree(TypeGraph graph, Object value) {
+    ObjectMapper mapper = graph.mapper();
+    JavaType declared = graph.root();
     try (TokenBuffer tokens = new TokenBuffer(mapper, false)) {
       (declared.hasGenericTypes() ? mapper.writerFor(declared) : mapper.writer())
           .writeValue(tokens, value);
       return mapper.readTree(tokens.asParser());
     } catch (IOException e) {
+      JsonNode serialized =
+          new BoundSerializers(TypeCodecs.settingsOf(type).actors(), declared).tree(value);
+      if (serialized != null) {
+        return serialized;
+      }
       throw new IllegalStateException(
           declared.toCanonical()
-              + " cannot be serialized to JSON: make it a record, or annotate its fields"
-              + " with @JsonProperty",
+              + " cannot be serialized to JSON: make it a record, annotate its fields"
+              + " with @JsonProperty, or give the type a Jackson module with withModules",
           e);
     }
   }

@@ -19,6 +19,8 @@ import com.fasterxml.jackson.databind.introspect.JacksonAnnotationIntrospector;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
 import dev.converge.pekko.value.Differences;
+import dev.converge.pekko.wire.CodecSettings;
+import dev.converge.pekko.wire.Obstacles;
 import dev.converge.pekko.wire.ReplyRefs;
 import dev.converge.pekko.wire.TypeGraph;
 import dev.converge.pekko.wire.WireException;
@@ -27,9 +29,11 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A user's events as CBOR. */
@@ -37,7 +41,6 @@ public abstract class Cbor<E> {
   public static final ObjectMapper MAPPER =
       CBORMapper.builder()
           .enable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
-          .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
           .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
           .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
           .annotationIntrospector(new NoBlanketIgnoring())
@@ -49,74 +52,115 @@ public abstract class Cbor<E> {
 
   private static final String SKIPPED = "converge-skipped";
 
-  private final TypeGraph graph;
-  private final ObjectMapper mapper;
   private final JavaType type;
 
-  /** With {@link PrivateFields}; the same as {@link #mapper} if the classes have none. */
-  private final ObjectMapper complete;
+  private final CodecSettings settings;
+  private final BoundSerializers bound;
 
-  // Created on first use, since they load over 100 classes, and a device has built-in types that
-  // it may never use. Both are immutable, so it does not matter if two threads create them.
-  private volatile @Nullable ObjectReader reader;
-  private volatile @Nullable ObjectWriter writer;
+  /** Created on first use: a device has built-in types that it may never use. */
+  private final Supplier<TypeGraph> graph;
 
-  public Cbor(JavaType type) {
-    this(type, new TypeGraph(MAPPER, type));
-  }
+  private final Supplier<Forms> forms;
 
-  /** Creates the codec of a type whose classes were walked with {@link #MAPPER}. */
-  public Cbor(JavaType type, TypeGraph graph) {
+  /**
+   * The ways to write and read.
+   *
+   * @param complete with {@link PrivateFields}; null if the classes have none
+   */
+  private record Forms(
+      ObjectWriter writer,
+      ObjectReader plain,
+      @Nullable ObjectWriter complete,
+      ObjectReader reader) {}
+
+  public Cbor(JavaType type, TypeGraph.Use use, CodecSettings settings) {
     this.type = type;
-    this.graph = graph;
-    this.mapper = graph.mapper();
-    this.complete =
-        graph.privateFields().isEmpty()
-            ? mapper
-            : graph.with(PrivateFields.addedTo(MAPPER), type).mapper();
+
+    this.settings = settings;
+    this.bound = new BoundSerializers(use == TypeGraph.Use.DATA ? settings.actors() : null, type);
+    this.graph = settings.lazily(() -> TypeGraph.of(MAPPER, type, use, settings));
+    this.forms = settings.lazily(this::createForms);
   }
 
-  private ObjectReader reader() {
-    ObjectReader known = reader;
-    if (known == null) {
-      known = complete.readerFor(type).withHandler(new SkippedProperties());
-      reader = known;
-    }
-    return known;
+  private Forms createForms() {
+    TypeGraph plain = graph();
+    TypeGraph all =
+        plain.hasPrivateFields()
+            ? plain.with(PrivateFields.addedTo(MAPPER, plain.fields()))
+            : plain;
+
+    ObjectReader reader =
+        plain.reader(plain.mapper()).withHandler(new SkippedProperties(plain, plain));
+    return new Forms(
+        plain.writer(plain.mapper()),
+        reader,
+        all == plain ? null : all.writer(all.mapper()),
+        all == plain
+            ? reader
+            : all.reader(all.mapper()).withHandler(new SkippedProperties(all, plain)));
+  }
+
+  public JavaType type() {
+    return type;
+  }
+
+  public CodecSettings settings() {
+    return settings;
+  }
+
+  public TypeGraph graph() {
+    return graph.get();
   }
 
   private ObjectWriter writer() {
-    ObjectWriter known = writer;
-    if (known == null) {
-      known = mapper.writerFor(type);
-      writer = known;
-    }
-    return known;
+    return forms.get().writer();
   }
 
   /** See {@link TypeGraph#replies}. */
   public List<JavaType> replies() {
-    return graph.replies();
+    return graph().replies();
   }
 
   /** See {@link TypeGraph#subtypeNames}. */
   public Map<String, String> subtypeNames() {
-    return graph.subtypeNames();
+    return graph().subtypeNames();
   }
 
   public String fingerprint() {
-    return graph.fingerprint();
+    return graph().fingerprint();
   }
 
   public byte[] encode(E event) {
-    byte[] plain = complete == mapper ? encode(writer(), event) : withoutPrivateFields(event);
-    return plain != null ? plain : withPrivateFields(event);
+    if (!bound.binds(event)) {
+      return asCbor(event);
+    }
+    byte[] exact = null;
+    try {
+      exact = asCbor(event);
+      E decoded = decode(exact);
+      // What earlier releases stored with a warning keeps its format too.
+      if (difference(event, decoded) == null || differences(event, decoded, true) == null) {
+        return exact;
+      }
+    } catch (WireException needsSerializer) {
+      // The serializer's own failure is the one to report.
+    }
+    byte[] serialized = Objects.requireNonNull(bound.encode(event));
+    return exact == null || differences(event, decode(serialized), true) == null
+        ? serialized
+        : exact;
+  }
+
+  private byte[] asCbor(E event) {
+    ObjectWriter complete = forms.get().complete();
+    byte[] plain = complete == null ? encode(writer(), event) : withoutPrivateFields(event);
+    return plain != null ? plain : withPrivateFields(Objects.requireNonNull(complete), event);
   }
 
   /** Leaves them out if Jackson cannot handle one, so that {@link #loss} names the field. */
-  private byte[] withPrivateFields(E event) {
+  private byte[] withPrivateFields(ObjectWriter complete, E event) {
     try {
-      byte[] bytes = encode(complete.writerFor(type), event);
+      byte[] bytes = encode(complete, event);
       var unused = decode(bytes);
       return bytes;
     } catch (WireException e) {
@@ -130,9 +174,8 @@ public abstract class Cbor<E> {
   }
 
   private ObjectWriter writerFor(E event) {
-    return complete == mapper || withoutPrivateFields(event) != null
-        ? writer()
-        : complete.writerFor(type);
+    ObjectWriter complete = forms.get().complete();
+    return complete == null || withoutPrivateFields(event) != null ? writer() : complete;
   }
 
   /** Returns null if the event needs them. */
@@ -146,12 +189,19 @@ public abstract class Cbor<E> {
   }
 
   private @Nullable String difference(E event, E decoded) {
-    if (Differences.find(Differences.Mode.EVENT, event, decoded) == null) {
+    if (differences(event, decoded, false) == null) {
       return null;
     }
-    var unused =
-        encode(writer(), decoded); // its getters may fill caches, as those of the original did
-    return Differences.find(Differences.Mode.EVENT, event, decoded);
+    try {
+      var unused = encode(writer(), decoded); // its getters may fill caches, as the original's did
+    } catch (WireException hasAnotherSerializer) {
+      // The comparison names the field.
+    }
+    return differences(event, decoded, false);
+  }
+
+  private @Nullable String differences(Object event, Object decoded, boolean isTolerant) {
+    return Differences.find(Differences.Mode.EVENT, event, decoded, isTolerant, graph().fields());
   }
 
   /**
@@ -173,10 +223,11 @@ public abstract class Cbor<E> {
     if (difference == null) {
       return null;
     }
-    String serious = Differences.find(Differences.Mode.EVENT, event, decoded, true);
+    String serious = ((Cbor<E>) codec).differences(event, decoded, true);
     String what = "an event of class " + event.getClass().getName();
     return new Loss(
-        PrivateFields.loss(what, serious == null ? difference : serious, serious == null),
+        PrivateFields.loss(what, serious == null ? difference : serious, serious == null)
+            + (serious == null ? "" : ((Cbor<E>) codec).graph().advice()),
         serious == null);
   }
 
@@ -184,8 +235,7 @@ public abstract class Cbor<E> {
     try {
       return with.writeValueAsBytes(event);
     } catch (IOException e) {
-      throw new WireException(
-          "cannot encode " + name() + ": " + e.getMessage() + graph.advice(), e);
+      throw new WireException("cannot encode " + name() + ": " + e.getMessage() + advice(), e);
     }
   }
 
@@ -194,12 +244,15 @@ public abstract class Cbor<E> {
   }
 
   public E decode(byte[] bytes, Consumer<String> skipped) {
-    return decode(reader(), bytes, skipped);
+    @SuppressWarnings("unchecked") // it has checked the class
+    E serialized = (E) bound.decode(bytes);
+    return serialized != null ? serialized : decode(forms.get().reader(), bytes, skipped);
   }
 
   /** Decodes the output of {@link #encodeExporting}. */
   public E decodeRecording(byte[] bytes, Consumer<String> skipped, ReplyRefs.Recorder recorder) {
-    return decode(reader().withAttribute(ReplyRefs.ATTRIBUTE, recorder), bytes, skipped);
+    return decode(
+        forms.get().reader().withAttribute(ReplyRefs.ATTRIBUTE, recorder), bytes, skipped);
   }
 
   private E decode(ObjectReader with, byte[] bytes, Consumer<String> skipped) {
@@ -207,21 +260,21 @@ public abstract class Cbor<E> {
       ObjectReader reporting = with.withAttribute(SKIPPED, skipped);
       E event =
           PrivateFields.read(
-              bytes,
-              reporting,
-              () ->
-                  mapper
-                      .readerFor(type)
-                      .withHandler(new SkippedProperties())
-                      .with(reporting.getAttributes()));
+              bytes, reporting, () -> forms.get().plain().with(reporting.getAttributes()));
       if (event == null) {
         throw new WireException("null is not a valid " + name(), null);
       }
       return event;
     } catch (IOException e) {
       throw new WireException(
-          "cannot decode " + name() + ": " + DecodingErrors.explain(e, bytes) + graph.advice(), e);
+          "cannot decode " + name() + ": " + DecodingErrors.explain(e, bytes) + graph().advice(),
+          e);
     }
+  }
+
+  private String advice() {
+    String advice = graph().advice();
+    return advice.isEmpty() ? ". If the class is a library's, " + Obstacles.MODULE : advice;
   }
 
   private String name() {
@@ -229,9 +282,17 @@ public abstract class Cbor<E> {
   }
 
   /** Reports the unknown properties that have a value. */
-  private final class SkippedProperties extends DeserializationProblemHandler {
+  private static final class SkippedProperties extends DeserializationProblemHandler {
+    private final TypeGraph graph;
+    private final ObjectMapper mapper;
+
     /** What each class writes, which includes getters that it cannot read back. */
     private final Map<Class<?>, Set<String>> written = new ConcurrentHashMap<>();
+
+    SkippedProperties(TypeGraph graph, TypeGraph plain) {
+      this.graph = graph;
+      this.mapper = plain.mapper();
+    }
 
     @Override
     @SuppressWarnings("unchecked") // set by decode
@@ -243,6 +304,7 @@ public abstract class Cbor<E> {
         String name) {
       Class<?> bean = beanOrClass instanceof Class<?> given ? given : beanOrClass.getClass();
       if (!parser.hasToken(JsonToken.VALUE_NULL)
+          && !graph.writes(bean, name)
           && !written.computeIfAbsent(bean, this::namesOf).contains(name)) {
         ((Consumer<String>) context.getAttribute(SKIPPED))
             .accept(bean.getSimpleName() + "." + name);

@@ -1,13 +1,18 @@
 package dev.converge.pekko.codec;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.JsonDeserializer;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.MapperFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectReader;
+import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.SerializationFeature;
+import com.fasterxml.jackson.databind.deser.DeserializationProblemHandler;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -15,6 +20,7 @@ import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
 import dev.converge.pekko.value.Copies;
 import dev.converge.pekko.value.DataFields;
 import dev.converge.pekko.value.Differences;
+import dev.converge.pekko.wire.CodecSettings;
 import dev.converge.pekko.wire.TypeGraph;
 import dev.converge.pekko.wire.WireException;
 import java.io.IOException;
@@ -23,12 +29,11 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalDouble;
-import java.util.OptionalInt;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -41,7 +46,6 @@ public abstract class CborStates<S> {
   private static final ObjectMapper IN_ORDER =
       CBORMapper.builder()
           .enable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
-          .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
           .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
           .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
           .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
@@ -56,7 +60,7 @@ public abstract class CborStates<S> {
           .copy()
           .enable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS)
           .registerModule(
-              new SimpleModule("converge-sets").setSerializerModifier(new SortedSets()));
+              new SimpleModule("converge-sets").setSerializerModifier(new SortedSets(false)));
 
   /** The property under which a migration sees a state that is not a JSON object. */
   private static final String VALUE = "value";
@@ -64,56 +68,112 @@ public abstract class CborStates<S> {
   private static final int TAG_BYTES = 5;
 
   private final JavaType type;
-  private final TypeGraph graph;
-  private final ObjectMapper sorted;
-  private final ObjectMapper inOrder;
+  private final boolean writesComputed;
+  private final CodecSettings settings;
+  private final BoundSerializers bound;
+  private final Supplier<Forms> forms;
 
-  /** The codec with {@link PrivateFields}; null if the classes have none, or this is that codec. */
-  private final @Nullable CborStates<S> withPrivate;
+  /** The forms with {@link PrivateFields}; empty if the classes have none. */
+  private final Supplier<Optional<Forms>> withPrivate;
+
+  /** The form in which states are compared, unless the graph is plain. */
+  private final Supplier<ObjectWriter> compared;
+
+  /** Omits empty optionals, which tells them from components that are null. */
+  private final Supplier<ObjectMapper> withoutAbsent;
 
   private final LoggedWarnings warnings = new LoggedWarnings();
 
-  /** Omits empty optionals, which tells them from components that are null. */
-  private final ObjectMapper withoutAbsent;
+  private record Forms(TypeGraph graph, ObjectMapper sorted, ObjectMapper inOrder) {}
 
   /**
    * Creates a codec.
    *
    * @param writesComputed see {@link TypeGraph#stateMapper}
    */
-  public CborStates(JavaType type, boolean writesComputed) {
-    this(type, writesComputed, MAPPER, IN_ORDER);
+  public CborStates(JavaType type, boolean writesComputed, CodecSettings settings) {
+    this.type = type;
+    this.writesComputed = writesComputed;
+    this.settings = settings;
+    this.bound = new BoundSerializers(settings.actors(), type);
+    this.forms =
+        settings.lazily(
+            () -> formsOf(TypeGraph.of(MAPPER, type, TypeGraph.Use.DATA, settings), IN_ORDER));
+    this.withPrivate = settings.lazily(this::createWithPrivate);
+    this.compared = settings.lazily(this::createCompared);
+    this.withoutAbsent = settings.lazily(this::createWithoutAbsent);
   }
 
-  private CborStates(
-      JavaType type, boolean writesComputed, ObjectMapper sorting, ObjectMapper keepingOrder) {
-    this.type = type;
-    this.graph = new TypeGraph(sorting, type);
-    this.withPrivate =
-        sorting == MAPPER && !graph.privateFields().isEmpty()
-            ? withPrivateFields(type, writesComputed)
-            : null;
-    ObjectMapper mapper = graph.stateMapper(writesComputed);
-    this.sorted =
-        graph.hasUnorderedKeys()
-            ? mapper.copy().disable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS)
-            : mapper;
-    this.inOrder = new TypeGraph(keepingOrder, type).stateMapper(writesComputed);
-    this.withoutAbsent = inOrder.copy();
-    for (Class<?> optional :
-        Arrays.asList(
-            Optional.class, OptionalInt.class, OptionalLong.class, OptionalDouble.class)) {
-      withoutAbsent
+  private ObjectMapper createWithoutAbsent() {
+    ObjectMapper mapper = inOrder().copy();
+    for (Class<?> optional : graph().optionals()) {
+      mapper
           .configOverride(optional)
           .setIncludeAsProperty(
               JsonInclude.Value.construct(
                   JsonInclude.Include.NON_ABSENT, JsonInclude.Include.ALWAYS));
     }
+    return mapper;
   }
 
-  private static <S> CborStates<S> withPrivateFields(JavaType type, boolean writesComputed) {
-    return new CborStates<>(
-        type, writesComputed, PrivateFields.addedTo(MAPPER), PrivateFields.addedTo(IN_ORDER)) {};
+  private Forms formsOf(TypeGraph graph, ObjectMapper keepingOrder) {
+    ObjectMapper sorted = graph.stateMapper(writesComputed);
+    return new Forms(
+        graph,
+        graph.hasUnorderedKeys()
+            ? sorted.copy().disable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS)
+            : sorted,
+        graph.with(keepingOrder).stateMapper(writesComputed));
+  }
+
+  private Optional<Forms> createWithPrivate() {
+    DataFields.Catalog fields = graph().fields();
+    return graph().hasPrivateFields()
+        ? Optional.of(
+            formsOf(
+                graph().with(PrivateFields.addedTo(MAPPER, fields)),
+                PrivateFields.addedTo(IN_ORDER, fields)))
+        : Optional.empty();
+  }
+
+  private ObjectWriter createCompared() {
+    return graph()
+        .writer(
+            graph()
+                .with(PrivateFields.withoutLazy(IN_ORDER, graph().fields()))
+                .stateMapper(false)
+                .copy()
+                .disable(SerializationFeature.FAIL_ON_EMPTY_BEANS)
+                .registerModule(
+                    new SimpleModule("converge-sets").setSerializerModifier(new SortedSets(true))));
+  }
+
+  public JavaType type() {
+    return type;
+  }
+
+  public boolean writesComputed() {
+    return writesComputed;
+  }
+
+  public CodecSettings settings() {
+    return settings;
+  }
+
+  public TypeGraph graph() {
+    return forms.get().graph();
+  }
+
+  private ObjectMapper inOrder() {
+    return forms.get().inOrder();
+  }
+
+  private Forms complete() {
+    return withPrivate.get().orElseGet(forms);
+  }
+
+  private @Nullable String differences(Differences.Mode mode, S state, S back, boolean isTolerant) {
+    return Differences.find(mode, state, back, isTolerant, graph().fields());
   }
 
   /**
@@ -123,9 +183,13 @@ public abstract class CborStates<S> {
    *
    * @throws WireException if the receiver would read an incomplete state
    */
-  private byte[] forReceiver(S state, Function<CborStates<S>, byte[]> encoding) {
-    byte[] plain = encoding.apply(this);
-    if (withPrivate == null) {
+  private byte[] forReceiver(S state, Function<Forms, byte[]> encoding) {
+    byte[] serialized = bound.binds(state) ? serializedIfNeeded(state) : null;
+    if (serialized != null) {
+      return serialized;
+    }
+    byte[] plain = encoding.apply(forms.get());
+    if (withPrivate.get().isEmpty()) {
       return plain;
     }
     S back = readBack(plain);
@@ -135,8 +199,8 @@ public abstract class CborStates<S> {
     }
     WireException cause = null;
     try {
-      byte[] all = encoding.apply(withPrivate);
-      S complete = withPrivate.decode(all);
+      byte[] all = encoding.apply(complete());
+      S complete = decode(all);
       lost = lost(state, complete);
       if (lost == null || isTolerated(state, complete, lost)) {
         return all;
@@ -152,11 +216,25 @@ public abstract class CborStates<S> {
     throw new WireException(loss(String.valueOf(lost), false), cause);
   }
 
+  /** Returns null if CBOR has all the information of a state, or if its serializer has not. */
+  private byte @Nullable [] serializedIfNeeded(S state) {
+    try {
+      S back = decode(write(complete().inOrder(), state));
+      if (differences(Differences.Mode.EVENT, state, back, true) == null) {
+        return null;
+      }
+    } catch (WireException needsSerializer) {
+      // It is tried next.
+    }
+    byte[] bytes = Objects.requireNonNull(bound.encode(state));
+    return differences(Differences.Mode.EVENT, state, decode(bytes), true) == null ? bytes : null;
+  }
+
   /** Warns of a loss for a receiver if it is one that version 0.5.0 accepted. */
   private boolean isTolerated(S state, S back, String lost) {
     boolean isTolerated =
         !hasStorablePrivateFields()
-            || Differences.find(Differences.Mode.EVENT, state, back, true) == null;
+            || differences(Differences.Mode.EVENT, state, back, true) == null;
     if (isTolerated) {
       warnings.accept("for other workers and Java devices, " + loss(lost, true));
     }
@@ -164,7 +242,7 @@ public abstract class CborStates<S> {
   }
 
   private boolean hasStorablePrivateFields() {
-    return graph.privateFields().stream()
+    return privateFields().stream()
         .anyMatch(field -> DataFields.of(field.getDeclaringClass()).hidden().contains(field));
   }
 
@@ -183,34 +261,52 @@ public abstract class CborStates<S> {
   private @Nullable String lost(S state, S back) {
     try {
       var unused =
-          write(inOrder, back); // its getters may fill caches, as those of the original did
+          write(inOrder(), back); // its getters may fill caches, as those of the original did
     } catch (WireException needsPrivateFields) {
       // The comparison names the field.
     }
-    return Differences.find(Differences.Mode.EVENT, state, back);
+    return differences(Differences.Mode.EVENT, state, back, false);
   }
 
   public byte[] encode(S state) {
     return forReceiver(
         state,
-        codec ->
-            codec.graph.declaresInsertionOrder()
-                ? write(codec.inOrder, state)
-                : codec.canonical(state));
+        it -> it.graph().declaresInsertionOrder() ? write(it.inOrder(), state) : sorted(it, state));
   }
 
-  /** Omits private fields, because they may be caches that each replica fills differently. */
+  private byte[] sorted(Forms with, S state) {
+    byte[] bytes = write(with.sorted(), state);
+    return with.graph().hasUnorderedKeys() ? StateTrees.withSortedKeys(bytes) : bytes;
+  }
+
+  /** Returns bytes that cover all that a state holds, and that are the same for equal states. */
   public byte[] canonical(S state) {
-    byte[] bytes = write(sorted, state);
-    return graph.hasUnorderedKeys() ? StateTrees.withSortedKeys(bytes) : bytes;
+    if (hasPlainHash()) {
+      return sorted(forms.get(), state);
+    }
+
+    try {
+      // This also lets the getters fill their caches, as they may have done on another node.
+      var unused = write(inOrder(), state);
+      return StateTrees.withSortedKeys(compared.get().writeValueAsBytes(state));
+    } catch (IOException | WireException e) {
+      // Without a serializer, no snapshot has what Jackson cannot write.
+      byte[] serialized = bound.encode(state);
+      return serialized != null ? serialized : sorted(forms.get(), state);
+    }
+  }
+
+  /** Returns whether earlier releases have the same {@link #canonical} bytes. */
+  public boolean hasPlainHash() {
+    return graph().isPlain();
   }
 
   public byte[] encodeInOrder(S state) {
-    return forReceiver(state, codec -> write(codec.inOrder, state));
+    return forReceiver(state, it -> write(it.inOrder(), state));
   }
 
   public String fingerprint() {
-    return graph.fingerprint();
+    return graph().fingerprint();
   }
 
   /**
@@ -232,16 +328,31 @@ public abstract class CborStates<S> {
   }
 
   private byte[] snapshot(S state, boolean isTolerant) {
-    if (withPrivate == null) {
-      return verified(state, isTolerant);
+    try {
+      return asCbor(state, isTolerant);
+    } catch (WireException e) {
+      byte[] serialized = bound.encode(state);
+      if (serialized == null
+          || differences(Differences.Mode.STATE, state, decode(serialized), isTolerant) != null) {
+        throw e;
+      }
+      return serialized;
+    }
+  }
+
+  private byte[] asCbor(S state, boolean isTolerant) {
+    if (withPrivate.get().isEmpty()) {
+      return verified(forms.get(), state, isTolerant);
     }
     byte[] bytes;
     try {
-      bytes = verified(state, isTolerant);
+      bytes = verified(forms.get(), state, isTolerant);
     } catch (WireException needsPrivateFields) {
-      bytes = withPrivate.verified(state, isTolerant);
+      bytes = verified(complete(), state, isTolerant);
     }
-    return ByteBuffer.allocate(TAG_BYTES + bytes.length).put(tag()).put(bytes).array();
+    return privateFields().isEmpty()
+        ? bytes
+        : ByteBuffer.allocate(TAG_BYTES + bytes.length).put(tag()).put(bytes).array();
   }
 
   /** Returns the CBOR tag that says which private fields were checked. Earlier versions skip it. */
@@ -255,19 +366,22 @@ public abstract class CborStates<S> {
 
   /** Returns the fields without a getter that a state may need. */
   public Set<Field> privateFields() {
-    return (withPrivate == null ? this : withPrivate).graph.privateFields();
+    return graph().privateFields().isEmpty() ? Set.of() : complete().graph().privateFields();
   }
 
   /** Returns whether a snapshot was written without regard to the present private fields. */
   public boolean mayLackPrivateFields(byte[] snapshot) {
-    return withPrivate != null
+    return !privateFields().isEmpty()
+        && !bound.wrote(snapshot)
         && !Arrays.equals(tag(), Arrays.copyOf(snapshot, TAG_BYTES))
         && !isMarkedIncomplete(snapshot);
   }
 
   /** Marks, in place, a tagged snapshot that descends from one without private fields. */
   public static byte[] markIncomplete(byte[] snapshot) {
-    snapshot[1] = (byte) (snapshot[1] ^ 0x20);
+    if (snapshot[0] == (byte) 0xda) {
+      snapshot[1] = (byte) (snapshot[1] ^ 0x20);
+    }
     return snapshot;
   }
 
@@ -275,16 +389,19 @@ public abstract class CborStates<S> {
     return Arrays.equals(markIncomplete(tag()), Arrays.copyOf(snapshot, TAG_BYTES));
   }
 
-  private byte[] verified(S state, boolean isTolerant) {
-    byte[] bytes = write(inOrder, state);
+  private byte[] verified(Forms with, S state, boolean isTolerant) {
+    byte[] bytes = write(with.inOrder(), state);
     S back = decode(bytes);
-    byte[] again = write(inOrder, back);
-    String difference = Differences.find(Differences.Mode.STATE, state, back, isTolerant);
+    byte[] again = write(with.inOrder(), back);
+    String difference = differences(Differences.Mode.STATE, state, back, isTolerant);
     // A component declared as HashSet or HashMap has no order to keep.
     if (difference != null || (!same(bytes, again) && !same(canonical(state), canonical(back)))) {
       boolean isTolerated =
-          difference != null && Differences.find(Differences.Mode.STATE, state, back, true) == null;
-      throw new WireException(loss(difference == null ? "it" : difference, isTolerated), null);
+          difference != null && differences(Differences.Mode.STATE, state, back, true) == null;
+      throw new WireException(
+          loss(difference == null ? "it" : difference, isTolerated)
+              + (isTolerated ? "" : graph().advice()),
+          null);
     }
     return bytes;
   }
@@ -296,23 +413,56 @@ public abstract class CborStates<S> {
 
   private byte[] write(ObjectMapper mapper, S state) {
     try {
-      return mapper.writerFor(type).writeValueAsBytes(state);
+      return graph().writer(mapper).writeValueAsBytes(state);
     } catch (IOException e) {
       throw new WireException("cannot encode a state of type " + name() + ": " + e, e);
     }
   }
 
   public S decode(byte[] bytes) {
-    return decode(bytes, mapper -> mapper.readerFor(type));
+    return decode(bytes, true);
   }
 
-  private S decode(byte[] bytes, Function<ObjectMapper, ObjectReader> reader) {
+  private ObjectReader reader(Forms with, boolean isStrict) {
+    ObjectReader reader = with.graph().reader(with.inOrder());
+    if (!isStrict) {
+      return reader.without(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
+    }
+    return with.graph().isPlain() ? reader : reader.withHandler(new Derived(with.graph()));
+  }
+
+  /** Skips what a class writes, but its builder computes. */
+  private static final class Derived extends DeserializationProblemHandler {
+    private final TypeGraph graph;
+
+    Derived(TypeGraph graph) {
+      this.graph = graph;
+    }
+
+    @Override
+    public boolean handleUnknownProperty(
+        DeserializationContext context,
+        JsonParser in,
+        JsonDeserializer<?> deserializer,
+        Object bean,
+        String name)
+        throws IOException {
+      boolean isDerived = graph.writes(bean instanceof Class<?> it ? it : bean.getClass(), name);
+      if (isDerived) {
+        in.skipChildren();
+      }
+      return isDerived;
+    }
+  }
+
+  @SuppressWarnings("unchecked") // the serializer's result has the type's class
+  private S decode(byte[] bytes, boolean isStrict) {
     try {
       S state =
-          PrivateFields.read(
-              bytes,
-              reader.apply(withPrivate == null ? inOrder : withPrivate.inOrder),
-              () -> reader.apply(inOrder));
+          bound.wrote(bytes)
+              ? (S) bound.decode(bytes)
+              : PrivateFields.read(
+                  bytes, reader(complete(), isStrict), () -> reader(forms.get(), isStrict));
       if (state == null) {
         throw new WireException("null is not a valid state of type " + name(), null);
       }
@@ -323,7 +473,7 @@ public abstract class CborStates<S> {
               + name()
               + ": "
               + DecodingErrors.explain(e, bytes)
-              + graph.advice(),
+              + graph().advice(),
           e);
     }
   }
@@ -331,15 +481,16 @@ public abstract class CborStates<S> {
   /** Decodes a state only if it was written with the components that its classes have now. */
   public S decodeUnchanged(byte[] bytes) {
     S state = decode(bytes);
-    if (!hasComponentsOf(bytes, state)
-        && (withPrivate == null || !withPrivate.hasComponentsOf(bytes, state))) {
+    if (!bound.wrote(bytes)
+        && !hasComponentsOf(forms.get(), bytes, state)
+        && (withPrivate.get().isEmpty() || !hasComponentsOf(complete(), bytes, state))) {
       throw new WireException("the stored components differ from those of " + name(), null);
     }
     return state;
   }
 
-  private boolean hasComponentsOf(byte[] bytes, S state) {
-    byte[] again = write(inOrder, state);
+  private boolean hasComponentsOf(Forms with, byte[] bytes, S state) {
+    byte[] again = write(with.inOrder(), state);
     return Arrays.equals(bytes, again)
         || StateTrees.paths(StateTrees.read(bytes))
             .equals(StateTrees.paths(StateTrees.read(again)));
@@ -347,25 +498,24 @@ public abstract class CborStates<S> {
 
   /** Decodes a state whose classes may have gained components; those come from {@code empty}. */
   public S decodeWithNewComponents(byte[] bytes, S empty) {
+    if (bound.wrote(bytes)) {
+      return decode(bytes);
+    }
     JsonNode stored = StateTrees.read(bytes);
-    StateTrees.addComponents(stored, empty, StateTrees.read(write(inOrder, empty)), inOrder);
+    StateTrees.addComponents(stored, empty, StateTrees.read(write(inOrder(), empty)), inOrder());
     return complete(decode(StateTrees.write(stored)), stored);
   }
 
   /** Decodes a state that may have more components than its classes, but lacks none. */
   public S decodeIgnoringUnknown(byte[] bytes) {
-    S state =
-        decode(
-            bytes,
-            mapper ->
-                mapper.readerFor(type).without(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES));
-    return complete(state, StateTrees.read(bytes));
+    S state = decode(bytes, false);
+    return bound.wrote(bytes) ? state : complete(state, StateTrees.read(bytes));
   }
 
   /** Returns a decoded state unless a component is null only because {@code stored} lacks it. */
   private S complete(S state, JsonNode stored) {
     Set<String> unknown =
-        StateTrees.paths(StateTrees.read(write(withoutAbsent, state)), JsonNode::isNull);
+        StateTrees.paths(StateTrees.read(write(withoutAbsent.get(), state)), JsonNode::isNull);
     unknown.removeAll(StateTrees.paths(stored));
     if (!unknown.isEmpty()) {
       throw new WireException(
@@ -380,6 +530,9 @@ public abstract class CborStates<S> {
 
   /** Compares two states but for the components that {@code stored}, the bytes of one, lacks. */
   public boolean differsInStoredComponents(byte[] stored, S read, S other) {
+    if (bound.wrote(stored)) {
+      return true;
+    }
     JsonNode one = StateTrees.read(canonical(read));
     JsonNode two = StateTrees.read(canonical(other));
     Set<String> added = StateTrees.paths(one);
@@ -398,6 +551,15 @@ public abstract class CborStates<S> {
             : JsonNodeFactory.instance.objectNode().set(VALUE, stored);
     for (UnaryOperator<ObjectNode> step : steps) {
       json = step.apply(json);
+    }
+    if (bound.wrote(bytes)) {
+      if (json.size() != 1 || !Arrays.equals(bytes, StateTrees.write(json.path(VALUE)))) {
+        throw new WireException(
+            "a serializer of Pekko wrote this state, so migrateState cannot change it; convert it in"
+                + " that serializer, and pass json -> json",
+            null);
+      }
+      return bytes;
     }
     boolean isObject =
         type.isMapLikeType()

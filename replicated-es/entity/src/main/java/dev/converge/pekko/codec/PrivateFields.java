@@ -10,6 +10,7 @@ import com.fasterxml.jackson.databind.introspect.NopAnnotationIntrospector;
 import dev.converge.pekko.value.DataFields;
 import java.io.IOException;
 import java.lang.reflect.Field;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -21,17 +22,37 @@ import org.jspecify.annotations.Nullable;
 public final class PrivateFields extends NopAnnotationIntrospector {
   private static final long serialVersionUID = 1L;
 
-  public static ObjectMapper addedTo(ObjectMapper base) {
+  private final transient DataFields.Catalog catalog;
+  private final transient Predicate<Field> isWanted;
+
+  private PrivateFields(DataFields.Catalog catalog, Predicate<Field> isWanted) {
+    this.catalog = catalog;
+    this.isWanted = isWanted;
+  }
+
+  public static ObjectMapper addedTo(ObjectMapper base, DataFields.Catalog catalog) {
+    return new PrivateFields(catalog, field -> true).addTo(base);
+  }
+
+  /** Omits the fields that compilers add for lazy values, which any reader may fill. */
+  static ObjectMapper withoutLazy(ObjectMapper base, DataFields.Catalog catalog) {
+    return new PrivateFields(
+            catalog, it -> catalog.of(it.getDeclaringClass()).compared().contains(it))
+        .addTo(base);
+  }
+
+  private ObjectMapper addTo(ObjectMapper base) {
     return base.copy()
         .setAnnotationIntrospector(
             AnnotationIntrospector.pair(
-                base.getSerializationConfig().getAnnotationIntrospector(), new PrivateFields()));
+                base.getSerializationConfig().getAnnotationIntrospector(), this));
   }
 
   @Override
   public @Nullable PropertyName findNameForSerialization(Annotated member) {
     return member.getAnnotated() instanceof Field field
-            && DataFields.of(field.getDeclaringClass()).hidden().contains(field)
+            && catalog.of(field.getDeclaringClass()).hidden().contains(field)
+            && isWanted.test(field)
         ? PropertyName.USE_DEFAULT
         : null;
   }
@@ -57,12 +78,12 @@ public final class PrivateFields extends NopAnnotationIntrospector {
     return (what + " would lose information: " + difference + " is decoded as another value.")
         + (isTolerated
             ? " A null can come back as an empty value, a collection comes back as a plain one, and"
-                + " a private field that Jackson cannot store is left out. Use an empty value"
+                + " a private field that Jackson cannot store is left out, as is what a custom format omits. Use an empty value"
                 + " instead of null, and the exact class of a collection; mark a field that holds"
                 + " no data transient"
             : " Declare its exact class or a sealed type instead of Object, an interface or a superclass, and check for a"
                 + " sorted collection with a comparator, an object that occurs twice, a view of another"
                 + " field, a class that Jackson cannot store, or a constructor that modifies its"
-                + " arguments. If the field is only a cache, mark it transient");
+                + " arguments. If the field is only a cache, mark it transient. For a library's class, give the type its Jackson module with withModules");
   }
 }

@@ -7,19 +7,33 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationConfig;
 import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.ser.BeanSerializerModifier;
+import com.fasterxml.jackson.databind.ser.std.BeanSerializerBase;
 import com.fasterxml.jackson.databind.ser.std.StdSerializer;
+import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
+import com.fasterxml.jackson.databind.type.CollectionLikeType;
 import com.fasterxml.jackson.databind.type.CollectionType;
 import dev.converge.crdt.platform.ByteArrays;
+import dev.converge.pekko.value.Libraries;
 import java.io.IOException;
+import java.util.AbstractMap.SimpleImmutableEntry;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedSet;
 
 /** Sorts sets as they are written, because their iteration order differs between JVMs. */
 final class SortedSets extends BeanSerializerModifier {
   private static final long serialVersionUID = 1L;
+
+  /** Whether to cover the classes of libraries too, in a form that only serves to compare them. */
+  private final boolean sortsLibraries;
+
+  SortedSets(boolean sortsLibraries) {
+    this.sortsLibraries = sortsLibraries;
+  }
 
   @Override
   public JsonSerializer<?> modifyCollectionSerializer(
@@ -30,6 +44,30 @@ final class SortedSets extends BeanSerializerModifier {
     Class<?> raw = valueType.getRawClass();
     return Set.class.isAssignableFrom(raw) && !SortedSet.class.isAssignableFrom(raw)
         ? new SetSerializer()
+        : serializer;
+  }
+
+  @Override
+  public JsonSerializer<?> modifyCollectionLikeSerializer(
+      SerializationConfig config,
+      CollectionLikeType valueType,
+      BeanDescription description,
+      JsonSerializer<?> serializer) {
+    return modifySerializer(config, description, serializer);
+  }
+
+  @Override
+  public JsonSerializer<?> modifySerializer(
+      SerializationConfig config, BeanDescription description, JsonSerializer<?> serializer) {
+    Class<?> type = description.getBeanClass();
+    if (!sortsLibraries) {
+      return serializer;
+    } else if (Libraries.isSet(type)) {
+      return new SetSerializer();
+    }
+    // Without a module, the getters of such a value need not show its content.
+    return serializer instanceof BeanSerializerBase && Libraries.isValue(type)
+        ? ToStringSerializer.instance
         : serializer;
   }
 
@@ -46,8 +84,8 @@ final class SortedSets extends BeanSerializerModifier {
         throws IOException {
       ObjectMapper mapper = out.getCodec() instanceof ObjectMapper own ? own : CborStates.MAPPER;
       List<Map.Entry<byte[], Object>> elements = new ArrayList<>();
-      for (Object value : (Set<?>) set) {
-        elements.add(Map.entry(mapper.writeValueAsBytes(value), value));
+      for (Object value : elementsOf(set)) {
+        elements.add(new SimpleImmutableEntry<>(mapper.writeValueAsBytes(value), value));
       }
       elements.sort((a, b) -> ByteArrays.compareUnsigned(a.getKey(), b.getKey()));
       out.writeStartArray();
@@ -59,7 +97,11 @@ final class SortedSets extends BeanSerializerModifier {
 
     @Override
     public boolean isEmpty(SerializerProvider provider, Object set) {
-      return ((Set<?>) set).isEmpty();
+      return elementsOf(set).isEmpty();
+    }
+
+    private static Collection<?> elementsOf(Object set) {
+      return set instanceof Collection<?> it ? it : Objects.requireNonNull(Libraries.elements(set));
     }
   }
 }

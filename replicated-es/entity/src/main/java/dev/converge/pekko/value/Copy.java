@@ -186,7 +186,8 @@ final class Copy<T> {
     }
     Parts.require(level <= Immutability.MAX_DEPTH && shape.kind != Shape.Kind.OPAQUE);
     // A library's hash table can be checked only through the JDK's interfaces.
-    Parts.require(shape.kind != Shape.Kind.PERSISTENT || collections > 0);
+    Parts.require(
+        shape.kind != Shape.Kind.PERSISTENT || collections > 0 || Libraries.keepsHashes(part));
     hasObjects |= shape.kind == Shape.Kind.OBJECT && shape.constructor == null;
     Object blank = Parts.blank(part, shape, it -> Objects.requireNonNull(copy(it)));
     if (blank != null) {

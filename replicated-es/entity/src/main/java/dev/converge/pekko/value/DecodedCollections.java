@@ -15,6 +15,8 @@ import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,25 +24,67 @@ import org.jspecify.annotations.Nullable;
  * change.
  */
 final class DecodedCollections {
+  /** The libraries whose collections add an element like the plain one that replaces them. */
+  private static final Pattern SAFE = Pattern.compile("(java|kotlin\\.collections)\\..*");
+
+  /** Groups of immutable classes that differ only in their cost, or in the order of hashing. */
+  private static final Pattern[] FAMILIES = {
+    Pattern.compile("scala\\.collection\\.immutable\\.(HashSet|Set\\$(Set\\d|EmptySet\\$))"),
+    Pattern.compile("scala\\.collection\\.immutable\\.(HashMap|Map\\$(Map\\d|EmptyMap\\$))"),
+    Pattern.compile(
+        "scala\\.collection\\.immutable\\.(\\$colon\\$colon|Nil\\$|Vector\\d\\$?|ArraySeq\\$\\w+|Range\\$\\w+)"),
+    Pattern.compile("io\\.vavr\\.collection\\.(List\\$\\w+|Vector|Array)")
+  };
+
   private DecodedCollections() {}
+
+  /** Returns whether two immutable collections of a library treat further elements alike. */
+  static boolean areRelated(Object one, Object decoded) {
+    return one.getClass() == decoded.getClass()
+        ? sameOrder(Libraries.order(one), Libraries.order(decoded))
+        : Stream.of(FAMILIES)
+            .anyMatch(
+                it ->
+                    it.matcher(one.getClass().getName()).matches()
+                        && it.matcher(decoded.getClass().getName()).matches());
+  }
+
+  /** Returns whether a module has sorted an event's collection in another way. */
+  static boolean isResorted(Object one, Object decoded) {
+    return Shape.isOfLibrary(decoded.getClass())
+        && !sameOrder(comparator(one), comparator(decoded));
+  }
+
+  private static boolean sameOrder(@Nullable Object order, @Nullable Object decoded) {
+    return (isNatural(order) || isNatural(decoded))
+        ? isNatural(order) && isNatural(decoded)
+        : Differences.find(
+                Differences.Mode.STATE, Optional.ofNullable(order), Optional.ofNullable(decoded))
+            == null;
+  }
+
+  /** A class without methods or without fields cannot add in a way of its own. */
+  private static boolean isSafe(Class<?> type) {
+    Shape shape = Shape.of(type);
+    return SAFE.matcher(type.getName()).matches()
+        || shape.kind == Shape.Kind.PERSISTENT
+        || (shape.kind == Shape.Kind.OBJECT && shape.fields.isEmpty())
+        || (type.getDeclaredMethods().length == 0 && isSafe(type.getSuperclass()));
+  }
 
   /** Compares what is behind any views; {@code mayChange} is false if nothing is added later. */
   static boolean behaveAlike(Object container, Object decodedContainer, boolean mayChange) {
     Object one = Objects.requireNonNullElse(SerialForm.backing(container), container);
     Object decoded = Objects.requireNonNullElse(SerialForm.backing(decodedContainer), one);
-    Comparator<?> order = comparator(one);
-    Comparator<?> decodedOrder = comparator(decoded);
+    boolean areOfLibrary =
+        Shape.of(one.getClass()).kind == Shape.Kind.PERSISTENT
+            && Shape.of(decoded.getClass()).kind == Shape.Kind.PERSISTENT;
     return (container instanceof Set) == (decodedContainer instanceof Set)
         && (one instanceof PriorityQueue) == (decoded instanceof PriorityQueue)
         && !(one instanceof IdentityHashMap)
         && hasAccessOrder(one) == hasAccessOrder(decoded)
-        && ((isNatural(order) || isNatural(decodedOrder))
-            ? isNatural(order) && isNatural(decodedOrder)
-            : Differences.find(
-                    Differences.Mode.STATE,
-                    Optional.ofNullable(order),
-                    Optional.ofNullable(decodedOrder))
-                == null)
+        && sameOrder(comparator(one), comparator(decoded))
+        && (!areOfLibrary || one.getClass() == decoded.getClass())
         && (!mayChange
             || Shape.of(container.getClass()).isReadOnly
             || addAlike(container, one, decoded));
@@ -63,6 +107,9 @@ final class DecodedCollections {
                 .getName()
                 .matches(".*\\$(Synchronized\\w+|Checked\\w+|ArrayList|SetFromMap|KeySetView)");
     return isPlain
+        && (backing.getClass() == decoded.getClass()
+            || backing instanceof Object[]
+            || isSafe(backing.getClass()))
         && (!(backing instanceof Set) || decoded instanceof Set)
         && (!isSorted(backing) || isSorted(decoded));
   }
@@ -75,8 +122,8 @@ final class DecodedCollections {
             : it instanceof PriorityQueue<?> queue ? queue.comparator() : null;
   }
 
-  private static boolean isNatural(@Nullable Comparator<?> order) {
-    return order == null || order.getClass().getName().contains("NaturalOrder");
+  private static boolean isNatural(@Nullable Object order) {
+    return order == null || order.getClass().getName().matches(".*Natural(Order|Comparator).*");
   }
 
   @SuppressWarnings("unchecked") // the probe is discarded

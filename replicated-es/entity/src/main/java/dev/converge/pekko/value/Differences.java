@@ -42,6 +42,7 @@ public final class Differences {
 
   private final Mode mode;
   private final boolean isTolerant;
+  private final DataFields.Catalog catalog;
   private final IdentityHashMap<Object, Object> partners = new IdentityHashMap<>(2);
 
   /** The containers that were met otherwise than through a read-only view. */
@@ -68,7 +69,12 @@ public final class Differences {
   /** The class of the last value that had no equal. */
   private @Nullable Class<?> lost;
 
-  private Differences(Mode mode, boolean isModified, boolean isTolerant) {
+  /** Whether the present part is an element of a library's structure, which may unbox it. */
+  private boolean isUnboxed;
+
+  private Differences(
+      Mode mode, boolean isModified, boolean isTolerant, DataFields.Catalog catalog) {
+    this.catalog = catalog;
     this.isTolerant = isTolerant;
     this.isModified = isModified && mode == Mode.STATE;
     this.mayChange = this.isModified;
@@ -83,7 +89,13 @@ public final class Differences {
 
   /** Works like {@link #find}, but can ignore the differences that {@link Tolerance} accepts. */
   public static @Nullable String find(Mode mode, Object one, Object other, boolean isTolerant) {
-    Differences search = new Differences(mode, shapeOfState(one).isModified, isTolerant);
+    return find(mode, one, other, isTolerant, DataFields.Catalog.PLAIN);
+  }
+
+  /** Compares the fields that are data for a certain mapper. */
+  public static @Nullable String find(
+      Mode mode, Object one, Object other, boolean isTolerant, DataFields.Catalog catalog) {
+    Differences search = new Differences(mode, shapeOfState(one).isModified, isTolerant, catalog);
     try {
       if (search.same(one, other)) {
         return null;
@@ -147,9 +159,49 @@ public final class Differences {
         || one instanceof Map) {
       return (!(one instanceof Comparator) || shape.type == other.getClass())
           && sameContents(one, other)
-          && (shape.kind != Shape.Kind.CONTAINER || sameFields(one, other));
+          && (!hasOwnFields(shape, other) || sameFields(one, other));
+    } else if (shape.kind == Shape.Kind.PERSISTENT
+        && !shape.type.getName().startsWith("dev.converge.")) {
+      return sameStructure(one, other, shape);
     }
     return sameOpaque(one, other, shape);
+  }
+
+  /** Besides its elements, a collection's class may keep what it does with further ones. */
+  private boolean hasOwnFields(Shape shape, Object other) {
+    return shape.kind == Shape.Kind.CONTAINER
+        || (mayChange
+            && !isTolerant
+            && !shape.isReadOnly
+            && shape.kind == Shape.Kind.OBJECT
+            && shape.type == other.getClass());
+  }
+
+  /** A library's {@code equals} trusts that of the elements, and Scala's takes 1 for 1L. */
+  private boolean sameStructure(Object one, Object other, Shape shape) {
+    List<@Nullable Object> left = Libraries.elements(one);
+    List<@Nullable Object> right = left == null ? null : Libraries.elements(other);
+    boolean wasUnboxed = isUnboxed;
+    isUnboxed = true;
+    try {
+      if (left == null || right == null) {
+        return shape.type == other.getClass()
+            && shape.fields.stream()
+                .allMatch(it -> same(Shape.read(it, one), Shape.read(it, other)));
+      }
+      boolean areRelated = DecodedCollections.areRelated(one, other);
+      // A function, such as a map's default, is information besides the elements.
+      boolean hasOnlyElements =
+          mode != Mode.STATE
+              && one.equals(other)
+              && shape.fields.stream()
+                  .noneMatch(it -> it.getType().getName().startsWith("scala.Function"));
+      return left.size() == right.size()
+          && (areRelated || hasOnlyElements)
+          && sameElements(left, right, areRelated && Libraries.isSetOrMap(shape.type), other);
+    } finally {
+      isUnboxed = wasUnboxed;
+    }
   }
 
   /** An object that occurs twice is decoded as two, and a modification would reach only one. */
@@ -178,7 +230,7 @@ public final class Differences {
   private boolean sameOpaque(Object one, Object other, Shape shape) {
     boolean isSameClass = shape.type == other.getClass();
     if (one.equals(other)
-        || isReadAsString(one, other)
+        || (!isUnboxed && isReadAsString(one, other))
         || (shape.kind == Shape.Kind.SERVICE && Shape.of(other.getClass()).kind == shape.kind)
         || (wasWritten && isSameClass && shape.type.getName().startsWith("dev.converge."))) {
       return true;
@@ -188,7 +240,7 @@ public final class Differences {
       return other.equals(one); // a java.sql.Timestamp, with the precision that its field declares
     } else if (one instanceof Number a && other instanceof Number b) {
       // Under Object, CBOR keeps the value of a number, but not its class.
-      return (mode == Mode.EVENT || isSameClass) && sameNumber(a, b);
+      return ((mode == Mode.EVENT && !isUnboxed) || isSameClass) && sameNumber(a, b);
     } else if (shape.hasEquals || !isSameClass) {
       // A library compares its elements with equals, which mutable ones often lack.
       return mode == Mode.REPEATED
@@ -241,13 +293,19 @@ public final class Differences {
     Collection<?> right = Shape.contents(other);
     if (right == null
         || left.size() != right.size()
-        || (mode == Mode.STATE && !behaveAlike(one, other))) {
+        || (mode == Mode.STATE && !behaveAlike(one, other))
+        || (mode == Mode.EVENT && DecodedCollections.isResorted(one, other))) {
       return false;
     }
+    return sameElements(left, right, left instanceof Set, other);
+  }
+
+  private boolean sameElements(
+      Collection<?> left, Collection<?> right, boolean isUnordered, Object container) {
     Iterator<?> candidates = right.iterator();
     for (Object element : left) {
       if (!attempt(element, candidates.next())) {
-        return left instanceof Set && mode != Mode.ORDERED && sameInAnyOrder(left, right, other);
+        return isUnordered && mode != Mode.ORDERED && sameInAnyOrder(left, right, container);
       }
     }
     return true;
@@ -307,7 +365,7 @@ public final class Differences {
   }
 
   private boolean sameObject(Object one, Object other, Shape shape) {
-    DataFields data = DataFields.of(shape.type);
+    DataFields data = catalog.of(shape.type);
     if (data.all().isEmpty()
         && shape.hasEquals
         && !shape.fields.isEmpty()
@@ -318,6 +376,10 @@ public final class Differences {
       return false;
     } else if (shape.constructor != null) {
       return sameFields(one, other);
+    } else if (shape.fields.isEmpty() && shape.hasEquals) {
+      return isTolerant || one.equals(other);
+    } else if (wasWritten && !isTolerant && Singletons.contains(one)) {
+      return false;
     }
     Object partner = pair(one, other);
     boolean isSplit =
@@ -326,14 +388,14 @@ public final class Differences {
   }
 
   private boolean sameFields(Object one, Object other) {
-    DataFields data = DataFields.of(one.getClass());
+    DataFields data = catalog.of(one.getClass());
     boolean wasHolderWritten = wasWritten;
     boolean mayHolderChange = mayChange;
     // A bean's handler adds to its collections, whereas one that builds a new state sorts again.
     boolean mayFieldsChange = isModified || (mode == Mode.STATE && Shape.of(one.getClass()).isBean);
-    for (Field each : data.all()) {
-      if ((wasHolderWritten && data.formatted().contains(each))
-          || (isTolerant && Tolerance.ignores(each))) {
+    for (Field each : data.compared()) {
+      if (isTolerant
+          && (Tolerance.ignores(each) || (wasHolderWritten && data.formatted().contains(each)))) {
         continue;
       }
       field = null;

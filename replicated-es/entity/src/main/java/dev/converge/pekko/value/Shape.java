@@ -70,7 +70,8 @@ final class Shape {
 
   private static final Pattern LIBRARIES =
       Pattern.compile(
-          "(scala\\.collection\\.immutable|io\\.vavr|org\\.pcollections|clojure|org\\.joda"
+          "scala\\.([A-Z]|util\\.(Left|Right)).*"
+              + "|(scala\\.(collection\\.immutable|math|concurrent\\.duration)|io\\.vavr|org\\.pcollections|clojure|org\\.joda"
               + "|kotlinx\\.collections\\.immutable|com\\.google\\.protobuf"
               + "|dev\\.converge\\.(crdt|engine))\\..*");
 
@@ -177,6 +178,11 @@ final class Shape {
             && (!isReadOnly || type.getName().contains("Collections$Unmodifiable"));
   }
 
+  static boolean isOfLibrary(Class<?> type) {
+    return extendsAny(LIBRARIES, type)
+        || type.getName().matches("(scala|com\\.google\\.common)\\..*");
+  }
+
   static boolean isShared(Kind kind) {
     return kind == Kind.VALUE || kind == Kind.SERVICE;
   }
@@ -259,8 +265,18 @@ final class Shape {
   private static boolean areFinal(@Nullable Class<?> type) {
     return type == null
         || matches(BASES, type)
-        || (fieldsOf(type).allMatch(field -> Modifier.isFinal(field.getModifiers()))
+        || (fieldsOf(type)
+                .allMatch(field -> Modifier.isFinal(field.getModifiers()) || isLazy(field))
             && areFinal(type.getSuperclass()));
+  }
+
+  /** Tells the fields that compilers add for lazy values, which any reader may fill. */
+  static boolean isLazy(Field field) {
+    return field.getName().matches("bitmap\\$.*|.*\\$lzy\\d+")
+        || field.getType().getName().equals("kotlin.Lazy")
+        || (!Modifier.isFinal(field.getModifiers())
+            && Stream.of(field.getDeclaringClass().getDeclaredMethods())
+                .anyMatch(it -> it.getName().equals(field.getName() + "$lzycompute")));
   }
 
   private static boolean hasEquals(Class<?> type) {

@@ -314,11 +314,14 @@ class PlainRecordsTest {
 
   @Test
   void definitionsThatCannotWorkSayWhatToChange() {
-    assertThatThrownBy(() -> EntityType.of("x", () -> new Idle<Cash, Holder, Cash>() {}))
+    assertThatThrownBy(
+            () -> HostedType.of(EntityType.of("x", () -> new Idle<Cash, Holder, Cash>() {})))
         .hasMessageContainingAll("$Open", "make it sealed", "@JsonSubTypes");
-    assertThatThrownBy(() -> EntityType.of("x", () -> new Idle<Cash, Point, Cash>() {}))
+    assertThatThrownBy(
+            () -> HostedType.of(EntityType.of("x", () -> new Idle<Cash, Point, Cash>() {})))
         .hasMessageContainingAll("$Point", "@JsonCreator");
-    assertThatThrownBy(() -> EntityType.of("x", () -> new Idle<Cash, Twins, Cash>() {}))
+    assertThatThrownBy(
+            () -> HostedType.of(EntityType.of("x", () -> new Idle<Cash, Twins, Cash>() {})))
         .hasMessageContainingAll("$Two", "@JsonTypeName");
     assertThatThrownBy(
             () -> HostedType.of(EntityType.of("x", () -> new Idle<Long, Long, Long>() {})))

@@ -7,6 +7,7 @@ import dev.converge.pekko.ActorClasses;
 import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.EntityUnavailableException;
+import dev.converge.pekko.StorableTypes;
 import dev.converge.pekko.entity.ActorLink.Request;
 import dev.converge.pekko.entity.command.Restoration;
 import dev.converge.pekko.entity.command.WaitingLimit;
@@ -60,6 +61,9 @@ final class ActorDirectory {
     long room = runtime.budget().bytes(Share.ENTITIES) / ACTOR_BYTES;
     this.maxManaged = Math.max(1, Math.min(runtime.settings().maxLive(), room) / partition.count());
     for (EntityType<?, ?, ?> type : runtime.types().values()) {
+      ActorLink.Spawner.serializeWith(type, system, false);
+      StorableTypes.check(type)
+          .forEach(it -> EntityKind.warn(type, runtime.handlerChecks(type.name()), it));
       if (ActorClasses.of(type) instanceof ActorLink.Spawner spawner) {
         spawners.put(type.name(), spawner);
         if (type.states() != null && !type.keepsHistory() && !spawner.deletesEvents()) {

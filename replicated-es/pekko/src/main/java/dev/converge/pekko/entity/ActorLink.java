@@ -5,6 +5,7 @@ import dev.converge.engine.fold.Folded;
 import dev.converge.pekko.ActorClasses;
 import dev.converge.pekko.Effect;
 import dev.converge.pekko.EntityAnswer;
+import dev.converge.pekko.EntityType;
 import dev.converge.pekko.entity.command.CommandRequest;
 import dev.converge.pekko.entity.command.WriteProgress;
 import java.time.Duration;
@@ -13,6 +14,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import org.apache.pekko.actor.ClassicActorSystemProvider;
 import org.apache.pekko.actor.NotInfluenceReceiveTimeout;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +37,17 @@ public interface ActorLink {
 
     /** Returns whether the type's class asks for the deletion of its events. */
     boolean deletesEvents();
+
+    /** Uses a system's serializers. That of a node does not replace one that was chosen. */
+    void serializeWith(ClassicActorSystemProvider system, boolean isChosen);
+
+    /** Works like {@link #serializeWith} for any type; only an actor type has serializers. */
+    static void serializeWith(
+        EntityType<?, ?, ?> type, ClassicActorSystemProvider system, boolean isChosen) {
+      if (ActorClasses.of(type) instanceof Spawner spawner) {
+        spawner.serializeWith(system, isChosen);
+      }
+    }
   }
 
   /** An actor as the node sees it. No method blocks or calls the link. */

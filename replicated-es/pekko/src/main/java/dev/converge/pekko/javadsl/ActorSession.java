@@ -104,7 +104,7 @@ final class ActorSession implements ActorLink.Actor {
       kept.close();
     }
     ActorSession session = new ActorSession(context.getSystem(), actors, id, null);
-    session.link = TestJournal.open(context.getSelf(), type, id, session);
+    session.link = TestJournal.open(context, type, id, session);
     return session;
   }
 

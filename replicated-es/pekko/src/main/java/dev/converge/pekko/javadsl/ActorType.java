@@ -4,12 +4,15 @@ import com.fasterxml.jackson.databind.type.ReferenceType;
 import com.fasterxml.jackson.databind.type.TypeFactory;
 import dev.converge.pekko.ActorClasses;
 import dev.converge.pekko.EntityType;
+import dev.converge.pekko.ExampleEntity;
 import dev.converge.pekko.ReplicatedEntity;
 import dev.converge.pekko.TypeCodecs.EntityClasses;
 import dev.converge.pekko.entity.ActorLink;
+import dev.converge.pekko.wire.ActorSerializers;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import org.apache.pekko.actor.ClassicActorSystemProvider;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.Props;
@@ -30,12 +33,14 @@ final class ActorType
   private final ActorFactory<Object, Object, Object> factory;
   private final boolean isNullable;
   private final RetentionCriteria retention;
+  private final SystemSerializers serializers;
 
   private ActorType(String name, ActorFactory<?, ?, ?> factory, boolean isNullable) {
     this.name = name;
     this.factory = (ActorFactory<Object, Object, Object>) factory;
     this.isNullable = isNullable;
-    var example = withoutActor("example");
+    var example = ExampleEntity.of(this::withoutActor);
+    this.serializers = new SystemSerializers(example.getClass().getClassLoader());
     if (!isNullable && example.emptyState() == null) {
       throw new IllegalArgumentException(
           "emptyState() of entity type '%s' returns null; define it with nullableActorType"
@@ -61,7 +66,7 @@ final class ActorType
   }
 
   private EntityType<Object, Object, Object> plain() {
-    return EntityType.of(name, () -> withoutActor("example"));
+    return EntityType.of(name, () -> ExampleEntity.of(this::withoutActor));
   }
 
   @Override
@@ -127,6 +132,16 @@ final class ActorType
     ActorSession session = new ActorSession(system, this, id, link);
     system.systemActorOf(behavior(context -> session), actorName(name), Props.empty());
     return session;
+  }
+
+  @Override
+  public ActorSerializers serializers() {
+    return serializers;
+  }
+
+  @Override
+  public void serializeWith(ClassicActorSystemProvider system, boolean isChosen) {
+    serializers.use(system.classicSystem(), isChosen);
   }
 
   @Override

@@ -109,12 +109,24 @@ public final class EventSourcedBehaviorTestKit<C, E, S> {
    * @throws AssertionError if the actor has stopped before, or fails and is not supervised
    */
   public CommandResult<C, E, S> runCommand(C command) {
+    return run(command, CompletableFuture.allOf());
+  }
+
+  private CommandResult<C, E, S> run(C command, CompletableFuture<?> reply) {
     S unused = getState();
     if (run.journal.stopped.isDone()) {
       throw new AssertionError("the actor has stopped; see its log, or call restart()");
     }
     int before = run.journal.size();
     run.actor.tell(command);
+    unused = getState();
+    // A reply may follow a message of the actor to itself. A stashed one needs another command.
+    if (!reply.isDone() && !run.journal.hasStashed()) {
+      CompletableFuture.anyOf(reply, run.journal.stopped)
+          .exceptionally(error -> false)
+          .completeOnTimeout(false, timeout.toMillis(), TimeUnit.MILLISECONDS)
+          .join();
+    }
     S state = getState();
     if (run.journal.stopped.isDone() && run.journal.lastFailure != null) {
       throw new AssertionError("the actor failed on " + command, run.journal.lastFailure);
@@ -125,14 +137,14 @@ public final class EventSourcedBehaviorTestKit<C, E, S> {
         state);
   }
 
-  /** Runs a command that is created from its {@code replyTo}. */
+  /** Runs a command that is created from its {@code replyTo}, and waits for its reply, if any. */
   public <R> CommandResultWithReply<C, E, S, R> runCommand(Function<ActorRef<R>, C> command) {
     CompletableFuture<ActorRef<R>> replyTo = new CompletableFuture<>();
     CompletableFuture<R> reply =
         AskPattern.<Boolean, R>ask(
-                system.ignoreRef(), replyTo::complete, timeout, system.scheduler())
+                system.ignoreRef(), replyTo::complete, timeout.multipliedBy(2), system.scheduler())
             .toCompletableFuture();
-    return new CommandResultWithReply<>(runCommand(command.apply(replyTo.join())), reply);
+    return new CommandResultWithReply<>(run(command.apply(replyTo.join()), reply), reply);
   }
 
   /** Stops the actor, and starts a new one from the events. */

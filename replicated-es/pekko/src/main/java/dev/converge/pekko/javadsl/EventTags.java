@@ -4,6 +4,7 @@ import dev.converge.engine.fold.EventContext;
 import dev.converge.engine.fold.Folded;
 import dev.converge.pekko.ActorClasses;
 import dev.converge.pekko.EntityType;
+import dev.converge.pekko.ExampleEntity;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -19,7 +20,7 @@ public final class EventTags {
 
   /** Returns whether a type's class overrides {@code tagsFor}. */
   public static boolean areDeclaredBy(EntityType<?, ?, ?> type) {
-    Object behavior = behaviorOf(type, "example");
+    Object behavior = ExampleEntity.of(id -> behaviorOf(type, id));
     return behavior != null
         && Stream.<Class<?>>iterate(
                 behavior.getClass(),

@@ -14,9 +14,17 @@ public record PersistenceId(String entityTypeHint, String entityId) {
     return new PersistenceId(entityTypeHint, entityId);
   }
 
-  /** Returns the entity's key in the journal: {@code type|id}. */
+  /**
+   * Returns the persistence id whose {@link #id} is given: the entity's id, or {@code type|id}. A
+   * behavior may have either, because its type has the name.
+   */
+  public static PersistenceId ofUniqueId(String id) {
+    return new PersistenceId(Keys.typeOf(id), Keys.typeOf(id).isEmpty() ? id : Keys.idOf(id));
+  }
+
+  /** Returns the entity's key in the journal, {@code type|id}; without a type, only its id. */
   public String id() {
-    return Keys.key(entityTypeHint, entityId);
+    return entityTypeHint.isEmpty() ? entityId : Keys.key(entityTypeHint, entityId);
   }
 
   /** Returns the type's name in an {@link #id}. */

@@ -61,13 +61,11 @@ public abstract class ReplicatedEventSourcedBehavior<C, E, S> extends Replicated
 
   /** Makes this an instance of an {@linkplain ReplicatedEventSourcing#actorType actor type}. */
   final void bind(ReplicationContext context) {
-    if (!persistenceId.equals(context.persistenceId())) {
+    if (!persistenceId.equals(context.persistenceId())
+        && !persistenceId.id().equals(context.entityId())) {
       throw new IllegalArgumentException(
-          "the behavior of %s was created with the persistence id %s|%s; pass it replication.persistenceId(), and put all that identifies the entity into its id"
-              .formatted(
-                  context.persistenceId().id(),
-                  persistenceId.entityTypeHint(),
-                  persistenceId.entityId()));
+          "the behavior of %s was created with the persistence id %s; pass it replication.persistenceId(), and put all that identifies the entity into its id"
+              .formatted(context.persistenceId().id(), persistenceId.id()));
     }
     replication = context;
     needsActor = true;

@@ -3,6 +3,7 @@ package dev.converge.pekko.javadsl;
 import dev.converge.pekko.Entities;
 import dev.converge.pekko.EntityRef;
 import dev.converge.pekko.EntityType;
+import dev.converge.pekko.ExampleEntity;
 import dev.converge.pekko.ReplicatedEntity;
 import dev.converge.pekko.wire.ReplyRefs;
 import java.util.Optional;
@@ -31,8 +32,7 @@ public final class ReplicatedEventSourcing {
    * Defines an entity type whose commands run in Pekko actors. If the application has not spawned
    * one for an entity, the node starts it for a command, and stops it when it is idle.
    *
-   * @throws IllegalArgumentException if the name is invalid, the empty state is null, or the event
-   *     classes cannot be deserialized
+   * @throws IllegalArgumentException if the name is invalid, or the empty state is null
    */
   public static <C, E, S> EntityType<C, E, S> actorType(
       String name, ActorFactory<C, E, S> factory) {
@@ -94,14 +94,13 @@ public final class ReplicatedEventSourcing {
    * batches, as {@link EntityType#of(String, java.util.function.Supplier)} does. Add snapshots,
    * timers and reactions with the methods of the result.
    *
-   * @throws IllegalArgumentException if the name is invalid, the empty state is null, or the event
-   *     classes cannot be deserialized
+   * @throws IllegalArgumentException if the name is invalid, or the empty state is null
    */
   public static <C, E, S> EntityType<C, E, S> entityType(
       String name, Function<PersistenceId, ReplicatedEventSourcedBehavior<C, E, S>> factory) {
     Function<String, ReplicatedEntity<C, E, S>> byId =
         id -> factory.apply(PersistenceId.of(name, id));
-    var example = factory.apply(PersistenceId.of(name, "example"));
+    var example = ExampleEntity.of(id -> factory.apply(PersistenceId.of(name, id)));
     if (!example.signalHandler().isEmpty()) {
       throw example.needsActorType("signals");
     }

@@ -27,6 +27,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.DeadLetterSuppression;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -67,13 +68,15 @@ final class TestJournal implements ActorLink {
   /** Returns the journal of a test kit's actor; null for any other actor. */
   @SuppressWarnings("unchecked") // see ActorType
   static @Nullable TestJournal open(
-      ActorRef<?> self, EntityType<?, ?, ?> type, String id, Actor actor) {
-    Starter starter = STARTING.remove(self);
+      ActorContext<?> context, EntityType<?, ?, ?> type, String id, Actor actor) {
+    Starter starter = STARTING.remove(context.getSelf());
     if (starter == null) {
       return null;
     }
-    TestJournal journal = new TestJournal((EntityType<?, Object, Object>) type, id, actor);
+    Spawner.serializeWith(type, context.getSystem(), true);
+    TestJournal journal;
     try {
+      journal = new TestJournal((EntityType<?, Object, Object>) type, id, actor);
       journal.append(starter.events());
     } catch (RuntimeException | AssertionError e) {
       starter.opened().completeExceptionally(e);
@@ -139,6 +142,10 @@ final class TestJournal implements ActorLink {
     VersionVector version = VersionVector.empty().with(REPLICA, events.size());
     return new EntityAnswer<>(
         id, Copies.of(state), version, true, SessionToken.EMPTY, List.of(), 0);
+  }
+
+  boolean hasStashed() {
+    return actor.stashed() > 0;
   }
 
   Object state() {

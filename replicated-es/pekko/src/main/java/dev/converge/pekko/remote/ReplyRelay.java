@@ -5,12 +5,10 @@ import dev.converge.pekko.EntityRef;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.TypeCodecs;
 import dev.converge.pekko.WriteOutcomeUnknownException;
-import dev.converge.pekko.codec.Cbor;
 import dev.converge.pekko.remote.CommandQueues.Queued;
 import dev.converge.pekko.threads.Failures;
 import dev.converge.pekko.wire.ReplyRefs;
 import dev.converge.pekko.wire.ReplyRefs.Address;
-import dev.converge.pekko.wire.TypeGraph;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -91,8 +89,7 @@ public final class ReplyRelay<C> {
       throw new IllegalArgumentException(
           what + " have no class: declare the message type of each ActorRef in its commands");
     }
-    Cbor<Object> cbor =
-        new Cbor<>(reply, new TypeGraph(Cbor.MAPPER, reply).requireReadable(what)) {};
+    var cbor = codecs.ofReply(reply, what);
     return Wire.BYTES.as(cbor::decode, cbor::encode);
   }
 

@@ -24,9 +24,14 @@ import java.io.IOException;
 import java.math.BigDecimal;
 import java.util.Optional;
 import java.util.StringJoiner;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 
@@ -160,6 +165,59 @@ class BehaviorTestKitTest {
     kit.clear();
     assertThat(kit.getState()).isNull();
     assertThat(kit.runCommand(new Store(Removed.INSTANCE)).state()).isNull();
+  }
+
+  record Order(int count, boolean isChecked, ActorRef<Long> replyTo) {}
+
+  /** Parses its id, and replies only after a message to itself. */
+  static final class Till extends EventSourcedBehavior<Order, Integer, Long> {
+    private final ActorContext<Order> context;
+
+    Till(ActorContext<Order> context, String id) {
+      super(PersistenceId.ofUniqueId(UUID.fromString(id).toString()));
+      this.context = context;
+    }
+
+    @Override
+    public Long emptyState() {
+      return 0L;
+    }
+
+    @Override
+    protected CommandHandler<Order, Integer, Long> commandHandler() {
+      return (sum, order) -> {
+        if (order.isChecked()) {
+          return Effect().persist(order.count()).thenReply(order.replyTo(), after -> after);
+        }
+        Executor later = CompletableFuture.delayedExecutor(200, TimeUnit.MILLISECONDS);
+        context.pipeToSelf(
+            CompletableFuture.supplyAsync(order::count, later),
+            (count, error) -> new Order(count, true, order.replyTo()));
+        return Effect().none();
+      };
+    }
+
+    @Override
+    protected EventHandler<Long, Integer> eventHandler() {
+      return EventHandler.of((sum, count) -> sum + count);
+    }
+  }
+
+  @Test
+  void a_ported_actor_may_parse_its_unique_id_and_reply_after_a_pipe() {
+    EntityType<Order, Integer, Long> type =
+        ReplicatedEventSourcing.<Order, Integer, Long>actorType(
+                "till", (context, timers, replication) -> new Till(context, replication.entityId()))
+            .withStates()
+            .linearizable();
+    EventSourcedBehaviorTestKit<Order, Integer, Long> till =
+        EventSourcedBehaviorTestKit.create(
+            ACTORS.system(), ReplicatedEventSourcing.behavior(type, new UUID(1, 2).toString()));
+    var result = till.<Long>runCommand(replyTo -> new Order(3, false, replyTo));
+    assertThat(result.events()).containsExactly(3);
+    assertThat(result.state()).isEqualTo(result.reply()).isEqualTo(3);
+    assertThat(PersistenceId.ofUniqueId("till|7")).isEqualTo(PersistenceId.of("till", "7"));
+    assertThat(PersistenceId.ofUniqueId("7").id()).isEqualTo("7");
   }
 
   @Test

@@ -14,6 +14,7 @@ import dev.converge.node.json.Json;
 import dev.converge.node.security.access.AccessRules;
 import dev.converge.node.store.StoreType;
 import dev.converge.pekko.EntityType;
+import dev.converge.pekko.ExampleEntity;
 import dev.converge.pekko.entity.ChangeReceiver;
 import dev.converge.pekko.entity.command.Restoration;
 import java.util.List;
@@ -62,7 +63,7 @@ public final class TypeRoutes {
               if (type instanceof GuardedType<?, ?, ?> guarded) {
                 guarded.omittedFields().forEach(field -> node.withArray("omits").add(field));
               }
-              if (Restoration.isSupportedBy(type.type().factory().apply("example"))) {
+              if (Restoration.isSupportedBy(ExampleEntity.of(type.type().factory()))) {
                 node.put("restores", true);
               }
             });

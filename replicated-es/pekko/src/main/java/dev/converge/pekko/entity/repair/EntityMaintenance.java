@@ -224,7 +224,9 @@ public final class EntityMaintenance {
     VersionVector version = live.version();
     byte[] form = CborRecords.vector(version).getBytes(StandardCharsets.US_ASCII);
     return new StateHash(
-        version, Sha256.of(form, StoredStates.canonical(codec, (S) live.state())), codec.version());
+        version,
+        Sha256.of(form, StoredStates.canonical(codec, (S) live.state())),
+        StoredStates.hashVersion(codec));
   }
 
   private CompletionStage<byte[]> respond(byte[] request) {

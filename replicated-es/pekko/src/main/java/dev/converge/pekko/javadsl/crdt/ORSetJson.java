@@ -16,6 +16,8 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.type.TypeFactory;
 import dev.converge.crdt.persistent.PersistentMap;
 import dev.converge.pekko.codec.PrivateFields;
+import dev.converge.pekko.value.DataFields;
+import dev.converge.pekko.wire.CodecSettings;
 import dev.converge.pekko.wire.TypeGraph;
 import dev.converge.pekko.wire.WireException;
 import java.io.IOException;
@@ -30,13 +32,15 @@ final class ORSetJson {
               .enable(MapperFeature.SORT_PROPERTIES_ALPHABETICALLY)
               .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
               .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-              .build());
+              .build(),
+          DataFields.Catalog.with(List.of()));
 
   private static final ClassValue<ObjectMapper> MAPPERS =
       new ClassValue<>() {
         @Override
         protected ObjectMapper computeValue(Class<?> type) {
-          return new TypeGraph(JSON, JSON.constructType(type))
+          return TypeGraph.of(
+                  JSON, JSON.constructType(type), TypeGraph.Use.DATA, CodecSettings.NONE)
               .requireReadable("The elements of an ORSet")
               .mapper();
         }
