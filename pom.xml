@@ -701,6 +701,13 @@
       </build>
     </profile>
     <profile>
+      <!-- It downloads and runs the compilers of Scala and Kotlin. -->
+      <id>languages</id>
+      <modules>
+        <module>language-tests</module>
+      </modules>
+    </profile>
+    <profile>
       <!-- What a repository of artifacts wants besides. -->
       <id>release</id>
       <build>

@@ -16,8 +16,8 @@ const TRAITS = {
   region: /\bnew TestRegion\(/,
 };
 
-/** These have builds of their own, which the stages "guides" and "android" and `PlugInTest` run. */
-const SEPARATE = /^(examples\/(plugin|spring-boot|template|template-pekko)|edge\/android)\//;
+/** These have builds of their own, which the stages "guides", "android" and "languages" and `PlugInTest` run. */
+const SEPARATE = /^(examples\/(plugin|spring-boot|template|template-pekko)|edge\/android|language-tests)\//;
 
 /** @param {Source} source */
 const isTest = (source) => /(Test|IT)$/.test(source.name);

@@ -31,6 +31,7 @@ class TutorialTest {
         "production",
         "react",
         "schemas",
+        "serialization",
         "store",
         "testing",
         "timers",

@@ -1,0 +1,9 @@
+// The manual's lines for sbt. This module is built with Maven; ServedTypesTest keeps the two in step.
+scalaVersion := "2.13.18"
+resolvers += Resolver.mavenLocal // where `mvn install` has put Converge
+libraryDependencies ++= Seq(
+  "dev.converge" % "converge-node-core" % "0.7.0-SNAPSHOT",
+  "com.fasterxml.jackson.module" %% "jackson-module-scala" % "2.22.4"
+)
+javacOptions += "-parameters"
+fork := true
