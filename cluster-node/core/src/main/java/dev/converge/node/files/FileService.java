@@ -107,7 +107,8 @@ public final class FileService implements AutoCloseable {
     this.peers = new PeerFiles(questions);
     this.local = new LocalFiles(settings, store, work, catalog, statistics);
     this.replicator =
-        new Replicator(node, members, peers, local, catalog, statistics, transfers, offers);
+        new Replicator(
+            node, members, peers, local, catalog, statistics, transfers, offers, timer::nanoTime);
   }
 
   private void begin(

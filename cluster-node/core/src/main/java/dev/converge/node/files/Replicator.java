@@ -17,6 +17,7 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,6 +37,7 @@ final class Replicator {
   private final FileStatistics statistics;
   private final Executor transfers;
   private final Executor background;
+  private final LongSupplier nanos;
   private final Map<FileKey, CompletableFuture<Boolean>> running = new ConcurrentHashMap<>();
   private final Set<FileKey> offers = ConcurrentHashMap.newKeySet();
 
@@ -59,7 +61,8 @@ final class Replicator {
       Catalog catalog,
       FileStatistics statistics,
       Executor transfers,
-      Executor background) {
+      Executor background,
+      LongSupplier nanos) {
     this.self = self;
     this.members = members;
     this.peers = peers;
@@ -68,6 +71,7 @@ final class Replicator {
     this.statistics = statistics;
     this.transfers = transfers;
     this.background = background;
+    this.nanos = nanos;
   }
 
   /** Offers a stored file to all peers, and returns whether a majority of the nodes has it. */
@@ -179,7 +183,7 @@ final class Replicator {
   private void copy(String peer, FileKey key, long size)
       throws IOException, ExecutionException, InterruptedException {
     long offset = local.copyOffset(key);
-    ReadAhead pieces = new ReadAhead(at -> peers.read(peer, key, at), size, System::nanoTime);
+    ReadAhead pieces = new ReadAhead(at -> peers.read(peer, key, at), size, nanos);
     do {
       byte[] piece = pieces.at(offset);
       if (piece.length == 0 && offset < size) {
