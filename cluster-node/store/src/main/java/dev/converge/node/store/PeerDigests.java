@@ -92,11 +92,18 @@ final class PeerDigests {
   void allEqual() {
     Arrays.fill(strikes, 0);
     Arrays.fill(previous, 0);
+    pushed = new BitSet();
+    pushedBefore = new BitSet();
     pushing = new BitSet();
   }
 
   void pushed(int bucket) {
     pushed.set(bucket);
+  }
+
+  void addRecentlyPushedTo(BitSet buckets) {
+    buckets.or(pushed);
+    buckets.or(pushedBefore);
   }
 
   /** Notes that a push could not be joined, so that the next comparison requests its bucket. */
@@ -108,31 +115,33 @@ final class PeerDigests {
    * Counts a comparison with the latest digests, and returns the buckets to pull.
    *
    * @param expected the buckets for which a push of any peer may be on its way
+   * @param arrived the buckets for which a push of any peer has arrived recently
    * @param hearsAll whether all other nodes can push their writes to this one
    */
-  BitSet compare(LocalStore store, BitSet expected, boolean hearsAll) {
+  BitSet compare(LocalStore store, BitSet expected, BitSet arrived, boolean hearsAll) {
     BitSet due = new BitSet();
     int pushedStrike = hearsAll ? PUSHED_STRIKE : RELAYED_STRIKE;
     for (int i = 0; i < Buckets.COUNT; i++) {
       LocalBucket bucket = store.bucket(i);
       long their = digests[i];
       long own = bucket.digest();
-      boolean isPushed = pushed.get(i) || pushedBefore.get(i);
       if (their == own) {
         strikes[i] = 0;
       } else if (their != 0 && !bucket.hasHad(their)) {
         if (strikes[i] < STRIKES && bucket.hasHad(previous[i])) {
           strikes[i] = 0;
         }
-        // A bucket that is always being pushed must still be pulled at times, for others' writes.
-        if (isPushed || !expected.get(i) || strikes[i] >= STRIKES) {
-          strikes[i] += isPushed ? pushedStrike : STRIKE;
-          if (strikes[i] >= STRIKES || (own == 0 && !hearsAll)) {
-            strikes[i] = 0;
-            due.set(i);
-          }
-        } else {
+        if (pushed.get(i) || pushedBefore.get(i)) {
+          strikes[i] += pushedStrike;
+        } else if (!expected.get(i)) {
+          strikes[i] += own == 0 && !hearsAll ? STRIKES : STRIKE;
+        } else if (arrived.get(i)) {
+          // Another peer may push to it forever, and this peer's writes must still be pulled.
+          strikes[i] += PUSHED_STRIKE;
+        }
+        if (strikes[i] >= STRIKES) {
           strikes[i] = 0;
+          due.set(i);
         }
       } else if (their != 0 && strikes[i] < STRIKES) {
         strikes[i] = 0;

@@ -4,7 +4,6 @@ import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.node.store.bucket.Buckets;
 import dev.converge.node.store.bucket.Page;
-import dev.converge.node.store.bucket.PeerTracker;
 import dev.converge.node.store.sync.LinkTimeout;
 import dev.converge.node.store.sync.PeerQueue;
 import dev.converge.node.store.sync.Quorum;
@@ -39,7 +38,6 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -74,9 +72,6 @@ final class StoreGossip {
 
   /** The interval at which a read repeats its request. */
   private static final long RETRY_MILLIS = 1_000;
-
-  /** What a small message may spend in the queues of a busy link, there and back. */
-  private static final long LATE_MILLIS = 400;
 
   /** A response with more digests waits for the link like other bulk data. */
   private static final int MANY_DIGESTS = 150;
@@ -121,97 +116,6 @@ final class StoreGossip {
    */
   public record Outgoing(String peer, Body body, List<Integer> whenSaved) {}
 
-  /** A node other than this one. */
-  private static final class Peer {
-    final String at;
-    final long system;
-    final PeerQueue queue;
-
-    long compareAt;
-
-    /**
-     * True if the peer has been silent for so long that it only gets occasional comparisons: a dead
-     * connection may stay open for minutes, buffering everything sent.
-     */
-    boolean isSilent;
-
-    final PeerDigests digests = new PeerDigests();
-    final LinkTimeout silence;
-
-    /** The load of the link at the last tick. */
-    LinkLoad load = LinkLoad.IDLE;
-
-    /** The time of the first comparison since the last response; null if there is none. */
-    @Nullable Long unansweredSince;
-
-    /** The wait for the last digests to arrive at the peer, if they were many. */
-    @Nullable LinkTimeout sendingDigests;
-
-    long sentVersion;
-
-    /** True once everything that the peer had at some comparison has arrived. */
-    boolean isMet;
-
-    /** The start of the current round of pulls. */
-    long roundSince;
-
-    /** The buckets to request, each with the position to start from. */
-    final TreeMap<Integer, BucketPosition> todo = new TreeMap<>();
-
-    /** The anti-entropy pull in flight. */
-    @Nullable BucketPull pull;
-
-    /** The buckets for which that pull awaits pages. */
-    final BitSet requested = new BitSet();
-
-    /** The pulls of quorum reads, by number. */
-    final Map<Long, BucketPull> reads = new HashMap<>();
-
-    Peer(String at, long system, PeerQueue queue, long nowMillis) {
-      this.queue = queue;
-      this.at = at;
-      this.system = system;
-      this.compareAt = nowMillis;
-      this.silence = new LinkTimeout(PeerTracker.SILENCE_MILLIS, nowMillis);
-    }
-
-    /** Returns whether the response to a comparison is late, but is still expected. */
-    boolean isResponseQueued(long now) {
-      long waited = unansweredSince == null ? 0 : now - unansweredSince;
-      return waited > load.minRoundTrip() + LATE_MILLIS
-          && (load.receivesBulk() || waited < PeerTracker.SILENCE_MILLIS);
-    }
-
-    Stream<BucketPull> pulls() {
-      return Stream.concat(Stream.ofNullable(pull), reads.values().stream());
-    }
-
-    boolean isFetching(int bucket) {
-      return (pull != null && requested.get(bucket))
-          || pulls().anyMatch(it -> it.isFetching(bucket));
-    }
-
-    void abandonPull() {
-      if (pull != null) {
-        pull.abandon();
-      }
-      pull = null;
-      todo.clear();
-    }
-
-    void abandonReads(Predicate<BucketPull> which) {
-      for (BucketPull read : reads.values().stream().filter(which).toList()) {
-        read.abandon();
-        reads.remove(read.number);
-      }
-    }
-
-    void abandonAll() {
-      abandonPull();
-      abandonReads(read -> true);
-    }
-  }
-
   private final LocalStore store;
   private final Writer writer;
   private final int nodes;
@@ -219,7 +123,7 @@ final class StoreGossip {
   private final SyncResponder responder;
   private final Function<String, LinkLoad> loads;
   private final InterruptedPages interrupted = new InterruptedPages();
-  private final Map<String, Peer> peers = new TreeMap<>();
+  private final Map<String, GossipPeer> peers = new TreeMap<>();
 
   /** The latest process run of each node. Messages from earlier runs are ignored. */
   private final Map<String, Long> processes = new HashMap<>();
@@ -277,7 +181,7 @@ final class StoreGossip {
    * are left to accumulate.
    */
   boolean wantsWrites() {
-    List<Peer> there = peers.values().stream().filter(peer -> !peer.isSilent).toList();
+    List<GossipPeer> there = peers.values().stream().filter(peer -> !peer.isSilent).toList();
     return there.isEmpty() || there.stream().anyMatch(peer -> peer.queue.isIdle());
   }
 
@@ -317,19 +221,20 @@ final class StoreGossip {
     }
   }
 
-  private void send(Peer peer, Body body) {
+  private void send(GossipPeer peer, Body body) {
     out.add(new Outgoing(peer.at, body, List.of()));
   }
 
   // Peers and time
 
   private void up(Up up, long now) {
-    Peer known = peers.get(up.peer());
+    GossipPeer known = peers.get(up.peer());
     if (known == null || known.system != up.system()) {
       if (known != null) {
         known.abandonAll();
       }
-      Peer peer = new Peer(up.peer(), up.system(), new PeerQueue(() -> ++lastNumber), now);
+      GossipPeer peer =
+          new GossipPeer(up.peer(), up.system(), new PeerQueue(() -> ++lastNumber), now);
       peers.put(up.peer(), peer);
       open.values().forEach(quorum -> requestQuorum(peer, quorum, now));
       compare(peer, now);
@@ -337,7 +242,7 @@ final class StoreGossip {
   }
 
   private void down(Down down) {
-    Peer peer = peers.get(down.peer());
+    GossipPeer peer = peers.get(down.peer());
     if (peer != null && peer.system == down.system()) {
       peer.abandonAll();
       peers.remove(peer.at);
@@ -352,9 +257,9 @@ final class StoreGossip {
     if (isRetry) {
       interrupted.dropJoined(store);
     }
-    for (Peer peer : peers.values()) {
+    for (GossipPeer peer : peers.values()) {
       peer.load = loads.apply(peer.at);
-      if (peer.silence.hasExpired(now, peer.load, peer.load.receivesBulk())) {
+      if (peer.isSilent || peer.silence.hasExpired(now, peer.load, peer.load.receivesBulk())) {
         silent(peer, now);
         continue;
       }
@@ -374,7 +279,7 @@ final class StoreGossip {
     }
   }
 
-  private void tickPulls(Peer peer, long now) {
+  private void tickPulls(GossipPeer peer, long now) {
     boolean isBusy = peer.load.receivesBulk();
     // On a busy link, the deltas of a read that has timed out are still on their way.
     peer.abandonReads(read -> read.hasTimedOut(now, peer.load) || (done(read) && !isBusy));
@@ -387,7 +292,7 @@ final class StoreGossip {
     peer.roundSince = isBusy ? now : peer.roundSince;
   }
 
-  private void silent(Peer peer, long now) {
+  private void silent(GossipPeer peer, long now) {
     if (!peer.isSilent) {
       peer.isSilent = true;
       peer.queue.clear();
@@ -400,7 +305,7 @@ final class StoreGossip {
     }
   }
 
-  private void heard(Peer peer, long now) {
+  private void heard(GossipPeer peer, long now) {
     peer.silence.restart(now);
     if (peer.isSilent) {
       peer.isSilent = false;
@@ -419,7 +324,7 @@ final class StoreGossip {
     for (Part part : parts) {
       if (part.delta().size() <= PeerQueue.BATCH_BYTES) { // more is left to anti-entropy
         PeerQueue.Item item = new PeerQueue.Item(part.bucket(), part.base(), part.delta(), null);
-        for (Peer peer : peers.values()) {
+        for (GossipPeer peer : peers.values()) {
           if (!peer.isSilent) {
             peer.queue.offer(item);
           }
@@ -429,7 +334,7 @@ final class StoreGossip {
     peers.values().forEach(peer -> pushNext(peer, now));
   }
 
-  private void pushNext(Peer peer, long now) {
+  private void pushNext(GossipPeer peer, long now) {
     if (isGathering) {
       return;
     }
@@ -451,7 +356,7 @@ final class StoreGossip {
     }
   }
 
-  private void requestQuorum(Peer peer, Quorum quorum, long now) {
+  private void requestQuorum(GossipPeer peer, Quorum quorum, long now) {
     if (peer.isSilent || !quorum.wants(peer.at)) {
       return;
     }
@@ -468,7 +373,7 @@ final class StoreGossip {
   // Messages from peers
 
   private void received(String from, StoreMessage message, long now) {
-    Peer peer = peers.get(from);
+    GossipPeer peer = peers.get(from);
     Sender sender = message.from();
     if (peer == null || peer.system != sender.system()) {
       return;
@@ -538,7 +443,7 @@ final class StoreGossip {
    * condition of Almeida, Shoker, Baquero 2018). Otherwise a counter's sum could arrive without the
    * lost delta that removed an earlier sum. Anti-entropy delivers the skipped deltas.
    */
-  private void pushed(Peer peer, Sender sender, Push push) {
+  private void pushed(GossipPeer peer, Sender sender, Push push) {
     List<Integer> buckets = new ArrayList<>();
     boolean isComplete = true;
     ReplicaId replica = SharedReplicaIds.of(ReplicaId.of(sender.name()));
@@ -562,7 +467,7 @@ final class StoreGossip {
 
   // Comparing
 
-  private void compare(Peer peer, long now) {
+  private void compare(GossipPeer peer, long now) {
     peer.compareAt = now + COMPARE_MILLIS;
     peer.unansweredSince = Objects.requireNonNullElse(peer.unansweredSince, now);
     send(peer, new Compare(responder.root(), peer.digests.version()));
@@ -573,7 +478,7 @@ final class StoreGossip {
   }
 
   /** Responds to a comparison, unless a large response to an earlier one is still on its way. */
-  private void respond(Peer peer, Compare compare, long now) {
+  private void respond(GossipPeer peer, Compare compare, long now) {
     if (peer.sendingDigests != null
         && compare.since() != peer.sentVersion
         && !peer.sendingDigests.hasExpired(now, peer.load, peer.load.sendsBulk())) {
@@ -588,7 +493,7 @@ final class StoreGossip {
     send(peer, response);
   }
 
-  private BitSet pushing(Peer peer) {
+  private BitSet pushing(GossipPeer peer) {
     BitSet buckets = peer.queue.buckets();
     if (!wantsWrites()) {
       IntStream.range(0, Buckets.COUNT).filter(store::isChanged).forEach(buckets::set);
@@ -596,7 +501,7 @@ final class StoreGossip {
     return buckets;
   }
 
-  private void differs(Peer peer, String name, Status status, long now) {
+  private void differs(GossipPeer peer, String name, Status status, long now) {
     for (int i = 0; i < Buckets.COUNT; i++) {
       if (isEqual(peer, i) && !status.partial().get(i)) {
         restartGaps.equal(name, i);
@@ -606,21 +511,23 @@ final class StoreGossip {
     if (peer.pull == null) {
       // The first round must bring all that the peer has, also while its pushes never end.
       BitSet expected = peer.isMet ? expectedPushes(now) : new BitSet();
-      BitSet due = peer.digests.compare(store, expected, hearsAll());
+      BitSet arrived = new BitSet();
+      peers.values().forEach(it -> it.digests.addRecentlyPushedTo(arrived));
+      BitSet due = peer.digests.compare(store, expected, arrived, hearsAll());
       due.stream().forEach(i -> peer.todo.putIfAbsent(i, new BucketPosition(i, null)));
       peer.roundSince = now;
       nextPull(peer, now);
     }
   }
 
-  private boolean isEqual(Peer peer, int bucket) {
+  private boolean isEqual(GossipPeer peer, int bucket) {
     return peer.digests.of(bucket) == store.bucket(bucket).digest();
   }
 
   /** Returns the buckets of which a push may be on its way. */
   private BitSet expectedPushes(long now) {
     BitSet expected = new BitSet();
-    for (Peer peer : peers.values()) {
+    for (GossipPeer peer : peers.values()) {
       expected.or(peer.digests.pushing());
       if (peer.isResponseQueued(now)) {
         expected.set(0, Buckets.COUNT); // its report may be queued behind a push
@@ -635,7 +542,7 @@ final class StoreGossip {
 
   // Pulling
 
-  private void nextPull(Peer peer, long now) {
+  private void nextPull(GossipPeer peer, long now) {
     peer.pull = null;
     peer.todo.keySet().removeIf(bucket -> isEqual(peer, bucket));
     if (peer.todo.isEmpty()) {
@@ -659,11 +566,11 @@ final class StoreGossip {
     }
   }
 
-  private static @Nullable BucketPull pull(Peer peer, long number) {
+  private static @Nullable BucketPull pull(GossipPeer peer, long number) {
     return peer.pull != null && peer.pull.number == number ? peer.pull : peer.reads.get(number);
   }
 
-  private void pages(Peer peer, PageResponse pages, long now) {
+  private void pages(GossipPeer peer, PageResponse pages, long now) {
     BucketPull pull = pull(peer, pages.pull());
     if (pull == null) {
       return;
@@ -685,7 +592,7 @@ final class StoreGossip {
     continuePull(peer, pull, true, now);
   }
 
-  private void continuePull(Peer peer, BucketPull pull, boolean isFirst, long now) {
+  private void continuePull(GossipPeer peer, BucketPull pull, boolean isFirst, long now) {
     List<BucketDots> wanted = pull.wanted(isFirst);
     if (!wanted.isEmpty()) {
       if (pull.reading != null && isSlowlyFetched(pull.reading.bucket(), pull, peer)) {
@@ -718,8 +625,8 @@ final class StoreGossip {
    * Returns whether another pull is in a long transfer of a bucket, on a link that a read from
    * {@code asked} may share. A peer that is much closer is behind another link.
    */
-  private boolean isSlowlyFetched(int bucket, BucketPull read, Peer asked) {
-    for (Peer peer : peers.values()) {
+  private boolean isSlowlyFetched(int bucket, BucketPull read, GossipPeer asked) {
+    for (GossipPeer peer : peers.values()) {
       Predicate<BucketPull> isSlow =
           pull -> pull.hasPartOf(bucket) || (pull.isFetching(bucket) && peer.load.receivesBulk());
       if (peer.load.minRoundTrip() <= 2 * asked.load.minRoundTrip()
@@ -730,7 +637,7 @@ final class StoreGossip {
     return false;
   }
 
-  private void given(Peer peer, DeltaResponse given, long now) {
+  private void given(GossipPeer peer, DeltaResponse given, long now) {
     BucketPull pull = pull(peer, given.pull());
     if (pull == null) {
       return;

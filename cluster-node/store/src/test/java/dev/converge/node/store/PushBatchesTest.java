@@ -120,6 +120,30 @@ class PushBatchesTest {
     assertThat(sinceOfComparisonAt(3_000)).isZero();
   }
 
+  @Test
+  void aBucketThatOnePeerIsAlwaysPushingIsStillPulledFromAnother() {
+    meet();
+    sync.step(new StoreGossip.Up("c", 7), 0);
+    increment(there, "k");
+    int bucket = Buckets.of("k");
+    BitSet pushing = new BitSet();
+    pushing.set(bucket);
+    List<StoreMessage.Body> ofBusyPeer =
+        List.of(
+            new Push(1, false, List.of(new Part(bucket, 0, StoreLoop.encoded(Buckets.EMPTY)))),
+            new StoreMessage.Digests(
+                Collections.nCopies(Buckets.COUNT, 0L),
+                new StoreMessage.Status(new BitSet(), pushing, 1)));
+    int comparisons = 0;
+    do {
+      for (StoreMessage.Body body : ofBusyPeer) {
+        StoreMessage message = new StoreMessage(new StoreMessage.Sender("c", 0, 7), body);
+        sync.step(new StoreGossip.Received("c", message), 0);
+      }
+    } while (!pullsAfter(digestsThere()) && ++comparisons < 100);
+    assertThat(comparisons).isBetween(10, 40);
+  }
+
   private static StoreMessage.Status status(long version) {
     return new StoreMessage.Status(new BitSet(), new BitSet(), version);
   }
