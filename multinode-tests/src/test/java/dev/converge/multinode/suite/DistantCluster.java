@@ -46,7 +46,9 @@ final class DistantCluster implements AutoCloseable {
         ConfigFactory.parseFile(new File("../config/production/node.conf"))
             .getValue("converge.replicas")
             .render(ConfigRenderOptions.concise());
-    String settings = "replicas %s, partitions.count = %d, documents.order {}, files.enabled = on";
+    String settings =
+        "replicas %s, partitions.count = %d, documents.order {}, files.enabled = on"
+            + ", entities.ask-timeout = 60s";
     this.folder = folder;
     this.nodes = new NamespacedNodes(folder, ALL.size(), settings.formatted(replicas, partitions));
   }
