@@ -2,8 +2,8 @@
 import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
 import fs from 'node:fs';
-import net from 'node:net';
 import path from 'node:path';
+import { Links } from '../distance/links.mjs';
 import { childrenOf, collectedHeap, folder, freePorts, launcher, request, start } from '../documents/servers.mjs';
 
 const TICK_MICROS = 10_000;
@@ -24,23 +24,6 @@ function cpuOfTree(pid) {
 function bytesOf(pid) {
   const counts = fs.readFileSync(`/proc/${pid}/io`, 'utf8').matchAll(/^[rw]char: (\d+)$/gm);
   return [...counts].reduce((sum, [, count]) => sum + Number(count), 0);
-}
-
-/** Forwards a port to a free one, and counts the bytes in both directions. */
-async function startMeter({ host, port }) {
-  const meter = { port: await freePorts(2), bytes: 0 };
-  const server = net.createServer({ noDelay: true }, (near) => {
-    const far = net.connect({ host, port: meter.port, noDelay: true });
-    for (const [from, to] of [
-      [near, far],
-      [far, near],
-    ]) {
-      from.on('data', (chunk) => (meter.bytes += chunk.length));
-      from.on('error', () => to.destroy()).pipe(to);
-    }
-  });
-  await once(server.listen(port, host), 'listening');
-  return meter;
 }
 
 function postgresqlProgram(name) {
@@ -101,8 +84,8 @@ export async function startPostgresql(...options) {
  * Starts a cluster with a heap of 512 MB for each node.
  *
  * @param options `partitions`; the number of `nodes`; `isOnPostgresql`, with a server for each node; the `command`;
- *   its `env`; an operator's `headers`, if the nodes require a token; `isMetered`, for `linkBytes`;
- *   any further settings of `converge`, such as `documents`
+ *   its `env`; an operator's `headers`, if the nodes require a token; `isMetered`, for `linkBytes`, or the
+ *   `links` that all nodes share; any further settings of `converge`, such as `documents`
  */
 export async function startNodes({ partitions, nodes = 1, isOnPostgresql = false, command = launcher, ...settings }) {
   const port = await freePorts(2 * nodes);
@@ -117,15 +100,17 @@ export async function startNodes({ partitions, nodes = 1, isOnPostgresql = false
   return Promise.all(all.map((self, i) => startNode(self, all, partitions, servers[i], command, settings)));
 }
 
-async function startNode(self, all, partitions, server, command, { headers, env, isMetered, ...settings }) {
-  const meter = isMetered ? await startMeter(self.remote) : undefined;
+async function startNode(self, all, partitions, server, command, { headers, env, isMetered, links, ...settings }) {
+  const relays = isMetered ? new Links() : links;
+  const bindPort = relays && (await freePorts(2));
+  await relays?.relay(self.remote.port, bindPort);
   const name = `${self.name}-${++started}`;
   const [data, config, gcLog] = [name, `${name}.conf`, `gc-${name}.log`].map((file) => path.join(folder, file));
   const converge = {
     http: self.http,
-    // The peers are configured with the meter's port, and the node announces that too.
-    remote: meter ? { ...self.remote, port: meter.port + 1 } : self.remote,
-    link: meter && { port: self.remote.port, 'bind-port': meter.port },
+    // The peers are configured with the relay's port, and the node announces that too.
+    remote: relays ? { ...self.remote, port: bindPort + 1 } : self.remote,
+    link: relays && { port: self.remote.port, 'bind-port': bindPort },
     peers: all.filter((peer) => peer !== self),
     database: server?.settings,
     ...settings,
@@ -154,7 +139,7 @@ async function startNode(self, all, partitions, server, command, { headers, env,
     /** Returns the bytes that the node has read and written: on links, in files, and to its database server. */
     bytes: () => bytesOf(child.pid),
     /** Returns the bytes on the connections that its peers have opened to it. */
-    linkBytes: () => meter.bytes,
+    linkBytes: () => relays.bytes,
     gcLog: () => fs.readFileSync(gcLog, 'utf8'),
     threads: () => fs.readdirSync(`/proc/${child.pid}/task`).length,
     /** Forces a full collection, and returns the MB of heap that it leaves. */
