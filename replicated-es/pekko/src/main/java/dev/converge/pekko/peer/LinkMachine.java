@@ -57,6 +57,9 @@ final class LinkMachine {
    */
   private static final long GATHERING = 20;
 
+  /** The delay in the network's queues, in milliseconds, from which a link counts as full. */
+  private static final long QUEUEING = 100;
+
   private final ReplicaLog log;
   private final ReplicaId self;
   private final MembershipSide membership;
@@ -242,7 +245,8 @@ final class LinkMachine {
     for (Peer peer : peers.values()) {
       boolean isSoon =
           peer.tellSoon && now - peer.peering.lastTold() >= settings.timing().tellWithin();
-      if (isSoon || peer.tellNextTick || peer.peering.heartbeatIsDue(now)) {
+      if (((isSoon || peer.tellNextTick) && hasRoomForStatus(peer, now))
+          || peer.peering.heartbeatIsDue(now)) {
         tell(peer, now);
       }
     }
@@ -250,6 +254,13 @@ final class LinkMachine {
     recent.release(heldByAll());
     store(now);
     plan(now);
+  }
+
+  /** The status messages of a few busy partitions would fill a narrow link by themselves. */
+  private boolean hasRoomForStatus(Peer peer, long now) {
+    LinkLoad load = effects.load(peer.name);
+    long queued = load.roundTrip() - load.minRoundTrip();
+    return !peer.peering.isUp() || queued < QUEUEING || now - peer.peering.lastTold() >= 2 * queued;
   }
 
   /** Notes the time for the peers that have all that is here, and nothing that is not. */

@@ -52,6 +52,9 @@ final class LinkWorld {
   /** The number of messages sent, by kind. */
   final Map<String, Integer> sent = new TreeMap<>();
 
+  /** The number of status messages, by their receiver. */
+  final Map<String, Integer> statusesTo = new TreeMap<>();
+
   /** A transformation of messages in transit, to break the code on purpose. */
   UnaryOperator<@Nullable PeerMessage> mutation = message -> message;
 
@@ -369,6 +372,7 @@ final class LinkWorld {
       @Override
       public void send(String peer, PeerMessage message) {
         sent.merge(message.getClass().getSimpleName(), 1, Integer::sum);
+        statusesTo.merge(peer, message instanceof PeerMessage.Progress ? 1 : 0, Integer::sum);
         PeerMessage mutated = mutation.apply(message);
         if (mutated == null) {
           return;

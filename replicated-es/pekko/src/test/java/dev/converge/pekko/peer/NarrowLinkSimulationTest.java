@@ -126,6 +126,18 @@ class NarrowLinkSimulationTest {
     assertThat(far.bytesIn()).isLessThan(near.bytesIn() * 11 / 10);
   }
 
+  @Test
+  void statusMessagesLeaveAFullLinkToTheRows() {
+    LinkWorld world = Line.of(128_000, 128_000, 40).world();
+    world.statusesTo.clear();
+    for (int i = 0; i < 800; i++) {
+      world.node(0).commit(1, 1_000);
+      world.run(25);
+    }
+    assertThat(world.statusesTo.get("n2")).isGreaterThan(20 * 15);
+    assertThat(world.statusesTo.get("n3")).as("from two peers in 20 s").isLessThan(2 * 20 * 5);
+  }
+
   /** Writes rows of about 1,070 bytes on the wire, and returns the first node's rates. */
   private static Saturation writeFor(LinkWorld world, int seconds, int rowsPerSecond) {
     for (int i = 0; i < seconds; i++) {
