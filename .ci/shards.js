@@ -67,6 +67,7 @@ export const SOAKS = {
   'links-partitions-both': links('p4.+-both'),
   'many-logs': { tests: 'AgedClusterTest' },
   'many-logs-upgrade': { tests: 'ManyLogsUpgradeTest' },
+  returns: { tests: 'ReturnInPlaceTest', options: RANDOM },
   mistakes: { tests: 'OperatorNemesisTest', options: RANDOM },
   'region-nemesis': { tests: 'RegionNemesisTest', options: RANDOM },
   'failover-one-region': { ...FAILOVERS, method: 'oneRegion*' },
