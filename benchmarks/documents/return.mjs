@@ -3,6 +3,8 @@
 // or the bytes between the nodes.
 //
 //   node benchmarks/documents/return.mjs [sqlite|postgresql] [DOCUMENTS...]    10000 and 1000000 by default
+//
+// INDEXED=10000 gives the further documents a type without an index, which fills the journals several times faster.
 import fs from 'node:fs';
 import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
@@ -11,6 +13,7 @@ import { folder, request, run } from './servers.mjs';
 
 const [database = 'sqlite', ...given] = process.argv.slice(2);
 const SIZES = given.length > 0 ? given.map(Number) : [10_000, 1_000_000];
+const INDEXED = Number(process.env.INDEXED ?? Infinity);
 const TAIL = 10;
 const BULK = 1000;
 const RETURNS = 3;
@@ -49,10 +52,13 @@ async function fill(nodes, from, to) {
       key: 'create',
       body: patch('old'),
     }));
-    const write = () => post(nodes[0], 'entities/note', { commands }, { prefer: 'return=minimal' });
+    const write = () =>
+      post(nodes[0], `entities/${first < INDEXED ? 'note' : 'item'}`, { commands }, { prefer: 'return=minimal' });
     await until('a bulk write', async () => (await write()) === '');
   }
-  for (const node of nodes) await until('the index', async () => (await count(node, 'old')) >= to - TAIL);
+  await until('replication', () => post(nodes[0], 'entities/item/last?write=3', patch(to)));
+  const indexed = Math.min(to, INDEXED);
+  for (const node of nodes) await until('the index', async () => (await count(node, 'old')) >= indexed - TAIL);
 }
 
 const costs = (nodes) => ({
@@ -94,7 +100,7 @@ await run(async () => {
     nodes: 3,
     isMetered: true,
     isOnPostgresql: database === 'postgresql',
-    documents: { note: {} },
+    documents: { note: {}, item: {} },
     indexes: { note: { 'by-state': 'fields.state' } },
     replicas: { 'suspend-after': '10s' },
     faults: { enabled: true },

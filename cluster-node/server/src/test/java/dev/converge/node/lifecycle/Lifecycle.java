@@ -426,6 +426,11 @@ final class Lifecycle implements AutoCloseable {
     cluster.read(0, "counter/missed");
     cluster.awaitRelease(0);
     restartAs(0, versions[0]);
+    // The compaction below would overtake a reader of the feed that is still before these events.
+    cluster
+        .write(0, "counter/unrelated?write=final&timeout=60s", json("{'command':'increment'}"))
+        .expect(200);
+    consumers.follow(0);
     cluster.pass(Duration.ofDays(12));
     cluster.awaitCompaction(0, "counter/missed");
     traffic();

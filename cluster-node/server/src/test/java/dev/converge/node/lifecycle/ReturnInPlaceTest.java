@@ -70,6 +70,7 @@ class ReturnInPlaceTest {
       for (int round = 1; round <= rounds; round++) {
         FutureTask<Map<String, Object>> copied = inThread(copy::play);
         Map<String, Object> kept = inPlace.play();
+        assertThat(kept.keySet()).containsExactlyInAnyOrderElementsOf(copied.get().keySet());
         for (Map.Entry<String, Object> expected : copied.get().entrySet()) {
           assertThat(kept.get(expected.getKey()))
               .as("%s in round %d with -Dconverge.seed=%d", expected.getKey(), round, SEED)

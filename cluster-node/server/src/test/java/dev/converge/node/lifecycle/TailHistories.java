@@ -98,9 +98,10 @@ final class TailHistories implements AutoCloseable {
   Map<String, Object> play() throws IOException, SQLException {
     clock.advance(Duration.ofMinutes(3)); // so that the node does not count as flapping
     List<String> groups = newGroups();
+    // Until a member has confirmed a row since the start, the log may have forked.
+    groups.forEach(this::count);
+    cluster.replicate();
     for (String group : groups) {
-      // Until a member has confirmed a row since the start, the log may have forked.
-      cluster.write(ISOLATED, entity("counter", group, 0), json("{'command':'increment'}"));
       for (int i = random.nextInt(6); i > 0; i--) {
         act(0, group);
       }
@@ -111,13 +112,14 @@ final class TailHistories implements AutoCloseable {
     cluster.node(1).faults().cut(Set.of(cluster.name(ISOLATED)));
     cluster.node(ISOLATED).faults().cut(Set.of(cluster.name(0), cluster.name(1)));
     for (String group : groups) {
-      cluster.write(ISOLATED, entity("counter", group, 0), json("{'command':'increment'}"));
+      count(group);
       for (int i = random.nextInt(10); i > 0; i--) {
         act(random.nextInt(3) == 0 ? 0 : ISOLATED, group);
       }
     }
     cluster.forgetAcknowledgements();
     awaitIndexes();
+    long built = indexedByBuilds();
     await("the suspension").until(() -> suspensions(0) == layout.count());
     cluster.running().forEach(node -> cluster.node(node).faults().heal());
     awaitReturn();
@@ -126,14 +128,21 @@ final class TailHistories implements AutoCloseable {
         .allMatch(it -> Handover.removedTailOf(it).isPresent() == isInPlace);
     Map<String, Object> result = new TreeMap<>();
     result.put("indexes", indexes(ISOLATED));
-    assertThat(indexedByBuilds() == 0).as("no index was rebuilt").isEqualTo(isInPlace);
+    assertThat(indexedByBuilds() == built).as("no index was rebuilt").isEqualTo(isInPlace);
     assertThat(rows(ISOLATED, TailHistories::exactly)).isEqualTo(rows(0, TailHistories::exactly));
-    result.put("journal", rows(ISOLATED, TailHistories::inAnyCluster));
+    rows(ISOLATED, TailHistories::inAnyCluster)
+        .forEach((key, rows) -> result.put("rows of " + key, rows));
     TYPES.forEach(type -> result.put(type, cluster.states(ISOLATED, type)));
     List<JsonNode> feed = feed(ISOLATED);
     assertThat(feed).isEqualTo(feed(0));
-    result.put("feed", outcomes(feed));
+    outcomes(feed).forEach((key, events) -> result.put("feed of " + key, events));
     return result;
+  }
+
+  private void count(String group) {
+    cluster
+        .write(ISOLATED, entity("counter", group, 0), json("{'command':'increment'}"))
+        .expect(200);
   }
 
   private List<String> newGroups() {
@@ -159,7 +168,11 @@ final class TailHistories implements AutoCloseable {
     if (kind == 0) {
       String note = entity("note", group, random.nextInt(2));
       if (erased.add(note)) {
-        cluster.post(node, "/v1/entities/" + note + "/erase", json("{'reason':'asked'}"), "");
+        assertThat(
+                cluster
+                    .post(node, "/v1/entities/" + note + "/erase", json("{'reason':'asked'}"), "")
+                    .status())
+            .isLessThan(500);
       }
     } else if (kind < 3) {
       Map<String, JsonNode> batch = new LinkedHashMap<>();
@@ -229,7 +242,7 @@ final class TailHistories implements AutoCloseable {
     return hits;
   }
 
-  /** An index that has begun with an empty journal has never needed a build. */
+  /** Returns the number of entities that the last builds of the indexes have read. */
   private long indexedByBuilds() throws IOException, SQLException {
     long entities = 0;
     try (Stream<Path> files = Files.walk(cluster.dataFolder(ISOLATED))) {
