@@ -9,7 +9,6 @@ import dev.converge.node.derived.Renewal;
 import dev.converge.pekko.SessionToken;
 import dev.converge.pekko.journal.JournalGroup;
 import dev.converge.pekko.journal.Tables;
-import dev.converge.pekko.journal.database.Statements;
 import dev.converge.pekko.sql.ColumnTypes;
 import dev.converge.pekko.wire.LogRow;
 import java.nio.file.Path;
@@ -98,11 +97,15 @@ final class ScopeIndex implements ManagedFile.Open {
 
   /** Keeps the other entries of removed rows, which also stand for earlier rows of their logs. */
   private void renew(Connection connection) throws SQLException {
-    for (; renewal.isDue(); renewal.advance()) {
-      for (String key : renewal.page().stream().filter(renewal::isGone).toList()) {
-        for (ReplicaId origin : renewal.logs()) {
-          Statements.update(
-              connection, "DELETE FROM latest WHERE origin = ? AND entity = ?", name(origin), key);
+    try (PreparedStatement delete =
+        connection.prepareStatement("DELETE FROM latest WHERE origin = ? AND entity = ?")) {
+      for (; renewal.isDue(); renewal.advance()) {
+        for (String key : renewal.page().stream().filter(renewal::isGone).toList()) {
+          for (ReplicaId origin : renewal.logs()) {
+            delete.setString(1, name(origin));
+            delete.setString(2, key);
+            delete.executeUpdate();
+          }
         }
       }
     }

@@ -4,11 +4,12 @@ import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.pekko.journal.RemovedTail;
 import dev.converge.pekko.journal.ReplicaLog;
-import dev.converge.pekko.journal.index.ErasedEntities;
 import dev.converge.pekko.wire.Erased;
+import dev.converge.pekko.wire.EventOrder;
 import dev.converge.pekko.wire.EventRecord;
 import dev.converge.pekko.wire.LogEntry;
 import dev.converge.pekko.wire.LogRow;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -116,7 +117,7 @@ public final class Tail {
   }
 
   private Optional<EventRecord> keptErasure(String key) {
-    EventRecord first = null;
+    List<EventRecord> records = new ArrayList<>();
     for (List<LogRow> page = log.entityRows(key, 0, PAGE);
         !page.isEmpty();
         page = log.entityRows(key, page.get(page.size() - 1).position(), PAGE)) {
@@ -124,11 +125,11 @@ public final class Tail {
         if (row.lsn() <= kept.get(row.origin())
             && row.entry() instanceof LogEntry.Event event
             && Erased.isRecord(event.record())) {
-          first = ErasedEntities.first(first, event.record());
+          records.add(event.record());
         }
       }
     }
-    return Optional.ofNullable(first);
+    return records.stream().min(EventOrder.OF_RECORDS);
   }
 
   /** Returns the last LSN that stays, for each log that has later rows. */
