@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -32,6 +33,8 @@ class FinalWritesTest {
       RunOptions.DEFAULT.withLevel(WriteLevel.finality()).withLimit(LIMIT);
   private static final EntityType<Append, Appended, String> TYPE =
       EntityType.of("letters", Appended.class, id -> new Letters());
+
+  private static final AtomicInteger HANDLED = new AtomicInteger();
 
   @TempDir static Path folder;
   private static TestCluster cluster;
@@ -54,6 +57,7 @@ class FinalWritesTest {
 
     @Override
     public String onEvent(String state, Appended event, EventContext context) {
+      HANDLED.incrementAndGet();
       return state + event.text();
     }
 
@@ -99,6 +103,22 @@ class FinalWritesTest {
     assertThat(answer.token().positions().get(a.database.self()))
         .isEqualTo(written.token().positions().get(a.database.self()));
     assertThat(answer.token().positions().get(b.database.self())).isPositive();
+  }
+
+  @Test
+  void a_final_write_does_not_fold_the_history_again_although_the_type_has_no_snapshots() {
+    for (int i = 0; i < 5; i++) {
+      write(a, "long", "x".repeat(200), "old " + i);
+    }
+    cluster.settle();
+    for (int i = 1; i <= 3; i++) {
+      int before = HANDLED.get();
+      var waiting = a.get(TYPE, "long").awaitOutcome(write(a, "long", "yz", "new " + i), LIMIT);
+      cluster.settle();
+      assertThat(join(waiting).answer().state()).hasSize(1_000 + 2 * i);
+      assertThat(HANDLED.get() - before).isLessThan(200);
+    }
+    TestCluster.eventually(() -> assertThat(a.entities.status().notSettled()).isZero());
   }
 
   @Test

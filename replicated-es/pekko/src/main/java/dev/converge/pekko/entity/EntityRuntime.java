@@ -105,6 +105,7 @@ public final class EntityRuntime implements EntityHost {
   private final FloorEvents floorEvents = new FloorEvents(this);
   private final BulkCreations creations;
   private final ActorDirectory actors;
+  final AwaitedEvents awaited = new AwaitedEvents();
   private final Sequencer sequencer = new Sequencer(this);
 
   /** True while a frontier notification has been sent but not yet processed. */
@@ -684,7 +685,8 @@ public final class EntityRuntime implements EntityHost {
   @Override
   public long holdBehind(EntityType<?, ?, ?> type, String key) {
     HookRunner all = hooks;
-    return Math.min(sequencer.holdBehind(key), all == null ? Long.MAX_VALUE : all.holdBehind(type));
+    long ofCommands = Math.min(sequencer.holdBehind(key), awaited.holdBehind(key));
+    return Math.min(ofCommands, all == null ? Long.MAX_VALUE : all.holdBehind(type));
   }
 
   @Override

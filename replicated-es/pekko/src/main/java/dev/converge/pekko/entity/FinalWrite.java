@@ -76,7 +76,10 @@ final class FinalWrite<C, E, S> {
       return CompletableFuture.completedFuture(
           new Outcome<>(with(written, type.isLinearizable(), null), List.of()));
     }
-    return read(written.written())
+    long last = written.token().positions().get(runtime.self());
+    Runnable release = runtime.awaited.hold(key, Math.max(0, last - written.written().size()));
+    return Failures.attempt(() -> read(written.written()))
+        .whenComplete((found, error) -> release.run())
         .thenCompose(this::ofCountedExecution)
         .thenApply(FinalWrite::outcomeOf)
         .exceptionally(
