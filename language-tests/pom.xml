@@ -16,6 +16,8 @@
     <!-- The libraries disagree about their dependencies, as those of an application do. -->
     <enforcer.skip>true</enforcer.skip>
     <kotlin.version>2.2.21</kotlin.version>
+    <!-- It would outlive the build. -->
+    <kotlin.compiler.daemon>false</kotlin.compiler.daemon>
     <protobuf.version>4.36.2</protobuf.version>
   </properties>
   <dependencies>

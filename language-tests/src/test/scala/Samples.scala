@@ -30,6 +30,7 @@ final case class WithChanges(changes: Vector[Change])
 final case class WithTime(at: Option[java.time.Instant])
 final case class WithDefault(total: Int, channel: String = "web")
 final case class WithLazy(total: Int) { lazy val text: String = s"#$total" }
+final case class WithBody(total: Int) { val doubled: Int = 2 * total }
 final case class ListOfLazy(all: List[WithLazy])
 final case class ErasedLong(last: Option[Long])
 final case class DeclaredLong(@JsonDeserialize(contentAs = classOf[java.lang.Long]) last: Option[Long])
@@ -38,6 +39,8 @@ final case class Reversed(best: SortedSet[String])
 final case class Ordered(counts: Map[String, Int])
 final case class Defaulted(counts: Map[String, Int])
 final case class Buffered(numbers: mutable.ArrayBuffer[Int])
+final case class Tallied(counts: mutable.Map[String, Int], seen: mutable.LinkedHashSet[String])
+final case class Linked(numbers: mutable.ListBuffer[Int])
 final class Mutable { var numbers: List[Int] = Nil }
 
 object Samples {
@@ -61,6 +64,7 @@ object Samples {
     of(WithTime(None))((_, n) => WithTime(Some(java.time.Instant.ofEpochSecond(n)))),
     of(WithDefault(0))((it, n) => it.copy(total = it.total + n)),
     of(WithLazy(0))((it, n) => WithLazy(it.total + n), _.text),
+    of(WithBody(0))((it, n) => WithBody(it.total + n), _.doubled),
     of(ListOfLazy(Nil))((it, n) => ListOfLazy((WithLazy(n) :: it.all).take(3)), _.all.map(_.text)),
     of(ErasedLong(None))((it, n) => ErasedLong(Some(it.last.getOrElse(0L) + n)), _.last.map(_ + 1)),
     of(DeclaredLong(None))((it, n) => DeclaredLong(Some(it.last.getOrElse(0L) + n)), _.last.map(_ + 1)),
@@ -69,6 +73,10 @@ object Samples {
     of(Ordered(ListMap()))((it, n) => Ordered(it.counts - s"${n % 9}" + (s"${n % 9}" -> n)), _.counts.toList),
     of(Defaulted(Map[String, Int]().withDefaultValue(0)))((it, n) => Defaulted(it.counts + ("all" -> (it.counts("all") + n))), _.counts("none")),
     of(Buffered(mutable.ArrayBuffer()))((it, n) => { it.numbers.addOne(n).dropInPlace(it.numbers.size - 3); it }),
+    of(Tallied(mutable.Map(), mutable.LinkedHashSet()))(
+      (it, n) => { it.counts(s"${n % 9}") = it.counts.getOrElse(s"${n % 9}", 0) + n; it.seen -= s"${n % 7}" += s"${n % 7}"; it },
+      it => (it.counts.toList.sorted, it.seen.toList)),
+    of(Linked(mutable.ListBuffer()))((it, n) => { it.numbers.addOne(n).dropInPlace(it.numbers.size - 3); it }),
     of(new Mutable)((it, n) => { it.numbers = (n :: it.numbers).take(3); it }, _.numbers)
   )
 }

@@ -1,5 +1,7 @@
 package dev.converge.languages;
 
+import static org.assertj.core.api.Assertions.fail;
+
 import dev.converge.node.entity.ClaimType;
 import dev.converge.node.entity.ReadyMadeTypes;
 import dev.converge.pekko.EntityType;
@@ -7,6 +9,7 @@ import dev.converge.pekko.KitChecks;
 import dev.converge.pekko.SnapshotStates;
 import dev.converge.pekko.StateCodec;
 import dev.converge.pekko.StoredStates;
+import dev.converge.pekko.wire.WireException;
 import dev.converge.telemetry.TelemetryType;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -46,9 +49,7 @@ public final class Codecs {
         "write state",
         n -> snapshots.encode(it.value((int) n)),
         "read state",
-        bytes ->
-            it.behaviour(
-                new SnapshotStates<>(states, fields -> {}).current().decode((byte[]) bytes)),
+        bytes -> it.behaviour(read(it, states, (byte[]) bytes)),
         "hash",
         n -> StoredStates.canonical(states, it.value((int) n)),
         "hash version",
@@ -57,6 +58,16 @@ public final class Codecs {
         kind -> StoredStates.fingerprints(kind.equals("event") ? type : it.asState()),
         "accept event",
         n -> new KitChecks(type).readBack(type, it.value((int) n)));
+  }
+
+  /** Reads like a node whose only copy is this snapshot. */
+  private static <T> T read(Sample<T> it, StateCodec<T> states, byte[] bytes) {
+    SnapshotStates<T> snapshots = new SnapshotStates<>(states, fields -> fail("lacks " + fields));
+    try {
+      return snapshots.current().decode(bytes);
+    } catch (WireException hasOtherComponents) {
+      return snapshots.converting(it.empty()).decode(bytes);
+    }
   }
 
   /** Returns the fingerprint and the hash of the empty state of each built-in type. */

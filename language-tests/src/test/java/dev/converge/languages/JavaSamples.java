@@ -111,6 +111,8 @@ final class JavaSamples {
 
     Optional<Payment> payment();
 
+    List<String> notes();
+
     @Value.Derived
     default long seconds() {
       return at().getEpochSecond();
@@ -266,7 +268,11 @@ final class JavaSamples {
             Dated.class,
             () -> ImmutableDated.builder().at(at(0)).build(),
             (it, n) ->
-                ImmutableDated.builder().at(it.at().plusSeconds(n)).payment(payment(n)).build()),
+                ImmutableDated.builder()
+                    .at(it.at().plusSeconds(n))
+                    .payment(payment(n))
+                    .addNotes("" + n)
+                    .build()),
         of(
             Built.class,
             () -> ImmutableBuilt.builder().at(at(0)).build(),

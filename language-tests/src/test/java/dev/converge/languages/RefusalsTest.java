@@ -3,6 +3,7 @@ package dev.converge.languages;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.Module;
 import com.fasterxml.jackson.databind.annotation.JsonSerialize;
 import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
 import com.google.common.collect.ImmutableList;
@@ -55,6 +56,23 @@ class RefusalsTest {
     assertThat(StorableTypes.check(type)).hasSize(2).allMatch(it -> it.contains("ImmutableList"));
     assertThatThrownBy(() -> StorableTypes.check(type.strict()))
         .hasMessageContaining("withModules");
+  }
+
+  @Test
+  void a_getter_may_return_a_collection_that_only_its_builder_creates() {
+    var type =
+        EntityType.of("x", () -> new Idle<Line, JavaSamples.Dated, JavaSamples.Built>() {})
+            .withStates();
+    assertThat(StorableTypes.check(type.strict())).isEmpty();
+  }
+
+  @Test
+  void a_class_that_is_stored_gets_no_warning() {
+    for (Sample<?> it : Samples.all()) {
+      Module[] modules = it.modules().toArray(Module[]::new);
+      assertThat(StorableTypes.check(it.asEvent().withModules(modules))).as(it.name()).isEmpty();
+      assertThat(StorableTypes.check(it.asState().withModules(modules))).as(it.name()).isEmpty();
+    }
   }
 
   @Test

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.TestFactory;
 /**
  * The samples under the jars of release 0.6.0 and under this version, which finds the modules of
  * Scala and Kotlin. Each must read what the other writes, if the release stored it correctly.
+ * {@code -Dconverge.jars=DIRECTORY} selects those of another build.
  */
 class ReleasedCodecsTest {
   private static final String RELEASE = "9c1ad218";
@@ -32,7 +33,8 @@ class ReleasedCodecsTest {
     List<String> errors = jars.errorReader().lines().toList();
     assertThat(jars.waitFor()).as("%s", errors).isZero();
     List<URL> path = new ArrayList<>();
-    for (File jar : new File("../multinode-tests/target/release/" + RELEASE + "/lib").listFiles()) {
+    String lib = "../multinode-tests/target/release/" + RELEASE + "/lib";
+    for (File jar : new File(System.getProperty("converge.jars", lib)).listFiles()) {
       path.add(jar.toURI().toURL());
     }
     for (String entry : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {
@@ -65,8 +67,7 @@ class ReleasedCodecsTest {
             "scala.Plain event",
             "kotlin.named.NamedBean event",
             "kotlin.named.NamedValue state",
-            "Simple state",
-            "Rated state")
+            "Simple state")
         .doesNotContain("scala.Account state", "Paid event", "Evicting state");
     return tests.stream();
   }

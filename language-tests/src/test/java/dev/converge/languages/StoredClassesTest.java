@@ -36,12 +36,30 @@ import org.junit.jupiter.api.TestFactory;
  * loop. Only what Pekko's serializer gets wrong may be refused, or go without snapshots.
  */
 class StoredClassesTest {
-  private static final int EVENTS = Integer.getInteger("converge.events", 2_500);
+  private static final int EVENTS = 2_500;
   private static final Duration LIMIT = Duration.ofSeconds(Long.getLong("tests.await", 480));
   private static final String ID = "a";
 
-  /** Pekko stores it, but a node cannot copy it for a late event, so it takes no snapshots. */
-  private static final Set<String> SAFE_PATH = Set.of("scala.Buffered-state");
+  /** These get no snapshots, or are refused. Pekko gets them wrong, except for the first. */
+  private static final List<String> SAFE_PATH =
+      List.of(
+          "scala.Linked-state", // a ListBuffer modifies the cells of a List, so it has no safe copy
+          "Evicting-state",
+          "GuavaReversed-state",
+          "GuavaReversed-event",
+          "VavrOrdered-state",
+          "VavrOrdered-event",
+          "VavrReversed-state",
+          "Stacked-state",
+          "scala.ErasedLong-state",
+          "scala.ErasedLong-event",
+          "scala.IntKeys-state",
+          "scala.IntKeys-event",
+          "scala.Reversed-state",
+          "scala.Reversed-event",
+          "scala.Ordered-state",
+          "scala.Defaulted-state",
+          "scala.Defaulted-event");
 
   private final List<Run<?, ?>> runs = new ArrayList<>();
   private final List<Integer> written = new ArrayList<>();
@@ -105,9 +123,11 @@ class StoredClassesTest {
     void check() {
       if (failure != null) {
         throw new AssertionError(failure);
-      } else if (isRightInPekko && !SAFE_PATH.contains(type.name())) {
+      } else if (!SAFE_PATH.contains(type.name())
+          || (isRightInPekko && SAFE_PATH.indexOf(type.name()) > 0)) {
         assertThat(refusal).as("refusal").isNull();
         assertThat(isCompacted).as("compacted").isTrue();
+
       } else if (refusal != null) {
         assertThat(refusal).hasMessageFindingMatch("nothing was stored|cannot be read");
       } else {
@@ -151,7 +171,8 @@ class StoredClassesTest {
   @TestFactory
   Stream<DynamicTest> every_class_is_stored_right_or_takes_the_safe_path() {
     try (PekkoSerializer pekko = new PekkoSerializer(Samples.all())) {
-      Samples.all().forEach(it -> add(it, pekko));
+      String chosen = System.getProperty("converge.samples", ".*");
+      Samples.all().stream().filter(it -> it.name().matches(chosen)).forEach(it -> add(it, pekko));
     }
     try (ClusterTestKit cluster =
         ClusterTestKit.builder(2)
@@ -248,7 +269,7 @@ class StoredClassesTest {
                   it -> {
                     it.isCompacted = !intact.contains(it.type.name());
                     it.isWarnedOf = warnings.toString().contains("'" + it.type.name() + "'");
-                    if (!it.isCompacted && !it.isWarnedOf) {
+                    if (!it.isCompacted && !(it.isWarnedOf && SAFE_PATH.contains(it.type.name()))) {
                       open.add(it.type.name());
                     }
                   });

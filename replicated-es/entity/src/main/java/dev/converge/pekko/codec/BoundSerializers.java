@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.converge.pekko.wire.ActorSerializers;
 import dev.converge.pekko.wire.ActorSerializers.Serialized;
+import dev.converge.pekko.wire.TypeGraph;
 import dev.converge.pekko.wire.WireException;
 import java.io.IOException;
 import java.util.Arrays;
@@ -23,9 +24,14 @@ public record BoundSerializers(@Nullable ActorSerializers actors, JavaType type)
   private static final String MARK = "@pekko";
   private static final byte[] PREFIX = {(byte) 0x84, 0x66, '@', 'p', 'e', 'k', 'k', 'o'};
 
-  boolean binds(Object value) {
+  /** Returns false if no serializer can do better, which saves plain records a second check. */
+  boolean mayNeed(Object value, TypeGraph graph) {
     Object plain = plain(value);
-    return actors != null && plain != null && actors.binds(plain.getClass());
+    if (actors == null || plain == null) {
+      return false;
+    }
+    String name = actors.serializerOf(plain.getClass());
+    return name != null && !(name.startsWith("jackson-") && graph.isPlainRecord(plain.getClass()));
   }
 
   private static @Nullable Object plain(Object value) {

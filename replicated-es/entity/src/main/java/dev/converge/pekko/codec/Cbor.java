@@ -131,24 +131,22 @@ public abstract class Cbor<E> {
   }
 
   public byte[] encode(E event) {
-    if (!bound.binds(event)) {
+    if (!bound.mayNeed(event, graph())) {
       return asCbor(event);
     }
-    byte[] exact = null;
+    byte[] cbor = null;
     try {
-      exact = asCbor(event);
-      E decoded = decode(exact);
+      cbor = asCbor(event);
+      E decoded = decode(cbor);
       // What earlier releases stored with a warning keeps its format too.
       if (difference(event, decoded) == null || differences(event, decoded, true) == null) {
-        return exact;
+        return cbor;
       }
     } catch (WireException needsSerializer) {
       // The serializer's own failure is the one to report.
     }
     byte[] serialized = Objects.requireNonNull(bound.encode(event));
-    return exact == null || differences(event, decode(serialized), true) == null
-        ? serialized
-        : exact;
+    return cbor == null || differences(event, decode(serialized), true) == null ? serialized : cbor;
   }
 
   private byte[] asCbor(E event) {

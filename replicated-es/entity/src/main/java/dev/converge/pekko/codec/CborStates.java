@@ -140,7 +140,7 @@ public abstract class CborStates<S> {
     return graph()
         .writer(
             graph()
-                .with(PrivateFields.withoutLazy(IN_ORDER, graph().fields()))
+                .with(PrivateFields.addedTo(IN_ORDER, graph().fields()))
                 .stateMapper(false)
                 .copy()
                 .disable(SerializationFeature.FAIL_ON_EMPTY_BEANS)
@@ -184,12 +184,12 @@ public abstract class CborStates<S> {
    * @throws WireException if the receiver would read an incomplete state
    */
   private byte[] forReceiver(S state, Function<Forms, byte[]> encoding) {
-    byte[] serialized = bound.binds(state) ? serializedIfNeeded(state) : null;
+    byte[] serialized = bound.mayNeed(state, graph()) ? serializedIfNeeded(state) : null;
     if (serialized != null) {
       return serialized;
     }
     byte[] plain = encoding.apply(forms.get());
-    if (withPrivate.get().isEmpty()) {
+    if (!withPrivate.get().isPresent()) {
       return plain;
     }
     S back = readBack(plain);
@@ -341,14 +341,16 @@ public abstract class CborStates<S> {
   }
 
   private byte[] asCbor(S state, boolean isTolerant) {
-    if (withPrivate.get().isEmpty()) {
+    if (!withPrivate.get().isPresent()) {
       return verified(forms.get(), state, isTolerant);
     }
+    // Earlier releases stored all fields of a case class, and expect them in a snapshot.
+    boolean prefersAll = graph().writesParameters();
     byte[] bytes;
     try {
-      bytes = verified(forms.get(), state, isTolerant);
-    } catch (WireException needsPrivateFields) {
-      bytes = verified(complete(), state, isTolerant);
+      bytes = verified(prefersAll ? complete() : forms.get(), state, isTolerant);
+    } catch (WireException needsOtherForm) {
+      bytes = verified(prefersAll ? forms.get() : complete(), state, isTolerant);
     }
     return privateFields().isEmpty()
         ? bytes
@@ -483,7 +485,7 @@ public abstract class CborStates<S> {
     S state = decode(bytes);
     if (!bound.wrote(bytes)
         && !hasComponentsOf(forms.get(), bytes, state)
-        && (withPrivate.get().isEmpty() || !hasComponentsOf(complete(), bytes, state))) {
+        && (!withPrivate.get().isPresent() || !hasComponentsOf(complete(), bytes, state))) {
       throw new WireException("the stored components differ from those of " + name(), null);
     }
     return state;

@@ -10,7 +10,6 @@ import com.fasterxml.jackson.databind.introspect.NopAnnotationIntrospector;
 import dev.converge.pekko.value.DataFields;
 import java.io.IOException;
 import java.lang.reflect.Field;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -23,43 +22,34 @@ public final class PrivateFields extends NopAnnotationIntrospector {
   private static final long serialVersionUID = 1L;
 
   private final transient DataFields.Catalog catalog;
-  private final transient Predicate<Field> isWanted;
 
-  private PrivateFields(DataFields.Catalog catalog, Predicate<Field> isWanted) {
+  private PrivateFields(DataFields.Catalog catalog) {
     this.catalog = catalog;
-    this.isWanted = isWanted;
   }
 
   public static ObjectMapper addedTo(ObjectMapper base, DataFields.Catalog catalog) {
-    return new PrivateFields(catalog, field -> true).addTo(base);
-  }
-
-  /** Omits the fields that compilers add for lazy values, which any reader may fill. */
-  static ObjectMapper withoutLazy(ObjectMapper base, DataFields.Catalog catalog) {
-    return new PrivateFields(
-            catalog, it -> catalog.of(it.getDeclaringClass()).compared().contains(it))
-        .addTo(base);
-  }
-
-  private ObjectMapper addTo(ObjectMapper base) {
     return base.copy()
         .setAnnotationIntrospector(
             AnnotationIntrospector.pair(
-                base.getSerializationConfig().getAnnotationIntrospector(), this));
+                base.getSerializationConfig().getAnnotationIntrospector(),
+                new PrivateFields(catalog)));
   }
 
+  /** Omits lazy values, which any reader may fill at any time. Earlier releases wrote them. */
   @Override
   public @Nullable PropertyName findNameForSerialization(Annotated member) {
     return member.getAnnotated() instanceof Field field
-            && catalog.of(field.getDeclaringClass()).hidden().contains(field)
-            && isWanted.test(field)
-        ? PropertyName.USE_DEFAULT
+            && catalog.of(field.getDeclaringClass()).compared().contains(field)
+        ? findNameForDeserialization(member)
         : null;
   }
 
   @Override
   public @Nullable PropertyName findNameForDeserialization(Annotated member) {
-    return findNameForSerialization(member);
+    return member.getAnnotated() instanceof Field field
+            && catalog.of(field.getDeclaringClass()).hidden().contains(field)
+        ? PropertyName.USE_DEFAULT
+        : null;
   }
 
   /** Reads with private fields, unless Jackson cannot handle one, which then was never stored. */

@@ -188,6 +188,7 @@ final class Copy<T> {
     // A library's hash table can be checked only through the JDK's interfaces.
     Parts.require(
         shape.kind != Shape.Kind.PERSISTENT || collections > 0 || Libraries.keepsHashes(part));
+    Parts.require(!shape.isBuffer || Libraries.keepsHashes(part));
     hasObjects |= shape.kind == Shape.Kind.OBJECT && shape.constructor == null;
     Object blank = Parts.blank(part, shape, it -> Objects.requireNonNull(copy(it)));
     if (blank != null) {

@@ -59,7 +59,7 @@ public record DataFields(
 
   /** Returns whether a class is a library's, so that an application cannot change it. */
   public static boolean isOfLibrary(Class<?> type) {
-    return Shape.isOfLibrary(type);
+    return Shape.of(type).isOfLibrary;
   }
 
   /** Returns whether a class or a property names code that writes it. */
@@ -76,7 +76,8 @@ public record DataFields(
   }
 
   static boolean hasData(Shape shape) {
-    return shape.kind == Shape.Kind.OBJECT || shape.kind == Shape.Kind.CONTAINER;
+    return (shape.kind == Shape.Kind.OBJECT && !shape.isBuffer)
+        || shape.kind == Shape.Kind.CONTAINER;
   }
 
   /** Judges one of the {@link Parts}. Guava's collections have their data in transient fields. */
@@ -223,7 +224,7 @@ public record DataFields(
       }
       Shape.Kind kind = Shape.of(raw).kind;
       return kind == Shape.Kind.JSON
-          || (kind == Shape.Kind.OBJECT && !raw.getName().startsWith("com.google."))
+          || (kind == Shape.Kind.OBJECT && !raw.getName().matches("(com\\.google|scala)\\..*"))
           || (this != PLAIN && hasSerializer(type));
     }
 

@@ -51,7 +51,7 @@ final class DecodedCollections {
 
   /** Returns whether a module has sorted an event's collection in another way. */
   static boolean isResorted(Object one, Object decoded) {
-    return Shape.isOfLibrary(decoded.getClass())
+    return Shape.of(decoded.getClass()).isOfLibrary
         && !sameOrder(comparator(one), comparator(decoded));
   }
 

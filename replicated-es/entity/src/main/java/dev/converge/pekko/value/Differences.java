@@ -144,7 +144,9 @@ public final class Differences {
           || (mode == Mode.EVENT && present instanceof NullNode);
     }
     Shape shape = Shape.of(one.getClass());
-    if (shape.kind == Shape.Kind.OBJECT && !(one instanceof Collection || one instanceof Map)) {
+    if (shape.kind == Shape.Kind.OBJECT
+        && !shape.isBuffer
+        && !(one instanceof Collection || one instanceof Map)) {
       return sameObject(one, other, shape);
     } else if (mayChange && (!shape.isFixed || shape.isView) && isSplit(one, other, shape)) {
       return false;
@@ -160,8 +162,9 @@ public final class Differences {
       return (!(one instanceof Comparator) || shape.type == other.getClass())
           && sameContents(one, other)
           && (!hasOwnFields(shape, other) || sameFields(one, other));
-    } else if (shape.kind == Shape.Kind.PERSISTENT
-        && !shape.type.getName().startsWith("dev.converge.")) {
+    } else if (shape.isBuffer
+        || (shape.kind == Shape.Kind.PERSISTENT
+            && !shape.type.getName().startsWith("dev.converge."))) {
       return sameStructure(one, other, shape);
     }
     return sameOpaque(one, other, shape);

@@ -33,7 +33,7 @@ public final class Libraries {
 
   /** Returns whether a class is a library's immutable value, which holds no other objects. */
   public static boolean isValue(Class<?> type) {
-    return Shape.isOfLibrary(type)
+    return Shape.of(type).isOfLibrary
         && Shape.of(type).kind == Shape.Kind.VALUE
         && !type.getName().startsWith("dev.converge.");
   }
@@ -82,7 +82,7 @@ public final class Libraries {
                     .filter(it -> it.getName().equals(name) && it.getParameterCount() == 0)
                     .findAny());
     try {
-      if (method.isEmpty()) {
+      if (!method.isPresent()) {
         return null;
       }
       method.get().setAccessible(true);

@@ -75,6 +75,11 @@ final class Shape {
               + "|kotlinx\\.collections\\.immutable|com\\.google\\.protobuf"
               + "|dev\\.converge\\.(crdt|engine))\\..*");
 
+  /** The mutable collections of Scala that share no part with others, so that a copy is safe. */
+  private static final Pattern BUFFERS =
+      Pattern.compile(
+          "scala\\.collection\\.mutable\\.(ArrayBuffer|ArrayDeque|Queue|Stack|(Linked)?Hash(Map|Set)(\\$\\w*(Node|Entry))?)");
+
   private static final Pattern PLATFORM =
       Pattern.compile("(javax?|jdk|sun|com\\.sun|android)\\..*");
 
@@ -127,6 +132,11 @@ final class Shape {
 
   final boolean hasEquals;
 
+  final boolean isOfLibrary;
+
+  /** Whether it is a mutable collection of a library, whose fields include spare capacity. */
+  final boolean isBuffer;
+
   /** Whether it is no record, and has a constructor without parameters. */
   final boolean isBean;
 
@@ -165,6 +175,9 @@ final class Shape {
     this.constructor = canonical;
     this.hasOnlyValues = admitted.stream().allMatch(Admits.VALUES::equals);
     this.hasEquals = hasEquals(type);
+    this.isOfLibrary =
+        extendsAny(LIBRARIES, type) || type.getName().matches("(scala|com\\.google\\.common)\\..*");
+    this.isBuffer = found == Kind.OBJECT && matches(BUFFERS, type);
     this.isBean =
         found == Kind.OBJECT
             && canonical == null
@@ -176,11 +189,6 @@ final class Shape {
         type.getName().matches("java\\.util\\..*\\$.*")
             && isAny(type, Collection.class, Map.class)
             && (!isReadOnly || type.getName().contains("Collections$Unmodifiable"));
-  }
-
-  static boolean isOfLibrary(Class<?> type) {
-    return extendsAny(LIBRARIES, type)
-        || type.getName().matches("(scala|com\\.google\\.common)\\..*");
   }
 
   static boolean isShared(Kind kind) {
@@ -217,6 +225,8 @@ final class Shape {
     } else if (hidden != null) {
       boolean isComparator = matches(READ_ONLY, type) && isAny(type, Serializable.class);
       return isContainer(hidden) || isComparator ? Kind.CONTAINER : Kind.OPAQUE;
+    } else if (matches(BUFFERS, type)) {
+      return Kind.OBJECT;
     } else if (extendsAny(LIBRARIES, type)) {
       return libraryKind(type);
     }

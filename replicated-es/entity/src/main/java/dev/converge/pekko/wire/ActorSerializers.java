@@ -16,8 +16,8 @@ public interface ActorSerializers {
   /** Returns the name of a serializer that is bound to a class or a subclass; null if none is. */
   @Nullable String binding(Class<?> type);
 
-  /** Returns whether a serializer is bound to the instances of a class. */
-  boolean binds(Class<?> type);
+  /** Returns the name of the serializer for the instances of a class; null if there is none. */
+  @Nullable String serializerOf(Class<?> type);
 
   /** Returns null if no serializer is bound to the value; throws a {@link WireException}. */
   @Nullable Serialized serialize(Object value);

@@ -128,10 +128,13 @@ public final class FoundModules extends Module {
           BeanDescription bean =
               PLAIN.getDeserializationConfig().introspect(PLAIN.constructType(it));
           AnnotationIntrospector none = AnnotationIntrospector.nopInstance();
-          return Obstacles.of(PLAIN, bean.getType()) != null
+          Obstacles.Obstacle obstacle = Obstacles.of(PLAIN, bean.getType());
+          // Jackson may reject only a part, for which there is a convention.
+          boolean hasCreator = bean.isRecordType() || bean.findDefaultConstructor() != null;
+          return obstacle != null
               && (bean.getType().isAbstract()
                   ? Subtypes.of(bean, none, true).isEmpty()
-                  : Constructors.of(bean, none).isEmpty());
+                  : !hasCreator && !Constructors.of(bean, none).isPresent());
         });
   }
 

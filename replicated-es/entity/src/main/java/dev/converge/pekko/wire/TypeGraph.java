@@ -78,6 +78,11 @@ public final class TypeGraph {
 
   private final Map<Language, Class<?>> languages = new EnumMap<>(Language.class);
   private final Map<Class<?>, Set<String>> written = new HashMap<>();
+  private final Set<Class<?>> records = new HashSet<>();
+
+  /** The types of getters whose values a builder or a delegate reads, perhaps as other types. */
+  private final Set<JavaType> onlyWritten = new HashSet<>();
+
   private final Set<String> shape = new TreeSet<>();
   private final Set<Field> privateFields = new HashSet<>();
   private final Set<String> forbidden = new LinkedHashSet<>();
@@ -213,6 +218,11 @@ public final class TypeGraph {
     return hasPrivateFields;
   }
 
+  /** Returns whether some of these are written all the same, as parameters of Scala or Kotlin. */
+  public boolean writesParameters() {
+    return !conventions.components.isEmpty();
+  }
+
   /** Returns those of these fields that a snapshot of an earlier release may lack. */
   public Set<Field> privateFields() {
     return privateFields;
@@ -226,6 +236,11 @@ public final class TypeGraph {
   /** Returns whether all releases give the root's values the same bytes, with all their data. */
   public boolean isPlain() {
     return isPlain && !hasPrivateFields && settings.modules().isEmpty();
+  }
+
+  /** Returns whether a class is a known record of a plain root that has no obstacles. */
+  public boolean isPlainRecord(Class<?> type) {
+    return records.contains(type) && isPlain() && !hasObstacles();
   }
 
   /** Returns the names that "@type" has, by the names of their classes. */
@@ -283,12 +298,14 @@ public final class TypeGraph {
 
   private Map<JavaType, Obstacle> ask() {
     Map<JavaType, Obstacle> all = new LinkedHashMap<>();
-    for (JavaType type : classes.keySet()) {
-      Obstacle obstacle = Obstacles.of(mapper(), type);
-      if (obstacle != null) {
-        all.put(type, obstacle);
-      }
-    }
+    classes.forEach(
+        (type, isDeclared) -> {
+          Obstacle obstacle =
+              isDeclared || !onlyWritten.contains(type) ? Obstacles.of(mapper(), type) : null;
+          if (obstacle != null) {
+            all.put(type, obstacle);
+          }
+        });
     return all;
   }
 
@@ -419,6 +436,9 @@ public final class TypeGraph {
       languages.putIfAbsent(Language.of(type.getRawClass()), type.getRawClass());
       boolean isDeclared = !type.isEnumType() && visitClass(type, place);
       classes.merge(type, isDeclared, Boolean::logicalOr);
+      if (type.isRecordType()) {
+        records.add(type.getRawClass());
+      }
     }
   }
 
@@ -608,6 +628,9 @@ public final class TypeGraph {
   private void visitReader(BeanDescription bean, BeanDeserializerBase reader, Place place) {
     JavaType delegate =
         reader.getValueInstantiator().getDelegateType(configured.getDeserializationConfig());
+    if (delegate != null || bean.findPOJOBuilder() != null) {
+      bean.findProperties().forEach(it -> onlyWritten.add(it.getPrimaryType()));
+    }
     JavaType built = bean.getType().isAbstract() ? implementation(bean, reader) : bean.getType();
     Set<String> names = new HashSet<>();
     configured

@@ -8,11 +8,14 @@ import dev.converge.pekko.wire.ActorSerializers;
 import dev.converge.pekko.wire.FoundModules;
 import dev.converge.pekko.wire.WireException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.ExtendedActorSystem;
@@ -49,9 +52,21 @@ final class SystemSerializers implements ActorSerializers {
 
   /** A configuration, and the system that has it. */
   private record Source(
-      Map<Class<?>, String> bindings, Set<String> modules, Supplier<ActorSystem> system) {
-    boolean binds(Class<?> type) {
-      return bindings.keySet().stream().anyMatch(it -> it.isAssignableFrom(type));
+      Map<Class<?>, String> bindings,
+      Set<String> modules,
+      Supplier<ActorSystem> system,
+      Map<Class<?>, Optional<String>> known) {
+    /** Prefers a serializer of the application's own, if several are bound. */
+    @Nullable String serializerOf(Class<?> type) {
+      return known
+          .computeIfAbsent(
+              type,
+              key ->
+                  bindings.entrySet().stream()
+                      .filter(it -> it.getKey().isAssignableFrom(key))
+                      .map(Map.Entry::getValue)
+                      .min(Comparator.comparing(it -> it.startsWith("jackson-"))))
+          .orElse(null);
     }
   }
 
@@ -75,15 +90,19 @@ final class SystemSerializers implements ActorSerializers {
     }
   }
 
-  private List<Source> sources() {
+  private Source application() {
     Source defaults = application;
     if (defaults == null) {
       Config config = ConfigFactory.load(loader);
       defaults = source(config, () -> startFor(config, loader));
       application = defaults;
     }
+    return defaults;
+  }
+
+  private List<Source> sources() {
     Source system = running;
-    return system == null ? List.of(defaults) : List.of(system, defaults);
+    return system == null ? List.of(application()) : List.of(system, application());
   }
 
   /** Starts a system only for its serializers, which Pekko cannot create without one. */
@@ -127,7 +146,7 @@ final class SystemSerializers implements ActorSerializers {
       }
     }
     names.removeIf(it -> it.matches(KNOWN_MODULES));
-    return new Source(bindings, names, system);
+    return new Source(bindings, names, system, new ConcurrentHashMap<>());
   }
 
   private Set<String> moduleNames() {
@@ -143,14 +162,13 @@ final class SystemSerializers implements ActorSerializers {
   }
 
   private synchronized List<Module> createModules() {
-    if (modules == null) {
-      List<Module> created = new ArrayList<>();
-      for (String name : moduleNames()) {
-        FoundModules.find(name, loader).ifPresent(created::add);
-      }
-      modules = List.copyOf(created);
+    List<Module> known = modules;
+    if (known == null) {
+      // Like Pekko, this skips a missing one. A class that needs it is refused.
+      known = moduleNames().stream().flatMap(it -> FoundModules.find(it, loader).stream()).toList();
+      modules = known;
     }
-    return modules;
+    return known;
   }
 
   @Override
@@ -164,14 +182,16 @@ final class SystemSerializers implements ActorSerializers {
   }
 
   @Override
-  public boolean binds(Class<?> type) {
-    return sources().stream().anyMatch(it -> it.binds(type));
+  public @Nullable String serializerOf(Class<?> type) {
+    Source system = running;
+    String name = system == null ? null : system.serializerOf(type);
+    return name != null ? name : application().serializerOf(type);
   }
 
   @Override
   public @Nullable Serialized serialize(Object value) {
     for (Source source : sources()) {
-      if (source.binds(value.getClass())) {
+      if (source.serializerOf(value.getClass()) != null) {
         try {
           Serialization pekko = serialization(source);
           Serializer serializer = pekko.findSerializerFor(value);

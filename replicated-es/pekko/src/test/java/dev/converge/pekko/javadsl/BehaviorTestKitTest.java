@@ -16,6 +16,7 @@ import dev.converge.pekko.EntityTestKit;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.EventCodec;
 import dev.converge.pekko.JacksonMigration;
+import dev.converge.pekko.StoredStates;
 import dev.converge.pekko.codec.StateTrees;
 import dev.converge.pekko.javadsl.crdt.Counter;
 import dev.converge.pekko.javadsl.crdt.LwwTime;
@@ -160,6 +161,9 @@ class BehaviorTestKitTest {
         .as("the size of the vector clock")
         .isEqualTo(2);
     assertThat(kit.restart().state()).isEqualTo(built.state());
+    var snapshots = StoredStates.current(TYPE.states());
+    assertThat(snapshots.decode(snapshots.encode(Optional.of(built.state()))))
+        .contains(built.state());
     kit.initialize(new Built("attic"));
     assertThat(((Filled) kit.getState()).books().isEmpty()).isTrue();
     kit.clear();
