@@ -21,6 +21,11 @@ record Channel(PeerConnections connections, int number) implements PeerTransport
   }
 
   @Override
+  public void dropRows(String peer) {
+    connections.dropRows(peer, number);
+  }
+
+  @Override
   public LinkLoad load(String peer) {
     return connections.load(peer);
   }

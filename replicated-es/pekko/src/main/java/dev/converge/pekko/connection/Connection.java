@@ -157,6 +157,10 @@ final class Connection {
     return isUp() && queue.offer(channel, message, window == null ? Traffic.CONTROL : traffic, now);
   }
 
+  void dropRows(int channel) {
+    queue.dropRows(channel);
+  }
+
   /** Takes bytes that came, and gives the messages that they complete. */
   List<Message> received(ByteBuffer in, long now) {
     List<Message> messages = new ArrayList<>();

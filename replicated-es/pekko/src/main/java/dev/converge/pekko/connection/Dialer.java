@@ -173,6 +173,14 @@ final class Dialer implements Remote, SocketHandler.Owner {
   }
 
   @Override
+  public void dropRows(int channel) {
+    Line open = line;
+    if (open != null) {
+      open.dropRows(channel);
+    }
+  }
+
+  @Override
   public LinkLoad load() {
     Line open = line;
     return open == null ? LinkLoad.IDLE : open.load();

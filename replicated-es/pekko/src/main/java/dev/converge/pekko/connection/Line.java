@@ -106,6 +106,10 @@ final class Line {
     connection.close(why);
   }
 
+  synchronized void dropRows(int channel) {
+    connection.dropRows(channel);
+  }
+
   synchronized LinkLoad load() {
     return connection.load(now());
   }

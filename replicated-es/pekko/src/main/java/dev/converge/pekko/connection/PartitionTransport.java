@@ -41,6 +41,13 @@ public final class PartitionTransport implements PeerTransport, AutoCloseable {
   }
 
   @Override
+  public void dropRows(String peer) {
+    if (!isClosed) {
+      connections.dropRows(partition.nodeName(peer), channel);
+    }
+  }
+
+  @Override
   public LinkLoad load(String peer) {
     return connections.load(partition.nodeName(peer));
   }

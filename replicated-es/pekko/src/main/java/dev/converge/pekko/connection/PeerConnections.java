@@ -304,6 +304,13 @@ public final class PeerConnections implements AutoCloseable {
         this, partitionPeers, partition, ChannelNumbers.of(partition, channel));
   }
 
+  void dropRows(String peer, int channel) {
+    Remote known = peers.get(peer);
+    if (known != null) {
+      known.dropRows(channel);
+    }
+  }
+
   LinkLoad load(String peer) {
     Remote known = peers.get(peer);
     return known == null ? LinkLoad.IDLE : known.load().and(guests.load(peer));

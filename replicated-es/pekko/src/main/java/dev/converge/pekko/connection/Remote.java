@@ -37,6 +37,9 @@ interface Remote {
   /** Sends a message, or drops it if the peer is not connected. */
   void send(int channel, byte[] message, Traffic traffic);
 
+  /** Drops the rows that wait on a channel. */
+  void dropRows(int channel);
+
   /** Returns the load of the outgoing connections. */
   LinkLoad load();
 

@@ -119,6 +119,11 @@ final class RemoteRegion implements Remote {
   }
 
   @Override
+  public void dropRows(int channel) {
+    dialers.values().forEach(dialer -> dialer.dropRows(channel));
+  }
+
+  @Override
   public LinkLoad load() {
     return dialers.values().stream().map(Dialer::load).reduce(LinkLoad.IDLE, LinkLoad::and);
   }

@@ -4,6 +4,7 @@ import dev.converge.pekko.connection.Frame.Kind;
 import dev.converge.pekko.peer.Traffic;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.EnumMap;
 import java.util.HashMap;
@@ -14,8 +15,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Messages that wait to be written to a connection, bounded in bytes. The kinds of {@link Traffic}
- * take turns slice by slice. Within a kind, channels take turns message by message, and each keeps
- * its order.
+ * take turns slice by slice, and control messages get several turns at a time. Within a kind,
+ * channels take turns message by message, and each keeps its order. A message that fits into a
+ * slice does not wait for the long message of another channel.
  *
  * <p>Channels share the bound: a full queue drops the newest messages of its longest channel, so
  * that a partition that catches up cannot crowd out the others. Not thread-safe.
@@ -39,6 +41,7 @@ final class SendQueue {
     private int channel;
     private int written;
     private long waitingSince;
+    private boolean hasOvertaken;
 
     /** Creates a stream that splits messages into such frames, unless they are {@code WHOLE}. */
     Stream(Kind part, Kind last) {
@@ -79,6 +82,10 @@ final class SendQueue {
 
     /** Takes whole messages that fit into {@code most} bytes, or else a part of the next one. */
     void take(int most, List<Piece> pieces) {
+      hasOvertaken = writing != null && !hasOvertaken && overtake(most, pieces);
+      if (hasOvertaken) {
+        return;
+      }
       int left = most;
       while (writing == null && !turns.isEmpty()) {
         channel = turns.element();
@@ -86,7 +93,7 @@ final class SendQueue {
         if (message.length > left && !pieces.isEmpty()) {
           return;
         }
-        endTurn();
+        endTurn(channel);
         if (message.length <= left || part == Kind.WHOLE) {
           pieces.add(new Piece(Kind.WHOLE, channel, message, 0, message.length));
           bytes -= size(message);
@@ -109,14 +116,32 @@ final class SendQueue {
       }
     }
 
-    private void endTurn() {
-      turns.remove();
-      channelBytes[channel] -= size(queue(channel).remove());
-      if (!queue(channel).isEmpty()) {
-        turns.add(channel);
+    /** Takes the next messages of other channels that fit; returns whether there were any. */
+    private boolean overtake(int most, List<Piece> pieces) {
+      int left = most;
+      for (int other : List.copyOf(turns)) {
+        byte[] message = queue(other).element();
+        if (other != channel && message.length <= left) {
+          endTurn(other);
+          pieces.add(new Piece(Kind.WHOLE, other, message, 0, message.length));
+          bytes -= size(message);
+          left -= size(message);
+        }
+      }
+      return !pieces.isEmpty();
+    }
+
+    private void endTurn(int of) {
+      turns.remove(of);
+      channelBytes[of] -= size(queue(of).remove());
+      if (!queue(of).isEmpty()) {
+        turns.add(of);
       }
     }
   }
+
+  /** Not unlimited, because the store can have any number of small messages. */
+  private static final int CONTROL_TURNS = 2;
 
   private final long maxBytes;
   private final Map<Traffic, Stream> streams = new EnumMap<>(Traffic.class);
@@ -133,7 +158,10 @@ final class SendQueue {
     streams.put(Traffic.CONTROL, new Stream(Kind.WHOLE, Kind.WHOLE));
     streams.put(Traffic.ROWS, new Stream(Kind.ROWS_PART, Kind.ROWS_LAST));
     streams.put(Traffic.BULK, new Stream(Kind.PART, Kind.LAST));
-    turns.addAll(streams.values());
+    for (Traffic other : List.of(Traffic.ROWS, Traffic.BULK)) {
+      turns.addAll(Collections.nCopies(CONTROL_TURNS, stream(Traffic.CONTROL)));
+      turns.add(stream(other));
+    }
   }
 
   private Stream stream(Traffic traffic) {
@@ -158,6 +186,14 @@ final class SendQueue {
     boolean exceedsFrame = traffic == Traffic.CONTROL && message.length > Frame.MAX_PAYLOAD;
     stream(exceedsFrame ? Traffic.BULK : traffic).add(channel, message, now);
     return true;
+  }
+
+  /** Drops the rows of a channel that are not partly written. */
+  void dropRows(int channel) {
+    boolean hasMore = true;
+    while (hasMore) {
+      hasMore = stream(Traffic.ROWS).dropNewest(channel);
+    }
   }
 
   private int longest() {

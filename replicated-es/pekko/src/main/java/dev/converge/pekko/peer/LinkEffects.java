@@ -16,6 +16,9 @@ interface LinkEffects extends Executor {
   /** Sends a message, or loses it. */
   void send(String peer, PeerMessage message);
 
+  /** Drops the rows that wait for the link to a peer. */
+  void dropRows(String peer);
+
   /** Returns the present use of the link to a peer. */
   LinkLoad load(String peer);
 

@@ -155,16 +155,22 @@ final class LinkMachine {
   /** Abandons all exchanges with the peer's ended session. */
   private void ended(Peer peer) {
     peer.comparison++;
-    peer.sender.stop();
+    stopSending(peer);
     takeHeldBack(peer);
     questions.lost(peer.name);
+  }
+
+  /** The next handshake starts again from what the peer has stored. */
+  private void stopSending(Peer peer) {
+    peer.sender.stop();
+    effects.dropRows(peer.name);
   }
 
   /** Handles a new route to a peer: recent messages may be lost, but new ones can arrive. */
   void newWay(String name) {
     Peer peer = peers.get(name);
     if (peer != null) {
-      peer.sender.stop();
+      stopSending(peer);
       fetches.restarted(name);
       peer.peering.newWay(millis.getAsLong());
     }
@@ -420,7 +426,7 @@ final class LinkMachine {
               peer.name,
               ownLsn,
               log.held().get(self));
-      peer.sender.stop();
+      stopSending(peer);
       peer.peering.greetAgain(now);
       greeter.hello(peer);
       return;

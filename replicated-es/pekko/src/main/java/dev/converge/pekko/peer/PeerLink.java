@@ -300,6 +300,11 @@ public final class PeerLink implements LinkSide, AutoCloseable {
     }
 
     @Override
+    public void dropRows(String peer) {
+      transport.dropRows(peer);
+    }
+
+    @Override
     public LinkLoad load(String peer) {
       return transport.load(peer);
     }

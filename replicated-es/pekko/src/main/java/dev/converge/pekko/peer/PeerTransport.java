@@ -20,6 +20,9 @@ public interface PeerTransport {
     send(peer, frame);
   }
 
+  /** Drops the {@link Traffic#ROWS} that wait for the link to that peer. */
+  default void dropRows(String peer) {}
+
   /** Returns the present use of the link to that peer. */
   default LinkLoad load(String peer) {
     return LinkLoad.IDLE;

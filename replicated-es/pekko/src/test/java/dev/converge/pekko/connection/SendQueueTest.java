@@ -65,6 +65,21 @@ class SendQueueTest {
   }
 
   @Test
+  void a_few_rows_of_one_partition_do_not_wait_for_the_long_message_of_another() {
+    queue.offer(64, new byte[100_000], Traffic.ROWS, 0);
+    queue.offer(64, new byte[10], Traffic.ROWS, 0);
+    queue.offer(65, new byte[100_000], Traffic.ROWS, 0);
+    assertThat(nextKinds()).containsExactly(Kind.ROWS_PART);
+    queue.offer(66, new byte[10], Traffic.ROWS, 0);
+    queue.offer(66, new byte[10], Traffic.ROWS, 0);
+
+    assertThat(nextKinds()).containsExactly(Kind.WHOLE);
+    assertThat(nextKinds()).as("nor does that starve").containsExactly(Kind.ROWS_LAST);
+    queue.dropRows(65);
+    assertThat(drainChannels()).containsExactly(64, 66);
+  }
+
+  @Test
   void partitions_and_the_node_take_turns_with_small_and_with_large_messages() {
     for (int size : new int[] {10, 100_000}) {
       for (int channel : new int[] {64, 64, 64, 127, 127, 1}) {
@@ -106,11 +121,15 @@ class SendQueueTest {
     offer(1, new byte[10]);
     offer(1, new byte[20]);
     assertThat(nextKinds()).containsExactly(Kind.WHOLE, Kind.WHOLE);
-    offer(1, new byte[30]);
-    assertThat(nextKinds()).as("nor does the large one starve").containsExactly(Kind.PART);
-    assertThat(nextKinds()).containsExactly(Kind.WHOLE);
-    assertThat(nextKinds()).containsExactly(Kind.PART);
-    assertThat(nextKinds()).containsExactly(Kind.LAST);
+    for (int i = 0; i < 4 * 32 + 1; i++) {
+      offer(1, new byte[2_044]);
+    }
+    List<Kind> turns = new ArrayList<>();
+    while (queue.bytes() > 0) {
+      turns.add(nextKinds().get(0));
+    }
+    assertThat(turns.subList(0, 5)).as("nor does the large one starve").contains(Kind.PART);
+    assertThat(turns).endsWith(Kind.LAST);
     assertThat(queue.next(Frame.MAX_PAYLOAD)).isNull();
     assertThat(queue.bytes()).isZero();
   }

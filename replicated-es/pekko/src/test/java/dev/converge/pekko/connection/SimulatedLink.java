@@ -125,6 +125,10 @@ public final class SimulatedLink {
     caller.write();
   }
 
+  public void dropRows(int channel) {
+    caller.connection.dropRows(channel);
+  }
+
   public LinkLoad loadAtSender() {
     return caller.connection.load(caller.now());
   }

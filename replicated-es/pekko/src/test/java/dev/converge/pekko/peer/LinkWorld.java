@@ -385,6 +385,14 @@ final class LinkWorld {
       }
 
       @Override
+      public void dropRows(String peer) {
+        SimulatedLink out = links.get(index() + "-" + indexOf(peer));
+        if (out != null) {
+          out.dropRows(0);
+        }
+      }
+
+      @Override
       public LinkLoad load(String peer) {
         SimulatedLink out = links.get(index() + "-" + indexOf(peer));
         SimulatedLink in = links.get(indexOf(peer) + "-" + index());

@@ -35,6 +35,13 @@ class NarrowLinkSimulationTest {
                   write(world, 10_000, 100, 0);
                   world.cut(0, 2);
                 })),
+    CATCH_UP_WITH_A_RESTART(
+        world -> {
+          whileAway(world, () -> write(world, 8_000, 100, 0));
+          world.run(1_000);
+          world.node(2).crash();
+          world.node(2).start();
+        }),
     BURST(world -> write(world, 10_000, 100, 0)),
     BURST_AT_ALL_NODES(world -> write(world, 9_000, 100, 0, 1, 2));
 
