@@ -75,9 +75,11 @@ final class DistantCluster implements AutoCloseable {
     nodes.network().cut(DISTANT, true);
     isCut = true;
     await(
-        "the distant node is suspended",
+        "the distant node is suspended in each partition",
         PATIENCE,
-        () -> get(NEAR, "/v1/replicas").findValuesAsText("suspended").contains("true"));
+        () ->
+            get(NEAR, "/v1/replicas").findValues("members").stream()
+                .allMatch(members -> members.findValuesAsText("suspended").contains("true")));
   }
 
   /** Replaces the distant node by an empty one, which does not reach the others yet. */

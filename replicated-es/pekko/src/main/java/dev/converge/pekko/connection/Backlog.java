@@ -6,7 +6,7 @@ final class Backlog {
   static final long NOTICED_AFTER = 100;
 
   /** Bridges the pause between a response and the next one. */
-  private static final long HELD_FOR = 500;
+  private static final long HELD_FOR = 1_500;
 
   private boolean isWaiting;
   private long heldUntil = Long.MIN_VALUE;

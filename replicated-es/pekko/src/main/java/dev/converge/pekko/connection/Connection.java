@@ -270,7 +270,7 @@ final class Connection {
     return new LinkLoad(
         isCaller && rows.isRecent(now),
         isCaller && bulk.isRecent(now),
-        !isCaller && rows.isRecent(now),
+        !isCaller && (rows.isRecent(now) || rowParts.bytes > 0),
         !isCaller && bulk.isRecent(now),
         window == null ? 0 : window.roundTrip(now),
         window == null ? 0 : window.minRoundTrip());

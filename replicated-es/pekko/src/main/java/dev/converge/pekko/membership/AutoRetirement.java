@@ -152,6 +152,8 @@ final class AutoRetirement {
     Map<ReplicaId, Promise> progress = new TreeMap<>();
     members.forEach(member -> progress.put(member, logs.progressOf(member)));
     progress.remove(context.self());
+    // One large row can take longer than the limit, and would again after the member's return.
+    progress.keySet().removeIf(member -> context.link.isBacklogged(member.name()));
     stalls.observe(progress, logs.needed(), context.nanos());
     return stalls.stalledFor(limit);
   }

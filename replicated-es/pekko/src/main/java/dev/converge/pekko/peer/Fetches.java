@@ -31,8 +31,11 @@ final class Fetches {
   /** The most logs in one request. */
   static final int MAX_LOGS = 64;
 
-  /** The size of a first page from another peer, which the origin may be about to send too. */
+  /** Up to so many missing rows, waiting for a silent origin costs more than a duplicate. */
   private static final int FEW_ROWS = 256;
+
+  /** The size of a first page from another peer, which the origin may be about to send too. */
+  private static final int FIRST_PAGE_ROWS = 16;
 
   private static final int ATTEMPTS_AT_ORIGIN = 2;
 
@@ -46,7 +49,7 @@ final class Fetches {
     long notBefore;
 
     /** The size of the next page from another peer; it grows while responses are quick. */
-    long pageRows = FEW_ROWS;
+    long pageRows = FIRST_PAGE_ROWS;
 
     /** The peer of the last request, whether that is the origin, and whether it has responded. */
     String asked = "";
@@ -135,7 +138,7 @@ final class Fetches {
       want.isAnswered = true;
       if (receiver.end(entry.getKey()) > entry.getValue().after()) {
         if (!want.isOriginAsked && now < want.quickUntil) {
-          want.pageRows = Math.min(maxRows, 2 * want.pageRows);
+          want.pageRows = Math.min(maxRows, 4 * want.pageRows);
         }
         want.attempts = 0;
         want.notBefore = now;
@@ -255,7 +258,7 @@ final class Fetches {
     long dueAt =
         writer == null
             ? othersDueAt
-            : want.since + timing.fetchAfter() + writer.getValue().load().minRoundTrip();
+            : want.since + timing.fetchAfter() + writer.getValue().load().roundTrip();
     if (now < want.notBefore || (!target.isGoal() && now < dueAt)) {
       return;
     }
@@ -264,7 +267,8 @@ final class Fetches {
         writer != null
             && want.attempts < ATTEMPTS_AT_ORIGIN
             && (want.attempts == 0 || want.isAnswered)
-            && (target.upTo() - end > FEW_ROWS || writer.getValue().load().receivesRows());
+            && (target.upTo() - end > FEW_ROWS
+                || sources.values().stream().anyMatch(source -> source.load().receivesRows()));
     String peer =
         writer != null && mayBeSlow ? writer.getKey() : choose(origin, end, target, want, sources);
     if (peer == null || pending.containsKey(peer)) {

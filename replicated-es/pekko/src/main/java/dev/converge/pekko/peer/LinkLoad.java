@@ -2,12 +2,13 @@ package dev.converge.pekko.peer;
 
 /**
  * The present use of the link to a peer, by all its channels. A flag is set while such messages
- * wait for the link, and for about a second afterwards. They are then slow, not lost, so a timeout
- * should not count that time. A link that keeps up has no flag set.
+ * wait for the link, and for about two seconds afterwards. They are then slow, not lost, so a
+ * timeout should not count that time. A link that keeps up has no flag set.
  *
  * @param sendsRows whether {@link Traffic#ROWS} wait at this node
  * @param sendsBulk whether {@link Traffic#BULK} messages wait at this node
- * @param receivesRows whether rows wait at the peer; releases up to 0.6.0 do not report this
+ * @param receivesRows whether rows wait at the peer, or have partly arrived; releases up to 0.6.0
+ *     do not report this
  * @param receivesBulk whether bulk messages wait at the peer; likewise
  * @param roundTrip the latest round trip of the network, in milliseconds; 0 if unknown
  * @param minRoundTrip the round trip without queueing; 0 if unknown

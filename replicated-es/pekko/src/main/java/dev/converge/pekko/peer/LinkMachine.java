@@ -432,7 +432,7 @@ final class LinkMachine {
       return;
     }
     peer.takesPushes = takesPushes(progress);
-    peer.sender.acked(ownLsn, now, effects.load(peer.name).minRoundTrip());
+    peer.sender.acked(ownLsn, now, effects.load(peer.name));
     membership.told(from, progress.epoch(), progress.confirmed(), progress.promises());
     if (sendable < last) {
       sendIfDue(now);

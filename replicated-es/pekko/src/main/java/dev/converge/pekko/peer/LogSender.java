@@ -41,6 +41,15 @@ final class LogSender {
    */
   static final int MAX_WINDOWS = 6;
 
+  /** The least window and chunk; less would compress badly. */
+  private static final long MIN_BYTES = 16 << 10;
+
+  /**
+   * The milliseconds for which a window should keep a narrow link busy. A new row waits behind the
+   * window, and a restart of the peer wastes it.
+   */
+  private static final long NARROW_WINDOW = 2_000;
+
   /** A chunk, and the number of windows that were in flight with it. */
   private record Sent(long upTo, long bytes, int rows, long at, double windows) {}
 
@@ -76,7 +85,7 @@ final class LogSender {
   private long barrier;
 
   /** The number of windows that may be in flight. */
-  private double windows = 1;
+  private double windows;
 
   private double roundTrip = -1;
 
@@ -116,16 +125,16 @@ final class LogSender {
     bytes = 0;
     rows = 0;
     batchEnd = 0;
-    windows = 1;
+    windows = Math.min(1, 2 * minWindows());
     next = acked + 1;
   }
 
-  /**
-   * Records that the peer has stored the local log up to {@code lsn}.
-   *
-   * @param networkRoundTrip the link's round trip without queueing
-   */
-  void acked(long lsn, long now, long networkRoundTrip) {
+  private double minWindows() {
+    return Math.min(1, (double) MIN_BYTES / limits.windowBytes());
+  }
+
+  /** Records that the peer has stored the local log up to {@code lsn}. */
+  void acked(long lsn, long now, LinkLoad link) {
     if (!isUp || lsn <= acked) {
       return;
     }
@@ -141,11 +150,20 @@ final class LogSender {
     if (newest != null) {
       long took = now - newest.at();
       roundTrip = roundTrip < 0 ? took : 0.875 * roundTrip + 0.125 * took;
-      // One window keeps the peer's journal busy. Those in the network come on top, twice, so that
-      // the rate can grow.
-      double inNetwork =
-          newest.windows() * networkRoundTrip / Math.max(1, Math.max(took, networkRoundTrip));
-      windows = Math.min(MAX_WINDOWS, 1 + 2 * inNetwork);
+      resize(newest.windows(), Math.max(1, took), link);
+    }
+  }
+
+  /** Sizes the window from the number of them that the peer has stored in so many milliseconds. */
+  private void resize(double used, long took, LinkLoad link) {
+    long network = link.minRoundTrip();
+    // One window keeps the peer's journal busy. Those in the network come on top, twice, so that
+    // the rate can grow.
+    double enough = Math.min(MAX_WINDOWS, 1 + 2 * used * network / Math.max(took, network));
+    windows = Math.min(enough, Math.max(windows, 2 * used));
+    if (link.sendsRows()) {
+      windows =
+          Math.max(minWindows(), Math.min(windows, used * (NARROW_WINDOW + 2 * network) / took));
     }
   }
 
@@ -175,10 +193,13 @@ final class LogSender {
       return null;
     }
     int maxRows = Math.min(windowRows() - rows, limits.pageRows());
-    long maxBytes = Math.min(limits.chunkBytes(), Math.max(1, windowBytes() - bytes));
+    long chunkBytes = Math.min(limits.chunkBytes(), Math.max(MIN_BYTES, windowBytes() / 4));
+    long maxBytes =
+        Math.min(
+            chunkBytes, Math.max(Math.min(MIN_BYTES, limits.windowBytes()), windowBytes() - bytes));
     if (!hasRoom()) {
       maxRows = (int) Math.min(batchEnd - next + 1, limits.pageRows());
-      maxBytes = limits.chunkBytes();
+      maxBytes = chunkBytes;
     }
     List<LogRow> chunk = recent.from(self, next, last, maxRows, maxBytes);
     if (chunk.isEmpty()) {
@@ -209,7 +230,7 @@ final class LogSender {
   }
 
   private int windowRows() {
-    return (int) (windows * limits.windowRows());
+    return (int) (Math.max(1, windows) * limits.windowRows());
   }
 
   /**
@@ -262,7 +283,7 @@ final class LogSender {
         Math.max((double) bytes / limits.windowBytes(), (double) rows / limits.windowRows());
     underWay.add(new Sent(upTo, size, chunk.size(), now, used));
     next = upTo + 1;
-    boolean mayFill = used >= 1; // only then is it worth decoding the row
+    boolean mayFill = used >= minWindows(); // only then is it worth decoding the row
     batchEnd = mayFill ? upTo + BatchMark.following(chunk.get(chunk.size() - 1)) : 0;
     if (!page.isEmpty() && page.get(page.size() - 1).lsn() <= upTo) {
       page = List.of();

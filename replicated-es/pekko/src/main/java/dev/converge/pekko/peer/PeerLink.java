@@ -416,6 +416,12 @@ public final class PeerLink implements LinkSide, AutoCloseable {
   }
 
   @Override
+  public boolean isBacklogged(String peer) {
+    LinkLoad load = transport.load(peer);
+    return load.sendsRows() || load.receivesRows();
+  }
+
+  @Override
   public long sessionOf(String peer) {
     Peer found = machine.peer(peer);
     return found == null ? 0 : found.peering.session();

@@ -28,6 +28,11 @@ public interface LinkSide {
   /** Returns a number that identifies the peer's running replica; 0 if it is unreachable. */
   long sessionOf(String peer);
 
+  /** Returns whether rows wait for a narrow link to or from that peer. */
+  default boolean isBacklogged(String peer) {
+    return false;
+  }
+
   /**
    * A peer's wall clock.
    *

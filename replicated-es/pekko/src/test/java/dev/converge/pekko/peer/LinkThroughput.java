@@ -92,7 +92,7 @@ public final class LinkThroughput {
         if (batch != null) {
           log.commit(batch);
           receiver.stored();
-          sender.acked(log.held().get(A), 0, 0);
+          sender.acked(log.held().get(A), 0, LinkLoad.IDLE);
         }
       }
     }

@@ -55,14 +55,14 @@ class LogSenderTest {
     commit(20);
     sender.start(0);
     assertThat(pump(0)).containsExactly(1L, 2L, 3L, 4L, 5L, 6L);
-    sender.acked(2, 10, 0);
+    sender.acked(2, 10, LinkLoad.IDLE);
     assertThat(pump(10)).containsExactly(7L, 8L);
-    sender.acked(1, 20, 0);
+    sender.acked(1, 20, LinkLoad.IDLE);
     assertThat(pump(20)).isEmpty();
-    sender.acked(8, 30, 0);
+    sender.acked(8, 30, LinkLoad.IDLE);
     assertThat(pump(30)).hasSize(6);
     commit(10);
-    sender.acked(20, 40, 0);
+    sender.acked(20, 40, LinkLoad.IDLE);
     assertThat(pump(40)).containsExactly(21L, 22L, 23L, 24L, 25L, 26L);
     assertThat(sender.bytes()).isPositive();
   }
@@ -94,9 +94,31 @@ class LogSenderTest {
       List<Long> sent = pump(now);
       windows.add(sent.size());
       now += took;
-      sender.acked(sent.get(sent.size() - 1), now, 250);
+      sender.acked(
+          sent.get(sent.size() - 1), now, new LinkLoad(false, false, false, false, 250, 250));
     }
-    assertThat(windows).containsExactly(6, 18, 36, 36, 6);
+    assertThat(windows).containsExactly(6, 12, 24, 36, 6);
+  }
+
+  @Test
+  void the_window_holds_two_seconds_of_a_narrow_link() {
+    RecentRows rows = new RecentRows(16 << 20);
+    LogSender narrow = new LogSender(A, rows, LinkSettings.DEFAULT);
+    for (int lsn = 1; lsn <= 5_000; lsn++) {
+      rows.add(TestRows.row(A, lsn, VersionVector.empty(), new byte[1_000]));
+    }
+    narrow.start(0);
+    long now = 0;
+    for (int round = 0; round < 8; round++) {
+      long upTo = 0;
+      for (Step step = narrow.step(now, 5_000); step != null; step = narrow.step(now, 5_000)) {
+        List<LogRow> chunk = ((Step.Send) step).rows();
+        upTo = chunk.get(chunk.size() - 1).lsn();
+      }
+      assertThat(narrow.bytes()).isBetween(round < 3 ? 32_000L : 128_000L, 128_000L + 33_000);
+      now += narrow.bytes() / 64;
+      narrow.acked(upTo, now, new LinkLoad(true, false, false, false, 200, 0));
+    }
   }
 
   @Test
@@ -154,7 +176,7 @@ class LogSenderTest {
     assertThat(sender.step(2, last)).isNull();
 
     assertThat(sender.step(60_000, last)).isNull();
-    sender.acked(5, 60_001, 0);
+    sender.acked(5, 60_001, LinkLoad.IDLE);
     assertThat(step(60_001)).isEqualTo(new Step.Read(5));
   }
 
@@ -172,7 +194,7 @@ class LogSenderTest {
     List<LogRow> first = ((Step.Send) java.util.Objects.requireNonNull(one.step(0, 3))).rows();
     assertThat(lsns(first)).containsExactly(1L);
     assertThat(one.step(0, 3)).isNull();
-    one.acked(1, 5, 0);
+    one.acked(1, 5, LinkLoad.IDLE);
     assertThat(one.step(5, 3)).isInstanceOf(Step.Send.class);
   }
 }
