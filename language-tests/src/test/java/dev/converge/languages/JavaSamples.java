@@ -221,6 +221,8 @@ final class JavaSamples {
 
   record VavrOrdered(io.vavr.collection.Map<String, Integer> all) {}
 
+  record VavrSorted(io.vavr.collection.SortedSet<Integer> least) {}
+
   record VavrReversed(io.vavr.collection.SortedSet<Integer> best) {}
 
   record Persistent(PSequence<Integer> last, PMap<String, Integer> all) {}
@@ -369,6 +371,11 @@ final class JavaSamples {
                 VavrOrdered.class,
                 () -> new VavrOrdered(LinkedHashMap.empty()),
                 (it, n) -> new VavrOrdered(it.all().remove("" + n % 5).put("" + n % 5, n)))
+            .with(new VavrModule()),
+        of(
+                VavrSorted.class,
+                () -> new VavrSorted(TreeSet.empty()),
+                (it, n) -> new VavrSorted(it.least().add(n).takeRight(3)))
             .with(new VavrModule()),
         of(
                 VavrReversed.class,

@@ -40,10 +40,9 @@ class StoredClassesTest {
   private static final Duration LIMIT = Duration.ofSeconds(Long.getLong("tests.await", 480));
   private static final String ID = "a";
 
-  /** These get no snapshots, or are refused. Pekko gets them wrong, except for the first. */
+  /** These get no snapshots, or are refused. Pekko gets them wrong. */
   private static final List<String> SAFE_PATH =
       List.of(
-          "scala.Linked-state", // a ListBuffer modifies the cells of a List, so it has no safe copy
           "Evicting-state",
           "GuavaReversed-state",
           "GuavaReversed-event",
@@ -123,8 +122,7 @@ class StoredClassesTest {
     void check() {
       if (failure != null) {
         throw new AssertionError(failure);
-      } else if (!SAFE_PATH.contains(type.name())
-          || (isRightInPekko && SAFE_PATH.indexOf(type.name()) > 0)) {
+      } else if (!SAFE_PATH.contains(type.name()) || isRightInPekko) {
         assertThat(refusal).as("refusal").isNull();
         assertThat(isCompacted).as("compacted").isTrue();
 

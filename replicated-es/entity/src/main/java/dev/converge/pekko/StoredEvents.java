@@ -27,7 +27,8 @@ public final class StoredEvents {
     if (accepted == Revision.Losses.ALL) {
       warnings.accept(loss.message() + ". It is stored because of warnOnLossyEvents()");
     } else if (accepted == Revision.Losses.NONE) {
-      throw new WireException(loss.message() + ". It is refused because of strict()", null);
+      throw new WireException(
+          loss.message() + (loss.isTolerated() ? ". It is refused because of strict()" : ""), null);
     } else if (loss.isTolerated()) {
       warnings.accept(
           loss.message() + ". Handlers get it as it is stored; a strict() type would refuse it");

@@ -1,5 +1,7 @@
 package dev.converge.pekko.codec;
 
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -9,6 +11,7 @@ import dev.converge.pekko.wire.TypeGraph;
 import dev.converge.pekko.wire.WireException;
 import java.io.IOException;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +26,13 @@ import org.jspecify.annotations.Nullable;
 public record BoundSerializers(@Nullable ActorSerializers actors, JavaType type) {
   private static final String MARK = "@pekko";
   private static final byte[] PREFIX = {(byte) 0x84, 0x66, '@', 'p', 'e', 'k', 'k', 'o'};
+  private static final List<JsonToken> TOKENS =
+      List.of(
+          JsonToken.START_ARRAY,
+          JsonToken.VALUE_STRING,
+          JsonToken.VALUE_NUMBER_INT,
+          JsonToken.VALUE_STRING,
+          JsonToken.VALUE_EMBEDDED_OBJECT);
 
   /** Returns false if no serializer can do better, which saves plain records a second check. */
   boolean mayNeed(Object value, TypeGraph graph) {
@@ -39,7 +49,20 @@ public record BoundSerializers(@Nullable ActorSerializers actors, JavaType type)
   }
 
   boolean wrote(byte[] bytes) {
-    return actors != null && Arrays.equals(PREFIX, Arrays.copyOf(bytes, PREFIX.length));
+    if (actors == null || !Arrays.equals(PREFIX, Arrays.copyOf(bytes, PREFIX.length))) {
+      return false;
+    }
+    // An application's own list may start with the mark too.
+    try (JsonParser in = Cbor.MAPPER.createParser(bytes)) {
+      for (JsonToken expected : TOKENS) {
+        if (in.nextToken() != expected) {
+          return false;
+        }
+      }
+      return true;
+    } catch (IOException reportedByDecoder) {
+      return false;
+    }
   }
 
   /** Returns null if no serializer is bound to the value. */

@@ -20,7 +20,6 @@ import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
 import dev.converge.pekko.value.Differences;
 import dev.converge.pekko.wire.CodecSettings;
-import dev.converge.pekko.wire.Obstacles;
 import dev.converge.pekko.wire.ReplyRefs;
 import dev.converge.pekko.wire.TypeGraph;
 import dev.converge.pekko.wire.WireException;
@@ -223,10 +222,17 @@ public abstract class Cbor<E> {
     }
     String serious = ((Cbor<E>) codec).differences(event, decoded, true);
     String what = "an event of class " + event.getClass().getName();
+    boolean isTolerated = serious == null;
+    String place = serious == null ? difference : serious;
+    TypeGraph graph = ((Cbor<E>) codec).graph();
+    String serializer =
+        Differences.serializerOfLoss(
+            Differences.Mode.EVENT, event, decoded, !isTolerated, graph.fields());
     return new Loss(
-        PrivateFields.loss(what, serious == null ? difference : serious, serious == null)
-            + (serious == null ? "" : ((Cbor<E>) codec).graph().advice()),
-        serious == null);
+        serializer != null
+            ? PrivateFields.lossBy(serializer, what, place)
+            : PrivateFields.loss(what, place, isTolerated) + (isTolerated ? "" : graph.advice()),
+        isTolerated);
   }
 
   private byte[] encode(ObjectWriter with, E event) {
@@ -265,14 +271,14 @@ public abstract class Cbor<E> {
       return event;
     } catch (IOException e) {
       throw new WireException(
-          "cannot decode " + name() + ": " + DecodingErrors.explain(e, bytes) + graph().advice(),
+          "cannot decode " + name() + ": " + DecodingErrors.explain(e, bytes) + graph().advice(e),
           e);
     }
   }
 
   private String advice() {
     String advice = graph().advice();
-    return advice.isEmpty() ? ". If the class is a library's, " + Obstacles.MODULE : advice;
+    return advice.isEmpty() ? ". If the class is a library's, " + graph().moduleAdvice() : advice;
   }
 
   private String name() {

@@ -98,7 +98,7 @@ public abstract class CborStates<S> {
     this.bound = new BoundSerializers(settings.actors(), type);
     this.forms =
         settings.lazily(
-            () -> formsOf(TypeGraph.of(MAPPER, type, TypeGraph.Use.DATA, settings), IN_ORDER));
+            () -> formsOf(TypeGraph.of(MAPPER, type, TypeGraph.Use.STATES, settings), IN_ORDER));
     this.withPrivate = settings.lazily(this::createWithPrivate);
     this.compared = settings.lazily(this::createCompared);
     this.withoutAbsent = settings.lazily(this::createWithoutAbsent);
@@ -400,9 +400,14 @@ public abstract class CborStates<S> {
     if (difference != null || (!same(bytes, again) && !same(canonical(state), canonical(back)))) {
       boolean isTolerated =
           difference != null && differences(Differences.Mode.STATE, state, back, true) == null;
+      String place = difference == null ? "it" : difference;
+      String serializer =
+          Differences.serializerOfLoss(
+              Differences.Mode.STATE, state, back, isTolerant, graph().fields());
       throw new WireException(
-          loss(difference == null ? "it" : difference, isTolerated)
-              + (isTolerated ? "" : graph().advice()),
+          serializer != null
+              ? PrivateFields.lossBy(serializer, "a state of type " + name(), place)
+              : loss(place, isTolerated) + (isTolerated ? "" : graph().advice()),
           null);
     }
     return bytes;
@@ -475,7 +480,7 @@ public abstract class CborStates<S> {
               + name()
               + ": "
               + DecodingErrors.explain(e, bytes)
-              + graph().advice(),
+              + graph().advice(e),
           e);
     }
   }

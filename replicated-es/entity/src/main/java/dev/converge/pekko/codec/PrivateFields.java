@@ -63,6 +63,15 @@ public final class PrivateFields extends NopAnnotationIntrospector {
     }
   }
 
+  /** Describes a loss in a class that a module handles. */
+  static String lossBy(String serializer, String what, String difference) {
+    return (what + " would lose information: " + difference + " is decoded as another value.")
+        + (" A module writes it with "
+            + serializer
+            + ", so make that serializer and its deserializer")
+        + " keep the field. If it is only a cache, mark it transient, or @JsonIgnore in a mix-in";
+  }
+
   /** Describes a loss, with the remedies for those that are tolerated, or for the others. */
   static String loss(String what, String difference, boolean isTolerated) {
     return (what + " would lose information: " + difference + " is decoded as another value.")

@@ -30,6 +30,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The fields that hold the data of a class: all but those that are transient or ignored.
@@ -225,15 +226,25 @@ public record DataFields(
       Shape.Kind kind = Shape.of(raw).kind;
       return kind == Shape.Kind.JSON
           || (kind == Shape.Kind.OBJECT && !raw.getName().matches("(com\\.google|scala)\\..*"))
-          || (this != PLAIN && hasSerializer(type));
+          || (this != PLAIN && serializer(type) != null);
     }
 
-    private boolean hasSerializer(JavaType type) {
+    /** Returns the name of the serializer that a module has for a class; null if none has. */
+    @Nullable String serializerOfModule(Class<?> raw) {
+      JavaType type = mapper.constructType(raw);
+      JsonSerializer<?> writer = PLAIN.serializer(type) == null ? serializer(type) : null;
+      return writer == null ? null : writer.getClass().getName();
+    }
+
+    /** Returns null for a class that is written as its properties. */
+    private @Nullable JsonSerializer<?> serializer(JavaType type) {
       try {
         JsonSerializer<?> writer = mapper.getSerializerProviderInstance().findValueSerializer(type);
-        return !(writer instanceof BeanSerializerBase || writer instanceof UnknownSerializer);
+        return writer instanceof BeanSerializerBase || writer instanceof UnknownSerializer
+            ? null
+            : writer;
       } catch (JsonMappingException none) {
-        return false;
+        return null;
       }
     }
   }

@@ -94,8 +94,12 @@ final class DecodedCollections {
   static boolean lookAlike(Object one, Object decoded) {
     return (one instanceof Set) == (decoded instanceof Set)
         && (one instanceof PriorityQueue) == (decoded instanceof PriorityQueue)
-        && isNatural(comparator(one)) == isNatural(comparator(decoded))
+        && looksNatural(comparator(one)) == looksNatural(comparator(decoded))
         && hasAccessOrder(one) == hasAccessOrder(decoded);
+  }
+
+  private static boolean looksNatural(@Nullable Object order) {
+    return order == null || order.getClass().getName().contains("NaturalOrder");
   }
 
   private static boolean addAlike(Object container, Object backing, Object decoded) {
@@ -123,7 +127,26 @@ final class DecodedCollections {
   }
 
   private static boolean isNatural(@Nullable Object order) {
-    return order == null || order.getClass().getName().matches(".*Natural(Order|Comparator).*");
+    return order == null
+        || (order instanceof Comparator<?> comparator && onlyCallsCompareTo(comparator));
+  }
+
+  /** Probes only likely orders, such as a module's lambda: others may treat some classes apart. */
+  @SuppressWarnings("unchecked") // one for a certain class throws
+  private static boolean onlyCallsCompareTo(Comparator<?> order) {
+    Shape shape = Shape.of(order.getClass());
+    boolean isLambda = shape.isOfLibrary && shape.type.isSynthetic() && shape.fields.isEmpty();
+    if (!isLambda && !shape.type.getName().matches(".*Natural(Order|Comparator).*")) {
+      return false;
+    }
+    int answer = 0x5eed;
+    Comparable<Object> first = other -> answer;
+    Comparable<Object> second = other -> -answer;
+    try {
+      return ((Comparator<Object>) order).compare(first, second) == answer;
+    } catch (RuntimeException isForOtherClasses) {
+      return false;
+    }
   }
 
   @SuppressWarnings("unchecked") // the probe is discarded

@@ -54,6 +54,9 @@ public final class Differences {
   /** The innermost field that contains the difference. */
   private @Nullable Field field;
 
+  /** The classes around that field, from the inside. */
+  private final List<Class<?>> holders = new ArrayList<>(0);
+
   /**
    * Whether the present part is known to have been written, so that its own encoding can be
    * trusted.
@@ -109,6 +112,23 @@ public final class Differences {
     return search.lost == null || mode == Mode.REPEATED
         ? place
         : place + ", which holds a " + search.lost.getName() + ",";
+  }
+
+  /** Names the serializer of a module that wrote the part that differs; null if there is none. */
+  public static @Nullable String serializerOfLoss(
+      Mode mode, Object one, Object decoded, boolean isTolerant, DataFields.Catalog catalog) {
+    Differences search = new Differences(mode, shapeOfState(one).isModified, isTolerant, catalog);
+    try {
+      return search.same(one, decoded) || search.field == null
+          ? null
+          : search.holders.stream()
+              .map(catalog::serializerOfModule)
+              .filter(Objects::nonNull)
+              .reduce((inner, outer) -> outer)
+              .orElse(null);
+    } catch (IllegalArgumentException | StackOverflowError reportedByFind) {
+      return null;
+    }
   }
 
   static String place(@Nullable Field field, Object root) {
@@ -187,24 +207,30 @@ public final class Differences {
     boolean wasUnboxed = isUnboxed;
     isUnboxed = true;
     try {
-      if (left == null || right == null) {
+      if (left == null || right == null || hasMoreThan(left, one, right, other)) {
         return shape.type == other.getClass()
             && shape.fields.stream()
                 .allMatch(it -> same(Shape.read(it, one), Shape.read(it, other)));
       }
       boolean areRelated = DecodedCollections.areRelated(one, other);
-      // A function, such as a map's default, is information besides the elements.
       boolean hasOnlyElements =
-          mode != Mode.STATE
-              && one.equals(other)
-              && shape.fields.stream()
-                  .noneMatch(it -> it.getType().getName().startsWith("scala.Function"));
-      return left.size() == right.size()
-          && (areRelated || hasOnlyElements)
-          && sameElements(left, right, areRelated && Libraries.isSetOrMap(shape.type), other);
+          mode != Mode.STATE && one.equals(other) && !Libraries.hasFunction(shape.fields);
+      boolean isSame =
+          left.size() == right.size()
+              && (areRelated || hasOnlyElements)
+              && sameElements(left, right, areRelated && Libraries.isSetOrMap(shape.type), other);
+      if (!isSame && !areRelated && field == null) {
+        lost = shape.type; // its elements are only in another order
+      }
+      return isSame;
     } finally {
       isUnboxed = wasUnboxed;
     }
+  }
+
+  /** Tells a structure with more than its elements, such as a tree or the left of an either. */
+  private static boolean hasMoreThan(List<?> elements, Object one, List<?> others, Object other) {
+    return !Shape.of(one.getClass()).isBuffer && elements.equals(others) && !one.equals(other);
   }
 
   /** An object that occurs twice is decoded as two, and a modification would reach only one. */
@@ -410,11 +436,16 @@ public final class Differences {
       wasWritten = wasHolderWritten;
       mayChange = mayHolderChange;
       if (!isSame) {
-        field = field == null ? each : field;
+        if (field == null) {
+          field = each;
+          holders.clear();
+        }
+        holders.add(one.getClass());
         return false;
       }
     }
     lost = null;
+    holders.clear();
     field =
         mode == Mode.REPEATED
             ? null

@@ -1,10 +1,13 @@
 package dev.converge.pekko.value;
 
+import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
@@ -47,7 +50,7 @@ public final class Libraries {
     return UNORDERED.computeIfAbsent(type, it -> implementsAny(it, "Set|Map|Multimap"));
   }
 
-  private static boolean implementsAny(@Nullable Class<?> type, String names) {
+  static boolean implementsAny(@Nullable Class<?> type, String names) {
     return type != null
         && ((type.isInterface() && type.getSimpleName().matches(names))
             || implementsAny(type.getSuperclass(), names)
@@ -67,26 +70,57 @@ public final class Libraries {
             .allMatch(it -> Immutability.isProved(isSet || it == null ? it : call(it, "_1")));
   }
 
+  /** Returns whether a structure has a function, which is information besides its elements. */
+  static boolean hasFunction(List<Field> fields) {
+    return fields.stream().anyMatch(it -> it.getType().getName().startsWith("scala.Function"));
+  }
+
+  /** Returns the elements of a {@linkplain Shape#isRefilled buffer}, or its keys and values. */
+  static Object[] parts(Object buffer) {
+    Stream<@Nullable Object> all = Objects.requireNonNull(elements(buffer)).stream();
+    return (isMap(buffer)
+            ? all.map(Objects::requireNonNull)
+                .flatMap(it -> Stream.of(call(it, "_1"), call(it, "_2")))
+            : all)
+        .toArray();
+  }
+
+  /** Replaces the {@link #parts} of a buffer, and throws unless it keeps their order. */
+  static void refill(Object buffer, Object[] parts) {
+    int width = isMap(buffer) ? 2 : 1;
+    call(buffer, "clear");
+    for (int i = 0; i < parts.length; i += width) {
+      call(buffer, width == 2 ? "update" : "addOne", Arrays.copyOfRange(parts, i, i + width));
+    }
+    Parts.require(Arrays.equals(parts, parts(buffer)));
+  }
+
+  private static boolean isMap(Object value) {
+    return isSetOrMap(value.getClass()) && !isSet(value.getClass());
+  }
+
   /** Returns what sorts a collection; null if nothing does. */
   static @Nullable Object order(Object value) {
     Object comparator = call(value, "comparator");
     return comparator != null || value instanceof Collection ? comparator : call(value, "ordering");
   }
 
-  private static @Nullable Object call(Object target, String name) {
+  private static @Nullable Object call(Object target, String name, Object... arguments) {
     Optional<Method> method =
         METHODS.computeIfAbsent(
             List.of(target.getClass(), name),
             key ->
                 Stream.of(target.getClass().getMethods())
-                    .filter(it -> it.getName().equals(name) && it.getParameterCount() == 0)
+                    .filter(
+                        it ->
+                            it.getName().equals(name) && it.getParameterCount() == arguments.length)
                     .findAny());
     try {
       if (!method.isPresent()) {
         return null;
       }
       method.get().setAccessible(true);
-      return method.get().invoke(target);
+      return method.get().invoke(target, arguments);
     } catch (ReflectiveOperationException | RuntimeException e) {
       throw new IllegalArgumentException(target.getClass().getName() + " cannot be inspected", e);
     }

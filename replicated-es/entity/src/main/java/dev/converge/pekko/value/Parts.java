@@ -50,6 +50,8 @@ final class Parts {
     require(shape.kind != Shape.Kind.OPAQUE);
     if (value instanceof Object[] elements) {
       return Arrays.copyOf(elements, elements.length, Object[].class);
+    } else if (shape.isRefilled) {
+      return Libraries.parts(value);
     } else if (shape.isView) {
       Object[] parts = SerialForm.of(value).parts().toArray();
       // Any other part is the serialized form of an object that is out of reach.
@@ -103,6 +105,12 @@ final class Parts {
     Class<?> type = shape.type;
     if (value instanceof Object[] elements) {
       return Array.newInstance(type.getComponentType(), elements.length);
+    } else if (shape.isRefilled) {
+      Object clone = cloned(value);
+      Object order = Libraries.order(value);
+      require(clone != value && clone.getClass() == type);
+      require(Libraries.order(clone) == order && Immutability.isProved(order));
+      return clone;
     } else if (shape.kind != Shape.Kind.CONTAINER) {
       return shape.constructor == null ? allocate(type) : null;
     } else if (shape.isReadOnly || shape.isView || value instanceof Map.Entry) {
@@ -148,6 +156,8 @@ final class Parts {
     int first = shape.fields.size();
     if (target instanceof Object[] elements) {
       System.arraycopy(parts, 0, elements, 0, parts.length);
+    } else if (shape.isRefilled) {
+      Libraries.refill(target, parts);
     } else if (shape.kind == Shape.Kind.CONTAINER && target instanceof Map map) {
       map.clear();
       for (int i = first; i < parts.length; i += 2) {

@@ -75,10 +75,13 @@ final class Shape {
               + "|kotlinx\\.collections\\.immutable|com\\.google\\.protobuf"
               + "|dev\\.converge\\.(crdt|engine))\\..*");
 
-  /** The mutable collections of Scala that share no part with others, so that a copy is safe. */
+  /** Scala's hash tables are copied field by field, because their capacity decides their order. */
+  private static final Pattern TABLES =
+      Pattern.compile("scala\\.collection\\.mutable\\.Hash(Map|Set)(\\$Node)?");
+
+  /** Scala's other mutable collections. Its nested classes are views, which share their content. */
   private static final Pattern BUFFERS =
-      Pattern.compile(
-          "scala\\.collection\\.mutable\\.(ArrayBuffer|ArrayDeque|Queue|Stack|(Linked)?Hash(Map|Set)(\\$\\w*(Node|Entry))?)");
+      Pattern.compile("scala\\.collection\\.mutable\\.(?!\\w*Builder)\\w+");
 
   private static final Pattern PLATFORM =
       Pattern.compile("(javax?|jdk|sun|com\\.sun|android)\\..*");
@@ -137,6 +140,9 @@ final class Shape {
   /** Whether it is a mutable collection of a library, whose fields include spare capacity. */
   final boolean isBuffer;
 
+  /** Whether it is such a collection that is copied by refilling its clone. It has no fields. */
+  final boolean isRefilled;
+
   /** Whether it is no record, and has a constructor without parameters. */
   final boolean isBean;
 
@@ -155,6 +161,10 @@ final class Shape {
     try {
       Class<?> hidden = collectFields(type, fields);
       found = classify(type, hidden);
+      if (found == Kind.OPAQUE && canRefill(type, fields)) {
+        found = Kind.OBJECT;
+        fields.clear();
+      }
       if (found == Kind.OBJECT && (ClassUtil.isRecordType(type) || type.isSynthetic())) {
         canonical = canonical(type, fields);
       }
@@ -177,14 +187,15 @@ final class Shape {
     this.hasEquals = hasEquals(type);
     this.isOfLibrary =
         extendsAny(LIBRARIES, type) || type.getName().matches("(scala|com\\.google\\.common)\\..*");
-    this.isBuffer = found == Kind.OBJECT && matches(BUFFERS, type);
+    this.isRefilled = found == Kind.OBJECT && matches(BUFFERS, type) && fields.isEmpty();
+    this.isBuffer = isRefilled || (found == Kind.OBJECT && matches(TABLES, type));
     this.isBean =
         found == Kind.OBJECT
             && canonical == null
             && Stream.of(type.getDeclaredConstructors())
                 .anyMatch(it -> it.getParameterCount() == 0);
     this.isReadOnly = found != Kind.OPAQUE && matches(READ_ONLY, type);
-    this.isFixed = isReadOnly || isFinal || found == Kind.PERSISTENT;
+    this.isFixed = isReadOnly || (isFinal && !isRefilled) || found == Kind.PERSISTENT;
     this.isView =
         type.getName().matches("java\\.util\\..*\\$.*")
             && isAny(type, Collection.class, Map.class)
@@ -225,12 +236,21 @@ final class Shape {
     } else if (hidden != null) {
       boolean isComparator = matches(READ_ONLY, type) && isAny(type, Serializable.class);
       return isContainer(hidden) || isComparator ? Kind.CONTAINER : Kind.OPAQUE;
-    } else if (matches(BUFFERS, type)) {
+    } else if (matches(TABLES, type)) {
       return Kind.OBJECT;
     } else if (extendsAny(LIBRARIES, type)) {
       return libraryKind(type);
     }
     return extendsAny(FRAMEWORKS, type) ? Kind.OPAQUE : Kind.OBJECT;
+  }
+
+  /** A function, such as a map's default, could refer to a part of the original. */
+  private static boolean canRefill(Class<?> type, List<Field> fields) {
+    return matches(BUFFERS, type)
+        && hasEquals(type)
+        && Libraries.implementsAny(type, "Growable")
+        && Libraries.implementsAny(type, "Cloneable")
+        && !Libraries.hasFunction(fields);
   }
 
   /** Tells a library's values and their nodes from its builders and iterators. */

@@ -128,7 +128,7 @@ public final class FoundModules extends Module {
           BeanDescription bean =
               PLAIN.getDeserializationConfig().introspect(PLAIN.constructType(it));
           AnnotationIntrospector none = AnnotationIntrospector.nopInstance();
-          Obstacles.Obstacle obstacle = Obstacles.of(PLAIN, bean.getType());
+          Obstacles.Obstacle obstacle = Obstacles.of(PLAIN, bean.getType(), "");
           // Jackson may reject only a part, for which there is a convention.
           boolean hasCreator = bean.isRecordType() || bean.findDefaultConstructor() != null;
           return obstacle != null

@@ -21,10 +21,8 @@ import org.jspecify.annotations.Nullable;
 /** Asks a mapper whether it can read a class, and words the remedy in the language of the class. */
 public final class Obstacles {
   private static final String JACKSON_3 = "tools.jackson.";
-
-  /** The remedy for a class that the application cannot change. */
-  public static final String MODULE =
-      "give the type a Jackson module for it with withModules, or a codec with withEvents";
+  private static final String MIX_IN =
+      ". If you cannot change the class, annotate a mix-in, and pass it to withMixIn";
 
   private Obstacles() {}
 
@@ -46,8 +44,12 @@ public final class Obstacles {
         .createDummyInstance(mapper.getDeserializationConfig());
   }
 
-  /** Returns null if Jackson has a way to create the class, though perhaps not all its parts. */
-  static @Nullable Obstacle of(ObjectMapper mapper, JavaType type) {
+  /**
+   * Returns null if Jackson has a way to create the class, though perhaps not all its parts.
+   *
+   * @param module the remedy for a library's class
+   */
+  static @Nullable Obstacle of(ObjectMapper mapper, JavaType type, String module) {
     Class<?> raw = type.getRawClass();
     try {
       JsonDeserializer<?> reader = reader(mapper, type);
@@ -56,28 +58,33 @@ public final class Obstacles {
                   .getFactory()
                   .findTypeDeserializer(mapper.getDeserializationConfig(), type)
               == null) {
-        String remedy = remedy(raw, Language.of(raw).subtypesAdvice);
+        String remedy = remedy(raw, Language.of(raw).subtypesAdvice + MIX_IN, module);
         return new Obstacle("The subtypes of " + raw.getName() + " are unknown: " + remedy, false);
       }
       ValueInstantiator creator =
           reader instanceof ValueInstantiator.Gettable it ? it.getValueInstantiator() : null;
       if (creator != null && !creator.canInstantiate()) {
-        String remedy = remedy(raw, Language.of(raw).constructorAdvice);
+        String remedy = remedy(raw, Language.of(raw).constructorAdvice + MIX_IN, module);
         return new Obstacle(raw.getName() + " cannot be constructed: " + remedy, false);
       }
       return null;
     } catch (JsonMappingException | RuntimeException e) {
       String cause = e instanceof JsonMappingException it ? it.getOriginalMessage() : e.toString();
       return new Obstacle(
-          "Jackson cannot read " + raw.getName() + " (" + cause + "): " + remedy(raw, MODULE),
+          "Jackson cannot read "
+              + raw.getName()
+              + " ("
+              + cause
+              + "): "
+              + remedy(raw, module, module),
           true);
     }
   }
 
-  private static String remedy(Class<?> type, String ofOwnClass) {
+  private static String remedy(Class<?> type, String ofOwnClass, String module) {
     return type.getName().startsWith("scala.")
         ? "add jackson-module-scala to the class path, in the version of jackson-databind"
-        : DataFields.isOfLibrary(type) ? MODULE : ofOwnClass;
+        : DataFields.isOfLibrary(type) ? module : ofOwnClass;
   }
 
   /** Names an annotation of Jackson 3 without its twin of Jackson 2; null if there is none. */

@@ -24,6 +24,7 @@ import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import com.fasterxml.jackson.databind.annotation.JsonSerialize;
 import com.fasterxml.jackson.databind.deser.AbstractDeserializer;
 import com.fasterxml.jackson.databind.deser.BeanDeserializerBase;
+import com.fasterxml.jackson.databind.exc.MismatchedInputException;
 import com.fasterxml.jackson.databind.introspect.Annotated;
 import com.fasterxml.jackson.databind.introspect.AnnotatedField;
 import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
@@ -34,6 +35,7 @@ import com.fasterxml.jackson.databind.ser.impl.UnknownSerializer;
 import com.fasterxml.jackson.databind.ser.std.BeanSerializerBase;
 import dev.converge.pekko.value.DataFields;
 import dev.converge.pekko.wire.Obstacles.Obstacle;
+import java.io.IOException;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
@@ -97,7 +99,9 @@ public final class TypeGraph {
 
   /** What the classes are for. */
   public enum Use {
+    /** Events, and other values that are stored or sent. */
     DATA,
+    STATES,
     /** Commands, which alone may have {@linkplain ReplyRefs actor references}. */
     COMMANDS,
     /** The same without private classes, which are an actor's messages to itself. */
@@ -301,7 +305,9 @@ public final class TypeGraph {
     classes.forEach(
         (type, isDeclared) -> {
           Obstacle obstacle =
-              isDeclared || !onlyWritten.contains(type) ? Obstacles.of(mapper(), type) : null;
+              isDeclared || !onlyWritten.contains(type)
+                  ? Obstacles.of(mapper(), type, moduleAdvice())
+                  : null;
           if (obstacle != null) {
             all.put(type, obstacle);
           }
@@ -350,6 +356,30 @@ public final class TypeGraph {
     return advice.isEmpty() && hints.isEmpty()
         ? ""
         : ". " + String.join(". ", advice.isEmpty() ? hints : new LinkedHashSet<>(advice));
+  }
+
+  /**
+   * Works like {@link #advice()}, but also knows a library's class that a read failed to create.
+   */
+  public String advice(IOException failure) {
+    String known = advice();
+    Class<?> type = failure instanceof MismatchedInputException it ? it.getTargetType() : null;
+    return known.isEmpty() && type != null && DataFields.isOfLibrary(type)
+        ? (". If no module of its library reads "
+                + type.getName()
+                + ", write a deserializer for it,")
+            + " and give it to the type in a SimpleModule with withModules"
+        : known;
+  }
+
+  /** Returns the remedy for a class that the application cannot change. */
+  public String moduleAdvice() {
+    return "give the type a Jackson module for it with withModules"
+        + switch (use) {
+          case DATA -> ", or a codec with withEvents";
+          case STATES -> ", or a codec with withStates(StateCodec)";
+          case COMMANDS, ACTOR_COMMANDS, RENDERING, PLAIN_RENDERING -> "";
+        };
   }
 
   /**
@@ -699,7 +729,7 @@ public final class TypeGraph {
         if (writesParameters && parameters.contains(field.getName())) {
           isPlain = false;
           conventions.components.add(field.getAnnotated());
-          if (ReplyRefs.isRef(field.getRawType()) && use != Use.DATA) {
+          if (ReplyRefs.isRef(field.getRawType()) && use != Use.DATA && use != Use.STATES) {
             conventions.refs.add(field.getType());
           } else {
             visit(field.getType(), place == Place.DECLARED ? Place.INSIDE : place);
