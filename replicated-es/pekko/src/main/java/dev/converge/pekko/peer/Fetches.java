@@ -109,8 +109,8 @@ final class Fetches {
   }
 
   /** Gives the other peers time to connect, and to send their logs, after the first has done so. */
-  void awaitOthers(long now) {
-    othersDueAt = now + timing.fetchAgain();
+  void awaitOthers(long now, LinkLoad link) {
+    othersDueAt = now + timing.fetchAgain() + 4 * link.roundTrip();
   }
 
   /** Forgets the pending request to a peer that has restarted or has a new connection. */

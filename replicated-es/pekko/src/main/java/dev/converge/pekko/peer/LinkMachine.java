@@ -125,7 +125,7 @@ final class LinkMachine {
     this.recent = new RecentRows(settings.limits().recentBytes());
     this.receiver = new LogReceiver(log, membership, recent, settings, effects::report);
     this.fetches = new Fetches(self, receiver, membership, settings);
-    this.server = new LogServer(log, membership, recent, effects, settings.limits());
+    this.server = new LogServer(log, membership, recent, effects, settings.limits(), millis);
     this.questions = new RequestRouter(settings.limits().asks(), effects);
     this.greeter = new HandshakeDriver(this, log, server, questions, effects, session);
   }
@@ -235,7 +235,7 @@ final class LinkMachine {
         data(peer, Level.INFO).log("peer {} is unreachable", peer.name);
         lost(peer);
       }
-      if (peer.peering.helloIsDue(now)) {
+      if (peer.peering.mayGreet(now, effects.load(peer.name)) && peer.peering.helloIsDue(now)) {
         greeter.hello(peer);
       }
       boolean isSaturated = peer.peering.isUp() && effects.load(peer.name).sendsRows();
@@ -303,8 +303,8 @@ final class LinkMachine {
       if (peer.peering.hello(envelope.from(), envelope.session(), hello, session, now)) {
         if (wasUp && !peer.peering.isUp()) {
           ended(peer);
+          fetches.restarted(peer.name);
         }
-        fetches.restarted(peer.name);
         membership.greeted(peer.name, hello.greeting());
         clock(peer, hello.state());
         greeter.greeted(peer, hello);
@@ -629,7 +629,7 @@ final class LinkMachine {
     }
     long now = millis.getAsLong();
     if (peers.size() > 1 && peers.values().stream().noneMatch(it -> it.peering.isReachable(now))) {
-      fetches.awaitOthers(now);
+      fetches.awaitOthers(now, effects.load(peer.name));
     }
     peer.peering.up(now);
     peer.met = replica;

@@ -50,6 +50,9 @@ final class LogSender {
    */
   private static final long NARROW_WINDOW = 2_000;
 
+  /** The milliseconds for which a response may wait on a link that is full. */
+  private static final long SLOW_RESPONSE = 30_000;
+
   /** A chunk, and the number of windows that were in flight with it. */
   private record Sent(long upTo, long bytes, int rows, long at, double windows) {}
 
@@ -83,6 +86,8 @@ final class LogSender {
 
   /** The rows up to this one were sent before the response to the peer's last fetch. */
   private long barrier;
+
+  private long barrierAt;
 
   /** The number of windows that may be in flight. */
   private double windows;
@@ -173,12 +178,16 @@ final class LogSender {
    * will follow. The response travels behind them, so what the peer lacks at its next request is
    * lost.
    */
-  long lacks(long after) {
+  long lacks(long after, long now, LinkLoad link) {
     if (!isUp || isStuck) {
       return Long.MAX_VALUE;
     }
+    if (after < barrier && link.sendsRows() && now - barrierAt < SLOW_RESPONSE) {
+      return after; // the peer has asked again without waiting
+    }
     long lostUpTo = barrier;
     barrier = next - 1;
+    barrierAt = now;
     resends += after < lostUpTo ? 1 : 0;
     return lostUpTo;
   }

@@ -11,6 +11,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,13 +24,16 @@ final class LogServer {
   private final RecentRows recent;
   private final LinkEffects effects;
   private final LinkSettings.Limits limits;
+  private final LongSupplier millis;
 
   LogServer(
       ReplicaLog log,
       MembershipSide membership,
       RecentRows recent,
       LinkEffects effects,
-      LinkSettings.Limits limits) {
+      LinkSettings.Limits limits,
+      LongSupplier millis) {
+    this.millis = millis;
     this.log = log;
     this.membership = membership;
     this.recent = recent;
@@ -53,7 +57,10 @@ final class LogServer {
       ReplicaId origin = wanted.getKey();
       long after = wanted.getValue().after();
       boolean isPushed = origin.equals(log.self()) && peer.takesPushes;
-      long last = isPushed ? peer.sender.lacks(after) : Long.MAX_VALUE;
+      long last =
+          isPushed
+              ? peer.sender.lacks(after, millis.getAsLong(), effects.load(peer.name))
+              : Long.MAX_VALUE;
       long upTo = Math.min(Math.min(wanted.getValue().upTo(), log.held().get(origin)), last);
       // Rows of a forked log would continue the peer's version of it, and damage its entities.
       if (upTo <= after || (peer.hasOtherVersion && origin.equals(log.self()))) {

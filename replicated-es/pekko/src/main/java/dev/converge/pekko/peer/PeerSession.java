@@ -71,6 +71,12 @@ final class PeerSession {
     return true;
   }
 
+  /** Returns whether the response to the last Hello can have arrived, if a new one is a repeat. */
+  boolean mayGreet(long now, LinkLoad link) {
+    return attempts == 0
+        || now - Math.min(2 * link.roundTrip(), timing.lostAfter() / 2) >= lastHello;
+  }
+
   /** Returns the time at which the next Hello is due, or the peer is lost if it stays silent. */
   long deadline() {
     return Math.min(
@@ -153,6 +159,7 @@ final class PeerSession {
     state = State.GREETING;
     answered = false;
     attempts = 1;
+    lastHello = now;
     nextHello = now + timing.greetAfter();
   }
 

@@ -74,14 +74,18 @@ class LogSenderTest {
     assertThat(pump(0)).hasSize(6);
     assertThat(pump(600_000)).isEmpty();
 
-    assertThat(sender.lacks(0)).as("they may be on their way").isZero();
-    assertThat(sender.lacks(6)).as("the others will follow").isEqualTo(6);
+    assertThat(sender.lacks(0, 0, LinkLoad.IDLE)).as("they may be on their way").isZero();
+    assertThat(sender.lacks(6, 0, LinkLoad.IDLE)).as("the others will follow").isEqualTo(6);
     assertThat(sender.resends()).isZero();
-    assertThat(sender.lacks(2)).isEqualTo(6);
+    assertThat(sender.lacks(2, 0, LinkLoad.IDLE)).isEqualTo(6);
     assertThat(sender.resends()).isEqualTo(1);
 
+    LinkLoad full = new LinkLoad(true, false, false, false, 0, 0);
+    assertThat(sender.lacks(2, 29_999, full)).as("the response may still wait").isEqualTo(2);
+    assertThat(sender.lacks(2, 30_000, full)).isEqualTo(6);
+
     sender.stop();
-    assertThat(sender.lacks(6)).isEqualTo(Long.MAX_VALUE);
+    assertThat(sender.lacks(6, 0, LinkLoad.IDLE)).isEqualTo(Long.MAX_VALUE);
   }
 
   @Test

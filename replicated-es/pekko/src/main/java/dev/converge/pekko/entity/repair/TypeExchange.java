@@ -46,6 +46,9 @@ final class TypeExchange {
   private final Map<String, String> settings = new ConcurrentHashMap<>();
 
   /** Null until the members have been asked. */
+  /** The definitions that each member has received. */
+  private final Map<String, Map<String, String>> told = new ConcurrentHashMap<>();
+
   private volatile @Nullable List<Difference> differences;
 
   /** The definitions by type name, as they are sent and stored. */
@@ -64,7 +67,7 @@ final class TypeExchange {
   }
 
   private CompletionStage<byte[]> respond(byte[] bytes) {
-    // The request of an earlier release is empty.
+    // A repeated request is empty, like that of an earlier release.
     Request request = bytes.length == 0 ? null : CborRecords.read(bytes, Request.class);
     if (request != null && isPeer(request.member())) {
       options.heard(request.member(), request.types());
@@ -135,10 +138,19 @@ final class TypeExchange {
     if (!peers.peers().contains(member)) {
       return CompletableFuture.completedFuture(unknown(member, "it is unreachable"));
     }
+    // A member that restarts asks by itself, so it need not be told the same again.
+    Map<String, String> own = own();
+    byte[] request =
+        own.equals(told.get(member))
+            ? new byte[0]
+            : CborRecords.write(new Request(parts.log().self().name(), own));
     return peers
-        .ask(member, TOPIC, CborRecords.write(new Request(parts.log().self().name(), own())), LIMIT)
+        .ask(member, TOPIC, request, LIMIT)
         .thenApply(
-            response -> compare(member, CborRecords.read(response, Definitions.class).types()))
+            response -> {
+              told.put(member, own);
+              return compare(member, CborRecords.read(response, Definitions.class).types());
+            })
         .exceptionally(error -> unknown(member, "it runs an older release, or did not respond"))
         .toCompletableFuture();
   }
