@@ -2,7 +2,9 @@ package dev.converge.node.telemetry;
 
 import dev.converge.pekko.Entities;
 import dev.converge.pekko.EntityErasedException;
+import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.Erasure;
+import dev.converge.pekko.threads.Failures;
 import dev.converge.pekko.threads.ThreadScheduler;
 import dev.converge.pekko.wire.Erased;
 import dev.converge.pekko.wire.Keys;
@@ -78,7 +80,9 @@ final class PartitionTelemetry {
         isMore = devices.size() == DEVICES_A_PAGE;
       }
     } catch (RuntimeException e) {
-      if (!isClosed) {
+      if (Failures.cause(e) instanceof EntityUnavailableException) {
+        LOG.debug("cannot list the devices with telemetry yet", e); // as while the node returns
+      } else if (!isClosed) {
         LOG.warn("cannot list the devices with telemetry; will retry: {}", e.toString());
       }
     }
