@@ -22,7 +22,7 @@ class LossMetricsTest {
         .singleElement()
         .satisfies(
             alarm -> {
-              assertThat(alarm.kind()).isEqualTo("lost-commits");
+              assertThat(alarm.kind()).isEqualTo(AlarmKind.LOST_COMMITS);
               assertThat(alarm.detail()).contains("2026-05-04T09:41:07Z");
             });
     assertThat(alarms(loss, Duration.ofDays(7))).isEmpty();
