@@ -12,6 +12,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.converge.edge.client.EdgeClient;
 import dev.converge.edge.client.EdgeConfig;
+import dev.converge.edge.protocol.Capabilities;
 import dev.converge.node.ConvergeNode;
 import dev.converge.node.ListPages;
 import dev.converge.node.NodeBuilder;
@@ -378,7 +379,8 @@ public final class ClockedCluster implements AutoCloseable {
   }
 
   WebSocket socketAs(String user, int node, String path, WebSocket.Listener listener) {
-    return HTTP.newWebSocketBuilder()
+    WebSocket.Builder socket = HTTP.newWebSocketBuilder();
+    return (path.equals("/v1/sync") ? socket.subprotocols(Capabilities.SUBPROTOCOL) : socket)
         .header("Authorization", "Bearer " + accounts().token(user))
         .buildAsync(URI.create("ws://" + peers.get(node).http() + path), listener)
         .join();

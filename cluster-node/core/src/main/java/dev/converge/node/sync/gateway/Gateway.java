@@ -414,6 +414,10 @@ public final class Gateway implements AutoCloseable {
     sessions.all().stream().filter(open -> devices.test(open.device())).forEach(handshakes::review);
   }
 
+  RoomAccess roomAccess() {
+    return roomAccess;
+  }
+
   /** Takes users out of the rooms that an update of the groups has closed to them. */
   public void reviewRooms(GroupChanges changes) {
     roomAccess.review((user, id) -> changes.users().contains(user) || changes.mayHaveDeparted(id));

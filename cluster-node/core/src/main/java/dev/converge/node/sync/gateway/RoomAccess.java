@@ -10,12 +10,18 @@ import dev.converge.node.sync.rooms.Rooms;
 import dev.converge.node.sync.session.OpenSession;
 import dev.converge.pekko.threads.Failures;
 import dev.converge.pekko.wire.Keys;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiPredicate;
 
-/** Keeps users in the rooms of only those live entities that they may read. Thread-safe. */
+/**
+ * Keeps users in the rooms of only those live entities that they may read. Like a state, a list of
+ * peers is checked after it has been read. A member that cannot be checked, because the index of
+ * groups lags, keeps its session and its last list, but neither sees changes nor is seen.
+ * Thread-safe.
+ */
 final class RoomAccess {
   private static final Frame.Problem UNCHECKED =
       Frame.Problem.passing(
@@ -47,22 +53,59 @@ final class RoomAccess {
       }
     }
     return mayRead(user, room)
-        .<Frame>thenApply(
+        .<Frame>thenCompose(
             may -> {
               if (may) {
-                return rooms.take(open, presence);
+                Frame.Peers list = rooms.take(open, presence);
+                return mayShow(open, user, list)
+                    .thenApply(is -> is ? list : rooms.shownTo(open, room));
               }
               rooms.evict(open, room);
               retryLater(open, room, state);
-              return new Frame.Peers(presence.type(), presence.id(), List.of(), true);
+              return CompletableFuture.completedFuture(
+                  new Frame.Peers(presence.type(), presence.id(), List.of(), true));
             })
         .exceptionallyCompose(
             error -> {
               if (!UserGroups.isLag(error)) {
                 return CompletableFuture.failedFuture(error);
               }
+              rooms.setHidden(open, room, true);
               retryLater(open, room, state);
               return CompletableFuture.completedFuture(rooms.shownTo(open, room));
+            });
+  }
+
+  /** Takes the lists that have changed for a session, without those that it may not see. */
+  CompletionStage<List<Frame>> takeChanges(OpenSession open) {
+    User user = open.who().user().orElse(null);
+    CompletionStage<List<Frame>> all = CompletableFuture.completedFuture(new ArrayList<>());
+    for (Frame.Peers list : rooms.takeChanges(open)) {
+      all =
+          all.thenCombine(
+              user == null ? CompletableFuture.completedFuture(true) : mayShow(open, user, list),
+              (frames, may) -> {
+                if (may) {
+                  frames.add(list);
+                }
+                return frames;
+              });
+    }
+    return all;
+  }
+
+  private CompletionStage<Boolean> mayShow(OpenSession open, User user, Frame.Peers list) {
+    String room = Keys.key(list.type(), list.id());
+    if (list.denied()) {
+      return CompletableFuture.completedFuture(true);
+    }
+    return review(open, user, room)
+        .thenApply(
+            may -> {
+              if (may) {
+                rooms.show(open, room, list);
+              }
+              return may;
             });
   }
 
@@ -121,18 +164,24 @@ final class RoomAccess {
             });
   }
 
-  private void review(OpenSession open, User user, String room) {
-    mayRead(user, room)
-        .whenComplete(
+  /** Checks a member, and returns whether it certainly has access. Does not fail. */
+  private CompletionStage<Boolean> review(OpenSession open, User user, String room) {
+    return Failures.attempt(() -> mayRead(user, room))
+        .handle(
             (may, error) -> {
+              if (error == null && may) {
+                rooms.setHidden(open, room, false);
+                return true;
+              }
               if (error == null) {
-                if (!may) {
-                  suspend(open, room);
-                }
-              } else if (!(Failures.cause(error) instanceof ReadDeferredException)
-                  && !UserGroups.isLag(error)) {
+                suspend(open, room);
+              } else if (Failures.cause(error) instanceof ReadDeferredException
+                  || UserGroups.isLag(error)) {
+                rooms.setHidden(open, room, true);
+              } else {
                 sessions.end(open, UNCHECKED);
               }
+              return false;
             });
   }
 }

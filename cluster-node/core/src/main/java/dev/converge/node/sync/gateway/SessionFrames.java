@@ -210,21 +210,27 @@ final class SessionFrames {
     // Checked again, because a replica may be retired during a long poll.
     return historyVerifier
         .pendingObjection(open)
-        .thenApply(
+        .thenCompose(
             objection ->
                 objection.isPresent()
-                    ? List.of(objection.get())
+                    ? reply(objection.get())
                     : withNotifications(open, changes, decisions));
   }
 
-  private List<Frame> withNotifications(
+  private CompletionStage<List<Frame>> withNotifications(
       OpenSession open, Frame.Changes changes, long decisionsBefore) {
     Frame.Problem end = open.state().end();
     if (end != null && !end.equals(Gateway.STOPS)) {
-      return List.of(end);
+      return reply(end);
     }
-    List<Frame> response =
-        new ArrayList<>(open.state().hasLink() ? List.of() : rooms.takeChanges(open));
+    CompletionStage<List<Frame>> lists =
+        open.state().hasLink() ? completedFuture(List.of()) : roomAccess.takeChanges(open);
+    return lists.thenApply(first -> response(open, first, changes, decisionsBefore));
+  }
+
+  private static List<Frame> response(
+      OpenSession open, List<Frame> lists, Frame.Changes changes, long decisionsBefore) {
+    List<Frame> response = new ArrayList<>(lists);
     boolean followsVerdicts = open.hasSentVerdicts();
     List<WriteName> safe =
         open.with(

@@ -204,12 +204,15 @@ public final class SyncLink {
     if (isProgressDue.getAndSet(false)) {
       return completedFuture(Optional.of(PROGRESS));
     }
-    List<Frame> changes = open == null ? List.of() : gateway.rooms().takeChanges(open);
+    CompletionStage<List<Frame>> changes =
+        open == null ? completedFuture(List.of()) : gateway.roomAccess().takeChanges(open);
     // An empty message makes the caller ask again; a chain of stages would grow with the link's
     // age.
-    return changes.isEmpty()
-        ? wait.thenApply(done -> Optional.of(changes))
-        : completedFuture(Optional.of(changes));
+    return changes.thenCompose(
+        lists ->
+            lists.isEmpty()
+                ? wait.thenApply(done -> Optional.of(lists))
+                : completedFuture(Optional.of(lists)));
   }
 
   private void wake() {

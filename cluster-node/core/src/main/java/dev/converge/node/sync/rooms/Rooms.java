@@ -7,6 +7,7 @@ import dev.converge.node.load.CallerQuota;
 import dev.converge.node.security.access.User;
 import dev.converge.node.sync.session.OpenSession;
 import dev.converge.pekko.wire.Keys;
+import java.lang.ref.SoftReference;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -15,6 +16,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -59,6 +61,12 @@ public final class Rooms {
    * separately, so the older list may have arrived last.
    */
   private final Set<Seat> overtaken = new HashSet<>();
+
+  /** Members whose access is in doubt. The others do not see them. */
+  private final Set<Seat> hidden = new HashSet<>();
+
+  /** Softly held, because the outdated states in these lists count for no caller's quota. */
+  private final Map<Seat, SoftReference<Frame.Peers>> shown = new HashMap<>();
 
   /** The number of calls of {@link #expire}. */
   private long round;
@@ -108,6 +116,7 @@ public final class Rooms {
                       && isSameRun(other.getValue().peer(), self)
                       && release(other.getValue()));
       release(members.put(session, new Member(self, memory, round)));
+      hidden.remove(new Seat(session, room));
       Set<String> rooms = joined.computeIfAbsent(session, first -> new LinkedHashSet<>());
       rooms.remove(room);
       rooms.add(room);
@@ -154,6 +163,8 @@ public final class Rooms {
 
   private void leave(OpenSession session, String room) {
     synchronized (this) {
+      hidden.remove(new Seat(session, room));
+      shown.remove(new Seat(session, room));
       joined.computeIfPresent(
           session, (key, rooms) -> rooms.remove(room) && rooms.isEmpty() ? null : rooms);
       local.computeIfPresent(
@@ -179,6 +190,18 @@ public final class Rooms {
       session.state().evicted(room);
     }
     return member == null ? null : member.peer().state();
+  }
+
+  /** Hides a member from the others, or shows it again and sends it the list that it has missed. */
+  public void setHidden(OpenSession session, String room, boolean isHidden) {
+    Seat seat = new Seat(session, room);
+    synchronized (this) {
+      if (!(isHidden ? roomsOf(session).contains(room) && hidden.add(seat) : hidden.remove(seat))) {
+        return;
+      }
+    }
+    notifyMembers(room, isHidden ? session : null);
+    relay.accept(room);
   }
 
   /** Returns the rooms of each session that is in any. */
@@ -218,8 +241,8 @@ public final class Rooms {
   }
 
   /** Takes the rooms that have changed for a session. A slow reader gets the newest list only. */
-  public List<Frame> takeChanges(OpenSession session) {
-    List<Frame> changes = new ArrayList<>();
+  public List<Frame.Peers> takeChanges(OpenSession session) {
+    List<Frame.Peers> changes = new ArrayList<>();
     session
         .state()
         .takeChangedRooms()
@@ -232,9 +255,18 @@ public final class Rooms {
     return changes;
   }
 
-  /** Returns the others in a room if the session is a member, and nobody otherwise. */
-  public Frame.Peers shownTo(OpenSession session, String room) {
-    return roomsOf(session).contains(room) ? others(session, room) : frame(room, List.of());
+  /** Remembers the list that a member is sent. */
+  public synchronized void show(OpenSession session, String room, Frame.Peers list) {
+    if (roomsOf(session).contains(room)) {
+      shown.put(new Seat(session, room), new SoftReference<>(list));
+    }
+  }
+
+  /** Returns the list that a member was last {@linkplain #show shown}, or an empty one. */
+  public synchronized Frame.Peers shownTo(OpenSession session, String room) {
+    return Optional.ofNullable(shown.get(new Seat(session, room)))
+        .map(SoftReference::get)
+        .orElse(frame(room, List.of()));
   }
 
   private Frame.Peers others(OpenSession session, String room) {
@@ -253,9 +285,10 @@ public final class Rooms {
   public synchronized Frame.Peers localMembers(String room) {
     return frame(
         room,
-        local.getOrDefault(room, Map.of()).values().stream()
+        local.getOrDefault(room, Map.of()).entrySet().stream()
+            .filter(member -> !hidden.contains(new Seat(member.getKey(), room)))
             .limit(SHOWN)
-            .map(Member::peer)
+            .map(member -> member.getValue().peer())
             .toList());
   }
 

@@ -60,12 +60,33 @@ class RoomsTest {
   }
 
   @Test
-  void onlyAMemberIsShownTheOthersWithoutJoining() {
+  void onlyAMemberKeepsTheListThatItWasShown() {
     OpenSession anna = session("anna");
-    join(session("ben"), "n", "b");
-    assertThat(rooms.shownTo(anna, Keys.key("note", "n"))).isEqualTo(benWith());
+    OpenSession ben = session("ben");
+    String room = Keys.key("note", "n");
+    join(ben, "n", "b");
+    rooms.show(anna, room, benWith("b"));
+    assertThat(rooms.shownTo(anna, room)).isEqualTo(benWith());
+    rooms.show(anna, room, join(anna, "n", "a"));
+    join(ben, "n", "later");
+    assertThat(rooms.shownTo(anna, room)).isEqualTo(benWith("b"));
+    rooms.evict(anna, room);
+    assertThat(rooms.shownTo(anna, room)).isEqualTo(benWith());
+  }
+
+  @Test
+  void aHiddenMemberIsMissingFromTheListsAndIsSentItsOwnAfterwards() {
+    OpenSession anna = session("anna");
+    OpenSession ben = session("ben");
+    String room = Keys.key("note", "n");
     join(anna, "n", "a");
-    assertThat(rooms.shownTo(anna, Keys.key("note", "n"))).isEqualTo(benWith("b"));
+    join(ben, "n", "b");
+    rooms.setHidden(ben, room, true);
+    assertThat(rooms.takeChanges(anna)).containsExactly(benWith());
+    assertThat(rooms.takeChanges(ben)).isEmpty();
+    rooms.setHidden(ben, room, false);
+    assertThat(rooms.takeChanges(anna)).containsExactly(benWith("b"));
+    assertThat(rooms.takeChanges(ben)).hasSize(1);
   }
 
   @Test
