@@ -28,6 +28,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -39,6 +40,10 @@ public final class ConfigLoader {
   private static final String LOCAL_CLUSTER = "local-cluster.conf";
   private static final long KIB = 1024;
   private static final long MIB = 1024 * KIB;
+
+  /** The parser's complaints about a backslash, or about the colon of an unquoted drive. */
+  private static final Pattern BACKSLASH =
+      Pattern.compile("backslash|'\\\\'|\\\\u escape|token: ':'|got ':'");
 
   private ConfigLoader() {}
 
@@ -163,7 +168,12 @@ public final class ConfigLoader {
   }
 
   private static InvalidConfigException unreadable(String source, ConfigException e) {
-    return new InvalidConfigException(source + " cannot be parsed: " + e.getMessage(), e);
+    String why = String.valueOf(e.getMessage());
+    String hint =
+        BACKSLASH.matcher(why).find()
+            ? ". Write a Windows path in quotes and with forward slashes, as in \"C:/data\""
+            : "";
+    return new InvalidConfigException(source + " cannot be parsed: " + why + hint, e);
   }
 
   /** Extracts the node's settings from the system properties. */

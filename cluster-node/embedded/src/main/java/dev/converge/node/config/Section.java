@@ -293,8 +293,12 @@ final class Section {
   /** Reads a path. */
   Path path(String key, String description) {
     String characters = System.getProperty("sun.jnu.encoding", "UTF-8");
+    ConfigValue value = value(key);
+    String said = value == null ? "" : String.valueOf(value.unwrapped());
     String rule = description;
-    if (!characters.equals("UTF-8")) {
+    if (said.chars().anyMatch(Character::isISOControl)) { // as in "C:\temp"
+      rule += " with forward slashes (a backslash starts an escape sequence)";
+    } else if (!characters.equals("UTF-8") && said.chars().anyMatch(c -> c > 127)) {
       rule +=
           " in the encoding of the locale, "
               + characters

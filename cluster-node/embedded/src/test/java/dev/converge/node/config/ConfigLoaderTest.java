@@ -559,6 +559,22 @@ class ConfigLoaderTest {
     }
   }
 
+  /** Windows refuses the tab of the first path as every system refuses its NUL. */
+  @Test
+  void aPathWithBackslashesSaysToUseForwardSlashes() {
+    for (String path :
+        List.of(
+            "\"C:\\temp\\" + "u0000\"",
+            "\"C:\\Users\\ada\"",
+            "\"C:\\users\\ada\"",
+            "C:\\data",
+            "data\\one")) {
+      assertThat(rejected("converge.node { name = a, data-dir = " + path + " }"))
+          .contains("forward slashes")
+          .doesNotContain("LC_ALL");
+    }
+  }
+
   private LoadedConfig load(String text) throws IOException, InvalidConfigException {
     return ConfigLoader.load(Files.writeString(folder.resolve("node.conf"), text));
   }
