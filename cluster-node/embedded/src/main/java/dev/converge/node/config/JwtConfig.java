@@ -85,6 +85,9 @@ public record JwtConfig(
       }
     }
     jwt.texts("claims", text -> !text.isBlank(), "must be a list of names of claims");
+    if (jwt.has("authorities")) {
+      var unused = jwt.path("authorities", "must be the path of a PEM file");
+    }
     if (jwt.has("device-lifetime")) {
       jwt.duration(
           "device-lifetime",

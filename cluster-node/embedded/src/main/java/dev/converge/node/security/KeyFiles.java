@@ -1,8 +1,9 @@
 package dev.converge.node.security;
 
 import dev.converge.node.config.TlsConfig;
+import dev.converge.node.config.Utf8Files;
 import java.io.IOException;
-import java.io.Reader;
+import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -77,8 +78,7 @@ record KeyFiles(List<X509Certificate> chain, PrivateKey key, List<X509Certificat
 
   private static List<Object> parts(Path file) throws IOException {
     List<Object> parts = new ArrayList<>();
-    try (Reader text = Files.newBufferedReader(file, StandardCharsets.ISO_8859_1);
-        PEMParser parser = new PEMParser(text)) {
+    try (PEMParser parser = new PEMParser(new StringReader(Utf8Files.readSecret(file)))) {
       for (Object part = parser.readObject(); part != null; part = parser.readObject()) {
         parts.add(part);
       }

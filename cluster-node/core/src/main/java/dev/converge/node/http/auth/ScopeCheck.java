@@ -76,6 +76,18 @@ public final class ScopeCheck {
             + (who.role() == Role.READ ? "read " : "write ")
             + allowed
             + ", but requested "
-            + requested);
+            + requested
+            + (lacksSubject(who)
+                ? "; its token lacks the claim sub, so it gets no scope with {sub}"
+                : ""));
+  }
+
+  /** Recognizes a JWT by its expiry; a line of the tokens file that expires has some scope. */
+  private static boolean lacksSubject(Principal who) {
+    return !who.isSubject()
+        && who.until().isPresent()
+        && who.device().isEmpty()
+        && who.scopes().keys().isEmpty()
+        && who.scopes().types().isEmpty();
   }
 }

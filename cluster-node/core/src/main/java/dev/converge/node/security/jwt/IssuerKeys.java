@@ -14,9 +14,15 @@ import com.nimbusds.jose.util.ResourceRetriever;
 import dev.converge.node.config.JwtConfig;
 import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Json;
+import dev.converge.node.security.CaCertificates;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.file.Path;
+import java.security.cert.CertPathBuilderException;
 import java.text.ParseException;
+import java.util.Optional;
+import javax.net.ssl.SSLSocketFactory;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,14 +37,31 @@ final class IssuerKeys implements JWKSetSource<SecurityContext> {
   private static final int READ_MILLIS = 5_000;
   private static final int MAX_BYTES = 1 << 20;
 
+  private static final String AUTHORITIES = "converge.security.jwt.authorities";
+
+  private static final String UNREACHABLE =
+      "its issuer's signing keys cannot be fetched; retry later";
+  private static final String UNTRUSTED =
+      "its issuer's certificate is not trusted; set "
+          + AUTHORITIES
+          + " to a PEM file with the CA that signed it";
+
   private final JwtConfig config;
-  private final ResourceRetriever web =
-      new DefaultResourceRetriever(CONNECT_MILLIS, READ_MILLIS, MAX_BYTES);
+  private final ResourceRetriever web;
+  private volatile @Nullable String problem;
 
-  private volatile boolean isAway;
-
-  IssuerKeys(JwtConfig config) {
+  IssuerKeys(JwtConfig config, Optional<Path> authorities) {
     this.config = config;
+    SSLSocketFactory sockets = authorities.map(IssuerKeys::trusting).orElse(null);
+    this.web = new DefaultResourceRetriever(CONNECT_MILLIS, READ_MILLIS, MAX_BYTES, true, sockets);
+  }
+
+  private static SSLSocketFactory trusting(Path authorities) {
+    try {
+      return CaCertificates.trusting(authorities).getSocketFactory();
+    } catch (IOException e) {
+      throw new IllegalStateException(AUTHORITIES + ": " + e.getMessage(), e);
+    }
   }
 
   @Override
@@ -48,19 +71,29 @@ final class IssuerKeys implements JWKSetSource<SecurityContext> {
     try {
       URI address = config.jwks().isPresent() ? config.jwks().get() : discovered();
       JWKSet keys = JWKSet.parse(web.retrieveResource(address.toURL()).getContent());
-      if (isAway) {
-        isAway = false;
+      if (problem != null) {
+        problem = null;
         LOG.info("Fetching the signing keys of {} works again", config.issuer());
       }
       return keys;
     } catch (IOException | ParseException | IllegalArgumentException | BadInputException e) {
-      if (!isAway) {
-        isAway = true;
-        LOG.warn("Cannot fetch the signing keys of {}: {}", config.issuer(), e.toString());
+      String now = isUntrusted(e) ? UNTRUSTED : UNREACHABLE;
+      if (!now.equals(problem)) {
+        problem = now;
+        LOG.warn(
+            "Cannot fetch the signing keys of {}: {}{}",
+            config.issuer(),
+            e.toString(),
+            now.equals(UNTRUSTED) ? ". No token can be verified, because " + now : "");
       }
       throw new JWKSetUnavailableException(
           "cannot fetch the signing keys of " + config.issuer() + ": " + e.getMessage(), e);
     }
+  }
+
+  private static boolean isUntrusted(@Nullable Throwable error) {
+    return error != null
+        && (error instanceof CertPathBuilderException || isUntrusted(error.getCause()));
   }
 
   private URI discovered() throws IOException {
@@ -81,9 +114,9 @@ final class IssuerKeys implements JWKSetSource<SecurityContext> {
     return keys;
   }
 
-  /** Returns whether the last attempt has failed. */
-  boolean isAway() {
-    return isAway;
+  /** Returns why a token cannot be verified, if the last attempt has failed. */
+  Optional<String> problem() {
+    return Optional.ofNullable(problem);
   }
 
   @Override

@@ -106,14 +106,18 @@ public final class JwtCredentials implements Credentials {
             ConfigFactory.parseString("converge.security.jwt.require-scopes = " + requiresScopes)));
   }
 
-  /** Creates credentials that map claims to roles and scopes by these rules. */
+  /**
+   * Creates credentials that map claims to roles and scopes by these rules.
+   *
+   * @throws IllegalStateException if the issuer's CA certificates cannot be read
+   */
   public JwtCredentials(JwtConfig config, JwtRules rules) {
     this(config, rules, Times.DEFAULT);
   }
 
   JwtCredentials(JwtConfig config, JwtRules rules, Times times) {
     this.claims = new Claims(config, rules);
-    this.issuer = new IssuerKeys(config);
+    this.issuer = new IssuerKeys(config, rules.authorities);
     this.threads = Daemon.pool("jwt", THREADS, MAX_WAITING);
     JWKSource<SecurityContext> keys =
         JWKSourceBuilder.create(issuer)
@@ -205,10 +209,9 @@ public final class JwtCredentials implements Credentials {
     } catch (BadJOSEException e) {
       throw new RefusedException("the token was rejected: " + e.getMessage());
     } catch (JOSEException e) {
-      if (issuer.isAway()) {
-        throw new UnavailableException(
-            "the token cannot be verified: its issuer's signing keys cannot be fetched;"
-                + " retry later");
+      Optional<String> problem = issuer.problem();
+      if (problem.isPresent()) {
+        throw new UnavailableException("the token cannot be verified: " + problem.get());
       }
       // The limit of fetching: the key is none of those that came a moment ago.
       throw new RefusedException("the token is signed with a key that its issuer does not publish");

@@ -2,11 +2,13 @@ package dev.converge.node.security.jwt;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigValueType;
+import dev.converge.crdt.platform.ConfiguredPath;
 import dev.converge.node.config.AccessSettings;
 import dev.converge.node.config.ReferenceSettings;
 import dev.converge.node.security.access.ReservedGroups;
 import dev.converge.node.security.access.Role;
 import dev.converge.node.security.template.ScopeTemplates;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;
@@ -41,6 +43,9 @@ public final class JwtRules {
   final String verifiedClaim;
   final ReservedGroups reserved;
 
+  /** The CA certificates that verify the issuer, instead of the JVM's. */
+  final Optional<Path> authorities;
+
   /** The types that have access rules; empty if the node has none. */
   final Set<String> ruledTypes;
 
@@ -53,6 +58,10 @@ public final class JwtRules {
     this.ruledTypes = ruledTypes;
     groupsClaim = jwt.hasPath("groups") ? Optional.of(jwt.getString("groups")) : Optional.empty();
     userClaims = strings(jwt, "claims");
+    authorities =
+        jwt.hasPath("authorities")
+            ? Optional.of(ConfiguredPath.resolve(null, jwt.getString("authorities")).toPath())
+            : Optional.empty();
     emailClaim = jwt.hasPath("email") ? Optional.of(jwt.getString("email")) : Optional.empty();
     verifiedClaim = jwt.getString("email-verified");
     requiresScopes = jwt.getBoolean("require-scopes");

@@ -15,6 +15,8 @@ import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.SignedJWT;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsServer;
 import dev.converge.node.config.JwtConfig;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -27,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import javax.net.ssl.SSLContext;
 
 /** An identity provider on this machine: a discovery document, a set of keys, and tokens. */
 public final class Issuer implements AutoCloseable {
@@ -46,6 +49,11 @@ public final class Issuer implements AutoCloseable {
     this("", "/keys", JWSAlgorithm.ES256, Map.of());
   }
 
+  /** Starts an issuer that serves HTTPS. */
+  Issuer(SSLContext tls) throws IOException, JOSEException {
+    this("", "/keys", JWSAlgorithm.ES256, Map.of(), https(tls));
+  }
+
   /**
    * Starts an issuer with the layout of a provider.
    *
@@ -55,10 +63,21 @@ public final class Issuer implements AutoCloseable {
    */
   Issuer(String path, String keysPath, JWSAlgorithm algorithm, Map<String, Object> keyFields)
       throws IOException, JOSEException {
+    this(path, keysPath, algorithm, keyFields, HttpServer.create());
+  }
+
+  private Issuer(
+      String path,
+      String keysPath,
+      JWSAlgorithm algorithm,
+      Map<String, Object> keyFields,
+      HttpServer server)
+      throws IOException, JOSEException {
     this.path = path;
     this.algorithm = algorithm;
     this.key = newKey();
-    this.server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    this.server = server;
+    server.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     server.createContext(
         path.replaceFirst("/$", "") + "/.well-known/openid-configuration",
         exchange -> {
@@ -73,6 +92,12 @@ public final class Issuer implements AutoCloseable {
           answer(exchange, Map.of("keys", List.of(published)));
         });
     server.start();
+  }
+
+  private static HttpServer https(SSLContext tls) throws IOException {
+    HttpsServer server = HttpsServer.create();
+    server.setHttpsConfigurator(new HttpsConfigurator(tls));
+    return server;
   }
 
   private JWK newKey() throws JOSEException {
@@ -91,7 +116,8 @@ public final class Issuer implements AutoCloseable {
   }
 
   String origin() {
-    return "http://127.0.0.1:" + server.getAddress().getPort();
+    String scheme = server instanceof HttpsServer ? "https" : "http";
+    return scheme + "://127.0.0.1:" + server.getAddress().getPort();
   }
 
   /** Returns the issuer's name. */
