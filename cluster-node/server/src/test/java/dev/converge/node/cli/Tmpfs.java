@@ -8,9 +8,9 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /** A small file system that a test can fill. */
-record Tmpfs(Path root) implements AutoCloseable {
+public record Tmpfs(Path root) implements AutoCloseable {
   /** Mounts one on a new folder; skips the test where that is not allowed. */
-  static Tmpfs mount(Path root, int mebibytes) throws IOException {
+  public static Tmpfs mount(Path root, int mebibytes) throws IOException {
     Files.createDirectories(root);
     assumeTrue(
         succeeds("mount", "-t", "tmpfs", "-o", "size=" + mebibytes + "m", "tmpfs", root.toString()),
@@ -27,7 +27,7 @@ record Tmpfs(Path root) implements AutoCloseable {
   }
 
   /** Takes all space but {@code bytes}. */
-  void leave(long bytes) throws IOException {
+  public void leave(long bytes) throws IOException {
     int more = (int) Math.max(0, root.toFile().getUsableSpace() - bytes);
     try {
       Files.write(filler(), new byte[more], StandardOpenOption.CREATE, StandardOpenOption.APPEND);
@@ -38,7 +38,7 @@ record Tmpfs(Path root) implements AutoCloseable {
     }
   }
 
-  void free() throws IOException {
+  public void free() throws IOException {
     Files.deleteIfExists(filler());
   }
 

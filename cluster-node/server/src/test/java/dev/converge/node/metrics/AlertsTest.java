@@ -1,77 +1,46 @@
 package dev.converge.node.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
+import dev.converge.node.testing.NodeFixture;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Locale;
-import java.util.Map;
-import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The alerts and the dashboard: whether they work, and where they lead. */
 @Tag("integration")
 class AlertsTest {
-  @TempDir private Path folder;
+  @RegisterExtension static final NodeFixture NODE = new NodeFixture();
 
-  /** Prometheus' own tool, which is in Debian's package prometheus. */
-  private static String promtool(String... arguments) throws Exception {
-    List<String> command = new java.util.ArrayList<>(List.of("promtool"));
-    command.addAll(List.of(arguments));
-    Process tool;
-    try {
-      tool = new ProcessBuilder(command).redirectErrorStream(true).start();
-    } catch (IOException e) {
-      assumeTrue(false, "promtool is not installed; Debian has it in the package prometheus");
-      throw e;
-    }
-    String said = new String(tool.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    assertThat(tool.waitFor()).as(said).isZero();
-    return said;
-  }
+  @TempDir private Path folder;
 
   @Test
   void eachAlertFiresWhereItShouldAndNowhereElse() throws Exception {
     assertThat(MonitoringFiles.found(MonitoringFiles.CASES, "alertname=\"(\\w+)\""))
         .isEqualTo(MonitoringFiles.found(MonitoringFiles.RULES, "alert: (\\w+)"));
-    promtool("test", "rules", MonitoringFiles.CASES.toString());
+    Promtool.run("test", "rules", MonitoringFiles.CASES.toString());
   }
 
+  /** Add a new kind to {@link EveryAlarm}, and its real cause to {@code AlarmCausesTest}. */
   @Test
   void everyKindOfAlarmFiresAnAlert() throws Exception {
-    Map<String, Double> samples = new TreeMap<>();
-    for (boolean isDiskFull : new boolean[] {false, true}) {
-      String scrape = EveryAlarm.metrics(isDiskFull).scrape("").toCompletableFuture().join().body();
-      PrometheusText.of(scrape)
-          .samples()
-          .forEach((it, value) -> samples.merge(it, value, Math::max));
-    }
-    StringBuilder test =
-        new StringBuilder("rule_files: [ '" + MonitoringFiles.RULES.toAbsolutePath() + "' ]\n");
-    test.append("tests:\n- interval: 1m\n  input_series:\n");
-    samples.forEach(
-        (series, value) -> {
-          if (series.startsWith("converge_alarms")) {
-            test.append("  - { series: '" + series + "', values: '" + value + "x10' }\n");
-          }
-        });
-    test.append("  promql_expr_test:\n  - eval_time: 6m\n");
-    test.append(
-        "    expr: count by (kind) (ALERTS{alertname='ConvergeAlarm',alertstate='firing'})\n");
-    test.append("    exp_samples:\n");
-    for (String kind : Alarms.kinds()) {
-      test.append("    - { labels: '{kind=\"" + kind + "\"}', value: 1 }\n");
-    }
-
-    promtool("test", "rules", Files.writeString(folder.resolve("alarms.yml"), test).toString());
+    NODE.start(folder.resolve("data"));
+    URI node = URI.create(NODE.url());
+    EveryAlarm.raiseIn(NODE.node(), false);
+    Promtool.awaitAlerts(
+        folder,
+        node,
+        Alarms.kinds().stream().filter(kind -> !kind.equals("disk-full")).toArray(String[]::new));
+    EveryAlarm.raiseIn(NODE.node(), true);
+    Promtool.awaitAlerts(folder, node, "disk-full");
+    NODE.stop();
   }
 
   @Test
@@ -95,7 +64,7 @@ class AlertsTest {
     }
     assertThat(number).isGreaterThan(20);
     Path file = Files.writeString(folder.resolve("dashboard.yml"), rules + "] } ]\n");
-    assertThat(promtool("check", "rules", file.toString())).contains(number + " rules found");
+    assertThat(Promtool.run("check", "rules", file.toString())).contains(number + " rules found");
   }
 
   @Test

@@ -3,6 +3,7 @@ package dev.converge.node.metrics;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.node.ConvergeNode;
 import dev.converge.node.health.Cause;
 import dev.converge.node.health.DiskSpace;
 import dev.converge.node.health.Health;
@@ -14,15 +15,17 @@ import dev.converge.pekko.partition.PartitionLayout;
 import dev.converge.pekko.peer.LinkReport;
 import dev.converge.pekko.peer.PeerStatus;
 import dev.converge.pekko.region.Region.WorkerState;
+import java.lang.reflect.Field;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The metrics of a node whose parts report every fault at once. */
+/** Makes the parts of a running node report every fault at once, also those that no test causes. */
 final class EveryAlarm {
   private static final ReplicaId SELF = ReplicaId.of("a");
   private static final ReplicaId PEER = ReplicaId.of("b");
@@ -30,9 +33,13 @@ final class EveryAlarm {
   private EveryAlarm() {}
 
   /** A full disk takes the place of a low one, so no node has both alarms. */
-  static NodeMetrics metrics(boolean isDiskFull) {
-    NodeMetrics metrics =
-        new NodeMetrics(() -> CompletableFuture.completedFuture(state(isDiskFull)));
+  static void raiseIn(ConvergeNode node, boolean isDiskFull) throws ReflectiveOperationException {
+    // By reflection, so that the product has no way to replace a node's state.
+    Object wiring = field(node, "wiring").get(node);
+    Object features = field(wiring, "features").get(wiring);
+    NodeMetrics metrics = (NodeMetrics) field(features, "metrics").get(features);
+    Supplier<?> states = () -> CompletableFuture.completedFuture(state(isDiskFull));
+    field(metrics, "states").set(metrics, states);
     WorkerState lost = new WorkerState("w2", 1, "Up", false, List.of(), Map.of());
     metrics.alarms().addRegion(() -> RegionView.of("a", "w1", 1, List.of(lost)));
     metrics
@@ -48,7 +55,12 @@ final class EveryAlarm {
                         AlarmKind.PROJECTION)
                     .map(kind -> new StuckWork.Alarm(kind, null, "detail"))
                     .toList());
-    return metrics;
+  }
+
+  private static Field field(Object owner, String name) throws NoSuchFieldException {
+    Field field = owner.getClass().getDeclaredField(name);
+    field.setAccessible(true);
+    return field;
   }
 
   private static NodeState state(boolean isDiskFull) {
