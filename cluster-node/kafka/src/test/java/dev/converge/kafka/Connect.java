@@ -62,12 +62,11 @@ final class Connect implements AutoCloseable {
             .formatted(port, port + 1));
     Files.writeString(
         directory.resolve("worker.properties"),
-        """
+        String.join("", Manual.blocks("properties")).replace("/opt/kafka/", "")
+            + """
         bootstrap.servers=%s
         listeners=http://127.0.0.1:%d
         group.id=connect
-        exactly.once.source.support=enabled
-        plugin.path=plugins
         plugin.discovery=service_load
         key.converter=org.apache.kafka.connect.json.JsonConverter
         value.converter=org.apache.kafka.connect.json.JsonConverter
@@ -83,7 +82,7 @@ final class Connect implements AutoCloseable {
         heartbeat.interval.ms=1000
         scheduled.rebalance.max.delay.ms=0
         """
-            .formatted(bootstrap(), port + 2));
+                .formatted(bootstrap(), port + 2));
     List<String> kafka =
         new ArrayList<>(List.of(System.getProperty("java.class.path").split(File.pathSeparator)));
     Stream.of(ConvergeSourceConnector.class, ConvergeClient.class, FreePorts.class)

@@ -1,12 +1,9 @@
 package dev.converge.kafka;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -111,12 +108,9 @@ class ConnectorSettingsTest {
 
   @Test
   void the_manual_lists_every_setting_and_its_example_is_valid() throws IOException {
-    String page = Files.readString(Path.of("../../docs/kafka.md"));
+    String page = Manual.page();
     connector.config().names().forEach(name -> assertThat(page).contains("| `" + name + "` |"));
-    Map<String, String> example = new HashMap<>();
-    Json.read(page.split("```json\n")[1].split("```")[0].getBytes(UTF_8))
-        .properties()
-        .forEach(one -> example.put(one.getKey(), one.getValue().asText()));
+    Map<String, String> example = Manual.settings(0);
     assertThat(example).containsEntry("connector.class", ConvergeSourceConnector.class.getName());
     assertThat(errors(example)).isEmpty();
   }

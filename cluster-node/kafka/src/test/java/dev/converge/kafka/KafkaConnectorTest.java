@@ -21,6 +21,7 @@ import java.math.BigDecimal;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.KeyStore;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
@@ -183,27 +184,23 @@ class KafkaConnectorTest {
                         == 1
                     && nodes.feed("stock", "states").size() == ids.size());
 
-    connect.configure(
-        "states",
+    Map<String, String> states = Manual.settings(1);
+    states.remove("topic.prefix");
+    states.putAll(
         properties(
             nodes.urls(),
             "stock",
-            "payload",
-            "states",
             "page.size",
             "25",
-            "topic.creation.default.replication.factor",
-            "1",
             "topic.creation.default.partitions",
             "1",
-            "topic.creation.default.cleanup.policy",
-            "compact",
             "topic.creation.default.segment.ms",
             "100",
             "topic.creation.default.min.cleanable.dirty.ratio",
             "0",
             "heartbeat.topic",
             "compacted-heartbeats"));
+    connect.configure("states", states);
     try (Topic topic = new Topic(connect, "converge.stock")) {
       assertThat(topic.awaitCount(ids.size()))
           .filteredOn(record -> record.value() != null)
@@ -564,5 +561,28 @@ class KafkaConnectorTest {
         MessageDigest.getInstance("SHA-256").digest(("secret-of-" + name).getBytes(UTF_8));
     return "{ name = %s, %s, hash = \"sha256:%s\" }"
         .formatted(name, rights, HexFormat.of().formatHex(hash));
+  }
+
+  @Test
+  @Order(0)
+  void the_worker_accepts_the_manuals_settings_for_tokens_and_tls() throws Exception {
+    Files.writeString(directory.resolve("converge.properties"), "token=secret");
+    KeyStore trusted =
+        KeyStore.getInstance(
+            Path.of(System.getProperty("java.home"), "lib", "security", "cacerts").toFile(),
+            (char[]) null);
+    Files.write(
+        directory.resolve("converge-ca.crt"),
+        trusted.getCertificate(trusted.aliases().nextElement()).getEncoded());
+    Map<String, String> settings = Manual.settings(0);
+    settings.putAll(Manual.settings(2));
+    settings.put("name", "secured");
+    settings.replaceAll((key, value) -> value.replace("/etc/kafka", directory.toString()));
+    settings.put("converge.urls", nodes.urls().replace("http:", "https:"));
+
+    JsonNode result =
+        connect.call("PUT", "/connector-plugins/ConvergeSourceConnector/config/validate", settings);
+
+    assertThat(result.findValues("errors")).isNotEmpty().allMatch(JsonNode::isEmpty);
   }
 }

@@ -22,13 +22,11 @@ final class PgBouncer implements AutoCloseable {
         Files.writeString(
             directory.resolve("users"),
             "\"%s\" \"%s\"%n".formatted(Postgres.USER, Postgres.PASSWORD));
-    String manual = Files.readString(Path.of("../docs/postgresql.md"));
+
     // The manual's text, so that PgBouncer is known to accept it. Later lines override earlier
     // ones.
     String settings =
-        manual
-                .split("```ini\n", -1)[1]
-                .split("```", -1)[0]
+        Manual.block("postgresql", "ini")
                 .replace("host=pg-a", "host=127.0.0.1 port=" + server.port())
                 .replace("/etc/pgbouncer/userlist.txt", users.toString())
             + """

@@ -78,8 +78,9 @@ public final class Postgres implements AutoCloseable {
           "fsync = off\nshared_buffers = 16MB\nwal_keep_size = 256MB\n",
           StandardOpenOption.APPEND);
       empty.start();
-      empty.query("postgres", "CREATE ROLE %s LOGIN PASSWORD '%s'".formatted(USER, PASSWORD));
-      empty.query("postgres", "CREATE DATABASE converge OWNER " + USER);
+      for (String statement : Manual.block("postgresql", "sql").lines().toList()) {
+        empty.query("postgres", statement.replace("change-me", PASSWORD));
+      }
       empty.stop();
       template = empty;
     }

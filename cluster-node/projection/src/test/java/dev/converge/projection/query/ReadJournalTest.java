@@ -26,6 +26,8 @@ import dev.converge.pekko.javadsl.EventHandler;
 import dev.converge.pekko.javadsl.ReplicatedEventSourcedBehavior;
 import dev.converge.pekko.javadsl.ReplicatedEventSourcing;
 import dev.converge.pekko.javadsl.ReplicationContext;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -178,16 +180,14 @@ class ReadJournalTest {
   private static ConvergeReadJournal lenient;
 
   @BeforeAll
-  static void start() throws StartupException {
+  static void start() throws StartupException, IOException {
+    String manual =
+        Files.readString(Path.of("../../docs/projections.md"))
+            .split("```hocon\n", -1)[1]
+            .split("```", -1)[0];
     var builder =
         ConvergeNode.builder(NodeConfig.builder("node-1").dataDir(directory).build())
-            .settings(
-                ConfigFactory.parseString(
-                        "lenient { skip-compacted = on, skip-unreadable = on, deliver-erasures = on }")
-                    .withFallback(
-                        ConfigFactory.load()
-                            .getConfig(ConvergeReadJournal.IDENTIFIER)
-                            .atKey("lenient")))
+            .settings(ConfigFactory.parseString(manual + "audit-journal.skip-unreadable = on"))
             .clock(() -> System.currentTimeMillis() + CLOCK_AHEAD.get())
             .withoutHttp();
     List.of(SLICED, STALE, SINGLE, NAMED, ERASED, QUIET, HOT, LEFT, RIGHT, BRITTLE)
@@ -196,7 +196,7 @@ class ReadJournalTest {
     eventually(() -> assertThat(node.isReady() && node.unavailablePartitions().isEmpty()).isTrue());
     PersistenceQuery queries = PersistenceQuery.get(node.system());
     journal = queries.getReadJournalFor(ConvergeReadJournal.class, ConvergeReadJournal.IDENTIFIER);
-    lenient = queries.getReadJournalFor(ConvergeReadJournal.class, "lenient");
+    lenient = queries.getReadJournalFor(ConvergeReadJournal.class, "audit-journal");
   }
 
   /** The streams of an application's own actor system must not outlive the node unnoticed. */
