@@ -33,6 +33,9 @@ spec:
             - name: POD_NAMESPACE
               valueFrom:
                 fieldRef: { fieldPath: metadata.namespace }
+            - name: POD_IP
+              valueFrom:
+                fieldRef: { fieldPath: status.podIP }
             - { name: CONVERGE_LOG, value: json }
           ports:
             - { name: https, containerPort: 8551 }

@@ -46,6 +46,12 @@ final class LinkWiring {
       connections.listen();
     }
     config.peers().forEach(peer -> connections.expect(peer.name(), peer.remote().toString()));
+    if (region.isEmpty()) {
+      PeerHostsFile hosts = new PeerHostsFile(config.dataDir());
+      hosts.take(setup.wallMillis().getAsLong()).forEach(connections::seenAt);
+      parts.add(
+          "peer hosts", () -> hosts.save(connections.hosts(), setup.wallMillis().getAsLong()));
+    }
     return connections;
   }
 

@@ -32,6 +32,7 @@ public final class Main {
 
   /** Runs one command and exits the JVM with its exit code. */
   public static void main(String[] args) {
+    NameCache.shorten();
     configureLogging();
     System.exit(run(Main.class, NODE, args));
   }

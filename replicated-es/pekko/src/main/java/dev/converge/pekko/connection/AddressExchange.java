@@ -10,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,6 +21,10 @@ import org.slf4j.LoggerFactory;
 public final class AddressExchange implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(AddressExchange.class);
   private static final String TOPIC = "connection-addresses";
+
+  /** Begins a line of {@link PeerConnections#hosts}. Older releases take it for an unknown node. */
+  private static final String HOST = "@ ";
+
   private static final Duration PAUSE = Duration.ofMillis(500);
 
   /**
@@ -85,8 +90,10 @@ public final class AddressExchange implements AutoCloseable {
   }
 
   private byte[] answer() {
-    return connections.addresses().entrySet().stream()
-        .map(entry -> entry.getKey() + " " + entry.getValue())
+    return Stream.concat(
+            connections.addresses().entrySet().stream()
+                .map(entry -> entry.getKey() + " " + entry.getValue()),
+            connections.hosts().stream().map(HOST::concat))
         .collect(Collectors.joining("\n"))
         .getBytes(StandardCharsets.UTF_8);
   }
@@ -108,7 +115,9 @@ public final class AddressExchange implements AutoCloseable {
   /** Takes a name and an address, of which only peers matter that are missing. */
   private void take(String line) {
     String[] words = line.split(" ", 2);
-    if (missing.containsKey(words[0]) && words.length == 2) {
+    if (line.startsWith(HOST)) {
+      connections.seenAt(words[1]);
+    } else if (missing.containsKey(words[0]) && words.length == 2) {
       connections.call(words[0], words[1]);
     }
   }

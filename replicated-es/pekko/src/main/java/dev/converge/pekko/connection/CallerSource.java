@@ -5,10 +5,10 @@ import java.net.InetAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when to call a peer at the IP address from which it has called, instead of looking up its
- * host name. A restarted pod has a new address, which name servers and caches give only much later.
- * Behind address translation, however, only the name is right, so the two take turns. The one that
- * is more likely to work comes first. Single-threaded.
+ * Decides when to call a peer at the IP address from which it has called, or at which it was last
+ * seen, instead of looking up its host name. A restarted pod has a new address, which name servers
+ * and caches give only much later. Behind address translation, however, only the name is right, so
+ * the two take turns. The one that is more likely to work comes first. Single-threaded.
  */
 final class CallerSource {
   /** Not a multiple of the two secrets, so that each is tried both ways. */
@@ -20,8 +20,8 @@ final class CallerSource {
   private boolean isInUse;
   private int attempts;
 
-  /** Records a connection from the peer, which says that it listens at {@code address}. */
-  void calledFrom(String address, @Nullable InetAddress from) {
+  /** Records an IP address of the peer, which says that it listens at {@code address}. */
+  void seenAt(String address, @Nullable InetAddress from) {
     if (from != null && !from.equals(source)) {
       comesFirst = source != null;
       attempts = 0;
@@ -43,7 +43,7 @@ final class CallerSource {
     attempts = 0;
   }
 
-  private static boolean hasName(String address) {
+  static boolean hasName(String address) {
     return NetUtil.createByteArrayFromIpAddressString(
             address.substring(0, Math.max(0, address.lastIndexOf(':'))))
         == null;

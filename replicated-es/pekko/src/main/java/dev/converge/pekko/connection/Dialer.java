@@ -96,12 +96,13 @@ final class Dialer implements Remote, SocketHandler.Owner {
     if (line == null) {
       knownProcess = LocalEnd.ANY_PROCESS; // it may have restarted on the same port
     }
-    retryNow(address, from);
+    seenAt(address, from);
   }
 
-  /** Skips the pause before the next attempt, because the peer has connected to this node. */
-  synchronized void retryNow(String address, @Nullable InetAddress from) {
-    source.calledFrom(address, from);
+  /** Also skips the pause before the next attempt, because the peer is running. */
+  @Override
+  public synchronized void seenAt(String address, @Nullable InetAddress host) {
+    source.seenAt(address, host);
     caller.isThere(Line.now());
   }
 
@@ -160,6 +161,13 @@ final class Dialer implements Remote, SocketHandler.Owner {
   @Override
   public synchronized Optional<String> connectedAddress() {
     return line == null ? Optional.empty() : Optional.of(dialed);
+  }
+
+  @Override
+  public synchronized Optional<InetAddress> connectedHost() {
+    return Optional.ofNullable(line)
+        .filter(it -> CallerSource.hasName(dialed))
+        .map(Line::remoteHost);
   }
 
   @Override

@@ -7,7 +7,11 @@ import dev.converge.pekko.peer.LinkLoad;
 import dev.converge.pekko.peer.PeerTransport;
 import dev.converge.pekko.peer.Traffic;
 import dev.converge.pekko.region.Region;
+import io.netty.util.NetUtil;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -237,6 +241,35 @@ public final class PeerConnections implements AutoCloseable {
     Map<String, String> known = new TreeMap<>(Map.of(local.name(), address()));
     peers.forEach((name, peer) -> peer.connectedAddress().ifPresent(it -> known.put(name, it)));
     return known;
+  }
+
+  /**
+   * Returns where the host names of the connected peers lead, for {@link #seenAt} at another node
+   * or after a restart. Each line has a name, an address and an IP address.
+   */
+  public List<String> hosts() {
+    List<String> lines = new ArrayList<>();
+    peers.forEach(
+        (name, peer) ->
+            peer.connectedAddress()
+                .flatMap(at -> peer.connectedHost().map(ip -> at + " " + ip.getHostAddress()))
+                .ifPresent(where -> lines.add(name + " " + where)));
+    return lines;
+  }
+
+  /** Takes a line of {@link #hosts}. Ignores it unless it names a peer that is not connected. */
+  public void seenAt(String line) {
+    String[] words = line.split(" ", -1);
+    Remote peer = words.length == 3 ? peers.get(words[0]) : null;
+    if (peer != null && !peer.isUp()) {
+      try {
+        peer.seenAt(
+            words[1],
+            InetAddress.getByAddress(NetUtil.createByteArrayFromIpAddressString(words[2])));
+      } catch (UnknownHostException e) {
+        LOG.warn("ignoring the invalid IP address '{}' of {}", words[2], words[0]);
+      }
+    }
   }
 
   /**

@@ -23,10 +23,16 @@ interface Remote {
   /** Records that the peer has connected from {@code source}, and listens at {@code address}. */
   void callBack(String address, @Nullable InetAddress source);
 
+  /** Records an IP address at which the host name of {@code address} was reached a moment ago. */
+  void seenAt(String address, InetAddress host);
+
   boolean isUp();
 
   /** Returns an address at which the peer is connected. */
   Optional<String> connectedAddress();
+
+  /** Returns the IP address behind {@link #connectedAddress}, if that has a host name. */
+  Optional<InetAddress> connectedHost();
 
   /** See {@link PeerConnections#refusesSecret}. */
   boolean refusesSecret();

@@ -159,7 +159,17 @@ final class RemoteRegion implements Remote {
   @Override
   public void callBack(String address, @Nullable InetAddress source) {
     announced = address;
-    dialer(address).ifPresent(it -> it.retryNow(address, source));
+    dialer(address).ifPresent(it -> it.seenAt(address, source));
+  }
+
+  @Override
+  public void seenAt(String address, InetAddress host) {
+    Optional.ofNullable(dialers.get(address)).ifPresent(it -> it.seenAt(address, host));
+  }
+
+  @Override
+  public Optional<InetAddress> connectedHost() {
+    return connectedAddress().map(dialers::get).flatMap(Dialer::connectedHost);
   }
 
   @Override

@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -106,17 +107,7 @@ class PeerConnectionsTest {
     Node a = new Node("a", Secret.NONE, 0);
     for (String host : List.of("127.0.0.2", "127.0.0.3")) {
       assumeTrue(canBind(host), "this system has only one loopback address");
-      ConnectionSettings moved =
-          new ConnectionSettings(
-              Secret.NONE,
-              "localhost",
-              0,
-              host,
-              List.of(0),
-              host,
-              Duration.ofSeconds(2),
-              Optional.empty());
-      Node b = new Node(PeerConnections.start(system, "b", moved));
+      Node b = movedNode("b", host);
       a.connections.expect("b", b.connections.address());
       b.connections.expect("a", a.connections.address());
 
@@ -131,6 +122,49 @@ class PeerConnectionsTest {
       b.transport.removePeer("a");
       a.connections.disconnect("b", "it restarts");
     }
+  }
+
+  @Test
+  void peers_whose_names_are_both_stale_connect_at_the_hosts_that_a_third_node_knows() {
+    assumeTrue(canBind("127.0.0.2"), "this system has only one loopback address");
+    Node a = new Node("a", Secret.NONE, 0);
+    Node b = movedNode("b", "127.0.0.2");
+    Node c = movedNode("c", "127.0.0.3");
+    for (Node one : nodes) {
+      Map.of("a", a, "b", b, "c", c)
+          .forEach(
+              (name, other) -> {
+                if (!other.equals(one)) {
+                  one.connections.expect(name, other.connections.address());
+                }
+              });
+    }
+    await().atMost(LIMIT).until(() -> a.connections.isUp("b") && a.connections.isUp("c"));
+    assertThat(b.connections.isUp("c")).isFalse();
+    assertThat(b.connections.hosts()).as("a has no host name").isEmpty();
+    assertThat(a.connections.hosts())
+        .containsOnly(
+            "b localhost:" + port(b) + " 127.0.0.2", "c localhost:" + port(c) + " 127.0.0.3");
+
+    List.of("", "c", "c localhost:1 nowhere").forEach(b.connections::seenAt);
+    a.connections.hosts().forEach(b.connections::seenAt);
+
+    await().atMost(LIMIT).until(() -> b.connections.isUp("c") && c.connections.isUp("b"));
+  }
+
+  /** Starts a node whose host name leads to another address. */
+  private Node movedNode(String name, String host) {
+    ConnectionSettings moved =
+        new ConnectionSettings(
+            Secret.NONE,
+            "localhost",
+            0,
+            host,
+            List.of(0),
+            host,
+            Duration.ofSeconds(2),
+            Optional.empty());
+    return new Node(PeerConnections.start(system, name, moved));
   }
 
   private static boolean canBind(String host) {
