@@ -84,6 +84,7 @@ public record ServiceWiring(
                             it.member()::isServedElsewhere,
                             number -> partitions.state(number).isFailure()))
                 .orElseGet(() -> HealthMonitor.Placement.local(partitions.layout())),
+            connections,
             store.condition(),
             new StoreMemory(
                 store::heapBytes,

@@ -3,6 +3,7 @@ package dev.converge.node;
 import dev.converge.node.cluster.Channels;
 import dev.converge.node.config.DatabaseConfig;
 import dev.converge.node.config.NodeConfig;
+import dev.converge.node.health.Cause;
 import dev.converge.node.storage.NodeStorage;
 import dev.converge.node.store.NodeStore;
 import dev.converge.node.store.ReplicatedStore;
@@ -82,7 +83,13 @@ final class StoreWiring {
         .condition()
         .withholdQuorumsWhile(
             () -> partitions.open().stream().anyMatch(it -> it.replicas().isSplit()));
-    store.condition().refuseWritesFor(() -> replication.clock().limit().refusal());
+    store
+        .condition()
+        .refuseWritesFor(
+            () ->
+                replication.connections().duplicate().isPresent()
+                    ? Cause.DUPLICATE_NAME.summary()
+                    : replication.clock().limit().refusal());
     SameSetTransport transport =
         new SameSetTransport(
             replication.connections().channel(Channels.STORE), PartitionId::replicaName);

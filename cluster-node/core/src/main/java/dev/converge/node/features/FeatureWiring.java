@@ -202,6 +202,13 @@ public final class FeatureWiring implements NodeFeatures {
     leases.ifPresent(metrics::addLeases);
     metrics.addLosses(partitions, setup.wallMillis());
     metrics.stuck().add(() -> alarms(store));
+    metrics
+        .stuck()
+        .add(
+            () ->
+                services.cluster().duplicatePeers().stream()
+                    .map(it -> new StuckWork.Alarm(AlarmKind.DUPLICATE_PEER, null, it))
+                    .toList());
     states.complete(
         new NodeStates(
             setup.config(),

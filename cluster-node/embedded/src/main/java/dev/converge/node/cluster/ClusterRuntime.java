@@ -159,6 +159,11 @@ public final class ClusterRuntime implements AutoCloseable {
     return connections.layoutMismatches();
   }
 
+  /** Describes each process that is refused because another one has its node name. */
+  public List<String> duplicatePeers() {
+    return connections.duplicatePeers();
+  }
+
   /**
    * Returns a configured peer's other partition layout, for which a new node must refuse to start.
    * A node that already forms a cluster with others starts anyway, so that one misconfigured peer

@@ -159,12 +159,14 @@ final class Introduction {
 
   /**
    * Returns whether the peer may run release 2, which has one partition. A peer with another secret
-   * would audit each attempt, and one with another layout would remember a node that cannot join.
+   * would audit each attempt, and one with another layout would remember a node that cannot join. A
+   * duplicate would replace the address of the node that has its name.
    */
   private boolean mayNeedHttp(NodeConfig.Peer peer) {
     return !partitions.layout().isPartitioned()
         && PeerHttp.isServedBy(peer)
         && !connections.refusesSecret(peer.name())
+        && !connections.isNameInUse()
         && connections.layoutMismatches().stream().noneMatch(it -> it.peer().equals(peer.name()));
   }
 

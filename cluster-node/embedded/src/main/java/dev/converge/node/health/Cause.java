@@ -6,6 +6,7 @@ import java.util.Locale;
 public enum Cause {
   DRAINING("the node is stopping; send requests to another node"),
   FENCED("this incarnation is fenced and can no longer write; restart the node"),
+  DUPLICATE_NAME("another process with the same node name is running; stop this one"),
   DISK_FULL("the disk is full; writes resume when space is freed"),
   DATABASE_UNAVAILABLE("the database cannot commit; writes resume when it recovers"),
   CHECKING(

@@ -3,6 +3,7 @@ package dev.converge.node.health;
 import dev.converge.node.store.StoreCondition;
 import dev.converge.pekko.Partition;
 import dev.converge.pekko.Partitions;
+import dev.converge.pekko.connection.PeerConnections;
 import dev.converge.pekko.journal.CommitFailure;
 import dev.converge.pekko.journal.DatabaseAddress;
 import dev.converge.pekko.membership.Replicas;
@@ -48,6 +49,7 @@ public final class HealthMonitor implements AutoCloseable {
   private final Partitions partitions;
   private final IntFunction<String> closedBecause;
   private final Placement placement;
+  private final PeerConnections connections;
   private final StoreCondition store;
   private final StoreMemory memory;
   private final CompletableFuture<Throwable> ended;
@@ -56,6 +58,7 @@ public final class HealthMonitor implements AutoCloseable {
   private volatile boolean isDiskFull;
   private volatile boolean isHeapFull;
   private volatile boolean hasStarted;
+  private boolean wasDuplicate;
   private int fullHeapSamples;
   private int startSamples;
 
@@ -100,10 +103,12 @@ public final class HealthMonitor implements AutoCloseable {
       Partitions partitions,
       IntFunction<String> closedBecause,
       Placement placement,
+      PeerConnections connections,
       StoreCondition store,
       StoreMemory memory,
       CompletableFuture<Throwable> ended) {
     this.placement = placement;
+    this.connections = connections;
     this.folder = folder;
     this.partitions = partitions;
     this.closedBecause = closedBecause;
@@ -112,13 +117,20 @@ public final class HealthMonitor implements AutoCloseable {
     this.ended = ended;
     this.worker = new ThreadScheduler("converge-health", 1, ended);
     sample();
-    partitions.onOpen(partition -> partition.replicas().suspendWrites(refusal(isDiskFull)));
+    partitions.onOpen(partition -> partition.replicas().suspendWrites(refusal()));
     worker.repeat(INTERVAL, INTERVAL, this::sample);
     worker.repeat(INTERVAL, INTERVAL, memory::sample);
   }
 
   private void sample() {
     folder.ifPresent(this::sampleDisk);
+    String refusal = refusal();
+    partitions.open().forEach(partition -> partition.replicas().suspendWrites(refusal));
+    Optional<String> duplicate = connections.duplicate();
+    if (!wasDuplicate) {
+      duplicate.ifPresent(LOG::error);
+    }
+    wasDuplicate = duplicate.isPresent();
     if (!hasStarted && (++startSamples > START_SAMPLES || allOpenAcceptWrites())) {
       hasStarted = true;
     }
@@ -143,15 +155,16 @@ public final class HealthMonitor implements AutoCloseable {
     } else if (now.isLow() && disk.filter(DiskSpace::isLow).isEmpty()) {
       LOG.warn("the disk is almost full: {} ({})", now, path);
     }
-    String refusal = refusal(isFull);
-    partitions.open().forEach(partition -> partition.replicas().suspendWrites(refusal));
-    store.suspendWrites(refusal);
+    store.suspendWrites(isFull ? Cause.DISK_FULL.summary() : null);
     disk = now.total() > 0 ? Optional.of(now) : Optional.empty();
     isDiskFull = isFull;
   }
 
-  private static @Nullable String refusal(boolean isFull) {
-    return isFull ? Cause.DISK_FULL.summary() : null;
+  private @Nullable String refusal() {
+    if (connections.duplicate().isPresent()) {
+      return Cause.DUPLICATE_NAME.summary();
+    }
+    return isDiskFull ? Cause.DISK_FULL.summary() : null;
   }
 
   /**
@@ -163,6 +176,11 @@ public final class HealthMonitor implements AutoCloseable {
     Map<Cause, String> causes = new EnumMap<>(Cause.class);
     Optional<DiskSpace> space = disk;
     transition.ifPresent(cause -> causes.put(cause, cause.summary()));
+    connections.duplicate().ifPresent(detail -> causes.put(Cause.DUPLICATE_NAME, detail));
+    if (connections.isNameInUse()) {
+      causes.putIfAbsent(
+          Cause.STARTING, "a peer is still connected to another process of this name");
+    }
     if (isDiskFull) {
       causes.put(Cause.DISK_FULL, space.map(DiskSpace::toString).orElse(""));
     }

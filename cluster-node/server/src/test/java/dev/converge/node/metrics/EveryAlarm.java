@@ -49,6 +49,7 @@ final class EveryAlarm {
                 Stream.of(
                         AlarmKind.STORE_PEER_IGNORED,
                         AlarmKind.LOST_COMMITS,
+                        AlarmKind.DUPLICATE_PEER,
                         AlarmKind.SET_ASIDE,
                         AlarmKind.TIMER,
                         AlarmKind.TIMERS_PAUSED,

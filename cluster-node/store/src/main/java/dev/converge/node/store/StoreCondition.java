@@ -13,7 +13,7 @@ public final class StoreCondition {
   private volatile @Nullable String suspension;
   private volatile BooleanSupplier mayLackCommits = () -> false;
   private volatile BooleanSupplier isSplit = () -> false;
-  private volatile Supplier<@Nullable String> clockRefusal = () -> null;
+  private volatile Supplier<@Nullable String> refusal = () -> null;
 
   /** Creates a condition; {@code isSuspendable} tells whether writes may need the local disk. */
   public StoreCondition(
@@ -45,9 +45,9 @@ public final class StoreCondition {
     mayLackCommits = isChecking;
   }
 
-  /** Refuses writes while a supplier gives a reason not to trust the node's clock. */
+  /** Refuses writes while a supplier gives a reason, such as a wrong clock. */
   public void refuseWritesFor(Supplier<@Nullable String> reason) {
-    clockRefusal = reason;
+    refusal = reason;
   }
 
   /** Lets no write reach its quorum while a configured peer belongs to another replica set. */
@@ -78,9 +78,9 @@ public final class StoreCondition {
 
   /** Throws if nothing can be saved. The database's own error is for operators, not for callers. */
   void checkRemoval() {
-    String wrongClock = clockRefusal.get();
-    if (wrongClock != null) {
-      throw new StoreDatabaseException(wrongClock);
+    String why = refusal.get();
+    if (why != null) {
+      throw new StoreDatabaseException(why);
     }
     CommitFailure failure = failure();
     if (failure != null) {

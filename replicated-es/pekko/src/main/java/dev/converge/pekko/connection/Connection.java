@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -117,6 +118,7 @@ final class Connection {
   static Connection caller(Handshake handshake, long now) {
     Connection connection = new Connection(handshake, true, now);
     connection.answers.add(handshake.hello());
+    Optional.ofNullable(handshake.claimFrame()).ifPresent(connection.answers::add);
     return connection;
   }
 
@@ -144,6 +146,16 @@ final class Connection {
   /** See {@link Handshake#mismatch}. */
   @Nullable LayoutMismatch mismatch() {
     return handshake.mismatch();
+  }
+
+  /** See {@link Handshake#refusal}. */
+  NameClaims.@Nullable Refusal refusal() {
+    return handshake.refusal();
+  }
+
+  /** See {@link Handshake#holdsName}. */
+  boolean holdsName() {
+    return handshake.holdsName();
   }
 
   /** Returns whether the handshake is complete and the connection has not ended. */
@@ -188,6 +200,8 @@ final class Connection {
     if (frame.kind() == Kind.ALIVE) {
       if (handshake.isDone()) {
         alive(ByteBuffer.wrap(frame.payload()), now);
+      } else {
+        handshake.alive(ByteBuffer.wrap(frame.payload()));
       }
       return;
     }
@@ -199,6 +213,9 @@ final class Connection {
       Frame answer = handshake.take(frame);
       if (answer != null) {
         answers.add(answer);
+      }
+      if (handshake.refusal() != null) {
+        end = "another process with the caller's node name is connected; node names must be unique";
       }
     } else {
       switch (frame.kind()) {

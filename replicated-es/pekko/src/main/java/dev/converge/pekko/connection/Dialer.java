@@ -122,6 +122,7 @@ final class Dialer implements Remote, SocketHandler.Owner {
       }
     }
     local.mismatches().remove(name);
+    local.ownName().admitted();
     LOG.info("{} is connected to {}", local.name(), description);
     onChange.accept(() -> line = proved);
     why = closedBecause;
@@ -140,6 +141,10 @@ final class Dialer implements Remote, SocketHandler.Owner {
     boolean wasUp = ended.equals(line);
     trouble = why;
     local.recordMismatch(ended);
+    NameClaims.Refusal refusal = ended.refusal();
+    if (refusal != null) {
+      local.ownName().refused(name, refusal, Line.now());
+    }
     if (wasUp) {
       LOG.info("{} lost its connection to {}: {}", local.name(), description, why);
       onChange.accept(() -> line = null);

@@ -26,7 +26,8 @@ record Frame(Kind kind, int channel, byte[] payload) {
      * Says that the sender lives. From the caller, a payload of one byte makes it a mark of the
      * {@link SendWindow}: bit 0 says that rows wait, and bit 1 that bulk messages do. From the
      * listener, eight bytes make it an echo: the number of marks received, and when the last one
-     * arrived, in milliseconds. Releases up to 0.6.0 ignore the payload.
+     * arrived, in milliseconds. During the handshake, it can carry the caller's claim to its name.
+     * Releases up to 0.6.0 ignore the payload.
      */
     ALIVE,
     /** The names of caller and callee, and the caller's nonce. */
@@ -46,7 +47,9 @@ record Frame(Kind kind, int channel, byte[] payload) {
     /** Like {@link #PART}, for a second message at the same time; only to a peer that echoes. */
     ROWS_PART,
     /** The end of that message. */
-    ROWS_LAST
+    ROWS_LAST,
+    /** The listener's proof with the refusal of a claim; only to a caller that has sent one. */
+    NAME_IN_USE
   }
 
   byte[] bytes() {

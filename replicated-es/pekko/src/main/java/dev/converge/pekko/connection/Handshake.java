@@ -6,9 +6,14 @@ import dev.converge.crdt.binary.DecodingException;
 import dev.converge.crdt.binary.DecodingLimits;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.pekko.connection.Frame.Kind;
+import dev.converge.pekko.connection.NameClaims.Claim;
+import dev.converge.pekko.connection.NameClaims.Refusal;
 import dev.converge.pekko.partition.PartitionLayout;
 import dev.converge.pekko.wire.WireException;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.UUID;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,8 +37,12 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A listener on a port that the system chose appends its process id to the challenge. After a
  * restart that port may belong to another cluster's node of the same name, and the caller notices
- * by the id. Older versions sign a challenge of any length. Single-threaded; the number is an
- * argument.
+ * by the id. Older versions sign a challenge of any length.
+ *
+ * <p>A caller that must be the only process of its name, unlike a worker, follows its HELLO with a
+ * claim, in a frame that older versions ignore. If the listener's {@link NameClaims} refuse it,
+ * NAME_IN_USE replaces the last PROOF. It is signed, so that a node without the secret cannot stop
+ * the caller's writes. Single-threaded; the number is an argument.
  */
 final class Handshake {
   /** Bytes of the longest frame of it. */
@@ -45,6 +54,7 @@ final class Handshake {
   private static final int VERSION = 1;
   private static final int PARTITIONED_VERSION = 2;
   private static final int NUMBER_BYTES = 32;
+  private static final int CLAIM_BYTES = 17;
   private static final byte[] NOTHING = new byte[0];
 
   private final String self;
@@ -66,6 +76,9 @@ final class Handshake {
   private PartitionLayout callerLayout = PartitionLayout.SINGLE;
 
   private @Nullable LayoutMismatch mismatch;
+  private @Nullable Claim claim;
+  private Function<Claim, @Nullable Refusal> admission = any -> null;
+  private @Nullable Refusal refusal;
   private @Nullable String peer;
   private byte[] hello = NOTHING;
   private byte @Nullable [] said;
@@ -116,6 +129,45 @@ final class Handshake {
   Handshake withLayout(PartitionLayout own) {
     layout = own.isPartitioned() ? own : PartitionLayout.SINGLE;
     return this;
+  }
+
+  /** Sets the identity that a caller sends. */
+  Handshake withClaim(Claim own) {
+    claim = own;
+    return this;
+  }
+
+  /** Sets the listener's decision on the claim of an authenticated caller; null admits it. */
+  void admitBy(Function<Claim, @Nullable Refusal> decision) {
+    admission = decision;
+  }
+
+  /** Returns the frame that follows the caller's first; null if it has no claim. */
+  @Nullable Frame claimFrame() {
+    if (claim == null) {
+      return null;
+    }
+    ByteBuffer out = ByteBuffer.allocate(CLAIM_BYTES);
+    out.putLong(claim.process().getMostSignificantBits());
+    out.putLong(claim.process().getLeastSignificantBits());
+    return new Frame(Kind.ALIVE, 0, out.put((byte) (claim.isDuplicate() ? 1 : 0)).array());
+  }
+
+  /** Takes the payload of a heartbeat that arrives during the handshake. */
+  void alive(ByteBuffer payload) {
+    if (!isCaller && payload.remaining() >= CLAIM_BYTES) {
+      claim = new Claim(new UUID(payload.getLong(), payload.getLong()), (payload.get() & 1) != 0);
+    }
+  }
+
+  /** Returns whether the caller's claim was admitted. */
+  boolean holdsName() {
+    return isDone && claim != null;
+  }
+
+  /** Returns the refusal of the caller's claim, which ends the handshake; null if there is none. */
+  @Nullable Refusal refusal() {
+    return refusal;
   }
 
   /** Returns the layouts if the handshake was refused because they differ, and null otherwise. */
@@ -178,6 +230,10 @@ final class Handshake {
       return proof(said, true);
     }
     byte[] all = said;
+    if (frame.kind() == Kind.NAME_IN_USE && isCaller && all != null) {
+      refusal = readRefusal(all, frame.payload());
+      return null;
+    }
     if (frame.kind() != Kind.PROOF || all == null) {
       throw new WireException("unexpected " + frame.kind() + " frame", null);
     }
@@ -187,8 +243,30 @@ final class Handshake {
       mismatch = found;
       throw new WireException(found.message(), null);
     }
+    refusal = isCaller || claim == null ? null : admission.apply(claim);
+    if (refusal != null) {
+      byte[] why =
+          new BinaryWriter()
+              .writeBoolean(refusal.isDuplicate())
+              .writeString(refusal.holder())
+              .toByteArray();
+      return new Frame(Kind.NAME_IN_USE, 0, both(why, secret.prove(about(both(all, why), false))));
+    }
     isDone = true;
     return isCaller ? null : proof(all, false);
+  }
+
+  private Refusal readRefusal(byte[] all, byte[] payload) {
+    try {
+      BinaryReader in = new BinaryReader(payload, DecodingLimits.DEFAULT);
+      byte[] why = in.readBytes();
+      provedBy(in.readBytes(), about(both(all, why), false));
+      BinaryReader reason = new BinaryReader(why, DecodingLimits.DEFAULT);
+      boolean isDuplicate = reason.readBoolean();
+      return new Refusal(reason.readString(), isDuplicate);
+    } catch (DecodingException e) {
+      throw new WireException("invalid handshake: " + e.getMessage(), e);
+    }
   }
 
   private Secret provedBy(byte[] proof, byte[] what) {

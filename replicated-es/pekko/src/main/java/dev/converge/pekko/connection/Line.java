@@ -77,6 +77,14 @@ final class Line {
     return connection.mismatch();
   }
 
+  synchronized NameClaims.@Nullable Refusal refusal() {
+    return connection.refusal();
+  }
+
+  synchronized boolean holdsName() {
+    return connection.holdsName();
+  }
+
   void send(int channel, byte[] message, Traffic traffic) {
     Runnable toWake;
     synchronized (this) {

@@ -5,6 +5,7 @@ import java.net.InetAddress;
 import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -29,6 +30,12 @@ final class LocalEnd {
   private final ConnectionSettings settings;
   private final PartitionLayout layout;
   private final RecentMismatches mismatches = new RecentMismatches();
+  private final NameClaims claims;
+  private final OwnName ownName;
+
+  /** Identifies this process to those that it calls; null for a worker, whose name is shared. */
+  private final @Nullable UUID identity;
+
   private final SecureRandom random = new SecureRandom();
 
   /** The id of this process in handshakes; empty on a configured port, which no other takes. */
@@ -39,7 +46,15 @@ final class LocalEnd {
   private volatile ToLongFunction<String> delayNanos = peer -> 0;
   private boolean isClosed;
 
-  LocalEnd(ActorSystem system, String name, ConnectionSettings settings, PartitionLayout layout) {
+  LocalEnd(
+      ActorSystem system,
+      String name,
+      ConnectionSettings settings,
+      PartitionLayout layout,
+      boolean isWorker) {
+    this.claims = new NameClaims(settings.silence().toMillis());
+    this.ownName = new OwnName(name);
+    this.identity = isWorker ? null : UUID.randomUUID();
     this.sockets = new Sockets(system, settings);
     this.name = name;
     this.settings = settings;
@@ -65,6 +80,14 @@ final class LocalEnd {
 
   RecentMismatches mismatches() {
     return mismatches;
+  }
+
+  NameClaims claims() {
+    return claims;
+  }
+
+  OwnName ownName() {
+    return ownName;
   }
 
   void cutWhere(Predicate<String> isCut) {
@@ -112,12 +135,26 @@ final class LocalEnd {
         Handshake.listener(name, settings.secret(), number())
             .withLayout(layout)
             .withProcess(process);
-    return new SocketHandler(lineOf(Connection.listener(handshake, Line.now())), owner);
+    Line line = lineOf(Connection.listener(handshake, Line.now()));
+    handshake.admitBy(claim -> claims.claim(line.peer(), claim, originOf(line), Line.now()));
+    return new SocketHandler(line, owner);
+  }
+
+  /** Adds the caller's IP address, since a clone may announce the address of the original. */
+  private static String originOf(Line line) {
+    InetAddress host = line.remoteHost();
+    return host == null || line.address().startsWith(host.getHostAddress() + ":")
+        ? line.address()
+        : line.address() + " (" + host.getHostAddress() + ")";
   }
 
   /** Returns the handshake for a new outgoing connection. */
   Handshake greet(String peer, Secret secret) {
-    return Handshake.caller(name, address(), peer, secret, number()).withLayout(layout);
+    Handshake handshake =
+        Handshake.caller(name, address(), peer, secret, number()).withLayout(layout);
+    return identity == null
+        ? handshake
+        : handshake.withClaim(new NameClaims.Claim(identity, ownName.duplicate().isPresent()));
   }
 
   void open(

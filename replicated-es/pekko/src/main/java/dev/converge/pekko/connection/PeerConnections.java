@@ -79,6 +79,9 @@ public final class PeerConnections implements AutoCloseable {
 
     @Override
     public void ended(Line line, String why) {
+      if (line.holdsName()) {
+        local.claims().release(line.peer(), Line.now());
+      }
       if (isProved) {
         guests.remove(name, line);
         callBack(name); // another worker of that region may still be connected
@@ -153,7 +156,7 @@ public final class PeerConnections implements AutoCloseable {
   public static PeerConnections create(
       ActorSystem system, String self, ConnectionSettings settings, PartitionLayout layout) {
     return new PeerConnections(
-        system, new LocalEnd(system, self, settings, layout), null, Map.of());
+        system, new LocalEnd(system, self, settings, layout, false), null, Map.of());
   }
 
   /**
@@ -171,7 +174,7 @@ public final class PeerConnections implements AutoCloseable {
       PartitionLayout layout,
       Map<String, List<String>> contacts) {
     return new PeerConnections(
-        system, new LocalEnd(system, region.name(), settings, layout), region, contacts);
+        system, new LocalEnd(system, region.name(), settings, layout, true), region, contacts);
   }
 
   /**
@@ -308,6 +311,21 @@ public final class PeerConnections implements AutoCloseable {
   /** Returns the nodes that were refused for their layout in the last five minutes, by name. */
   public List<LayoutMismatch> layoutMismatches() {
     return local.mismatches().list(Line.now());
+  }
+
+  /** Describes each process that is refused here because another one has its node name. */
+  public List<String> duplicatePeers() {
+    return local.claims().duplicates(Line.now());
+  }
+
+  /** Returns the cause and the remedy if peers refuse this process as a duplicate of another. */
+  public Optional<String> duplicate() {
+    return local.ownName().duplicate();
+  }
+
+  /** Returns whether a peer is connected to another process of this name, which may be dead. */
+  public boolean isNameInUse() {
+    return local.ownName().isInUse(Line.now());
   }
 
   /** Returns the reason why the last connection attempt to the peer failed. */

@@ -23,6 +23,7 @@ const ALARMS = {
     'A peer belongs to another replica set',
     'troubleshooting.html#a-peer-belongs-to-another-replica-set',
   ],
+  'duplicate-peer': ['Two peers have one name', 'troubleshooting.html#two-processes-have-one-name'],
   'forked-log': ['Members have different rows', 'troubleshooting.html#members-have-different-histories'],
   'forked-membership': ['Members disagree on the replica set', 'troubleshooting.html#members-have-different-histories'],
   'events-ahead': ['Events are dated in the future', 'troubleshooting.html#events-are-dated-in-the-future'],
@@ -46,6 +47,7 @@ const ALARMS = {
  * @type {Record<string, [what: string, manual: string]>}
  */
 export const CAUSES = {
+  'duplicate-name': ['another process has its name', 'troubleshooting.html#two-processes-have-one-name'],
   'disk-full': ['its disk is full', 'troubleshooting.html#the-disk-is-full'],
   'database-unavailable': ['its database is unavailable', 'troubleshooting.html#the-database-is-unavailable'],
   checking: ['it is verifying its journal', 'operations.html#after-a-machine-crash'],
