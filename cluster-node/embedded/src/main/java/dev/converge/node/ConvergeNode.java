@@ -56,6 +56,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class ConvergeNode implements RunningNode, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ConvergeNode.class);
+  private static final Duration READY_POLL = Duration.ofMillis(100);
 
   private static final Duration FAILURE_LIMIT = Duration.ofSeconds(60);
 
@@ -199,7 +200,10 @@ public final class ConvergeNode implements RunningNode, AutoCloseable {
       }
       wiring.lifetime().ended().thenAccept(node::fail);
       String http = wiring.setup().hasHttp() ? "HTTP on " + config.http() : "no HTTP";
-      LOG.info("{} is ready: {}, data in {}", node.name, http, config.dataDir());
+      String where = http + ", data in " + config.dataDir();
+      node.notReadyCause()
+          .ifPresent(cause -> LOG.info("{} has started ({}): {}", node.name, cause, where));
+      node.logOnceReady(where);
       return node;
     } catch (StartupException e) {
       parts.stop();
@@ -212,6 +216,14 @@ public final class ConvergeNode implements RunningNode, AutoCloseable {
         | IllegalArgumentException e) {
       parts.stop();
       throw new StartupException(config.name() + " cannot start: " + e.getMessage(), e);
+    }
+  }
+
+  private void logOnceReady(String where) {
+    if (isReady()) {
+      LOG.info("{} is ready: {}", name, where);
+    } else if (run.isRunning) {
+      Scheduler.common().later(READY_POLL, () -> logOnceReady(where));
     }
   }
 

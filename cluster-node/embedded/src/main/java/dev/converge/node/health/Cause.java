@@ -19,7 +19,8 @@ public enum Cause {
       "the heap is more than 85 % full after garbage collection, so the store"
           + " cannot grow; delete keys"
           + " or restart the node with a larger heap (-Xmx)"),
-  STARTING("the node is starting or restarting");
+  STARTING("the node is starting or restarting"),
+  SUSPENDED("the node is suspended, and is about to return; send requests to another node");
 
   private final String summary;
 
@@ -37,8 +38,8 @@ public enum Cause {
     return summary;
   }
 
-  /** Returns whether writes fail. A node that starts or drains serves them, but wants none. */
+  /** Returns whether writes fail. A node that starts, drains or is suspended only wants none. */
   public boolean refusesWrites() {
-    return this != STARTING && this != DRAINING;
+    return this != STARTING && this != DRAINING && this != SUSPENDED;
   }
 }

@@ -1,5 +1,7 @@
 package dev.converge.node.health;
 
+import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.engine.membership.ReplicaSet;
 import dev.converge.node.store.StoreCondition;
 import dev.converge.pekko.Partition;
 import dev.converge.pekko.Partitions;
@@ -204,6 +206,7 @@ public final class HealthMonitor implements AutoCloseable {
     int count = partitions.layout().count();
     Map<Cause, String> found = new EnumMap<>(Cause.class);
     Map<Integer, String> unavailable = new TreeMap<>();
+    int unready = 0;
     for (int number = 0; number < count; number++) {
       Optional<Partition> partition = partitions.find(number);
       if (partition.isEmpty() && placement.isElsewhere().test(number)) {
@@ -217,11 +220,12 @@ public final class HealthMonitor implements AutoCloseable {
                   closedBecause.apply(number));
       String prefix = count == 1 ? "" : "partition " + number + ": ";
       own.forEach((cause, detail) -> found.putIfAbsent(cause, prefix + detail));
-      if (!own.isEmpty()) {
+      unready += own.isEmpty() ? 0 : 1;
+      if (own.keySet().stream().anyMatch(Cause::refusesWrites)) {
         unavailable.put(number, String.join("; ", own.values()));
       }
     }
-    if (!hasStarted || unavailable.size() == count) {
+    if (!hasStarted || unready == count) {
       found.forEach(causes::putIfAbsent);
     }
     return unavailable;
@@ -244,8 +248,26 @@ public final class HealthMonitor implements AutoCloseable {
       causes.put(Cause.CLOCK_AHEAD, String.valueOf(clock.refusal()));
     } else if (refusal != null) {
       causes.put(membershipCause(partition.replicas()), refusal);
+    } else if (isSuspendedAmongPeers(partition)) {
+      causes.put(Cause.SUSPENDED, Cause.SUSPENDED.summary());
     }
     return causes;
+  }
+
+  /**
+   * Returns whether the replica is suspended and reaches a majority. Other nodes can then serve its
+   * clients, and each write here would have to be recovered. An isolated site has no other node.
+   */
+  private boolean isSuspendedAmongPeers(Partition partition) {
+    ReplicaId self = partition.database().self();
+    ReplicaSet set = partition.replicas().set();
+    return set != null
+        && partition.replicas().suspended().contains(self)
+        && set.isMajority(
+            set.voters().stream()
+                .filter(
+                    it -> it.equals(self) || connections.isUp(partition.id().nodeName(it.name())))
+                .toList());
   }
 
   private void addFailure(Map<Cause, String> causes, String part, @Nullable CommitFailure failure) {
