@@ -22,6 +22,7 @@ export const SHARDS = {
   regions: `@region RegionNemesisTest LocalRegionsProcessTest LostAccessInRegionTest node/region/*
     LinearizableRegionsTest cluster-node/sharding/*`,
   links: 'NarrowLinkTest',
+  kubernetes: 'multinode/kubernetes/*',
   faults: 'multinode-tests/* node/disk/*',
   cores: 'crdt/* replicated-es/* node/store/* LifecycleTest',
   devices: `edge/* node/device/* node/sync/* node/files/* cluster-node/access/* Sync* *Device* *UnderRulesTest

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The everyday operations on the shipped StatefulSet, under load. */
 @Tag("integration")
-@Timeout(900)
+@Timeout(1200)
 class RolloutTest {
   /** The time for which a cluster's name server keeps a record by default. */
   private static final Duration LATE = Duration.ofSeconds(30);

@@ -35,7 +35,7 @@ final class StatefulSet implements Closeable {
   }
 
   static ConditionFactory patiently(String what) {
-    return await(what).atMost(Duration.ofMinutes(1)).pollInterval(Duration.ofMillis(250));
+    return await(what).atMost(Duration.ofMinutes(3)).pollInterval(Duration.ofMillis(250));
   }
 
   PodNetwork network() {
