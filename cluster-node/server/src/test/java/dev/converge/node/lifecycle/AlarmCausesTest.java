@@ -239,6 +239,15 @@ class AlarmCausesTest {
     cluster.get(0, "/v1/entities/counter/c").expect(503);
 
     assertAlerts(0, "damaged");
+
+    // Without a checksum, as early releases wrote rows, only the receiver notices.
+    cluster.stop(0);
+    updateJournal(
+        0,
+        "UPDATE event_log SET crc = NULL, event_payload = substr(event_payload, 1, length(event_payload) - 1) WHERE persistence_id = 'counter|c'");
+    cluster.launch(0);
+    cluster.launch(1);
+    assertAlerts(1, "link-damaged");
   }
 
   @Test
