@@ -25,7 +25,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -43,7 +42,7 @@ final class PartitionHost implements Partition {
   private final JournalDatabase database;
   private final Replication replication;
   private final Entities entities;
-  private final Optional<CommitWitness> witness;
+  private final CommitWitness witness;
   private final CompletableFuture<Throwable> ended = new CompletableFuture<>();
 
   /** Guarded by this until the host is stopped. */
@@ -107,9 +106,7 @@ final class PartitionHost implements Partition {
     documents.start(requests, replication.replicas(), node.system().executionContext());
     witness = witness(node.setup());
     boolean isRejoining = !home.attics().isEmpty();
-    replication.start(
-        entities.side(),
-        witness.flatMap(it -> it.findLoss(database.held(), isRejoining)).orElse(null));
+    replication.start(entities.side(), witness.findLoss(database.held(), isRejoining).orElse(null));
     parts.add("commit witness", this::recordCommits);
     Housekeeping housekeeping =
         Housekeeping.start(
@@ -132,20 +129,17 @@ final class PartitionHost implements Partition {
     }
   }
 
-  /** Returns none for files, which are restored together with their directory. */
-  private Optional<CommitWitness> witness(NodeSetup setup) {
+  private CommitWitness witness(NodeSetup setup) {
     Path directory = setup.region().map(RegionSettings::sharedDir).orElse(setup.config().dataDir());
-    return Optional.ofNullable(database.timeline())
-        .map(it -> new CommitWitness(directory, database.self()));
+    return new CommitWitness(directory, database.self());
   }
 
-  /** Records the journal's positions outside its database server, if it has one. Blocks. */
+  /** Records the journal's positions outside its database. Blocks. */
   void recordCommits() {
     // The evidence of a loss must stay until the replica has recovered.
-    if (witness.isPresent()
-        && replicas().membershipRefusal() == null
+    if (replicas().membershipRefusal() == null
         && database.isConfirmed()
-        && witness.get().record(database.held(), database.tableCommits())) {
+        && witness.record(database.held(), database.tableCommits())) {
       replicas().wentBack();
     }
   }

@@ -2,7 +2,6 @@ package dev.converge.node;
 
 import dev.converge.node.cluster.LinkAddresses;
 import dev.converge.node.cluster.ReleaseWatch;
-import dev.converge.node.config.DatabaseConfig;
 import dev.converge.node.config.NetworkConfig;
 import dev.converge.node.lifecycle.StartupException;
 import dev.converge.pekko.Entities;
@@ -76,15 +75,13 @@ public record ReplicationWiring(
                 partitions.region().map(Region::readsWholeCommands).orElse(true)
                     ? Forms.NEWEST
                     : Forms.WHOLE_COMMANDS - 1));
-    if (setup.config().database().kind() == DatabaseConfig.Kind.POSTGRESQL) {
-      // A thread of its own, because a shared directory can stall.
-      ThreadScheduler thread = new ThreadScheduler("converge-witness", 1, lifetime.ended());
-      lifetime.add("commit witnesses", thread::shutdown);
-      thread.repeat(
-          WITNESS_INTERVAL,
-          WITNESS_INTERVAL,
-          () -> partitions.open().forEach(it -> ((PartitionHost) it).recordCommits()));
-    }
+    // A thread of its own, because a shared directory can stall.
+    ThreadScheduler thread = new ThreadScheduler("converge-witness", 1, lifetime.ended());
+    lifetime.add("commit witnesses", thread::shutdown);
+    thread.repeat(
+        WITNESS_INTERVAL,
+        WITNESS_INTERVAL,
+        () -> partitions.open().forEach(it -> ((PartitionHost) it).recordCommits()));
     Entities entities = routed.orElseGet(() -> partitions.get(0).entities());
     return new ReplicationWiring(connections, link.secret(), clock, entities);
   }

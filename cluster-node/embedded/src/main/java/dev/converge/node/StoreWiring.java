@@ -18,6 +18,7 @@ import dev.converge.pekko.partition.PartitionId;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /** Starts a node's key-value store. */
 final class StoreWiring {
@@ -86,10 +87,13 @@ final class StoreWiring {
     store
         .condition()
         .refuseWritesFor(
-            () ->
-                replication.connections().duplicate().isPresent()
-                    ? Cause.DUPLICATE_NAME.summary()
-                    : replication.clock().limit().refusal());
+            () -> {
+              if (replication.connections().duplicate().isPresent()) {
+                return Cause.DUPLICATE_NAME.summary();
+              }
+              String wrongClock = replication.clock().limit().refusal();
+              return wrongClock != null ? wrongClock : lacksRequiredSet(partitions);
+            });
     SameSetTransport transport =
         new SameSetTransport(
             replication.connections().channel(Channels.STORE), PartitionId::replicaName);
@@ -97,6 +101,13 @@ final class StoreWiring {
     store.connect(transport, members::names);
     store.ended().thenAccept(lifetime.ended()::complete);
     return store;
+  }
+
+  private static @Nullable String lacksRequiredSet(Partitions partitions) {
+    List<Partition> open = partitions.open();
+    return !open.isEmpty() && open.stream().allMatch(it -> it.replicas().lacksRequiredSet())
+        ? "this node does not belong to a replica set yet, and converge.replicas.require-membership is on; use another node"
+        : null;
   }
 
   private static RegionStore startInRegion(

@@ -24,6 +24,8 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -31,6 +33,8 @@ import java.util.stream.Stream;
  */
 final class Mistakes {
   private static final Duration LIMIT = Duration.ofMinutes(3);
+  private static final Pattern REMEDY =
+      Pattern.compile("'converge (?:rejoin|retire --force ([^']*))' on (this node|node-\\d)");
 
   enum Kind {
     STARTED_ALONE,
@@ -39,7 +43,12 @@ final class Mistakes {
     EMPTY_DISK,
     CLOCK_AHEAD,
     CLOCK_BEHIND,
-    HANGING_DISK
+    HANGING_DISK,
+    TWO_COPIES,
+    TWO_EMPTY_DISKS,
+    CLONE,
+    DELETED_LOG,
+    OTHER_SETTINGS
   }
 
   private final MultiNode group;
@@ -71,6 +80,11 @@ final class Mistakes {
       case CLOCK_AHEAD -> setClock(node, Duration.ofDays(40), "clock-ahead");
       case CLOCK_BEHIND -> setClock(node, Duration.ofDays(-40), "events-ahead");
       case HANGING_DISK -> hang(node);
+      case TWO_COPIES -> putBackAllBut(node);
+      case TWO_EMPTY_DISKS -> replaceAllBut(node);
+      case CLONE -> swapInClone(node);
+      case DELETED_LOG -> deleteLog(node);
+      case OTHER_SETTINGS -> changeSettings(node);
     }
     write(group.names());
   }
@@ -101,6 +115,84 @@ final class Mistakes {
       awaitFinalWrite(without(node).get(0));
     }
     group.heal();
+  }
+
+  /** Restores two nodes from copies of different times, while the third has everything. */
+  private void putBackAllBut(String spared) throws IOException {
+    Map<String, Path> earlier = new HashMap<>();
+    for (String node : without(spared)) {
+      earlier.put(node, stop(node));
+      group.start(node);
+      group.names().forEach(this::awaitFinalWrite);
+      write(group.names());
+    }
+    awaitFinalWrite(spared);
+    group.names().forEach(group::kill);
+    for (String node : without(spared)) {
+      discard(node);
+      copy(earlier.get(node), group.dataFolder(node));
+    }
+    group.start(without(spared).toArray(String[]::new));
+    awaitAlarm(without(spared).get(0), "member-suspended");
+    write(without(spared));
+    group.start(spared);
+  }
+
+  private void replaceAllBut(String spared) throws IOException {
+    awaitFinalWrite(spared);
+    if (random.nextBoolean()) {
+      isolate(spared);
+      awaitAlarm(without(spared).get(0), "member-suspended");
+    }
+    for (String node : without(spared)) {
+      discard(node);
+    }
+    group.heal();
+    group.start(group.names().toArray(String[]::new));
+    awaitAlarm(spared, "majority-lost");
+  }
+
+  /** Runs a copy of a node in its place, and then the original again. */
+  private void swapInClone(String node) throws IOException {
+    Path original = stop(node);
+    group.start(node);
+    awaitFinalWrite(node);
+    write(group.names());
+    awaitFinalWrite(node);
+    discard(node);
+    copy(original, group.dataFolder(node));
+    group.start(node);
+  }
+
+  private void deleteLog(String node) throws IOException {
+    stop(node);
+    group.start(node);
+    awaitFinalWrite(node);
+    isolate(node);
+    Path witness = group.dataFolder(node).resolve("commits/" + node + ".txt");
+    group.await("the first record of commits", LIMIT, () -> Files.exists(witness));
+    String before = Files.readString(witness);
+    write(List.of(node));
+    group.await("a record of commits", LIMIT, () -> !Files.readString(witness).equals(before));
+    group.kill(node);
+    Files.delete(group.dataFolder(node).resolve("journal.db-wal"));
+    group.start(node);
+    awaitAlarm(node, "lost-commits");
+    group.heal();
+  }
+
+  /** Gives a node other settings until this mistake is next made. */
+  private void changeSettings(String node) throws IOException {
+    List<String> settings =
+        List.of(
+            "entities.promise-interval = 3s",
+            "replicas.require-membership = off",
+            "replicas.suspend-after = 20s");
+    group.terminate(node);
+    Files.writeString(
+        ConvergeTestNode.ownSettings(group.dataFolder(node)),
+        "converge." + settings.get(random.nextInt(settings.size())));
+    group.start(node);
   }
 
   private void restoreWithout(String missed) throws Exception {
@@ -189,19 +281,24 @@ final class Mistakes {
 
   private String trouble() {
     for (String node : group.names().stream().sorted(this::fewerItemsFirst).toList()) {
-      List<String> alarms = new ArrayList<>(alarms(node));
-      alarms.removeIf(it -> it.startsWith("unrecovered"));
-      if (alarms.toString().contains("'converge rejoin' on this node")) {
-        return "rejoining "
-            + node
-            + ": "
-            + new Client().plain(url(node, "/v1/replicas/restore"), Map.of());
+      Matcher remedy = REMEDY.matcher(pending(node).toString());
+      if (remedy.find()) {
+        String at = remedy.group(2).equals("this node") ? node : remedy.group(2);
+        Client.Answer answer =
+            remedy.group(1) == null
+                ? new Client().plain(url(at, "/v1/replicas/restore"), Map.of())
+                : new Client()
+                    .plain(
+                        url(at, "/v1/replicas/retire"),
+                        Map.of("replicas", List.of(remedy.group(1).split(" ")), "force", true));
+        System.out.println(remedy.group() + " at " + node + ": " + answer.status());
+        return "applying " + remedy.group() + ": " + answer;
       }
     }
     Set<String> first = items(group.names().get(0));
     JsonNode store = get(group.names().get(0), "/v1/data/items").body().path("value");
     for (String node : group.names()) {
-      if (!alarms(node).stream().allMatch(it -> it.startsWith("unrecovered")) || !isFinal(node)) {
+      if (!pending(node).isEmpty() || !isFinal(node)) {
         return node + " has the alarms " + alarms(node);
       } else if (!items(node).equals(first)
           || !get(node, "/v1/data/items").body().path("value").equals(store)) {
@@ -209,6 +306,13 @@ final class Mistakes {
       }
     }
     return "";
+  }
+
+  /** Returns the alarms except those that only name a loss. */
+  private List<String> pending(String node) {
+    return alarms(node).stream()
+        .filter(it -> !it.startsWith("unrecovered") && !it.startsWith("lost-commits"))
+        .toList();
   }
 
   private int fewerItemsFirst(String one, String other) {
@@ -260,11 +364,12 @@ final class Mistakes {
   }
 
   /** Stops a node, and keeps a copy of its directory for later mistakes. */
-  private void stop(String node) throws IOException {
+  private Path stop(String node) throws IOException {
     group.terminate(node);
     Path copy = scratch.resolve("copy-" + count++);
     copy(group.dataFolder(node), copy);
     copies.computeIfAbsent(node, it -> new ArrayList<>()).add(copy);
+    return copy;
   }
 
   /** Destroys a node's directory, and with it the writes that no other running node has. */

@@ -46,6 +46,7 @@ class OperatorNemesisTest {
       group.names().forEach(mistakes::awaitFinalWrite);
       List<Mistakes.Kind> deck = new ArrayList<>(List.of(Mistakes.Kind.values()));
       Collections.shuffle(deck, random);
+      deck.removeIf(it -> !it.name().matches(System.getProperty("converge.mistakes", ".*")));
       for (Mistakes.Kind kind : deck) {
         mistakes.make(kind);
         mistakes.check();

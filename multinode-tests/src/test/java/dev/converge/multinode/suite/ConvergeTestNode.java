@@ -100,12 +100,18 @@ public final class ConvergeTestNode implements TestNode {
     if (said.hasPath("test.only." + name)) {
       text.append(lines(said.getConfig("test.only." + name))).append('\n');
     }
+    text.append("include file(\"").append(ownSettings(context.dataFolder())).append("\")\n");
     return text.toString();
   }
 
   /** Returns the file whose presence makes a node start without peers. */
   public static Path withoutPeers(Path dataFolder) {
     return dataFolder.resolveSibling(dataFolder.getFileName() + ".alone");
+  }
+
+  /** Returns the file with further settings for a node's next start; it need not exist. */
+  public static Path ownSettings(Path dataFolder) {
+    return dataFolder.resolveSibling(dataFolder.getFileName() + ".own.conf");
   }
 
   /** Renders a configuration without the outer braces. */

@@ -333,6 +333,11 @@ public final class Replication implements AutoCloseable {
     }
 
     @Override
+    public boolean sendsOwnRows() {
+      return late.membership().sendsOwnRows();
+    }
+
+    @Override
     public void waits(LogRow row) {
       late.membership().waits(row);
     }

@@ -18,10 +18,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A file with the log positions that a journal on a database server has reached, and the commit
- * count of the store beside it. A restored disk snapshot keeps the server's timeline, so only a
- * record outside the database shows that commits are missing. The file may lag behind the journal,
- * or be lost: it never holds data. Thread-safe.
+ * A file with the log positions that a journal has reached, and the commit count of the store
+ * beside it. A restored disk snapshot keeps a server's timeline, and a file without its write-ahead
+ * log looks intact, so only a record outside the database shows that commits are missing. The file
+ * may lag behind the journal, or be lost: it never holds data. Thread-safe.
  *
  * <p>For Converge's own modules; not part of the API.
  */

@@ -246,7 +246,7 @@ public final class NodeStorage {
             .requiringSet(RetirementSettings.requiresMembership(raw))
             .promisingEvery(config.entities().promiseInterval())
             .flushed(isFlushed(config))
-            .onBoot(BootId.read())
+            .onBoot(BootId.readOrAssume())
             .at(config.remote().toString())
             .holdingLevel(config.holdsUpgrade()));
   }

@@ -49,7 +49,8 @@ final class RetireCommand implements Callable<Integer> {
           "Retire without a majority, for example one of two nodes. UNSAFE if the retired"
               + " node is still running, because it can cause a split brain. Stop that node"
               + " first. On a node in phase checking, it also accepts the loss of what only the retired"
-              + " nodes have, and resumes writes.")
+              + " nodes have, and resumes writes. On a suspended node, list all active nodes; it then"
+              + " founds a new replica set with its own data.")
   private boolean force;
 
   @Mixin private Addresses addresses = new Addresses();

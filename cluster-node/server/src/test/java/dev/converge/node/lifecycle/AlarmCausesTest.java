@@ -2,6 +2,7 @@ package dev.converge.node.lifecycle;
 
 import static dev.converge.node.lifecycle.ClockedCluster.Deployment.BUILT_IN;
 import static dev.converge.node.lifecycle.ClockedCluster.json;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.converge.engine.fold.EventContext;
@@ -400,6 +401,22 @@ class AlarmCausesTest {
     cluster.launch(2);
 
     assertAlerts(2, "link-contradiction");
+  }
+
+  @Test
+  void twoOfThreeMembersLoseTheirDisks() throws Exception {
+    create(3);
+    cluster.start(BUILT_IN, 0, 1, 2);
+    increment(0, "?write=final");
+    for (int node : new int[] {1, 2}) {
+      cluster.stop(node);
+      cluster.wipe(node);
+    }
+    cluster.launch(1);
+    cluster.launch(2);
+
+    assertAlerts(0, "majority-lost");
+    assertThat(operator.awaitAlarm(0, "majority-lost")).contains("retire --force node-2 node-3");
   }
 
   @Test

@@ -152,8 +152,11 @@ class LostDisksTest {
     assertThat(operator.awaitAlarm(2, "joining")).contains("node-1 has not been reached yet");
     cluster.get(2, "/health/ready").expect(503);
     operator.increment(2, "c", "").expect(503);
+    JsonNode add = json("{'type':'gcounter','op':'increment'}");
+    cluster.post(2, "/v1/data/k", add, "").expect(503);
     cluster.start(BUILT_IN, 0, 1);
     operator.eventually(() -> operator.increment(2, "c", "?write=final").expect(200));
+    cluster.post(2, "/v1/data/k", add, "").expect(200);
   }
 
   @Test

@@ -124,6 +124,7 @@ final class EveryAlarm {
             ReplicasStatus.FOREIGN,
             ReplicasStatus.EVENTS_AHEAD,
             ReplicasStatus.FORKED,
-            ReplicasStatus.DIVERGED));
+            ReplicasStatus.DIVERGED,
+            ReplicasStatus.NO_MAJORITY));
   }
 }

@@ -87,7 +87,7 @@ final class Absence implements Resumption.Listener {
   void resume() {
     ReplicaId self = context.self();
     JoinRecord record = summary.recordOf(self);
-    if (member.isOver() || reopening.isLeaving()) {
+    if (member.isOver() || reopening.isLeaving() || member.outdated().holds()) {
       return;
     }
     if (epochs.roster().seatOf(self) == null

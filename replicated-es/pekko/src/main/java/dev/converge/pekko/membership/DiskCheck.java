@@ -53,7 +53,11 @@ final class DiskCheck {
    */
   Finding check(boolean isBehind) {
     Last last = context.log.state(STATE).map(DiskCheck::decode).orElse(new Last(null, true));
-    Finding finding = isBehind || SERVER.equals(last.id()) ? Finding.LOST : find(last);
+    Finding finding = SERVER.equals(last.id()) ? Finding.LOST : find(last);
+    // After a reboot, a file is expected to lack its unflushed rows.
+    if (isBehind && finding != Finding.UNSURE) {
+      finding = Finding.LOST;
+    }
     if (finding == Finding.SURE) {
       writes();
     } // otherwise the next process must also ask the peers, if this one does not finish the check

@@ -23,6 +23,7 @@ import java.util.Collection;
 import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -329,6 +330,16 @@ final class Epochs {
   /** Asks the journal, because the state machine learns of new rows only with its next input. */
   boolean hasBase() {
     return context.log.held().covers(base());
+  }
+
+  /** Returns whether rows of the base are missing that no forced retirement of these gives up. */
+  boolean lacksBaseWithout(Set<ReplicaId> retired) {
+    Set<ReplicaId> closed = roster().closedBy(Change.retire(retired));
+    return base().entries().entrySet().stream()
+        .anyMatch(
+            end ->
+                !closed.contains(end.getKey())
+                    && context.log.held().get(end.getKey()) < end.getValue());
   }
 
   /** Returns the log positions that belong to the current epoch. */

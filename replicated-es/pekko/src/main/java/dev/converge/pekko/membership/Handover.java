@@ -72,8 +72,13 @@ public record Handover(ReplicaId successor, Way way, ReplicaId journalId, long r
 
   /** Returns whether a journal belongs to a successor that has not begun yet. May block. */
   static boolean awaitsAdmission(ReplicaLog log) {
-    return log.promise().time().equals(HybridTimestamp.ZERO)
-        && in(log).filter(it -> it.successor.equals(log.self())).isPresent();
+    if (!log.promise().time().equals(HybridTimestamp.ZERO)) {
+      return false;
+    }
+    // It may have chosen a successor of its own, which has not taken over.
+    return pendingIn(log).isPresent()
+        ? !membershipIn(log).durable().first().contains(log.self())
+        : in(log).filter(it -> it.successor.equals(log.self())).isPresent();
   }
 
   /**
@@ -113,7 +118,7 @@ public record Handover(ReplicaId successor, Way way, ReplicaId journalId, long r
     Map<String, byte[]> states = new TreeMap<>(Succession.statesOf(successor, former));
     Membership membership = membershipIn(former).resumingAs(successor, VersionVector.empty());
     states.put(Epochs.STATE, MembershipCodec.durable(membership.durable()));
-    states.put(Succession.STATE, new Succession.Choice(successor, false).encode());
+
     if (way != Way.SAME_JOURNAL) {
       states.put(Incarnation.MARKS, new LogSummary().encode());
     }

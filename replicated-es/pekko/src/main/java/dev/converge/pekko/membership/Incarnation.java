@@ -76,12 +76,16 @@ import org.slf4j.LoggerFactory;
  *   <tr><td>as a successor, it gets another tail</td><td>copying or over</td></tr>
  * <tr><td>recovering</td><td>Refused</td>
  *       <td>each write of the attic is stored, or has an alarm</td><td>active</td></tr>
- * <tr><td>any</td><td></td>
- *       <td>its log has forked, or an operator lets it rejoin</td><td>over</td></tr>
+ * <tr><td rowspan="2">any</td><td rowspan="2"></td>
+ *       <td>a peer has another version of its log</td><td>checking (outdated)</td></tr>
+ *   <tr><td>an operator lets it rejoin, or found a set</td><td>over</td></tr>
+ * <tr><td rowspan="2">checking ({@link OutdatedJournal outdated})</td><td rowspan="2">Refused</td>
+ *       <td>a quorum of the others responds</td><td>over</td></tr>
+ *   <tr><td>that peer has rejoined</td><td>what it was</td></tr>
  * <tr><td rowspan="4">over</td><td rowspan="4">Refused</td>
  *       <td>a restart with an empty journal</td><td>joining</td></tr>
  *   <tr><td>a restart with a {@link Handover}</td><td>returning</td></tr>
- *   <tr><td>a restart as an admitted successor</td><td>active</td></tr>
+ *   <tr><td>a restart as an admitted successor, or a founder</td><td>active</td></tr>
  *   <tr><td>a restart after lost commits</td><td>checking</td></tr>
  * </table>
  */
@@ -212,7 +216,7 @@ final class Incarnation {
           peers.start();
           formerWatermark.filter(it -> stored.isPresent()).ifPresent(context.clock::observe);
           clock.start();
-          if (lost != null) {
+          if (lost != null && found != DiskCheck.Finding.UNSURE) {
             losses.add(lost, true);
           }
           if (isResuming) {
@@ -387,6 +391,7 @@ final class Incarnation {
             choice == null ? null : choice.successor(),
             formatVersion,
             consent,
+            audit,
             formerLogs,
             new Member.Listener() {
               @Override
@@ -427,13 +432,14 @@ final class Incarnation {
               public void handOver(ReplicaId successor) {
                 end(
                     "this node is restarting as a new incarnation, because its log may have lost its end");
-                restart(Succession.STATE, new Succession.Choice(successor, true).encode());
+                restart(
+                    Succession.STATE, new Succession.Choice(successor, true).encode(), () -> {});
               }
 
               @Override
               public void handOver(Handover handover) {
                 end("this node is restarting as a new incarnation, to return after its suspension");
-                restart(Handover.STATE, handover.encode());
+                restart(Handover.STATE, handover.encode(), () -> {});
               }
             });
     member = now;
@@ -460,15 +466,22 @@ final class Incarnation {
         });
   }
 
+  /** Ends this incarnation, so that the next one founds a replica set with this journal. */
+  void found(ReplicaId successor, Runnable onStored) {
+    end("this node is restarting as a new incarnation, to found a replica set");
+    restart(Succession.STATE, new Succession.Choice(successor, true, true).encode(), onStored);
+  }
+
   /** Stores the choice of a successor, which takes over at the next start. */
-  private void restart(String state, byte[] choice) {
+  private void restart(String state, byte[] choice, Runnable onStored) {
     context.then(
         context.log.putState(state, choice),
         stored -> {
+          onStored.run();
           succeeded.complete(true);
           comeBack();
         },
-        error -> context.later(Duration.ofMillis(500), () -> restart(state, choice)));
+        error -> context.later(Duration.ofMillis(500), () -> restart(state, choice, onStored)));
   }
 
   private void end(@Nullable String why) {
@@ -557,7 +570,7 @@ final class Incarnation {
       return;
     }
     formatVersion.look(members());
-    phase = now.lifecycle().phase();
+    phase = now.outdated().holds() ? ReplicaLifecycle.Phase.CHECKING : now.lifecycle().phase();
     refusal = now.refusesWrites();
     outdated = move.refusesWrites();
     tails = now.tails(); // first, so that no reader sees a cut-off without its pending tail
@@ -762,6 +775,7 @@ final class Incarnation {
     }
     if (joining != null) {
       notes.add("joining: " + joining.status());
+      MajorityWatch.noteOfJoiner(context, peers).ifPresent(notes::add);
     }
     if (member != null) {
       consent.note(member.epochs().roster()).ifPresent(notes::add);

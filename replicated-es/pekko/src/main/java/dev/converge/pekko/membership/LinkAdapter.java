@@ -35,6 +35,12 @@ record LinkAdapter(MembershipContext context, Incarnation incarnation) implement
   }
 
   @Override
+  public boolean sendsOwnRows() {
+    Member member = incarnation.member();
+    return member == null || !member.outdated().holds();
+  }
+
+  @Override
   public void waits(LogRow row) {
     Member member = incarnation.member();
     if (member != null && !context.isOver()) {

@@ -45,6 +45,9 @@ final class LogAudit {
   private final Map<String, Set<Dot>> differing = new TreeMap<>();
   private final Set<String> asked = new HashSet<>();
 
+  /** The peers whose version of the own log stops this member. */
+  private final Set<String> witnesses = new HashSet<>();
+
   LogAudit(MembershipContext context, Peers peers, Supplier<@Nullable Roster> roster) {
     this.context = context;
     this.peers = peers;
@@ -70,6 +73,9 @@ final class LogAudit {
 
   /** Handles a handshake, before which the peer may have replaced its journal. */
   void met(String peer) {
+    if (witnesses.remove(peer)) {
+      differing.remove(peer);
+    }
     forks.forEach(row -> compare(peer, row));
   }
 
@@ -125,6 +131,12 @@ final class LogAudit {
         });
   }
 
+  /** Records a difference that a handshake has shown. */
+  void differs(String peer, Dot row) {
+    witnesses.add(peer);
+    compared(peer, row, false);
+  }
+
   private void compared(String peer, Dot row, boolean isSame) {
     Set<Dot> rows = differing.computeIfAbsent(peer, it -> new TreeSet<>());
     if (isSame) {
@@ -166,11 +178,18 @@ final class LogAudit {
                   ReplicasStatus.FORKED,
                   row.sequence(),
                   row.replica(),
-                  2 * others.size() >= names.size()
-                      ? ReplicasStatus.REJOIN_HERE
-                      : "'converge rejoin' on " + peer));
+                  remedy(peer, 2 * others.size() >= names.size())));
     }
     return notes;
+  }
+
+  private String remedy(String peer, boolean isMinority) {
+    String there = "'converge rejoin' on " + peer;
+    if (witnesses.contains(peer)) {
+      return "%s to keep the version of %s, or %s to keep this one"
+          .formatted(ReplicasStatus.REJOIN_HERE, peer, there);
+    }
+    return isMinority ? ReplicasStatus.REJOIN_HERE : there;
   }
 
   static byte[] encode(Collection<Dot> rows) {

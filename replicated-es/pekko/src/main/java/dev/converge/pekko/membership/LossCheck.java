@@ -111,8 +111,11 @@ final class LossCheck {
     if (isHeard && provesLoss(has)) {
       lost(true);
     }
-    if (!isHeard) {
-      LOG.debug("ignoring the log positions of {}, which is retired", replica);
+    boolean differs =
+        isHeard && sameUpTo < Math.min(ownLsn, context.log.held().get(context.self()));
+    member.outdated().compared(replica, differs, sameUpTo);
+    if (!isHeard || differs) {
+      LOG.debug("ignoring the log positions of {}, which is retired or differs", replica);
     } else if (oldCopy == null || lifecycle.isActive()) {
       lifecycle.take(has);
       lifecycle.shareResponses(epochs.set());

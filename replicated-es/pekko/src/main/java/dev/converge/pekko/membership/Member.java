@@ -86,7 +86,9 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener {
   private final Floors floors;
   private final LostEventRecovery recovery;
   private final BaseFetch base;
-  private final List<String> notes = new ArrayList<>();
+  private final OutdatedJournal outdated;
+  private final EpochAudit epochAudit;
+  private final MajorityWatch majority;
   private final @Nullable JoinRecord joins;
 
   private PendingTails tails;
@@ -112,6 +114,7 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener {
       @Nullable ReplicaId successor,
       FormatVersionTracker formatVersion,
       SuspensionConsent consent,
+      LogAudit audit,
       List<ReplicaLog> formerLogs,
       Listener listener) {
     this.context = context;
@@ -175,6 +178,9 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener {
     this.succession =
         new Succession(context, epochs, summary, peers::isAlive, formatVersion, successor);
     this.admissions = new Admissions(context, epochs, proposals, summary, peers::isAlive);
+    this.outdated = new OutdatedJournal(context, this, audit);
+    this.epochAudit = new EpochAudit(context, epochs);
+    this.majority = new MajorityWatch(context, epochs, peers);
     this.lossCheck = new LossCheck(context, this, peers, succession, disk, isResuming, listener);
     this.absence = new Absence(context, this, peers, summary, consent, isResuming, listener);
     this.reopening = absence.reopening();
@@ -199,6 +205,11 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener {
 
   /** Runs the periodic work. */
   void tick() {
+    majority.tick();
+    if (outdated.holds()) {
+      outdated.tick();
+      return;
+    }
     reopening.advance();
     if (!epochs.isActive()
         || absence.isResuming()
@@ -374,16 +385,9 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener {
 
   @Override
   public void diverged(ReplicaId peer, Decision here, Decision there) {
-    String note =
-        "epoch "
-            + here.epoch()
-            + ReplicasStatus.DIVERGED
-            + peer
-            + ": a membership change was forced on both sides. Choose one side, and give"
-            + " the nodes of the other side a new incarnation ('converge rejoin')";
-    if (!notes.contains(note)) {
-      LOG.error("{}; local {}, remote {}", note, here, there);
-      notes.add(note);
+    // A joiner brings the decisions of its former incarnation, which it has given up.
+    if (peers.isOfSameSet(peer)) {
+      epochAudit.diverged(peer, here, there);
     }
   }
 
@@ -391,6 +395,7 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener {
   public boolean votes() {
     // The vote of a suspended member does not depend on its rows.
     return !over
+        && !outdated.holds()
         && (lifecycle.isActive()
             || absence.isResuming()
             || (!epochs.isActive() && lossCheck.hasAllVotes()));
@@ -398,12 +403,12 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener {
 
   /** Returns whether others may rely on this replica's rows. */
   boolean takesPart() {
-    return lifecycle.isActive() && epochs.isActive() && !over;
+    return lifecycle.isActive() && epochs.isActive() && !over && !outdated.holds();
   }
 
   @Override
   public void acceptsWrites(boolean isActive) {
-    boolean yes = lossCheck.activate(isActive);
+    boolean yes = lossCheck.activate(isActive && !outdated.holds());
     accepts = yes;
     progress.setActive(yes);
     if (yes) {
@@ -412,6 +417,12 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener {
       sponsor();
     }
     listener.changed();
+  }
+
+  /** Stops or resumes the work that an {@link OutdatedJournal} must not do. */
+  void outdatedChanged() {
+    acceptsWrites(lifecycle.isActive());
+    context.run(context.link::changed);
   }
 
   @Override
@@ -471,12 +482,15 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener {
     lossCheck.met(replica, held, peerWatermarks, ownLsn, sameUpTo);
     if (!over && peers.isOfSameSet(replica)) {
       progressReported(replica, epoch, held, peerWatermarks);
+      epochAudit.met(replica);
     }
   }
 
   void progressReported(
       ReplicaId from, long epoch, VersionVector held, Map<ReplicaId, Promise> peerWatermarks) {
     succession.progressReported(held, peerWatermarks.keySet());
+    majority.reported(from, held);
+    epochAudit.reported(from, epoch);
     epochs.meet(from, epoch);
     if (over) {
       return;
@@ -502,6 +516,9 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener {
   // Queries
 
   boolean mayStore(ReplicaId origin, long lsn) {
+    if (outdated.holds()) {
+      return false;
+    }
     return origin.equals(context.self())
         ? lifecycle.mayStoreOwn(lsn)
         : !over && frontiers.isKnown(origin) && epochs.mayStore(origin, lsn);
@@ -548,6 +565,10 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener {
 
   LogProgress progress() {
     return progress;
+  }
+
+  OutdatedJournal outdated() {
+    return outdated;
   }
 
   LossCheck lossCheck() {
@@ -608,7 +629,7 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener {
 
   /** Returns the phase for {@link ReplicasStatus}. */
   ReplicaPhase phase() {
-    ReplicaPhase absent = absence.phase();
+    ReplicaPhase absent = outdated.holds() ? ReplicaPhase.CHECKING : absence.phase();
     if (absent != null) {
       return absent;
     }
@@ -626,7 +647,8 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener {
   }
 
   List<String> notes() {
-    List<String> all = new ArrayList<>(notes);
+    List<String> all = new ArrayList<>(epochAudit.notes(takesPart()));
+    majority.note().ifPresent(all::add);
     all.addAll(recovery.alarms());
     absence.note().ifPresent(all::add);
     return all;
@@ -639,7 +661,7 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener {
 
   /** Returns the reason why writes are refused; null if they are accepted. */
   @Nullable String refusesWrites() {
-    String absent = absence.refusesWrites();
+    String absent = outdated.holds() ? outdated.refusesWrites() : absence.refusesWrites();
     if (absent != null) {
       return absent;
     }

@@ -53,6 +53,24 @@ final class OperatorView {
     return found;
   }
 
+  /** Returns the status of a replica that is about to found a set of its own. */
+  static ReplicasStatus ofFounder(
+      ReplicaId self, @Nullable String refusal, ReplicasStatus.Forms forms) {
+    return new ReplicasStatus(
+        self,
+        1,
+        ReplicaPhase.OVER.text(),
+        refusal,
+        List.of(new ReplicasStatus.Member(self, true, Map.of(), -1)),
+        HybridTimestamp.ZERO,
+        0,
+        List.of(),
+        List.of(),
+        List.of(),
+        List.of(),
+        forms);
+  }
+
   ReplicasStatus status(
       @Nullable Member member,
       HybridTimestamp finalTime,

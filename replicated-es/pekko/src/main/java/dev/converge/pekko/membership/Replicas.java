@@ -26,6 +26,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeoutException;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -48,6 +49,9 @@ public final class Replicas implements ReplicaState {
   private final FinalityRequests finality;
   private final FinalityRequests urgentFinality;
   private volatile @Nullable String externalRefusal;
+
+  /** The status with which the next incarnation begins, once it is to found a replica set. */
+  private volatile @Nullable ReplicasStatus founder;
 
   /**
    * Creates a node's part in its replica set; {@link #start} begins it.
@@ -184,6 +188,11 @@ public final class Replicas implements ReplicaState {
    */
   public @Nullable String membershipRefusal() {
     return incarnation.refusesWrites();
+  }
+
+  /** Returns whether the settings require a replica set for any write, and there is none. */
+  public boolean lacksRequiredSet() {
+    return context.settings.requiresSet() && set() == null;
   }
 
   /** Refuses commands for a reason that lies outside the membership; null ends that. */
@@ -472,7 +481,8 @@ public final class Replicas implements ReplicaState {
    * @param replicas configured names or complete replica ids
    * @param force whether to decide without a majority. <strong>Unsafe</strong> if a retired replica
    *     is running and decides another change meanwhile. It also ends a check for lost commits that
-   *     waits only for these replicas
+   *     waits only for these replicas. A suspended node that retires all active members founds a
+   *     new replica set with its journal, as a restore does
    * @return the set without them; fails with a {@link MembershipException} if the change is not
    *     possible, and with a {@link java.util.concurrent.TimeoutException} if it was not decided
    *     within {@code limit}, although it may still be decided later
@@ -490,11 +500,16 @@ public final class Replicas implements ReplicaState {
               throw new MembershipException(
                   "this node cannot change the replica set now: it is not a member yet; use another node");
             }
-            if (!now.epochs().isActive()) {
+            boolean isOutside = !now.epochs().isActive() || now.outdated().holds();
+            if (isOutside && !force) {
               throw new MembershipException(
-                  "this node cannot change the replica set: it is suspended or retired; use another node");
+                  "this node cannot change the replica set: it is suspended or retired, or its journal is outdated; use another node, or retire all active members with --force");
             }
             TreeSet<ReplicaId> members = new TreeSet<>(OperatorView.resolve(names, now.set()));
+            if (isOutside || (force && now.epochs().lacksBaseWithout(members))) {
+              found(now, members, limit, response);
+              return;
+            }
             if (force && !members.contains(context.self())) {
               now.lossCheck().abandon(members);
             }
@@ -520,6 +535,37 @@ public final class Replicas implements ReplicaState {
           }
         });
     return response;
+  }
+
+  /** Carries out the forced retirement at a replica that cannot decide a change. */
+  private void found(
+      Member member, Set<ReplicaId> retired, Duration limit, CompletableFuture<ReplicaSet> done) {
+    TreeSet<String> left = new TreeSet<>();
+    member.epochs().roster().active().voters().forEach(it -> left.add(it.name()));
+    retired.forEach(it -> left.remove(it.name()));
+    left.remove(context.self().name());
+    if (member.isOver()) {
+      throw MembershipContext.over();
+    } else if (!left.isEmpty()) {
+      throw new MembershipException(
+          "this node is suspended or lacks data, and cannot change the replica set while %s remain in it; use one of these nodes, or retire them too"
+              .formatted(left));
+    }
+    ReplicaId successor = context.nextIncarnation();
+    LOG.warn("{} retires all members, and founds a replica set as {}", context.self(), successor);
+    member.stop();
+    context.later(
+        limit,
+        () ->
+            done.completeExceptionally(
+                new TimeoutException(
+                    "the journal cannot commit; the retirement takes effect once it can")));
+    incarnation.found(
+        successor,
+        () -> {
+          founder = OperatorView.ofFounder(successor, refusesWrites(), incarnation.forms());
+          done.complete(new ReplicaSet(1, new TreeSet<>(List.of(successor))));
+        });
   }
 
   /**
@@ -641,6 +687,10 @@ public final class Replicas implements ReplicaState {
 
   /** Returns the current status of the set. */
   public CompletionStage<ReplicasStatus> status() {
+    ReplicasStatus next = founder;
+    if (next != null) {
+      return CompletableFuture.completedFuture(next);
+    }
     CompletableFuture<ReplicasStatus> response = new CompletableFuture<>();
     context.runOrFail(
         response,

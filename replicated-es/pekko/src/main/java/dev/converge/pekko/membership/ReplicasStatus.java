@@ -59,6 +59,9 @@ public record ReplicasStatus(
   /** The words that identify a note about two decisions for one epoch. */
   public static final String DIVERGED = " differs on ";
 
+  /** The words that identify a note about members that can no longer decide a change. */
+  public static final String NO_MAJORITY = "the replica set has lost its majority: ";
+
   private static final Map<String, String> ALARMS =
       Map.of(
           UNRECOVERED,
@@ -70,7 +73,9 @@ public record ReplicasStatus(
           FORKED,
           "forked-log",
           DIVERGED,
-          "forked-membership");
+          "forked-membership",
+          NO_MAJORITY,
+          "majority-lost");
 
   /** Returns the kinds of alarms that notes can raise. */
   public static Set<String> alarmKinds() {

@@ -56,6 +56,10 @@ final class Succession {
   private static final String FORMER_WATERMARK = "former-watermark";
 
   private static final int FORMAT_VERSION = 1;
+
+  /** The format version of a founder's choice, which is replaced when the founder takes over. */
+  private static final int FOUNDS = 2;
+
   private static final Logger LOG = LoggerFactory.getLogger(Succession.class);
 
   /**
@@ -64,15 +68,25 @@ final class Succession {
    * that there is no choice.
    *
    * @param isDue whether the successor is admitted, and takes over at the next start
+   * @param founds whether it begins a replica set of its own, as after a restore
    */
-  record Choice(ReplicaId successor, boolean isDue) {
+  record Choice(ReplicaId successor, boolean isDue, boolean founds) {
+    Choice(ReplicaId successor, boolean isDue) {
+      this(successor, isDue, false);
+    }
+
     byte[] encode() {
-      return VersionedWriter.write(FORMAT_VERSION, out -> out.replica(successor).flag(isDue));
+      return VersionedWriter.write(
+          founds ? FOUNDS : FORMAT_VERSION, out -> out.replica(successor).flag(isDue));
     }
 
     static Choice decode(byte[] bytes) {
+      boolean founds = VersionedReader.hasVersion(bytes, FOUNDS);
       return VersionedReader.read(
-          "the successor", FORMAT_VERSION, bytes, in -> new Choice(in.replica(), in.flag()));
+          "the successor",
+          founds ? FOUNDS : FORMAT_VERSION,
+          bytes,
+          in -> new Choice(in.replica(), in.flag(), founds));
     }
 
     /** Reads the choice of the present incarnation; blocks on the database. */
@@ -110,9 +124,20 @@ final class Succession {
   static Map<String, byte[]> statesOf(ReplicaId successor, ReplicaLog log) {
     Membership former =
         Membership.of(MembershipCodec.durable(log.state(Epochs.STATE).orElseThrow()));
+    boolean founds = Choice.in(log).filter(Choice::founds).isPresent();
+    TreeSet<ReplicaId> known = new TreeSet<>(former.set().members());
+    known.addAll(former.roster().cutOffs().keySet());
+    known.add(log.self());
+    known.remove(Membership.ROLLED_BACK);
+    Membership next =
+        founds
+            ? Membership.restored(successor, known, log.held())
+            : Membership.joining(successor, former, log.held());
     return Map.of(
+        STATE,
+        new Choice(successor, false).encode(),
         Epochs.STATE,
-        MembershipCodec.durable(Membership.joining(successor, former, log.held()).durable()),
+        MembershipCodec.durable(next.durable()),
         DiskCheck.STATE,
         DiskCheck.forSuccessor(log.timeline()),
         FORMER_WATERMARK,

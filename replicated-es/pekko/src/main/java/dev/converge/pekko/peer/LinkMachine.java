@@ -331,7 +331,7 @@ final class LinkMachine {
       } else if (message instanceof Progress progress) {
         onProgress(peer, from, progress.expanded(log.lineage(), log.held()), now);
       } else if (message instanceof PeerMessage.Fetch fetch && exchangesRows(peer)) {
-        server.serve(peer, fetch);
+        server.serve(peer, fetch, !peer.hasOtherVersion && membership.sendsOwnRows());
       }
     } else if (message instanceof Rows rows
         && peer.heldBackBytes < settings.limits().windowBytes()) {
@@ -559,7 +559,10 @@ final class LinkMachine {
   }
 
   private void pump(Peer peer, long now) {
-    if (!exchangesRows(peer) || !peer.takesPushes || !log.isConfirmed()) {
+    if (!exchangesRows(peer)
+        || !peer.takesPushes
+        || !log.isConfirmed()
+        || !membership.sendsOwnRows()) {
       return;
     }
     for (LogSender.Step step = peer.sender.step(now, sendable);

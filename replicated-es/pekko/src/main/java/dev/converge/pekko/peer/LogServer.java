@@ -42,15 +42,18 @@ final class LogServer {
   }
 
   /** Serves a fetch, or drops it if another is being served; the peer will retry. */
-  void serve(Peer peer, PeerMessage.Fetch fetch) {
+  void serve(Peer peer, PeerMessage.Fetch fetch, boolean withOwnRows) {
     if (!peer.serves) {
       peer.serves = true;
-      next(peer, fetch.wanted().entrySet().iterator(), limits.pageBytes());
+      next(peer, fetch.wanted().entrySet().iterator(), limits.pageBytes(), withOwnRows);
     }
   }
 
   private void next(
-      Peer peer, Iterator<Map.Entry<ReplicaId, PeerMessage.Range>> rest, long maxBytes) {
+      Peer peer,
+      Iterator<Map.Entry<ReplicaId, PeerMessage.Range>> rest,
+      long maxBytes,
+      boolean withOwnRows) {
     long left = maxBytes;
     while (rest.hasNext() && left > 0) {
       Map.Entry<ReplicaId, PeerMessage.Range> wanted = rest.next();
@@ -63,7 +66,7 @@ final class LogServer {
               : Long.MAX_VALUE;
       long upTo = Math.min(Math.min(wanted.getValue().upTo(), log.held().get(origin)), last);
       // Rows of a forked log would continue the peer's version of it, and damage its entities.
-      if (upTo <= after || (peer.hasOtherVersion && origin.equals(log.self()))) {
+      if (upTo <= after || (!withOwnRows && origin.equals(log.self()))) {
         continue;
       }
       List<LogRow> rows = recent.from(origin, after + 1, upTo, limits.pageRows(), left);
@@ -82,7 +85,7 @@ final class LogServer {
                 read = List.of();
               }
               send(peer, read);
-              next(peer, rest, bytes - RowSize.of(read));
+              next(peer, rest, bytes - RowSize.of(read), withOwnRows);
             });
         return;
       }

@@ -23,6 +23,13 @@ public interface MembershipSide {
    */
   boolean mayStore(ReplicaId origin, long lsn);
 
+  /**
+   * Returns false while the local log is known to have forked, so that the fork does not spread.
+   */
+  default boolean sendsOwnRows() {
+    return true;
+  }
+
   /** Signals that the next row of a log has missing dependencies; repeated while that lasts. */
   void waits(LogRow row);
 

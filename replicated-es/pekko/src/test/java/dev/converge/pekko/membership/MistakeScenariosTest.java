@@ -6,6 +6,7 @@ import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -190,6 +191,113 @@ class MistakeScenariosTest extends SimScript {
     assertThat(alarms).contains("unrecovered").doesNotContain("forked-log");
   }
 
+  /** Leaves two members on older copies with new writes, and the suspended third with the rest. */
+  private void restoreTwoOfThree() {
+    form(3, 1);
+    List<SimNode> restored = List.of(world.node("n1"), world.node("n2"));
+    List<SimNode.Directory> copies = restored.stream().map(SimNode::copyDirectory).toList();
+    faults.inUse().forEach(node -> assertThat(finalizes(node.name())).isTrue());
+    faults.inUse().forEach(SimNode::crash);
+    restored.forEach(node -> node.putBack(copies.get(restored.indexOf(node))));
+    restored.forEach(SimNode::start);
+    await("the suspension", () -> replicas("n1").suspended().size() == 1 && isBack("n2"));
+    restored.forEach(node -> assertThat(finalizes(node.name())).isTrue());
+    world.node("n3").start();
+    pass(5_000);
+    for (SimNode node : restored) {
+      assertThat(node.attics()).as("the former journals of %s", node).isEmpty();
+      assertThat(replicas(node.name()).refusesWrites()).contains("older copy");
+      assertThat(notes(node.name())).map(ReplicasStatus::alarmOf).contains("forked-log");
+    }
+  }
+
+  private void awaitWorkingCluster() {
+    await("equal journals", () -> hasSameRows() && !replicas("n1").hasPendingTail());
+    pass(5_000);
+    faults.inUse().forEach(node -> assertThat(finalizes(node.name())).isTrue());
+    assertThat(faults.inUse().stream().flatMap(it -> notes(it.name()).stream()))
+        .map(ReplicasStatus::alarmOf)
+        .doesNotContain("forked-log", "majority-lost", "foreign-peer");
+  }
+
+  @Test
+  void twoRestoredMembersKeepTheirJournalsAndContinueIfTheThirdRejoins() {
+    restoreTwoOfThree();
+    replicas("n3").rejoin();
+    awaitWorkingCluster();
+    assertThat(notes("n3")).map(ReplicasStatus::alarmOf).contains("unrecovered");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aSuspendedMemberRetiresTheRestoredOnesByForce(boolean haveRejoined) {
+    restoreTwoOfThree();
+    List<String> restored = List.of("n1", "n2");
+    if (haveRejoined) {
+      restored.forEach(name -> replicas(name).rejoin());
+      pass(5_000);
+      assertThat(SimRemedies.in(world, world.node("n3"), notes("n3")))
+          .containsExactly(new SimRemedies.Remedy(world.node("n3"), restored));
+    }
+    var partly = new SimRemedies.Remedy(world.node("n3"), List.of("n1")).apply();
+    var retired = new SimRemedies.Remedy(world.node("n3"), restored).apply();
+    pass(5_000);
+    assertThat(partly).isCompletedExceptionally();
+    assertThat(retired).isCompleted();
+    if (!haveRejoined) {
+      for (String name : restored) {
+        assertThat(notes(name).toString()).contains(ReplicasStatus.REJOIN_HERE);
+        replicas(name).rejoin();
+        pass(3_000);
+      }
+    }
+    awaitWorkingCluster();
+    assertThat(world.node("n1").disk().requests()).containsAll(world.books().requests());
+  }
+
+  @Test
+  void aMemberWithAForkedLogWaitsForAMajorityAndDoesNotSpreadTheFork() {
+    form(3, 0);
+    SimNode.Directory copy = world.node("n3").copyDirectory();
+    world.node("n2").crash();
+    writeTo("n1", 2);
+    cutOff("n3");
+    world.node("n3").putBack(copy);
+    world.node("n3").start();
+    await("writes at n3", () -> replicas("n3").refusesWrites() == null);
+    write("n3");
+    world.heal();
+    pass(5_000);
+    assertThat(world.node("n3").disk().id).isEqualTo(copy.disk().id);
+    assertThat(notes("n3")).map(ReplicasStatus::alarmOf).contains("forked-log");
+    world.node("n2").start();
+    awaitWorkingCluster();
+    assertThat(world.node("n1").disk().requests()).containsAll(world.books().requests());
+  }
+
+  @Test
+  void bothSidesOfAForkedMembershipRaiseTheAlarm() {
+    form(3, 1);
+    SimNode.Directory copy = world.node("n2").copyDirectory();
+    isolate("n3");
+    world.node("n1").crash();
+    world.node("n2").putBack(copy);
+    world.node("n2").start();
+    world.heal();
+    await("the other decision", () -> replicas("n3").suspended().size() == 1);
+    world.node("n1").start();
+    pass(1_000);
+    for (SimNode node : faults.inUse()) {
+      List<String> notes = new ArrayList<>(notes(node.name()));
+      notes.removeIf(note -> !"forked-membership".equals(ReplicasStatus.alarmOf(note)));
+      assertThat(SimRemedies.in(world, node, notes))
+          .containsOnly(new SimRemedies.Remedy(world.node("n1"), List.of()));
+    }
+    replicas("n1").rejoin();
+    awaitWorkingCluster();
+    assertThat(notes("n2")).map(ReplicasStatus::alarmOf).doesNotContain("forked-membership");
+  }
+
   private void writeTo(String peer, int count) {
     for (int i = 0; i < count; i++) {
       ReplicaId origin = world.node("n3").disk().id;
@@ -200,6 +308,28 @@ class MistakeScenariosTest extends SimScript {
 
   private boolean hasSameRows() {
     return faults.inUse().stream().allMatch(it -> it.disk().hasSameRows(world.node("n1").disk()));
+  }
+
+  @Test
+  void aSuccessorThatHasAskedForACopyStillAwaitsItsAdmission() {
+    form(3, 1);
+    isolate("n3");
+    SimDisk former = world.node("n3").disk();
+    ReplicaId second = new ReplicaId("n3", former.id.incarnation() + 1);
+    ReplicaId third = new ReplicaId("n3", former.id.incarnation() + 2);
+    SimDisk disk = new SimDisk(second);
+    disk.states.putAll(
+        new Handover(second, Handover.Way.SAME_JOURNAL, second, 0)
+            .states(SimLog.attic(world, former)));
+    disk.states.put(Handover.STATE, new Handover(third, Handover.Way.COPY, third, 0).encode());
+
+    assertThat(Handover.awaitsAdmission(SimLog.attic(world, disk))).isTrue();
+  }
+
+  @Test
+  void theChoiceOfAFounderKeepsItsFormat() {
+    assertThat(Succession.Choice.decode(HexFormat.of().parseHex("9f02626e3301f5ff")))
+        .isEqualTo(new Succession.Choice(new ReplicaId("n3", 1), true, true));
   }
 
   @Test

@@ -3,6 +3,7 @@ package dev.converge.pekko.membership;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.pekko.membership.SimMistakes.Kind;
+import dev.converge.pekko.membership.SimRemedies.Remedy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -18,8 +19,9 @@ import org.junit.jupiter.api.Test;
 
 /**
  * An operator's mistakes in the membership simulation. Each acknowledged write is present, or an
- * alarm names the loss; and if no node has an alarm, all nodes converge. The exceptions are the
- * writes whose last copy the operator has destroyed, which no node can know of.
+ * alarm names the loss; the exceptions are the writes whose last copy the operator has destroyed,
+ * which no node can know of. All nodes converge, by themselves or with any remedies that the alarms
+ * name.
  */
 @Tag("integration")
 class OperatorSimulationTest {
@@ -66,13 +68,20 @@ class OperatorSimulationTest {
     String end = "converged";
     for (int remedies = 0; !converges(); remedies++) {
       Map<SimNode, List<String>> alarms = alarms();
-      SimBooks.require(!alarms.isEmpty(), "no node has an alarm, but " + trouble());
-      SimNode outdated = toRejoin(alarms);
-      if (outdated == null) {
-        return "an alarm asks for an operator's decision";
+      SimNode orphan = toEmpty(alarms);
+      if (orphan != null && remedies < 15) {
+        mistakes.empty(orphan);
+        continue;
       }
-      SimBooks.require(remedies < 10, "the remedies do not help: " + alarms);
-      outdated.process().replicas().rejoin();
+      List<Remedy> named = remedies(alarms);
+      SimBooks.require(
+          !named.isEmpty(), "no alarm names a remedy, but " + trouble() + ": " + alarms);
+      SimBooks.require(remedies < 15, "the remedies do not help: " + alarms);
+      Remedy remedy = named.get(world.random().nextInt(named.size()));
+      world.send("the operator applies " + remedy);
+      if (remedy.at().process() != null) {
+        remedy.apply().whenComplete((done, error) -> world.send("the remedy ends with " + error));
+      }
       end = "converged after the remedy";
     }
     Set<String> missing = new TreeSet<>(world.books().requests());
@@ -92,9 +101,9 @@ class OperatorSimulationTest {
     for (long at = start + 1_000; at < start + HEALING_MS; at += 500) {
       world.nodes().forEach(SimNode::start);
       world.runUntil(at);
-      if (trouble() == null) {
+      if (trouble() == null && remedies(alarms()).isEmpty()) {
         return true;
-      } else if (at > start + 8_000 && toRejoin(alarms()) != null) {
+      } else if (at > start + 8_000 && !remedies(alarms()).isEmpty()) {
         break;
       }
     }
@@ -167,10 +176,16 @@ class OperatorSimulationTest {
     return alarms().values().stream().flatMap(List::stream).anyMatch(it -> it.contains(words));
   }
 
-  /** Returns a node whose alarm says that it should rejoin. */
-  private @Nullable SimNode toRejoin(Map<SimNode, List<String>> alarms) {
-    List<SimNode> nodes = new ArrayList<>(alarms.keySet());
-    nodes.removeIf(it -> !alarms.get(it).toString().contains(ReplicasStatus.REJOIN_HERE));
-    return nodes.isEmpty() ? null : nodes.get(nodes.size() - 1);
+  private List<Remedy> remedies(Map<SimNode, List<String>> alarms) {
+    List<Remedy> named = new ArrayList<>();
+    alarms.forEach((node, notes) -> named.addAll(SimRemedies.in(world, node, notes)));
+    return named;
+  }
+
+  private @Nullable SimNode toEmpty(Map<SimNode, List<String>> alarms) {
+    return alarms.keySet().stream()
+        .filter(it -> alarms.get(it).toString().contains("start this node with an empty data"))
+        .findFirst()
+        .orElse(null);
   }
 }

@@ -35,6 +35,7 @@ final class SimLink implements LinkSide {
     long heard = -10_000 * SimWorld.MS;
     boolean up;
     boolean lost = true;
+    boolean hasOtherVersion;
     final Set<Long> ended = new HashSet<>();
     long clockOffset;
     long clockAt = -1;
@@ -225,6 +226,7 @@ final class SimLink implements LinkSide {
           && isSame(process.disk().row(log.self(), common), hello.yours().get((int) common - 1))) {
         same = common; // the real link searches only if the last common rows differ
       }
+      peer.hasOtherVersion = same < common;
       side()
           .met(
               name,
@@ -278,9 +280,13 @@ final class SimLink implements LinkSide {
     List<LogRow> own = process.disk().log(log.self());
     int from = (int) Math.min(own.size(), theirs.get(log.self()));
     List<LogRow> rows = List.copyOf(own.subList(from, Math.min(own.size(), from + BATCH)));
-    if (!rows.isEmpty() && !world.books().isCompacted(rows.get(0))) {
+    if (!rows.isEmpty() && !world.books().isCompacted(rows.get(0)) && sendsOwnRows(name)) {
       inSession(name, (there, me) -> there.rows(node.name(), rows));
     }
+  }
+
+  private boolean sendsOwnRows(String name) {
+    return !peer(name).hasOtherVersion && side().sendsOwnRows();
   }
 
   private void fetched(String name, VersionVector held, VersionVector upTo) {
@@ -289,6 +295,7 @@ final class SimLink implements LinkSide {
       if (row.lsn() > held.get(row.origin())
           && row.lsn() <= upTo.get(row.origin())
           && !world.books().isCompacted(row)
+          && (!row.origin().equals(log.self()) || sendsOwnRows(name))
           && rows.size() < BATCH) {
         rows.add(row);
       }

@@ -22,7 +22,12 @@ final class SimMistakes {
     MISSED_RESTORE,
     EMPTY_DISK,
     WRONG_CLOCK,
-    HANGING_DISK
+    HANGING_DISK,
+    SEVERAL_COPIES,
+    SEVERAL_EMPTY_DISKS,
+    CLONE,
+    DELETED_LOG,
+    OTHER_SETTINGS
   }
 
   private final SimWorld world;
@@ -118,8 +123,44 @@ final class SimMistakes {
     }
     if (kind == Kind.EARLIER_COPY && world.chance(0.4)) {
       fork(node);
+    } else if (kind == Kind.SEVERAL_COPIES || kind == Kind.SEVERAL_EMPTY_DISKS) {
+      several(kind, node);
     } else {
       make(kind, node, earlier.get(earlier.size() - 1 - anyIndex(earlier.size())));
+    }
+  }
+
+  void empty(SimNode node) {
+    make(Kind.EMPTY_DISK, node, node.copyDirectory());
+  }
+
+  /** Replaces the files of all nodes but one, or of some, while that one may be down. */
+  private void several(Kind kind, SimNode spared) {
+    spared.stayDown(world.chance(0.7) ? 500 + world.random().nextInt(3_000) : 0);
+    for (SimNode node : world.nodes()) {
+      List<SimNode.Directory> earlier = copies.get(node);
+      if (node != spared && !earlier.isEmpty() && world.chance(0.85)) {
+        make(kind, node, earlier.get(world.random().nextInt(earlier.size())));
+      }
+    }
+    world.later(3_500, spared::start);
+  }
+
+  /**
+   * Lets a copy of a node take its place for a while. Peers hear only one process of a name at a
+   * time, which the link ensures.
+   */
+  private void swapInClone(SimNode node, SimNode.Directory clone) {
+    SimNode.Directory original = node.copyDirectory();
+    node.putBack(clone);
+    world.later(200 + world.random().nextInt(2_500), () -> make(Kind.EARLIER_COPY, node, original));
+  }
+
+  private void changeSettings(SimNode node) {
+    switch (world.random().nextInt(3)) {
+      case 0 -> node.suspendAfter(Duration.ofSeconds(node.suspendAfter().isZero() ? 1 : 0));
+      case 1 -> node.retireAfter(Duration.ofSeconds(1));
+      default -> node.releaseAfter = Duration.ofSeconds(2);
     }
   }
 
@@ -146,9 +187,12 @@ final class SimMistakes {
     world.send("the operator's mistake at " + node + ": " + kind);
     made.merge(kind, 1, Integer::sum);
     switch (kind) {
-      case EARLIER_COPY -> node.putBack(copy);
+      case EARLIER_COPY, SEVERAL_COPIES -> node.putBack(copy);
+      case CLONE -> swapInClone(node, copy);
+      case DELETED_LOG -> node.deleteLog(copy.disk());
+      case OTHER_SETTINGS -> changeSettings(node);
       case MISSED_RESTORE -> restore(node, copy.disk());
-      case EMPTY_DISK -> node.loseDisk();
+      case EMPTY_DISK, SEVERAL_EMPTY_DISKS -> node.loseDisk();
       case WRONG_CLOCK -> setClock(node);
       default -> node.disk().hangsUntil = world.now() + world.random().nextInt(6_000) * SimWorld.MS;
     }

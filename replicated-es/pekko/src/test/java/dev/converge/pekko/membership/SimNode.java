@@ -25,6 +25,10 @@ final class SimNode {
   private long downUntil;
   private @Nullable SimProcess process;
   private boolean knowsPeers = true;
+
+  /** The incarnation that had committed more than the journal has, by a file beside it. */
+  @Nullable ReplicaId lost;
+
   private long clockOffset;
   private boolean gone;
   private boolean unsure;
@@ -88,9 +92,19 @@ final class SimNode {
   void putBack(Directory earlier) {
     crash();
     disk = earlier.disk().copy();
+    lost = null;
     attics.clear();
     earlier.attics().forEach(attic -> attics.add(attic.copy()));
     world.send(disk + " is put back");
+  }
+
+  /** Deletes the write-ahead log, which has everything since an earlier state of the journal. */
+  void deleteLog(SimDisk earlier) {
+    crash();
+    if (earlier.id.equals(disk.id)) {
+      lost = earlier.held.covers(disk.held) ? lost : disk.id;
+      disk = earlier.copy();
+    }
   }
 
   long wallMillis() {
@@ -291,6 +305,7 @@ final class SimNode {
     world.books().lost(disk);
     attics.forEach(world.books()::lost);
     attics.clear();
+    lost = null;
     disk = fresh();
   }
 

@@ -84,7 +84,7 @@ final class SimProcess implements ReplicasHost, Scheduler {
 
   void start() {
     log.addRowListener(rows -> rows.forEach(this::applied));
-    replicas.start();
+    replicas.start(disk.id.equals(node.lost) ? node.lost : null);
     link.start(replicas.side());
     replicas.onFrontier(() -> world.books().frontier(this));
   }

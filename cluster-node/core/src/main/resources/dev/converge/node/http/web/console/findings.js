@@ -26,6 +26,7 @@ const ALARMS = {
   'duplicate-peer': ['Two peers have one name', 'troubleshooting.html#two-processes-have-one-name'],
   'forked-log': ['Members have different rows', 'troubleshooting.html#members-have-different-histories'],
   'forked-membership': ['Members disagree on the replica set', 'troubleshooting.html#members-have-different-histories'],
+  'majority-lost': ['The majority is lost', 'troubleshooting.html#the-replica-set-has-lost-its-majority'],
   'events-ahead': ['Events are dated in the future', 'troubleshooting.html#events-are-dated-in-the-future'],
   'store-peer-ignored': ['The store ignores a peer', 'troubleshooting.html#the-store-ignores-a-peer'],
   unrecovered: ['Some writes cannot be recovered', 'node-down.html#what-happens-to-unreplicated-writes'],

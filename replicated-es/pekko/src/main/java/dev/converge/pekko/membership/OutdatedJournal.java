@@ -1,0 +1,109 @@
+package dev.converge.pekko.membership;
+
+import dev.converge.crdt.clock.Dot;
+import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.pekko.wire.WireException;
+import java.util.Collections;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A member of whose log a peer has another version. It stops writing, voting and exchanging rows,
+ * but ends its incarnation only once a quorum of the other members could admit the next one.
+ * Otherwise several members with older copies would all give up their votes. A member in this state
+ * does not respond, so two of them never count on each other. Runs on the loop.
+ */
+final class OutdatedJournal {
+  private static final Logger LOG = LoggerFactory.getLogger(OutdatedJournal.class);
+
+  private final MembershipContext context;
+  private final Epochs epochs;
+  private final Member member;
+  private final LogAudit audit;
+
+  /** The peers with another version, and the last row that is the same there. */
+  private final Map<ReplicaId, Long> witnesses = new TreeMap<>();
+
+  private final Set<ReplicaId> asked = new TreeSet<>();
+  private long alarmAt;
+
+  OutdatedJournal(MembershipContext context, Member member, LogAudit audit) {
+    this.context = context;
+    this.member = member;
+    this.epochs = member.epochs();
+    this.audit = audit;
+  }
+
+  /** Records the result of a handshake. */
+  void compared(ReplicaId peer, boolean differs, long sameUpTo) {
+    boolean held = holds();
+    witnesses.keySet().removeIf(it -> it.name().equals(peer.name()));
+    if (differs) {
+      witnesses.put(peer, sameUpTo);
+    }
+    if (holds() && !held) {
+      LOG.warn("{} has another version of the log of {}", peer, context.self());
+      alarmAt = context.nanos() + context.settings.patience().toNanos();
+    }
+    if (holds() != held) {
+      member.outdatedChanged();
+      tick();
+    }
+  }
+
+  boolean holds() {
+    return !witnesses.isEmpty();
+  }
+
+  /** Asks the other members whether they take part; call it periodically. */
+  void tick() {
+    if (!holds() || member.isOver()) {
+      return;
+    }
+    if (context.nanos() - alarmAt >= 0) {
+      witnesses.forEach(
+          (peer, same) -> audit.differs(peer.name(), new Dot(context.self(), same + 1)));
+    }
+    if (!asked.isEmpty()) {
+      return;
+    }
+    Set<ReplicaId> able = new TreeSet<>();
+    for (ReplicaId voter : epochs.roster().active().voters()) {
+      if (!voter.name().equals(context.self().name()) && context.link.isReachable(voter.name())) {
+        asked.add(voter);
+        context.then(
+            context.link.ask(
+                voter.name(), MajorityReads.TOPIC, new byte[0], context.settings.patience()),
+            response -> {
+              asked.remove(voter);
+              responded(voter, response, able);
+            },
+            error -> asked.remove(voter));
+      }
+    }
+  }
+
+  private void responded(ReplicaId voter, byte[] response, Set<ReplicaId> able) {
+    try {
+      able.add(MajorityReads.replicaOf(response));
+    } catch (WireException e) {
+      LOG.warn("cannot decode the response of {}: {}", voter, e.getMessage());
+    }
+    if (holds() && !member.isOver() && epochs.membership().quorum().isAmong(able)) {
+      member.over(Collections.min(witnesses.values()));
+    }
+  }
+
+  /** Returns why writes are refused; null if no peer has another version. */
+  @Nullable String refusesWrites() {
+    return holds()
+        ? "this node has run on an older copy of its data, as the journal of %s shows; it continues as a new incarnation once a majority of the other members responds"
+            .formatted(witnesses.keySet().iterator().next().name())
+        : null;
+  }
+}
