@@ -10,9 +10,11 @@ import dev.converge.node.entity.HostedType;
 import dev.converge.node.index.IndexDefinition;
 import dev.converge.node.lifecycle.OptionalLibrary;
 import dev.converge.node.lifecycle.StartupException;
+import dev.converge.pekko.EntityLifetime;
 import dev.converge.pekko.EntityType;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
 /** A node without {@code converge-node-core}. It refuses what it would otherwise have to ignore. */
@@ -50,8 +52,15 @@ record NoFeatures(NodeSetup setup) implements NodeFeatures {
 
   @Override
   public List<IndexDefinition> declare(
-      List<EntityType<?, ?, ?>> all, List<HostedType<?, ?, ?>> hosted) throws StartupException {
+      List<EntityType<?, ?, ?>> all,
+      List<HostedType<?, ?, ?>> hosted,
+      Map<String, EntityLifetime<?, ?>> lifetimes)
+      throws StartupException {
     for (EntityType<?, ?, ?> type : all) {
+      EntityLifetime<?, ?> lifetime = lifetimes.get(type.name());
+      refuse(
+          lifetime != null && lifetime.removesEntities(),
+          "the expiry or purge of entity type '" + type.name() + "'");
       refuse(!type.timers().isEmpty(), "a timer of entity type '" + type.name() + "'");
     }
     return List.of();

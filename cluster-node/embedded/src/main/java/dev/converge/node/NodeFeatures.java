@@ -9,6 +9,7 @@ import dev.converge.node.lifecycle.StartupException;
 import dev.converge.node.region.PartitionLeases;
 import dev.converge.node.region.RegionMember;
 import dev.converge.pekko.Entities;
+import dev.converge.pekko.EntityLifetime;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.NodeClock;
 import dev.converge.pekko.Partitions;
@@ -16,6 +17,7 @@ import io.opentelemetry.api.OpenTelemetry;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -77,8 +79,11 @@ public interface NodeFeatures {
     return List.of();
   }
 
-  /** Validates timers and webhooks, and returns the indexes that they need. */
-  List<IndexDefinition> declare(List<EntityType<?, ?, ?>> all, List<HostedType<?, ?, ?>> hosted)
+  /** Validates timers, lifetimes and webhooks, and returns the indexes that they need. */
+  List<IndexDefinition> declare(
+      List<EntityType<?, ?, ?>> all,
+      List<HostedType<?, ?, ?>> hosted,
+      Map<String, EntityLifetime<?, ?>> lifetimes)
       throws StartupException;
 
   /**

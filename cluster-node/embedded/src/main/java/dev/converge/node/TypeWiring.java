@@ -6,11 +6,13 @@ import dev.converge.node.config.InvalidConfigException;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.entity.CrdtTypes;
 import dev.converge.node.entity.HostedType;
+import dev.converge.node.entity.Lifetimes;
 import dev.converge.node.entity.Plugins;
 import dev.converge.node.entity.ReadyMadeTypes;
 import dev.converge.node.index.IndexDefinition;
 import dev.converge.node.lifecycle.OptionalLibrary;
 import dev.converge.node.lifecycle.StartupException;
+import dev.converge.pekko.EntityLifetime;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.Partitions;
 import dev.converge.pekko.StorableTypes;
@@ -21,12 +23,15 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The entity types of a node, with their indexes.
@@ -43,6 +48,7 @@ public record TypeWiring(
     List<EntityType<?, ?, ?>> all,
     List<HostedType<?, ?, ?>> hosted,
     List<IndexDefinition> indexes) {
+  private static final Logger LOG = LoggerFactory.getLogger(TypeWiring.class);
 
   /** Loads the types and validates what the configuration declares for them. */
   static TypeWiring start(
@@ -84,7 +90,10 @@ public record TypeWiring(
     if (indexes.stream().anyMatch(IndexDefinition::isText)) {
       OptionalLibrary.LUCENE.require("a text index");
     }
-    indexes.addAll(features.declare(all, hosted));
+    Map<String, EntityLifetime<?, ?>> lifetimes =
+        Lifetimes.of(setup.raw(), config, all, hosted, LOG::warn);
+    storage.shared().entities().useLifetimes(lifetimes);
+    indexes.addAll(features.declare(all, hosted, lifetimes));
     return new TypeWiring(plugins, List.copyOf(all), List.copyOf(hosted), List.copyOf(indexes));
   }
 

@@ -17,6 +17,7 @@ import dev.converge.pekko.wire.CodecSettings;
 import dev.converge.pekko.wire.ConfiguredEntity;
 import dev.converge.pekko.wire.Keys;
 import dev.converge.pekko.wire.TypeGraph;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Collections;
@@ -28,6 +29,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -260,6 +262,58 @@ public record EntityType<C, E, S>(
   /** Returns whether the type is {@linkplain #keepHistory exempt from compaction}. */
   public boolean keepsHistory() {
     return Revision.of(factory).keepsHistory();
+  }
+
+  /**
+   * Returns a copy whose entities are compacted however few events they have. One snapshot replaces
+   * the events of an entity that has been idle for the retention and the offline horizon, if that
+   * saves space. Its history is then gone, and changed code needs {@link #migrateState}.
+   *
+   * <p>A node refuses such a type if it lacks {@link #withStates()}, or has {@link #keepHistory}.
+   */
+  public EntityType<C, E, S> compactWhenIdle() {
+    return with(Revision.of(factory).withLifetime(same -> same));
+  }
+
+  /**
+   * Returns a copy in which a node runs {@code command} for an entity that has had no event for the
+   * time {@code idle}. This implies {@link #compactWhenIdle}.
+   *
+   * <p>The command should mark the entity as deleted and keep its data, because a write can be
+   * concurrent with it; see {@link dev.converge.engine.view.Deletable}. Two nodes may both run it.
+   * It waits while the entity has an open conflict, and while a member is unreachable or defines
+   * the type differently.
+   *
+   * @param idle from a second to 100 years
+   * @param isAlive a pure function that returns false for a state with nothing to expire. Increase
+   *     the {@linkplain #revision(int) revision} when it changes
+   * @throws IllegalArgumentException if the time is out of range
+   */
+  public EntityType<C, E, S> expireAfter(Duration idle, Predicate<S> isAlive, C command) {
+    EntityLifetime.Stage<C, S> expiry = EntityLifetime.Stage.after(idle, isAlive, command);
+    return with(Revision.of(factory).withLifetime(it -> new EntityLifetime<>(expiry, it.purge())));
+  }
+
+  /**
+   * Works like {@link #expireAfter} for a command that drops the data of a deleted entity. It also
+   * waits until all events of the entity are beyond the offline horizon, so that no further write
+   * can be concurrent with the deletion. A write that has seen the deletion can still be concurrent
+   * with the purge, so its event must leave an entity alone that is alive again.
+   *
+   * @param isDeleted a pure function that returns true for a deleted state that still has data
+   */
+  public EntityType<C, E, S> purgeAfter(Duration idle, Predicate<S> isDeleted, C command) {
+    EntityLifetime.Stage<C, S> purge = EntityLifetime.Stage.after(idle, isDeleted, command);
+    return with(Revision.of(factory).withLifetime(it -> new EntityLifetime<>(it.expiry(), purge)));
+  }
+
+  /**
+   * Returns the lifetime that the type declares, or null.
+   *
+   * <p>For Converge's own modules; not part of the API.
+   */
+  public @Nullable EntityLifetime<C, S> lifetime() {
+    return Revision.of(factory).lifetime();
   }
 
   /**

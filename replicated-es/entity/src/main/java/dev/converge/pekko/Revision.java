@@ -28,14 +28,21 @@ record Revision<C, E, S>(
     Map<Integer, UnaryOperator<ObjectNode>> migrations,
     boolean keepsHistory,
     List<EntityTimer<C, S>> timers,
-    Revision.Behavior<E, S> behavior)
+    Revision.Behavior<E, S> behavior,
+    @Nullable EntityLifetime<C, S> lifetime)
     implements Function<String, ReplicatedEntity<C, E, S>> {
 
   static <C, E, S> Revision<C, E, S> of(Function<String, ReplicatedEntity<C, E, S>> factory) {
     return factory instanceof Revision<C, E, S> revision
         ? revision
         : new Revision<>(
-            factory, 0, Collections.emptyMap(), false, Collections.emptyList(), Behavior.none());
+            factory,
+            0,
+            Collections.emptyMap(),
+            false,
+            Collections.emptyList(),
+            Behavior.none(),
+            null);
   }
 
   @Override
@@ -49,29 +56,47 @@ record Revision<C, E, S>(
   }
 
   Revision<C, E, S> withNumber(int revision) {
-    return new Revision<>(factory, revision, migrations, keepsHistory, timers, behavior);
+    return new Revision<>(factory, revision, migrations, keepsHistory, timers, behavior, lifetime);
   }
 
   Revision<C, E, S> withMigration(int from, UnaryOperator<ObjectNode> migration) {
     Map<Integer, UnaryOperator<ObjectNode>> more = new TreeMap<>(migrations);
     more.put(from, migration);
     return new Revision<>(
-        factory, number, Collections.unmodifiableMap(more), keepsHistory, timers, behavior);
+        factory,
+        number,
+        Collections.unmodifiableMap(more),
+        keepsHistory,
+        timers,
+        behavior,
+        lifetime);
   }
 
   Revision<C, E, S> keepingHistory() {
-    return new Revision<>(factory, number, migrations, true, timers, behavior);
+    return new Revision<>(factory, number, migrations, true, timers, behavior, lifetime);
   }
 
   Revision<C, E, S> withTimer(EntityTimer<C, S> timer) {
     List<EntityTimer<C, S>> more = new ArrayList<>(timers);
     more.add(timer);
     return new Revision<>(
-        factory, number, migrations, keepsHistory, Collections.unmodifiableList(more), behavior);
+        factory,
+        number,
+        migrations,
+        keepsHistory,
+        Collections.unmodifiableList(more),
+        behavior,
+        lifetime);
   }
 
   Revision<C, E, S> withBehavior(Behavior<E, S> changed) {
-    return new Revision<>(factory, number, migrations, keepsHistory, timers, changed);
+    return new Revision<>(factory, number, migrations, keepsHistory, timers, changed, lifetime);
+  }
+
+  Revision<C, E, S> withLifetime(UnaryOperator<EntityLifetime<C, S>> change) {
+    EntityLifetime<C, S> changed =
+        change.apply(lifetime == null ? EntityLifetime.compacted() : lifetime);
+    return new Revision<>(factory, number, migrations, keepsHistory, timers, behavior, changed);
   }
 
   /** What a type declares about commands that reach different nodes at once. */

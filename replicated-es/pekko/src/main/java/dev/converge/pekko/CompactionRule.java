@@ -5,10 +5,14 @@ import dev.converge.engine.frontier.Retention;
 import dev.converge.pekko.journal.ReplicaLog;
 import dev.converge.pekko.journal.history.SnapshotRule;
 import dev.converge.pekko.journal.history.StoredSnapshot;
+import dev.converge.pekko.replication.ReplicaState.Frontier;
 import dev.converge.pekko.snapshot.SnapshotHeader;
 import dev.converge.pekko.wire.EventRecordCodec;
+import dev.converge.pekko.wire.Keys;
 import dev.converge.pekko.wire.LogEntry;
 import dev.converge.pekko.wire.WireException;
+import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiPredicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -17,8 +21,15 @@ import org.slf4j.LoggerFactory;
  * Decides, in one round of compaction, which snapshot may replace an entity's old events.
  *
  * @param release a veto, asked with an entity's key and a journal position
+ * @param lifetimes the names of the types that have a lifetime
+ * @param frontier read before the round
  */
-record CompactionRule(Entities entities, ReplicaLog log, BiPredicate<String, Long> release)
+record CompactionRule(
+    Entities entities,
+    ReplicaLog log,
+    BiPredicate<String, Long> release,
+    Set<String> lifetimes,
+    Frontier frontier)
     implements SnapshotRule {
   private static final Logger LOG = LoggerFactory.getLogger(CompactionRule.class);
 
@@ -49,6 +60,21 @@ record CompactionRule(Entities entities, ReplicaLog log, BiPredicate<String, Lon
   @Override
   public boolean mayStartFrom(String key, StoredSnapshot checkpoint) {
     return entities.mayCompactTo(key, checkpoint) && release.test(key, checkpoint.position());
+  }
+
+  @Override
+  public boolean hasLifetime(String key) {
+    return lifetimes.contains(Keys.typeOf(key));
+  }
+
+  @Override
+  public boolean areLifetimesAgreed() {
+    return lifetimes.stream().allMatch(entities::isAgreed);
+  }
+
+  @Override
+  public Optional<StoredSnapshot> snapshotOfAll(String key) {
+    return entities.snapshotOfAll(key, frontier).filter(it -> release.test(key, it.position()));
   }
 
   /**

@@ -22,6 +22,7 @@ import dev.converge.pekko.merge.MergedStatus;
 import dev.converge.pekko.partition.PartitionId;
 import dev.converge.pekko.partition.PartitionLayout;
 import dev.converge.pekko.region.Region;
+import dev.converge.pekko.replication.ReplicaState.Frontier;
 import dev.converge.pekko.threads.Backlog;
 import dev.converge.pekko.threads.Failures;
 import dev.converge.pekko.wire.Keys;
@@ -702,6 +703,22 @@ public final class Entities {
    */
   public CompletionStage<Optional<String>> compareNext() {
     return placement.compareNext();
+  }
+
+  /**
+   * Returns whether every member of one partition is known to define a type as this node does.
+   *
+   * <p>For Converge's own modules; not part of the API.
+   *
+   * @throws IllegalStateException if the entities span several partitions
+   */
+  public boolean isAgreed(String type) {
+    return own().care().isAgreed(type);
+  }
+
+  /** See {@link EntityMaintenance#snapshotOfAll}. */
+  Optional<StoredSnapshot> snapshotOfAll(String key, Frontier frontier) {
+    return own().care().snapshotOfAll(key, frontier);
   }
 
   /** See {@link EntityMaintenance#usesContext}. */

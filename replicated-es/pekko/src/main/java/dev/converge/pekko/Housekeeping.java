@@ -37,6 +37,9 @@ public final class Housekeeping implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Housekeeping.class);
   private static final Duration STEP = Duration.ofSeconds(5);
 
+  /** The pause between steps while compaction works off a backlog. */
+  private static final Duration CATCHING_UP = Duration.ofMillis(500);
+
   /** The most steps that all idle partitions of a node take together in each {@link #STEP}. */
   private static final int IDLE_STEPS = 4;
 
@@ -48,6 +51,7 @@ public final class Housekeeping implements AutoCloseable {
   private final Entities entities;
   private final Duration retention;
   private final BiPredicate<String, Long> release;
+  private final Set<String> lifetimes;
   private final LongSupplier wallMillis;
   private final @Nullable JournalArchive archive;
   private final CompletableFuture<Throwable> ended = new CompletableFuture<>();
@@ -56,6 +60,7 @@ public final class Housekeeping implements AutoCloseable {
   private final long idlePauseMillis;
   private volatile Runnable stopPolling = () -> {};
   private volatile boolean isStepping;
+  private volatile boolean isBehind;
   private volatile long steppedMillis;
 
   /** The log positions at the start of the last step, if that had nothing to do; otherwise null. */
@@ -79,6 +84,7 @@ public final class Housekeeping implements AutoCloseable {
     this.database = replication.home().database();
     this.entities = entities;
     this.retention = retention;
+    this.lifetimes = shared.entities().lifetimes().keySet();
     this.wallMillis = entities.clock().wallMillis();
     this.steppedMillis = wallMillis.getAsLong();
     this.steps = shared.housekeeping(database.self(), ended);
@@ -146,7 +152,7 @@ public final class Housekeeping implements AutoCloseable {
       return;
     }
     boolean isIdle = Objects.equals(database.held(), idleAt);
-    long pause = isIdle ? idlePauseMillis : STEP.toMillis();
+    long pause = isIdle ? idlePauseMillis : (isBehind ? CATCHING_UP : STEP).toMillis();
     if (Math.abs(wallMillis.getAsLong() - steppedMillis) >= pause) {
       isStepping = true;
       steps.execute(this::step);
@@ -156,6 +162,7 @@ public final class Housekeeping implements AutoCloseable {
   private void step() {
     VersionVector held = database.held();
     boolean isIdle = false;
+    isBehind = false;
     try {
       boolean isErased = eraseFromArchive();
       boolean hasCompacted = typesExchanged() && compact();
@@ -163,7 +170,7 @@ public final class Housekeeping implements AutoCloseable {
       if (batch.isDone()) {
         batch = entities.compareBatch().toCompletableFuture();
       }
-      isIdle = isErased && !hasCompacted && batch.isDone();
+      isIdle = isErased && !hasCompacted && !isBehind && batch.isDone();
     } catch (JournalException | UncheckedIOException e) {
       LOG.warn("housekeeping{} failed and will be retried: {}", label, e.getMessage());
     } finally {
@@ -219,9 +226,8 @@ public final class Housekeeping implements AutoCloseable {
             frontier.stable(),
             frontier.floor(),
             new HybridTimestamp(keep, 0));
-    CompactionReport report =
-        database.compact(
-            lets, new CompactionRule(entities, database, release), archive, last, ENTITIES_A_STEP);
+    CompactionRule rule = new CompactionRule(entities, database, release, lifetimes, frontier);
+    CompactionReport report = database.compact(lets, rule, archive, last, ENTITIES_A_STEP);
     last = report.last().orElse("");
     if (report.rows() > 0) {
       LOG.info(
@@ -230,7 +236,17 @@ public final class Housekeeping implements AutoCloseable {
           report.compacted(),
           label);
     }
-    return report.rows() > 0;
+    return (!lifetimes.isEmpty() && compactIdle(lets, rule)) || report.rows() > 0;
+  }
+
+  private boolean compactIdle(Retention lets, CompactionRule rule) {
+    long before = database.compactionBacklog();
+    long rows = database.compactIdle(lets, rule, archive);
+    long backlog = database.compactionBacklog();
+    // A backlog that stays the same is that of a pause, which more steps would not shorten.
+    isBehind = backlog > 0 && backlog != before;
+    LOG.debug("compaction removed {} rows of idle entities{}; up to {} wait", rows, label, backlog);
+    return rows > 0;
   }
 
   /** Completes if the housekeeping thread fails with an {@link Error}. */

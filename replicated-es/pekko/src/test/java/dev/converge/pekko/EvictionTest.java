@@ -91,11 +91,12 @@ class EvictionTest {
         ids.forEach(id -> join(writer.get(type, id).run(update)));
         cluster.shipAll();
         assertThat(join(node.get(type, "followed").get()).state()).hasSize(events);
-        List<String> indexed = join(writer.get(type, "indexed").get()).state();
+        var indexed = join(writer.get(type, "indexed").get());
         eventually(
             () ->
                 assertThat(node.entities.stateReader().readLive(List.of(type.key("indexed"))))
-                    .containsValue(new StateReader.Reading<>(indexed, true)));
+                    .containsValue(
+                        new StateReader.Reading<>(indexed.state(), true, indexed.time().millis())));
       }
       assertThat(loads)
           .as("at both nodes")

@@ -15,16 +15,22 @@ import java.util.Map;
  *
  * @param doc a document's fields, or its last ones if it is deleted; for other types the state's
  *     JSON
+ * @param isPurged whether it is a deleted document whose fields are gone
  */
-record Content(Status status, JsonNode doc) {
+record Content(Status status, JsonNode doc, boolean isPurged) {
   static final JsonNode EMPTY = new ObjectNode(JsonNodeFactory.instance, Map.of());
   static final Content ABSENT = new Content(Status.ABSENT, EMPTY);
+
+  Content(Status status, JsonNode doc) {
+    this(status, doc, false);
+  }
 
   /** Returns a view of a document, without copying or rendering anything. */
   static Content of(Document.State state) {
     Map<String, Document.Field> fields = state.fields();
     Map<String, JsonNode> values = Maps.transformValues(fields, Document.Field::value);
-    return new Content(state.status(), new ObjectNode(JsonNodeFactory.instance, values));
+    return new Content(
+        state.status(), new ObjectNode(JsonNodeFactory.instance, values), state.isPurged());
   }
 
   static Content live(JsonNode doc) {

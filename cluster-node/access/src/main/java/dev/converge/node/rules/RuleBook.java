@@ -272,6 +272,10 @@ final class RuleBook {
   /** Returns what an entity's content says about access. */
   Link link(String type, String id, Content content) {
     String key = Keys.key(type, id);
+    // Rules that found no fields could admit users who never had access to the history.
+    if (content.isPurged()) {
+      return new Link(key, content.status(), Set.of(), null);
+    }
     TypeRules own = rulesOf(type);
     Parent parent = parents.get(type);
     if (parent == null) {

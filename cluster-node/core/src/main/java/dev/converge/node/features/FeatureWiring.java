@@ -25,10 +25,12 @@ import dev.converge.node.metrics.NodeMetrics;
 import dev.converge.node.metrics.NodeStates;
 import dev.converge.node.metrics.RegionStates;
 import dev.converge.node.metrics.StuckWork;
+import dev.converge.node.metrics.TimerMetrics;
 import dev.converge.node.region.PartitionLeases;
 import dev.converge.node.region.RegionMember;
 import dev.converge.node.security.access.AccessRules;
 import dev.converge.node.security.access.AccessRulesProvider;
+import dev.converge.node.storage.NodeStorage;
 import dev.converge.node.store.NodeStore;
 import dev.converge.node.sync.registry.DeviceRegistry;
 import dev.converge.node.telemetry.TelemetryService;
@@ -37,6 +39,7 @@ import dev.converge.node.timer.TimerPlacement;
 import dev.converge.node.timer.Timers;
 import dev.converge.node.webhook.Webhook;
 import dev.converge.pekko.Entities;
+import dev.converge.pekko.EntityLifetime;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.NodeClock;
 import dev.converge.pekko.Partitions;
@@ -44,6 +47,7 @@ import io.opentelemetry.api.OpenTelemetry;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -52,6 +56,7 @@ import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 
 /** The features of one node, which {@link NodeFeatures#load} finds by the name of this class. */
@@ -71,6 +76,7 @@ public final class FeatureWiring implements NodeFeatures {
   Optional<FileService> files = Optional.empty();
   Optional<RegionStates> region = Optional.empty();
   private TimerIndexes timers = new TimerIndexes(List.of());
+  private TimerIndexes stages = new TimerIndexes(List.of());
   private Optional<HttpWiring> http = Optional.empty();
 
   public FeatureWiring(NodeSetup setup, Lifetime lifetime) {
@@ -145,11 +151,14 @@ public final class FeatureWiring implements NodeFeatures {
 
   @Override
   public List<IndexDefinition> declare(
-      List<EntityType<?, ?, ?>> all, List<HostedType<?, ?, ?>> hosted) {
+      List<EntityType<?, ?, ?>> all,
+      List<HostedType<?, ?, ?>> hosted,
+      Map<String, EntityLifetime<?, ?>> lifetimes) {
     timers = new TimerIndexes(all);
+    stages = TimerIndexes.ofLifetimes(all, lifetimes, NodeStorage.offlineHorizon(setup.raw()));
     webhooks =
         WebhookSettings.from(setup.raw()).stream().map(it -> new Webhook(it, hosted)).toList();
-    return timers.definitions();
+    return Stream.concat(timers.definitions().stream(), stages.definitions().stream()).toList();
   }
 
   /** Telemetry is archived before it is compacted. */
@@ -166,18 +175,27 @@ public final class FeatureWiring implements NodeFeatures {
   public void startTimers(Partitions partitions, IndexService indexes) {
     metrics.addIndexes(indexes);
     if (!timers.isEmpty()) {
-      Timers firing =
-          new Timers(
-              timers,
-              indexes,
-              partitions.region().map(TimerPlacement::inRegion).orElse(TimerPlacement.LOCAL),
-              TimerSettings.from(setup.raw()),
-              metrics.registerTimers(),
-              setup.wallMillis(),
-              lifetime.ended());
-      lifetime.add("timers", firing::close);
-      firing.start(partitions);
+      start(timers, metrics.registerTimers(), partitions, indexes);
     }
+    // With a queue of their own, so that a million expiries delay no timer of the application.
+    if (!stages.isEmpty()) {
+      start(stages, metrics.registerLifetimes(), partitions, indexes);
+    }
+  }
+
+  private void start(
+      TimerIndexes due, TimerMetrics counts, Partitions partitions, IndexService indexes) {
+    Timers firing =
+        new Timers(
+            due,
+            indexes,
+            partitions.region().map(TimerPlacement::inRegion).orElse(TimerPlacement.LOCAL),
+            TimerSettings.from(setup.raw()),
+            counts,
+            setup.wallMillis(),
+            lifetime.ended());
+    lifetime.add("timers", firing::close);
+    firing.start(partitions);
   }
 
   @Override
@@ -201,6 +219,7 @@ public final class FeatureWiring implements NodeFeatures {
     metrics.addPools(storage.shared().journals());
     leases.ifPresent(metrics::addLeases);
     metrics.addLosses(partitions, setup.wallMillis());
+    metrics.addCompaction(partitions);
     metrics.stuck().add(() -> alarms(store));
     metrics
         .stuck()

@@ -87,6 +87,13 @@ public final class NodeMetrics {
     stuck.add(new LossMetrics(registry, latest, wallMillis)::alarms);
   }
 
+  /** Adds the metric of the compaction of idle entities. Call it at most once. */
+  public void addCompaction(Partitions partitions) {
+    CompactionMetrics.register(
+        registry,
+        () -> partitions.open().stream().mapToLong(it -> it.database().compactionBacklog()).sum());
+  }
+
   /** Adds the metric and the alarms of events that are set aside. Call it at most once. */
   public void addSetAside(Supplier<Map<String, Integer>> byEntity) {
     stuck.add(new SetAsideMetrics(registry, byEntity)::alarms);
@@ -120,7 +127,16 @@ public final class NodeMetrics {
 
   /** Adds the metrics of timers. Call it at most once. */
   public TimerMetrics registerTimers() {
-    TimerMetrics timers = new TimerMetrics(registry);
+    return registerTimers("timer");
+  }
+
+  /** Works like {@link #registerTimers()} for expiries and purges. */
+  public TimerMetrics registerLifetimes() {
+    return registerTimers("lifetime");
+  }
+
+  private TimerMetrics registerTimers(String kind) {
+    TimerMetrics timers = new TimerMetrics(registry, kind);
     stuck.add(timers::alarms);
     return timers;
   }

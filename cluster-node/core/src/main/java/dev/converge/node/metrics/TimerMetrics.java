@@ -16,16 +16,22 @@ public final class TimerMetrics {
   private final Gauge failing;
   private volatile List<StuckWork.Alarm> alarms = List.of();
 
-  TimerMetrics(PrometheusRegistry registry) {
+  /**
+   * Registers the metrics.
+   *
+   * @param kind {@code timer}, or {@code lifetime} for expiries and purges
+   */
+  TimerMetrics(PrometheusRegistry registry, String kind) {
+    String prefix = String.join("_", "converge", kind);
     attempts =
         Counter.builder()
-            .name("converge_timer_attempts")
+            .name(prefix + "_attempts")
             .help("Attempts of this node to fire a timer, by outcome.")
             .labelNames("type", "timer", "outcome")
             .register(registry);
     delay =
         Histogram.builder()
-            .name("converge_timer_delay")
+            .name(prefix + "_delay")
             .unit(Unit.SECONDS)
             .help("Time from a timer's due time until this node has fired it.")
             .classicOnly()
@@ -33,18 +39,18 @@ public final class TimerMetrics {
             .register(registry);
     overdue =
         Gauge.builder()
-            .name("converge_timer_overdue")
+            .name(prefix + "_overdue")
             .unit(Unit.SECONDS)
             .help("Age of the oldest due timer that waits or fails on this node.")
             .register(registry);
     paused =
         Gauge.builder()
-            .name("converge_timer_paused")
+            .name(prefix + "_paused")
             .help("Partitions that are closed or catching up, or lack an index or a trusted clock.")
             .register(registry);
     failing =
         Gauge.builder()
-            .name("converge_timer_failing")
+            .name(prefix + "_failing")
             .help("Due timers whose last attempt on this node failed or had to wait.")
             .register(registry);
   }

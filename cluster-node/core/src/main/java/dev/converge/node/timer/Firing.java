@@ -27,7 +27,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** One timer of one type: its index, and the attempt to fire it for an entity. Thread-safe. */
-record Firing<C, E, S>(EntityType<C, E, S> type, EntityTimer<C, S> timer, IndexDefinition index) {
+record Firing<C, E, S>(EntityType<C, E, S> type, EntityTimer<C, S> timer, IndexDefinition index)
+    implements DueWork {
   /** The index key of a timer whose due time cannot be computed. */
   static final Instant UNKNOWN_TIME = Instant.EPOCH;
 
@@ -127,8 +128,13 @@ record Firing<C, E, S>(EntityType<C, E, S> type, EntityTimer<C, S> timer, IndexD
     }
   }
 
-  /** Checks the entity's state, and runs the commands of its due items. Never fails. */
-  CompletionStage<Attempt> attempt(Partition partition, DueTimer entry, Instant now) {
+  @Override
+  public String name() {
+    return timer.name();
+  }
+
+  @Override
+  public CompletionStage<Attempt> attempt(Partition partition, DueTimer entry, Instant now) {
     try {
       EntityRef<C, E, S> ref = partition.entities().get(type, entry.id());
       long finalMillis = partition.completeMillis();
@@ -149,11 +155,8 @@ record Firing<C, E, S>(EntityType<C, E, S> type, EntityTimer<C, S> timer, IndexD
     }
   }
 
-  /**
-   * Returns the result of an attempt if the entity still has its due time. For an attempt of which
-   * only the {@linkplain IdleTimers#MARK mark} is left, returns one for the earliest due item.
-   */
-  CompletionStage<Optional<Result>> stillDue(
+  @Override
+  public CompletionStage<Optional<Result>> stillDue(
       Partition partition, String id, Result attempted, Instant now) {
     return partition
         .entities()

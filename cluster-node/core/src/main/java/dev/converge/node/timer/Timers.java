@@ -83,9 +83,9 @@ public final class Timers implements AutoCloseable {
 
   /** Starts to fire the timers of every partition that is open or opens later. */
   public void start(Partitions partitions) {
-    for (Firing<?, ?, ?> firing : timers.all()) {
+    for (DueWork firing : timers.all()) {
       for (Outcome outcome : Outcome.values()) {
-        metrics.declare(firing.type().name(), firing.timer().name(), outcome.label());
+        metrics.declare(firing.type().name(), firing.name(), outcome.label());
       }
     }
     partitions.onOpen(
@@ -171,9 +171,13 @@ public final class Timers implements AutoCloseable {
     Instant now = now();
     List<DueTimer> found = new ArrayList<>();
     List<CompletableFuture<Boolean>> reads = new ArrayList<>();
-    for (Firing<?, ?, ?> firing : timers.all()) {
+    for (DueWork firing : timers.all()) {
       String type = firing.type().name();
-      String timer = firing.timer().name();
+      String timer = firing.name();
+      if (!firing.isReady(from.partition)) {
+        reads.add(CompletableFuture.completedFuture(false));
+        continue;
+      }
       reads.add(
           bounded(() -> indexes.due(number, firing.index(), null, now, limit))
               .handleAsync(
@@ -210,14 +214,14 @@ public final class Timers implements AutoCloseable {
   }
 
   /** Finds the timers that were idle before a partition opened; once, unless that fails. */
-  private void readMarks(PartitionTimers from, Firing<?, ?, ?> firing) {
+  private void readMarks(PartitionTimers from, DueWork firing) {
     if (!from.marksRead.add(firing.index().id())) {
       return;
     }
     IndexService.Due start = new IndexService.Due(IdleTimers.MARK, "", 0);
     int number = from.number();
     String type = firing.type().name();
-    String timer = firing.timer().name();
+    String timer = firing.name();
     bounded(() -> indexes.due(number, firing.index(), start, IdleTimers.MARK, WINDOW))
         .whenCompleteAsync(
             (marks, error) -> {

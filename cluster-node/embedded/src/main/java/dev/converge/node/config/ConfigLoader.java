@@ -290,6 +290,7 @@ public final class ConfigLoader {
     Map<String, DocumentTypeConfig> documents = documents(converge.section("documents"));
     // Only validated here: the node reads them from its raw settings.
     IndexSettings.read(converge.section("indexes"), documents);
+    LifetimeSettings.read(converge.section("lifetimes"), documents);
     boolean hasRules = AccessSettings.check(converge.section("access"), documents);
     EntitiesConfig entities = StorageKeys.entities(converge.section("entities"));
     DatabaseConfig database =

@@ -30,6 +30,7 @@ public final class NodeSettings {
           "documents",
           "files",
           "indexes",
+          "lifetimes",
           "memory",
           "partitions",
           "replicas",

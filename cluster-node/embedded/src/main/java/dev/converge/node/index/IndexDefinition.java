@@ -3,6 +3,7 @@ package dev.converge.node.index;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import dev.converge.node.config.IndexColumn;
+import dev.converge.node.entity.Cart;
 import dev.converge.node.entity.DocumentType;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.index.KeyRange.Position;
@@ -37,17 +38,22 @@ public final class IndexDefinition {
   private final String id;
   private final List<String> paths;
   private final Function<Object, JsonNode> json;
-  private final BiFunction<Object, JsonNode, List<byte[]>> keys;
+  private final KeyFunction keys;
 
   /** Created on first use, because only the types of a worker must be able to travel. */
   private volatile @Nullable TypeWire<?, ?, Object> wire;
+
+  private interface KeyFunction {
+    /** Only an index by time uses {@code lastMillis}, the time of the entity's newest event. */
+    List<byte[]> apply(Object state, JsonNode tree, long lastMillis);
+  }
 
   private IndexDefinition(
       EntityType<?, ?, ?> type,
       String name,
       List<String> paths,
       Function<Object, JsonNode> json,
-      BiFunction<Object, JsonNode, List<byte[]>> keys) {
+      KeyFunction keys) {
     this.type = type;
     this.name = name;
     this.paths = List.copyOf(paths);
@@ -135,8 +141,11 @@ public final class IndexDefinition {
         name,
         paths,
         json,
-        (state, tree) ->
-            isDocument && tree.path("deleted").booleanValue() ? List.of() : keys.apply(tree));
+        (state, tree, lastMillis) ->
+            (isDocument && tree.path("deleted").booleanValue())
+                    || (state instanceof Cart.State cart && cart.isExpired())
+                ? List.of()
+                : keys.apply(tree));
   }
 
   /**
@@ -145,15 +154,24 @@ public final class IndexDefinition {
    *
    * @param due a pure function; an entity for which it fails is left out of this index and logged
    */
-  @SuppressWarnings("unchecked") // applied only to the states of that type
   public static <S> IndexDefinition byTime(
       EntityType<?, ?, S> type, String name, Function<S, Optional<Instant>> due) {
+    return byTime(type, name, (state, last) -> due.apply(state));
+  }
+
+  /** Works like the other overload for a function that also gets the time of the newest event. */
+  @SuppressWarnings("unchecked") // applied only to the states of that type
+  public static <S> IndexDefinition byTime(
+      EntityType<?, ?, S> type, String name, BiFunction<S, Instant, Optional<Instant>> due) {
     return new IndexDefinition(
         type,
         name,
         List.of(),
         state -> MissingNode.getInstance(),
-        (state, tree) -> due.apply((S) state).stream().map(IndexKeys::time).toList());
+        (state, tree, lastMillis) ->
+            due.apply((S) state, Instant.ofEpochMilli(lastMillis)).stream()
+                .map(IndexKeys::time)
+                .toList());
   }
 
   public EntityType<?, ?, ?> type() {
@@ -218,7 +236,12 @@ public final class IndexDefinition {
 
   /** Returns the keys of a state, given its {@link #json} if this index is declared. */
   List<byte[]> keys(Object state, JsonNode tree) {
-    return keys.apply(state, tree);
+    return keys(state, tree, 0);
+  }
+
+  /** Works like the other overload for any index. */
+  List<byte[]> keys(Object state, JsonNode tree, long lastMillis) {
+    return keys.apply(state, tree, lastMillis);
   }
 
   /** Returns whether a state has an entry that a query has found. */

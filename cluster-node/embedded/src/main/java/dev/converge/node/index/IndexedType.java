@@ -72,7 +72,7 @@ final class IndexedType {
             ? none(id, false)
             : everywhere(id, List.of(EntityEntries.INCOMPLETE), false);
       }
-      return entriesOf(id, state, reading.isComplete());
+      return entriesOf(id, state, reading);
     } catch (Throwable e) {
       rethrowUnlessCausedByEntity(e);
       warn(id, "its indexes", e);
@@ -80,12 +80,12 @@ final class IndexedType {
     }
   }
 
-  private EntityEntries entriesOf(String id, Object state, boolean isComplete) {
+  private EntityEntries entriesOf(String id, Object state, Reading<?> reading) {
     JsonNode json = anyDeclared == null ? MissingNode.getInstance() : anyDeclared.json(state);
     List<List<byte[]>> all = new ArrayList<>(indexes.size());
     for (IndexDefinition index : indexes) {
-      List<byte[]> keys = keys(index, id, state, json);
-      if (!isComplete) {
+      List<byte[]> keys = keys(index, id, state, json, reading.lastMillis());
+      if (!reading.isComplete()) {
         keys = new ArrayList<>(keys);
         keys.add(EntityEntries.INCOMPLETE);
       }
@@ -98,9 +98,10 @@ final class IndexedType {
     return new EntityEntries(id, all, copy.length > MAX_COPY_BYTES ? null : copy, false);
   }
 
-  private List<byte[]> keys(IndexDefinition index, String id, Object state, JsonNode json) {
+  private List<byte[]> keys(
+      IndexDefinition index, String id, Object state, JsonNode json, long lastMillis) {
     try {
-      return index.keys(state, json);
+      return index.keys(state, json, lastMillis);
     } catch (Throwable e) {
       UserCode.rethrowIfFatal(e);
       warn(id, "index '" + index.name() + "'", e);

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 class PendingChangesTest {
   private static final ReplicaId A = new ReplicaId("a", 1);
-  private static final Reading<String> STATE = new Reading<>("state", true);
+  private static final Reading<String> STATE = new Reading<>("state", true, 0);
 
   private final PendingChanges pending = new PendingChanges(Set.of("t"), 2_000);
 

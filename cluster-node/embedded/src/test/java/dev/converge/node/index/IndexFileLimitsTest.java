@@ -59,7 +59,7 @@ class IndexFileLimitsTest {
   private static void put(IndexFile file, String id, int value) throws SQLException {
     JsonNode state = json("{'a':" + value + "}");
     IndexedType type = new IndexedType(List.of(INDEX));
-    file.write(type, List.of(type.entries(id, () -> new Reading<>(state, true))));
+    file.write(type, List.of(type.entries(id, () -> new Reading<>(state, true, 0))));
   }
 
   private static OptionalLong count(IndexFile file, String prefix, int slice, boolean isWanted)

@@ -107,7 +107,7 @@ class IndexFileTest {
   private static void put(IndexFile file, String id, JsonNode state, IndexDefinition... indexes)
       throws SQLException {
     IndexedType type = new IndexedType(List.of(indexes));
-    file.write(type, List.of(type.entries(id, () -> new Reading<>(state, true))));
+    file.write(type, List.of(type.entries(id, () -> new Reading<>(state, true, 0))));
   }
 
   private static List<Position> page(IndexFile file, IndexDefinition index, IndexQuery query)
@@ -166,7 +166,7 @@ class IndexFileTest {
             state.set("a", row.a());
             state.set("b", row.b());
             rows.put(id, row);
-            changes.put(id, type.entries(id, () -> new Reading<>(state, true)));
+            changes.put(id, type.entries(id, () -> new Reading<>(state, true, 0)));
           }
         }
         file.write(type, List.copyOf(changes.values()));

@@ -75,7 +75,7 @@ class TextIndexTest {
 
   private static EntityEntries entity(String id, Object a, Object b) {
     JsonNode state = Json.tree(Map.of("a", a, "b", b));
-    return TYPE.entries(id, () -> new Reading<>(state, true));
+    return TYPE.entries(id, () -> new Reading<>(state, true, 0));
   }
 
   private void put(String id, Object a, Object b) throws SQLException {

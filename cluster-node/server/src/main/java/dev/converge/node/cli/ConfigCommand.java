@@ -1,8 +1,10 @@
 package dev.converge.node.cli;
 
+import com.typesafe.config.Config;
 import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.config.IndexSettings;
 import dev.converge.node.config.InvalidConfigException;
+import dev.converge.node.config.LifetimeSettings;
 import dev.converge.node.config.LoadedConfig;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeSettings;
@@ -14,6 +16,7 @@ import dev.converge.node.config.RuleSettings;
 import dev.converge.node.config.WebhookSettings;
 import dev.converge.node.entity.CrdtTypes;
 import dev.converge.node.entity.HostedType;
+import dev.converge.node.entity.Lifetimes;
 import dev.converge.node.entity.Plugins;
 import dev.converge.node.entity.ReadyMadeTypes;
 import dev.converge.node.index.IndexDefinition;
@@ -22,11 +25,14 @@ import dev.converge.node.security.access.AccessRules;
 import dev.converge.node.security.access.AccessRulesProvider;
 import dev.converge.node.storage.DatabaseCheck;
 import dev.converge.node.storage.Finding;
+import dev.converge.node.storage.NodeStorage;
 import dev.converge.node.telemetry.TelemetryService;
 import dev.converge.node.webhook.Webhook;
 import dev.converge.pekko.EntityType;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -42,7 +48,8 @@ import picocli.CommandLine.Spec;
     description = {
       "Validate a node's configuration file and its database.",
       "Reports each error with its key, file and line, and exits with code 1 if the file"
-          + " is invalid. Access rules and schemas are compiled. No node is started.",
+          + " is invalid. Access rules and schemas are compiled, and the data that lifetimes would"
+          + " remove is described. No node is started.",
       "PostgreSQL servers are checked too, without changing them. The exit code is 1 if the node"
           + " could not start with them. A server that cannot be reached is reported as not"
           + " checked, and does not affect the exit code."
@@ -78,6 +85,7 @@ final class ConfigCommand implements Callable<Integer> {
     PrintWriter out = spec.commandLine().getOut();
     Stream.concat(warnings.stream(), typeWarnings.stream())
         .forEach(warning -> out.println("Warning: " + warning));
+    reportLifetimes(loaded, out);
     DatabaseCheck check =
         new DatabaseCheck(
             node,
@@ -113,6 +121,18 @@ final class ConfigCommand implements Callable<Integer> {
     return isFit ? 0 : 1;
   }
 
+  private static void reportLifetimes(LoadedConfig loaded, PrintWriter out) {
+    Instant now = Instant.now();
+    Duration retention = loaded.node().entities().retention();
+    Duration horizon = NodeStorage.offlineHorizon(loaded.raw());
+    LifetimeSettings.from(NodeSettings.complete(loaded.raw()), loaded.node())
+        .forEach(
+            (type, settings) ->
+                settings
+                    .consequences(type, now, retention, horizon)
+                    .forEach(it -> out.println("Lifetime: " + it + ".")));
+  }
+
   /** Returns whether there are none. */
   private static boolean reportGaps(LoadedConfig loaded, PrintWriter out) {
     List<String> gaps = ProductionCheck.gaps(loaded);
@@ -146,12 +166,17 @@ final class ConfigCommand implements Callable<Integer> {
         .compile(settings, node.documents(), served(node), () -> false);
   }
 
-  /** Checks the webhooks and indexes against the entity types, and returns the warnings. */
+  /**
+   * Checks the webhooks, indexes and lifetimes against the entity types, and returns the warnings.
+   */
   private List<String> checkTypes(LoadedConfig loaded) throws StartupException {
     List<WebhookSettings> webhooks = WebhookSettings.from(NodeSettings.complete(loaded.raw()));
     var indexes = IndexSettings.from(NodeSettings.complete(loaded.raw()), loaded.node());
     List<String> warnings = new ArrayList<>();
-    if (webhooks.isEmpty() && indexes.isEmpty()) {
+    Config raw = NodeSettings.complete(loaded.raw());
+    if (webhooks.isEmpty()
+        && indexes.isEmpty()
+        && LifetimeSettings.from(raw, loaded.node()).isEmpty()) {
       return warnings;
     }
     List<HostedType<?, ?, ?>> served = new ArrayList<>(served(loaded.node()));
@@ -160,12 +185,9 @@ final class ConfigCommand implements Callable<Integer> {
       for (WebhookSettings settings : webhooks) {
         var unused = new Webhook(settings, served);
       }
-      var unused =
-          IndexDefinition.declared(
-              indexes,
-              served.stream().<EntityType<?, ?, ?>>map(HostedType::type).toList(),
-              served,
-              warnings::add);
+      var types = served.stream().<EntityType<?, ?, ?>>map(HostedType::type).toList();
+      var unused = IndexDefinition.declared(indexes, types, served, warnings::add);
+      var unusedLifetimes = Lifetimes.of(raw, loaded.node(), types, served, warnings::add);
     } catch (IllegalArgumentException e) {
       throw new StartupException(file + ": " + e.getMessage(), e);
     }

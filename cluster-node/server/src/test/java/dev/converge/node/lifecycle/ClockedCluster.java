@@ -79,6 +79,7 @@ public final class ClockedCluster implements AutoCloseable {
   private boolean restartsNodes;
   private List<NodeConfig.Expiry> expiry = List.of();
   private final Set<Integer> withoutPeers = ConcurrentHashMap.newKeySet();
+  private final List<String> moreDocuments = new ArrayList<>();
   private Config settings = ConfigFactory.empty();
 
   private record Storage(Path folder, DatabaseConfig database) {}
@@ -124,6 +125,11 @@ public final class ClockedCluster implements AutoCloseable {
     settings = ConfigFactory.parseString(hocon).withFallback(settings);
   }
 
+  /** Adds a document type with the resolver {@code field-merge}, for later starts. */
+  void addDocuments(String type) {
+    moreDocuments.add(type);
+  }
+
   /** Lets the store's keys with a prefix expire, for later starts. */
   public void expireKeys(String prefix, Duration after) {
     expiry = List.of(new NodeConfig.Expiry(prefix, after));
@@ -152,6 +158,7 @@ public final class ClockedCluster implements AutoCloseable {
                     type,
                     new DocumentTypeConfig(
                         resolver, OnDeleteUpdate.DELETE_WINS, OnCreateCreate.MERGE)));
+    moreDocuments.forEach(type -> documents.put(type, documents.get("note")));
     if (accounts.isPresent()) {
       Map.of(
               "member",

@@ -76,6 +76,7 @@ final class Lifecycle implements AutoCloseable {
   private final Workload workload;
   private final Consumers consumers;
   private final Reminders reminders;
+  private final Tickets tickets;
   private final TeamJobs jobs;
   private final OfflineAuthors authors;
   private final Site site;
@@ -103,6 +104,7 @@ final class Lifecycle implements AutoCloseable {
     boolean hasWebhook = !hasBusyPartition || Boolean.getBoolean("tests.full");
     this.consumers = new Consumers(cluster, folder, hasWebhook);
     this.reminders = new Reminders(cluster, clock);
+    this.tickets = new Tickets(cluster, clock);
     this.jobs = new TeamJobs(cluster);
     this.authors = new OfflineAuthors(cluster, clock, oracle, workload, random, this::acknowledged);
     this.site = new Site(cluster, clock, folder);
@@ -147,6 +149,7 @@ final class Lifecycle implements AutoCloseable {
             () -> authors.deviceLeaves(anyNode(), Duration.ofDays(60))));
     play(season(), 38);
     take(new Step("compaction", () -> compaction(early == 0)));
+    take(new Step("tickets have expired", tickets::afterExpiry));
     List<Step> later = season();
     later.add(new Step("deploy version " + Ledgers.NEWEST, () -> deploy(Ledgers.NEWEST)));
     later.add(new Step("erasure", this::erase));
@@ -168,6 +171,7 @@ final class Lifecycle implements AutoCloseable {
     while (authors.nextReturn() != Long.MAX_VALUE) {
       passUntil(authors.nextReturn());
     }
+    take(new Step("tickets are purged", tickets::afterPurge));
     take(new Step("users return after ninety days", jobs::devicesReturn));
     if (hasSite) {
       take(new Step("the site's uplink returns", site::comeBack));
@@ -220,6 +224,7 @@ final class Lifecycle implements AutoCloseable {
     actors.ifPresent(LastingActors::verify);
     stocks.ifPresent(Stocks::race);
     verify();
+    tickets.verify();
     consumers.follow(anyNode());
   }
 
@@ -254,6 +259,7 @@ final class Lifecycle implements AutoCloseable {
     // The batch may have deleted the note.
     workload.writable(busy, oracle.everything()).forEach(entity -> burst(anyNode(), entity));
     jobs.begin(BURST);
+    tickets.begin();
     stocks.ifPresent(it -> it.begin(BURST));
     deliverEverything();
     // Checkpoints cover only what has left memory, and the first ones are needed for compaction.
@@ -431,6 +437,7 @@ final class Lifecycle implements AutoCloseable {
         .write(0, "counter/unrelated?write=final&timeout=60s", json("{'command':'increment'}"))
         .expect(200);
     consumers.follow(0);
+    tickets.verify();
     cluster.pass(Duration.ofDays(12));
     cluster.awaitCompaction(0, "counter/missed");
     traffic();
@@ -619,7 +626,7 @@ final class Lifecycle implements AutoCloseable {
                                 .types()
                                 .apply(
                                     consumers.addWebhook(
-                                        Stocks.addTo(node)
+                                        Stocks.addTo(Tickets.addTo(node))
                                             .host(Desk.TYPE)
                                             .settings(replicaSettings)))))));
   }

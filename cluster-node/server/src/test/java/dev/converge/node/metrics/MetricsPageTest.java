@@ -93,7 +93,9 @@ class MetricsPageTest {
           }
         };
     var unusedHttp = new HttpMetrics(registry);
-    var unusedTimers = new TimerMetrics(registry);
+    var unusedTimers = new TimerMetrics(registry, "timer");
+    var unusedLifetimes = new TimerMetrics(registry, "lifetime");
+    CompactionMetrics.register(registry, () -> 0);
     var unusedLosses = new LossMetrics(registry, () -> 0, () -> 0);
     var unusedSetAside = new SetAsideMetrics(registry, Map::of);
     new SyncMetrics(registry).registerMqtt();

@@ -8,7 +8,9 @@ import dev.converge.engine.fold.EventContext;
 import dev.converge.node.entity.CartEvent.Added;
 import dev.converge.node.entity.CartEvent.CheckedOut;
 import dev.converge.node.entity.CartEvent.Decided;
+import dev.converge.node.entity.CartEvent.Expired;
 import dev.converge.node.entity.CartEvent.PartRemoved;
+import dev.converge.node.entity.CartEvent.Purged;
 import dev.converge.node.entity.CartEvent.QuantitySet;
 import dev.converge.node.entity.CartEvent.Removed;
 import dev.converge.pekko.Choice;
@@ -48,6 +50,9 @@ import java.util.function.Predicate;
  *   <li>choose the change: the cart is open again, as far as its checkouts are known to the person;
  *   <li>give a command in place of both, which may change a cart that is checked out.
  * </ul>
+ *
+ * <p>An expired cart is shown as empty. Its contents remain until they are purged, so that a
+ * concurrent change brings all of them back.
  */
 public final class Cart extends ReplicatedEntity<CartEvent, CartEvent, Cart.State>
     implements StaleCommands<CartEvent, CartEvent, Cart.State>, BuiltInEntity {
@@ -62,14 +67,43 @@ public final class Cart extends ReplicatedEntity<CartEvent, CartEvent, Cart.Stat
    *
    * @param items contributions by item, sorted; no item without any
    * @param checkouts the checkouts that stand
+   * @param expiries the events by which it has expired; unless this is empty, the rest is hidden
    */
-  public record State(SortedMap<String, Map<Dot, Contribution>> items, SortedSet<Dot> checkouts) {
+  public record State(
+      SortedMap<String, Map<Dot, Contribution>> items,
+      SortedSet<Dot> checkouts,
+      SortedSet<Dot> expiries) {
     static final State EMPTY =
         new State(Collections.emptySortedMap(), Collections.emptySortedSet());
 
     /** Copies the items, unless they are those of another state. */
     public State {
       items = SortedTree.of(items);
+    }
+
+    /** Creates a cart that has not expired. */
+    public State(SortedMap<String, Map<Dot, Contribution>> items, SortedSet<Dot> checkouts) {
+      this(items, checkouts, Collections.emptySortedSet());
+    }
+
+    public boolean isExpired() {
+      return !expiries.isEmpty();
+    }
+
+    /** Returns the cart as its users see it. */
+    public State visible() {
+      return isExpired() ? EMPTY : this;
+    }
+
+    boolean isEmpty() {
+      return items.isEmpty() && checkouts.isEmpty();
+    }
+
+    /**
+     * Returns the cart that a change applies to, which is a new one if its author saw an expiry.
+     */
+    private State continued(boolean hasSeenExpiry) {
+      return hasSeenExpiry ? EMPTY : new State(items, checkouts);
     }
 
     /** Returns whether it is checked out. */
@@ -118,11 +152,21 @@ public final class Cart extends ReplicatedEntity<CartEvent, CartEvent, Cart.Stat
   /** Decides a command; a checkout covers the items that its author saw. */
   @Override
   public Effect<CartEvent> onCommand(State state, CartEvent command, CommandAuthor<State> author) {
+    if (command instanceof Expired || command instanceof Purged) {
+      boolean applies = state.isExpired() == (command instanceof Purged) && !state.isEmpty();
+      return applies ? Effect.persist(command) : Effect.none();
+    }
+    return change(
+        state.isExpired() ? state.continued(author.state().isExpired()) : state, command, author);
+  }
+
+  private static Effect<CartEvent> change(
+      State state, CartEvent command, CommandAuthor<State> author) {
     if (state.checkedOut()) {
       return Effect.refuse("the cart is checked out and cannot be changed");
     }
     if (command instanceof CheckedOut) {
-      return Effect.persist(new CheckedOut(author.state().quantities()));
+      return Effect.persist(new CheckedOut(author.state().visible().quantities()));
     }
     String item = command.item().get();
     boolean noEffect =
@@ -167,11 +211,15 @@ public final class Cart extends ReplicatedEntity<CartEvent, CartEvent, Cart.Stat
 
   /**
    * Additions and removals merge at any age. A checkout, or a quantity that would replace unseen
-   * contributions, is left to the application.
+   * contributions, is left to the application. So is any change to an expired cart, which would
+   * bring back only a part of it.
    */
   @Override
   public Optional<Effect<CartEvent>> onStaleCommand(
       State state, CartEvent command, Predicate<Dot> seen) {
+    if (state.isExpired()) {
+      return Optional.empty();
+    }
     if (state.checkedOut() || command instanceof Added) {
       return Optional.of(onCommand(state, command));
     }
@@ -236,6 +284,22 @@ public final class Cart extends ReplicatedEntity<CartEvent, CartEvent, Cart.Stat
 
   @Override
   public State onEvent(State state, CartEvent event, EventContext context) {
+    if (event instanceof Expired) {
+      return new State(state.items(), state.checkouts(), with(state.expiries(), context.dot()));
+    }
+    if (!state.isExpired()) {
+      return event instanceof Purged ? state : changed(state, event, context);
+    }
+    Predicate<Dot> isSeen = context.dependencies()::contains;
+    if (event instanceof Purged) {
+      return state.expiries().stream().allMatch(isSeen)
+          ? new State(State.EMPTY.items(), State.EMPTY.checkouts(), state.expiries())
+          : state;
+    }
+    return changed(state.continued(state.expiries().stream().anyMatch(isSeen)), event, context);
+  }
+
+  private static State changed(State state, CartEvent event, EventContext context) {
     if (event instanceof CheckedOut) {
       return new State(state.items(), with(state.checkouts(), context.dot()));
     }

@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
   @JsonSubTypes.Type(value = CartEvent.PartRemoved.class, name = "partRemoved"),
   @JsonSubTypes.Type(value = CartEvent.QuantitySet.class, name = "quantitySet"),
   @JsonSubTypes.Type(value = CartEvent.CheckedOut.class, name = "checkedOut"),
+  @JsonSubTypes.Type(value = CartEvent.Expired.class, name = "expired"),
+  @JsonSubTypes.Type(value = CartEvent.Purged.class, name = "purged"),
   @JsonSubTypes.Type(value = CartEvent.Decided.class, name = "decided")
 })
 public sealed interface CartEvent {
@@ -134,6 +136,22 @@ public sealed interface CartEvent {
     @Override
     public String described() {
       return "the checkout";
+    }
+  }
+
+  /** A node has emptied the cart, unless a concurrent change keeps it. */
+  record Expired() implements CartEvent {
+    @Override
+    public String described() {
+      return "the expiry";
+    }
+  }
+
+  /** The contents of an expired cart were dropped. No change is concurrent with that expiry. */
+  record Purged() implements CartEvent {
+    @Override
+    public String described() {
+      return "the purge";
     }
   }
 

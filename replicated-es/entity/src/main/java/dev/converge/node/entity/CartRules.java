@@ -16,18 +16,23 @@ final class CartRules implements ConflictResolver<Cart.State, CartEvent> {
   private static final Set<String> CHECKOUT = Set.of("checkout");
 
   private static final Set<String> CHANGE = Set.of("change");
+  private static final Set<String> EXPIRY = Set.of("expiry");
 
   /**
    * Returns an event's conflict keys. A decision follows a checkout, as does everything that could
-   * conflict with it, and such events already meet the checkout itself.
+   * conflict with it, and such events already meet the checkout itself. A purge affects only a cart
+   * that is still expired.
    */
   @Override
   public Set<String> conflictKeys(CartEvent event) {
-    return event instanceof Decided ? Set.of() : CHECKOUT;
+    return event instanceof Decided || event instanceof CartEvent.Purged ? Set.of() : CHECKOUT;
   }
 
   @Override
   public Set<String> kinds(CartEvent event) {
+    if (event instanceof CartEvent.Expired) {
+      return EXPIRY;
+    }
     return event instanceof CheckedOut ? CHECKOUT : CHANGE;
   }
 
@@ -45,13 +50,23 @@ final class CartRules implements ConflictResolver<Cart.State, CartEvent> {
 
   @Override
   public Decision<CartEvent> decide(Conflict<Cart.State, CartEvent> conflict) {
+    if (conflict.event().payload() instanceof CartEvent.Expired) {
+      Optional<Rival<CartEvent>> change = first(conflict, CHANGE);
+      return (change.isPresent() ? change : first(conflict, CHECKOUT))
+          .map(use -> Decision.<CartEvent>discard("the expiry had not seen " + described(use)))
+          .orElseGet(Decision::apply);
+    }
     if (conflict.event().payload() instanceof CheckedOut) {
       return first(conflict, CHANGE)
           .map(
               change ->
                   Decision.<CartEvent>escalateAndApply(
                       "the cart was checked out without having seen " + described(change)))
-          .orElseGet(() -> Decision.apply("checked out twice"));
+          .orElseGet(
+              () ->
+                  first(conflict, CHECKOUT).isPresent()
+                      ? Decision.apply("checked out twice")
+                      : Decision.apply());
     }
     if (conflict.event().payload() instanceof CartEvent.QuantitySet set) {
       Optional<Rival<CartEvent>> newer =

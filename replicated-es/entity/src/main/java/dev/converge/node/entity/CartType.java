@@ -16,6 +16,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -30,7 +31,10 @@ public final class CartType implements HostedType<CartEvent, CartEvent, Cart.Sta
   private static final Function<Map<Dot, Cart.Contribution>, JsonNode> SHOWN = CartType::quantity;
   private static final Function<Map<Dot, Cart.Contribution>, JsonNode> STORED = States::form;
 
-  /** CBOR. A partial removal is of version 2, so that nodes that do not know it park it. */
+  /**
+   * CBOR. A partial removal is of version 2, and expiries and purges are of 3, so that nodes that
+   * do not know them park them.
+   */
   private static final class Events implements EventCodec<CartEvent> {
     private final EventCodec<CartEvent> cbor = EventCodec.cbor(CartEvent.class);
 
@@ -46,16 +50,22 @@ public final class CartType implements HostedType<CartEvent, CartEvent, Cart.Sta
 
     @Override
     public int versionOf(CartEvent event) {
+      if (event instanceof CartEvent.Expired || event instanceof CartEvent.Purged) {
+        return 3;
+      }
       return event instanceof CartEvent.PartRemoved ? 2 : 1;
     }
 
     @Override
     public int newestVersion() {
-      return 2;
+      return 3;
     }
   }
 
-  /** {@code {"checkouts":[DOT,...],"items":{ITEM:[[DOT,QUANTITY,IS_SET],...]}}}. */
+  /**
+   * {@code {"checkouts":[DOT,...],"items":{ITEM:[[DOT,QUANTITY,IS_SET],...]}}}, and for an expired
+   * cart {@code "expiries":[DOT,...]}.
+   */
   static final class States extends JsonStates<Cart.State> {
     States() {
       super("cart");
@@ -68,6 +78,9 @@ public final class CartType implements HostedType<CartEvent, CartEvent, Cart.Sta
       ObjectNode node = Json.object();
       node.set("checkouts", dots(state.checkouts()));
       node.set("items", items);
+      if (state.isExpired()) {
+        node.set("expiries", dots(state.expiries()));
+      }
       return node;
     }
 
@@ -92,7 +105,10 @@ public final class CartType implements HostedType<CartEvent, CartEvent, Cart.Sta
         }
         items.put(item.getKey(), Collections.unmodifiableMap(parts));
       }
-      return new Cart.State(items, dots(part(form, "checkouts")));
+      SortedSet<Dot> checkouts = dots(part(form, "checkouts"));
+      return form.has("expiries")
+          ? new Cart.State(items, checkouts, dots(part(form, "expiries")))
+          : new Cart.State(items, checkouts);
     }
   }
 
@@ -127,7 +143,8 @@ public final class CartType implements HostedType<CartEvent, CartEvent, Cart.Sta
   }
 
   @Override
-  public JsonNode state(Cart.State state) {
+  public JsonNode state(Cart.State stored) {
+    Cart.State state = stored.visible();
     ObjectNode items = Json.object();
     state.items().forEach((item, contributions) -> items.set(item, quantity(contributions)));
     ObjectNode node = Json.object();
@@ -141,7 +158,7 @@ public final class CartType implements HostedType<CartEvent, CartEvent, Cart.Sta
 
   /** See {@link KeyedJson#of}. */
   @Nullable KeyedJson<?> keyed(Cart.State state, boolean isCodec) {
-    if (state.items().size() < KeyedJson.MIN_MEMBERS) {
+    if (state.visible().items().size() < KeyedJson.MIN_MEMBERS) {
       return null;
     }
     Cart.State empty = new Cart.State(SortedTree.empty(), state.checkouts());

@@ -11,7 +11,9 @@ import dev.converge.node.entity.DocumentEvent.Dated;
 import dev.converge.node.entity.DocumentEvent.Decided;
 import dev.converge.node.entity.DocumentEvent.Deleted;
 import dev.converge.node.entity.DocumentEvent.Edited;
+import dev.converge.node.entity.DocumentEvent.Expired;
 import dev.converge.node.entity.DocumentEvent.Patched;
+import dev.converge.node.entity.DocumentEvent.Purged;
 import dev.converge.node.entity.DocumentEvent.Replaced;
 import dev.converge.node.entity.DocumentEvent.Update;
 import dev.converge.node.entity.DocumentEvent.Write;
@@ -109,6 +111,12 @@ public final class Document
     /** Bring a deleted document back with its last fields. */
     record Restore() implements Command {}
 
+    /** Delete the document unless a concurrent write keeps it. Only nodes give this command. */
+    record Expire() implements Command {}
+
+    /** Drop the fields of a deleted document. Only nodes give this command. */
+    record Purge() implements Command {}
+
     /**
      * A patch that waits for a person's decision if it conflicts, whatever the type's resolver.
      * Only nodes give this command.
@@ -146,15 +154,23 @@ public final class Document
    *
    * @param status whether there is one
    * @param fields its fields; of a deleted one those it had
-   * @param deletions the events that deleted it; empty unless it is deleted
+   * @param deletions the events that deleted it; empty unless it is deleted and not purged
    */
   public record State(Status status, SortedMap<String, Field> fields, SortedSet<Dot> deletions) {
     static final State ABSENT =
         new State(Status.ABSENT, Collections.emptySortedMap(), Collections.emptySortedSet());
 
+    private static final State PURGED =
+        new State(Status.DELETED, Collections.emptySortedMap(), Collections.emptySortedSet());
+
     /** Copies the fields, unless they are those of another state. */
     public State {
       fields = SortedTree.of(fields);
+    }
+
+    /** Returns whether the document is deleted, and its fields are gone. */
+    public boolean isPurged() {
+      return status == Status.DELETED && deletions.isEmpty() && fields.isEmpty();
     }
 
     /** Returns the fields that can be seen. */
@@ -253,6 +269,12 @@ public final class Document
     if (command instanceof Command.Propose proposal) {
       return Effect.persist(new Patched(proposal.fields(), false));
     }
+    if (command instanceof Command.Expire) {
+      return state.status() == Status.LIVE ? Effect.persist(new Expired()) : Effect.none();
+    }
+    if (command instanceof Command.Purge) {
+      return state.deletions().isEmpty() ? Effect.none() : Effect.persist(new Purged());
+    }
     if (command instanceof Command.Restore) {
       return restore(state, author);
     }
@@ -308,6 +330,10 @@ public final class Document
   }
 
   private Effect<DocumentEvent> restore(State state, CommandAuthor<State> author) {
+    if (state.isPurged()) {
+      return Effect.refuse(
+          "the document was purged, so its fields cannot be restored; create it again");
+    }
     if (state.status() == Status.DELETED && author.state().status() == Status.DELETED) {
       return replace(
           state, state, new State(Status.LIVE, state.fields(), state.deletions()).values(), false);
@@ -497,6 +523,13 @@ public final class Document
 
   @Override
   public State onEvent(State state, DocumentEvent event, EventContext context) {
+    if (event instanceof Purged) {
+      // The document may have been restored meanwhile, and even deleted again.
+      boolean isSameDeletion =
+          state.status() == Status.DELETED
+              && state.deletions().stream().allMatch(context.dependencies()::contains);
+      return isSameDeletion ? State.PURGED : state;
+    }
     if (event instanceof Decided decided) {
       return decided.outcome() == null
           ? state
@@ -549,7 +582,9 @@ public final class Document
       return ifLast(live, decided.outcome(), dot);
     }
     if (!(event instanceof Update write)) {
-      return event == null ? live : new State(Status.DELETED, live.fields(), live.deletions());
+      return event == null || event instanceof Purged
+          ? live
+          : new State(Status.DELETED, live.fields(), live.deletions());
     }
     SortedTree<Field> fields =
         write instanceof Written || write instanceof Replaced ? SortedTree.empty() : live.visible();

@@ -21,6 +21,8 @@ import org.jspecify.annotations.Nullable;
   @JsonSubTypes.Type(value = DocumentEvent.Edited.class, name = "edited"),
   @JsonSubTypes.Type(value = DocumentEvent.Dated.class, name = "dated"),
   @JsonSubTypes.Type(value = DocumentEvent.Deleted.class, name = "deleted"),
+  @JsonSubTypes.Type(value = DocumentEvent.Expired.class, name = "expired"),
+  @JsonSubTypes.Type(value = DocumentEvent.Purged.class, name = "purged"),
   @JsonSubTypes.Type(value = DocumentEvent.Decided.class, name = "decided")
 })
 public sealed interface DocumentEvent {
@@ -135,6 +137,12 @@ public sealed interface DocumentEvent {
 
   /** The document was deleted. */
   record Deleted() implements DocumentEvent {}
+
+  /** A deletion by a node, which yields to every concurrent write whatever the type's policy. */
+  record Expired() implements DocumentEvent {}
+
+  /** The fields of a deleted document were dropped. No write is concurrent with that deletion. */
+  record Purged() implements DocumentEvent {}
 
   /**
    * A person has decided on a conflict.

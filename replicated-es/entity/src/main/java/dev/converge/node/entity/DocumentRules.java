@@ -42,6 +42,7 @@ final class DocumentRules
   private static final Set<String> WHOLE = Set.of("document");
   static final String DELETE = "delete";
   static final String WRITE = "write";
+  private static final String EXPIRY = "expiry";
   private static final String CREATE = "create";
   static final String FIELD = "field ";
 
@@ -57,8 +58,14 @@ final class DocumentRules
     return effect(event) == null ? Set.of() : WHOLE;
   }
 
-  /** Returns the update or the deletion in an event; null for a decision that changes nothing. */
+  /**
+   * Returns the update or the deletion in an event; null for a purge, and for a decision that
+   * changes nothing.
+   */
   static @Nullable DocumentEvent effect(DocumentEvent event) {
+    if (event instanceof DocumentEvent.Purged) {
+      return null;
+    }
     DocumentEvent change = event instanceof Decided decided ? decided.outcome() : event;
     return change instanceof Dated dated ? dated.change() : change;
   }
@@ -70,13 +77,13 @@ final class DocumentRules
   }
 
   /**
-   * Returns an event's kinds: deletions, writes, creations among these, and the fields that a write
-   * sets.
+   * Returns an event's kinds: expiries, deletions, writes, creations among these, and the fields
+   * that a write sets.
    */
   @Override
   public Set<String> kinds(DocumentEvent event) {
     if (!(effect(event) instanceof Update write)) {
-      return Set.of(DELETE);
+      return Set.of(event instanceof DocumentEvent.Expired ? EXPIRY : DELETE);
     }
     List<String> kinds = new ArrayList<>();
     kinds.add(WRITE);
@@ -138,6 +145,18 @@ final class DocumentRules
 
   @Override
   public Decision<DocumentEvent> decide(Conflict<Document.State, DocumentEvent> conflict) {
+    boolean isExpiry = conflict.event().payload() instanceof DocumentEvent.Expired;
+    if (isExpiry || !conflict.among().ofKind(EXPIRY).isEmpty()) {
+      Optional<Rival<DocumentEvent>> write = conflict.among().ofKind(WRITE).latest();
+      if (isExpiry) {
+        return write.isPresent()
+            ? Decision.discard("the expiry had not seen " + write.get().dot())
+            : Decision.apply("deleted more than once");
+      }
+      if (!write.isPresent() && conflict.among().ofKind(DELETE).isEmpty()) {
+        return Decision.apply("not seen by the expiry " + conflict.latestRival().dot());
+      }
+    }
     Integer named = conflict.event().fields().settings();
     DocumentPolicy policy = named == null ? first : DocumentPolicy.of(named);
     if (policy.resolver() == Resolver.MANUAL) {

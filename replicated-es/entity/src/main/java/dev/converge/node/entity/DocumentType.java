@@ -55,7 +55,10 @@ public final class DocumentType
     this.type = escalates ? stored.withEscalation() : stored;
   }
 
-  /** CBOR. Edits and times are of version 2, so that nodes that do not know them park them. */
+  /**
+   * CBOR. Edits and times are of version 2, and expiries and purges of 3, so that nodes that do not
+   * know them park them.
+   */
   private static final class Events implements EventCodec<DocumentEvent> {
     private final EventCodec<DocumentEvent> cbor = EventCodec.cbor(DocumentEvent.class);
 
@@ -71,12 +74,16 @@ public final class DocumentType
 
     @Override
     public int versionOf(DocumentEvent event) {
-      return event instanceof Dated || DocumentRules.effect(event) instanceof Edited ? 2 : 1;
+      DocumentEvent effect = DocumentRules.effect(event);
+      if (event instanceof DocumentEvent.Purged || effect instanceof DocumentEvent.Expired) {
+        return 3;
+      }
+      return event instanceof Dated || effect instanceof Edited ? 2 : 1;
     }
 
     @Override
     public int newestVersion() {
-      return 2;
+      return 3;
     }
   }
 
@@ -193,6 +200,10 @@ public final class DocumentType
 
   @Override
   public JsonNode event(DocumentEvent event) {
+    if (event instanceof DocumentEvent.Expired) {
+      // A consumer that handles deletions needs no change.
+      return Json.object().put("event", "deleted").put("expired", true);
+    }
     return event instanceof Dated dated
         ? ((ObjectNode) Json.tree(dated.change())).put("at", dated.at())
         : Json.tree(event);

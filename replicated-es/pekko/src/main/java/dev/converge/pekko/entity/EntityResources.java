@@ -1,5 +1,6 @@
 package dev.converge.pekko.entity;
 
+import dev.converge.pekko.EntityLifetime;
 import dev.converge.pekko.EntityRef;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.entity.storage.OptionalSteps;
@@ -56,6 +57,7 @@ public final class EntityResources implements AutoCloseable {
   private final AtomicLong openings = new AtomicLong();
   private volatile @Nullable Router router;
   private volatile List<ChangeReceiver> receivers = List.of();
+  private volatile Map<String, EntityLifetime<?, ?>> lifetimes = Map.of();
   private volatile PartitionLayout layout = PartitionLayout.SINGLE;
 
   /** The entities of all partitions of a node. */
@@ -88,6 +90,15 @@ public final class EntityResources implements AutoCloseable {
   /** Sets the reactions of the node's configuration. Call it before a partition opens. */
   public void deliverTo(List<? extends ChangeReceiver> all) {
     receivers = List.copyOf(all);
+  }
+
+  /** Sets the lifetimes by type name. Call it before a partition opens. */
+  public void useLifetimes(Map<String, EntityLifetime<?, ?>> all) {
+    lifetimes = Map.copyOf(all);
+  }
+
+  public Map<String, EntityLifetime<?, ?>> lifetimes() {
+    return lifetimes;
   }
 
   /** Lowers the limit of the live entities by the bytes that other data needs; 0 restores it. */

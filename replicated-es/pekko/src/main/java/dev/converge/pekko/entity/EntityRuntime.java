@@ -8,6 +8,7 @@ import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.event.OriginId;
 import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityErasedException;
+import dev.converge.pekko.EntityLifetime;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.entity.command.EventRecovery;
@@ -94,6 +95,7 @@ public final class EntityRuntime implements EntityHost {
   private final Map<String, EntityType<?, ?, ?>> types;
   private final EntityEnvironment.Settings settings;
   private final EntityResources.View shared;
+  private final Map<String, EntityLifetime<?, ?>> lifetimes;
   private final EntityCacheGroup caches;
   private final Executor executor;
   private final Registry.Directory directory;
@@ -139,6 +141,7 @@ public final class EntityRuntime implements EntityHost {
       HookRunner.Factory hookFactory) {
     this.parts = parts;
     this.budget = resources.budget();
+    this.lifetimes = resources.lifetimes();
     this.types = new TreeMap<>(types);
     this.settings = settings;
     this.shared = resources.open(system, partition);
@@ -743,6 +746,11 @@ public final class EntityRuntime implements EntityHost {
 
   public EntityResources.View shared() {
     return shared;
+  }
+
+  /** Returns the lifetimes of the types that have one, by their names. */
+  public Map<String, EntityLifetime<?, ?>> lifetimes() {
+    return lifetimes;
   }
 
   /** Returns the node's memory budget. */

@@ -50,8 +50,9 @@ public final class StateReader {
    * @param state null if the entity is erased or does not exist
    * @param isComplete false if the deployed code skipped events or properties, so that other code
    *     may give another state
+   * @param lastMillis the time of its newest event
    */
-  public record Reading<S>(@Nullable S state, boolean isComplete) {}
+  public record Reading<S>(@Nullable S state, boolean isComplete, long lastMillis) {}
 
   /** A receiver of state changes. Its methods run on shared threads and must not block or throw. */
   public interface Observer {
@@ -156,7 +157,7 @@ public final class StateReader {
   }
 
   private static <S> Reading<S> nothing() {
-    return new Reading<>(null, true);
+    return new Reading<>(null, true, 0);
   }
 
   @SuppressWarnings("unchecked") // the live entity of a key has that key's type
@@ -260,7 +261,10 @@ public final class StateReader {
 
   private static <S> Reading<S> reading(EntityMemory<S, ?> memory) {
     S state = memory.replica().state();
-    return new Reading<>(memory.exists() ? state : null, memory.isComplete());
+    return new Reading<>(
+        memory.exists() ? state : null,
+        memory.isComplete(),
+        memory.replica().latestTime().millis());
   }
 
   /** Offers the state of a live entity whose events are all stored; called by its actor. */

@@ -16,13 +16,13 @@ import dev.converge.pekko.journal.row.RowKind;
 import dev.converge.pekko.journal.row.Snapshot;
 import dev.converge.pekko.journal.write.Job;
 import dev.converge.pekko.wire.ConvergeSerializer;
+import dev.converge.pekko.wire.Keys;
 import dev.converge.pekko.wire.LogRow;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
@@ -33,6 +33,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -75,7 +76,7 @@ final class Compactor {
   }
 
   /** A row's position, without its contents. */
-  private record Key(long position, ReplicaId origin, int number, long lsn, HybridTimestamp time) {
+  record Key(long position, ReplicaId origin, int number, long lsn, HybridTimestamp time) {
     boolean mayLeave(Retention retention) {
       return retention.mayLeaveJournal(origin, lsn, time, true);
     }
@@ -95,6 +96,12 @@ final class Compactor {
     int withoutBase = 0;
     int damaged = 0;
     for (String id : ids) {
+      if (rule.hasLifetime(id)) {
+        // IdleCompaction finds those of this type, nearly all of which have a snapshot and no rows.
+        String behindType = Keys.typeOf(id) + '}';
+        return new CompactionReport(
+            ids.indexOf(id), compacted, rows, withoutBase, damaged, Optional.of(behindType));
+      }
       try {
         long gone = compact(id, rule.retentionOf(id, retention), rule, archive);
         rows += Math.max(0, gone);
@@ -152,8 +159,7 @@ final class Compactor {
    * Compacts one entity and returns the number of rows removed; -1 if some could go but no snapshot
    * can replace them.
    */
-  private long compact(
-      String id, Retention retention, SnapshotRule rule, @Nullable JournalArchive archive)
+  long compact(String id, Retention retention, SnapshotRule rule, @Nullable JournalArchive archive)
       throws SQLException {
     // Every snapshot covers the first event, so none can be a base while that is retained.
     if (events(reader.keys(id, 1, Long.MAX_VALUE, 1)).stream()
@@ -201,11 +207,9 @@ final class Compactor {
             return;
           }
           if (archive != null) {
-            List<LogRow> rows = new ArrayList<>(leaving.size());
-            read(id, leaving, rows::add);
-            archive.append(rows);
+            archive(id, leaving, archive);
           }
-          delete(id, leaving);
+          delete(Map.of(id, leaving));
           removed[0] += leaving.size();
         });
     return removed[0];
@@ -274,7 +278,7 @@ final class Compactor {
     }
   }
 
-  private static List<Key> events(List<StoredRow> rows) {
+  static List<Key> events(List<StoredRow> rows) {
     List<Key> events = new ArrayList<>(rows.size());
     for (StoredRow row : rows) {
       ReplicaId origin = row.origin();
@@ -284,6 +288,12 @@ final class Compactor {
       }
     }
     return events;
+  }
+
+  void archive(String id, List<Key> keys, JournalArchive archive) throws SQLException {
+    List<LogRow> rows = new ArrayList<>(keys.size());
+    read(id, keys, rows::add);
+    archive.append(rows);
   }
 
   /** Reads the rows of ascending keys; an error if one of them is damaged. */
@@ -304,15 +314,20 @@ final class Compactor {
     }
   }
 
-  private void delete(String id, List<Key> rows) throws SQLException {
-    Set<Long> positions = new HashSet<>();
-    rows.forEach(row -> positions.add(row.position()));
+  /** Removes rows of entities in one transaction. */
+  void delete(Map<String, List<Key>> rows) throws SQLException {
+    Map<String, Set<Long>> positions = new TreeMap<>();
+    rows.forEach(
+        (id, keys) ->
+            positions.put(id, keys.stream().map(Key::position).collect(Collectors.toSet())));
     writing.transaction(
         connection -> {
-          EntityRuns.remove(connection, id, positions);
-          return delete(connection, rows);
+          for (Map.Entry<String, Set<Long>> entity : positions.entrySet()) {
+            EntityRuns.remove(connection, entity.getKey(), entity.getValue());
+          }
+          return delete(connection, rows.values().stream().flatMap(List::stream).toList());
         });
-    index.remove(id, positions);
+    positions.forEach(index::remove);
   }
 
   private static int delete(Connection connection, List<Key> rows) throws SQLException {

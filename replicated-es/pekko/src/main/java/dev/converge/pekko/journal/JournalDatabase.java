@@ -94,6 +94,7 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
   private final Eraser eraser;
   private final RowRepair repair;
   private final Compactor compactor;
+  private final IdleCompaction idle;
   private final SpaceReclaimer space;
 
   private JournalDatabase(
@@ -134,6 +135,9 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
     this.scrubber = new FileScrubber(writing, threads.scrubbing(ended));
     this.eraser = new Eraser(writing, reader, erased, scrubber, threads.erasing(ended));
     this.compactor = new Compactor(pool, writing, replicas, reader, snapshots, commits, index);
+    this.idle =
+        new IdleCompaction(
+            compactor, reader, snapshots, commits, index, transfer::isExporting, wallMillis);
     this.space = SpaceReclaimer.start(writing, threads.space(ended));
     this.keys = index.keys();
     keys.read(pool, threads.loading(ended));
@@ -649,6 +653,32 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
     return JournalConnections.once(
         "the journal for compaction",
         () -> compactor.compact(retention, rule, archive, afterId, maxEntities));
+  }
+
+  /**
+   * Works like {@link #compact} for the entities that {@linkplain SnapshotRule#hasLifetime have a
+   * lifetime}, which need no snapshot beforehand. Handles the rows that have become old since the
+   * last call, or 20,000 of each log. For one thread at a time.
+   *
+   * @return the number of removed rows
+   */
+  public long compactIdle(
+      Retention retention, SnapshotRule rule, @Nullable JournalArchive archive) {
+    return JournalConnections.once(
+        "the journal for compaction", () -> idle.step(retention, rule, archive));
+  }
+
+  /**
+   * Returns an upper bound of the old rows that {@link #compactIdle} has yet to examine; 0 if it
+   * keeps up. From memory.
+   */
+  public long compactionBacklog() {
+    return idle.backlog();
+  }
+
+  @Override
+  public <T> T withRowsOf(String key, Supplier<T> load) {
+    return idle.locks().load(key, load);
   }
 
   @Override

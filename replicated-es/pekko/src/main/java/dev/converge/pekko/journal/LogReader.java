@@ -263,6 +263,31 @@ final class LogReader {
     }
   }
 
+  /** Returns the next rows of a log, without their contents. */
+  List<StoredRow> logKeys(ReplicaId origin, long after, int limit) throws SQLException {
+    Integer number = replicas.all().get(origin);
+    if (number == null) {
+      return List.of();
+    }
+    try (Connection connection = source.getConnection()) {
+      return queries.query(connection, Columns.KEYS, LOG_ROWS, number, after, limit);
+    }
+  }
+
+  /** Returns the total size of the payloads at these positions. */
+  long payloadBytes(long[] positions) throws SQLException {
+    try (Connection connection = source.getConnection();
+        PreparedStatement query =
+            connection.prepareStatement(
+                "SELECT SUM(OCTET_LENGTH(\"event_payload\")) FROM \"event_log\" WHERE "
+                    + backend.among("\"position\""))) {
+      query.setObject(1, backend.array(connection, positions));
+      try (ResultSet sum = query.executeQuery()) {
+        return sum.next() ? sum.getLong(1) : 0;
+      }
+    }
+  }
+
   /** See {@link ReplicaLog#row}. */
   Optional<LogRow> row(ReplicaId origin, long lsn) throws SQLException {
     return stored(origin, lsn).map(row -> row.toLogRow(new DependencyCodec(), replicas));

@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -188,6 +189,14 @@ public interface ReplicaLog {
    */
   default boolean mayHave(String key) {
     return true;
+  }
+
+  /**
+   * Runs a load of an entity, during which compaction does not replace all its rows with a snapshot
+   * that the load has not seen.
+   */
+  default <T> T withRowsOf(String key, Supplier<T> load) {
+    return load.get();
   }
 
   /**

@@ -16,6 +16,7 @@ import dev.converge.engine.fold.UserCode;
 import dev.converge.engine.fold.UserCodeException;
 import dev.converge.node.changes.LogPositions;
 import dev.converge.node.changes.RecentChanges;
+import dev.converge.node.entity.Cart;
 import dev.converge.node.entity.Document;
 import dev.converge.node.entity.GuardedType;
 import dev.converge.node.entity.HostedType;
@@ -378,9 +379,15 @@ final class EncodedStates {
         : encoded;
   }
 
-  /** A codec would also give users the last fields of a deleted document. */
-  @SuppressWarnings("unchecked") // S is the document's state
+  /**
+   * A codec would also give users the last fields of a deleted document, and the items of an
+   * expired cart.
+   */
+  @SuppressWarnings("unchecked") // S is the state of the document or the cart
   private <S> S disclosed(String type, S state) {
+    if (state instanceof Cart.State cart) {
+      return (S) cart.visible();
+    }
     return state instanceof Document.State document
             && document.status() == Document.Status.DELETED
             && node.rules().types().contains(type)

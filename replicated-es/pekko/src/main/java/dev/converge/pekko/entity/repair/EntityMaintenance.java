@@ -18,9 +18,11 @@ import dev.converge.pekko.entity.hooks.HookControl;
 import dev.converge.pekko.entity.hooks.HookProgress;
 import dev.converge.pekko.entity.memory.EntityKind;
 import dev.converge.pekko.entity.storage.FastPath;
+import dev.converge.pekko.entity.storage.OptionalSteps;
 import dev.converge.pekko.journal.JournalException;
 import dev.converge.pekko.journal.history.StoredSnapshot;
 import dev.converge.pekko.replication.PeerRequests;
+import dev.converge.pekko.replication.ReplicaState.Frontier;
 import dev.converge.pekko.snapshot.SnapshotHeader;
 import dev.converge.pekko.wire.CborRecords;
 import dev.converge.pekko.wire.Keys;
@@ -134,6 +136,31 @@ public final class EntityMaintenance {
             .get(FastPath.SNAPSHOT_WRITE, key, () -> baseOf(type, key).prepare(snapshot)));
   }
 
+  /** Returns whether every member is known to define a type as this node does. */
+  public boolean isAgreed(String type) {
+    return exchange.isAgreed(type);
+  }
+
+  /**
+   * Folds a snapshot that may replace all events of an entity; empty if any has to stay. Runs the
+   * type's code, and blocks on the database.
+   *
+   * @param frontier read before this call
+   */
+  public Optional<StoredSnapshot> snapshotOfAll(String key, Frontier frontier) {
+    EntityType<?, ?, ?> type = runtime.types().get(Keys.typeOf(key));
+    if (type == null || type.keepsHistory() || !exchange.isAgreed(type.name())) {
+      return Optional.empty();
+    }
+    OptionalSteps steps = runtime.optionalSteps();
+    return Optional.ofNullable(
+            steps.get(
+                FastPath.SNAPSHOT_WRITE,
+                key,
+                () -> IdleSnapshot.of(key, kindOf(type, key), runtime.parts(), steps, frontier)))
+        .filter(snapshot -> !waitsForHook(type, key, snapshot));
+  }
+
   /** Returns {@link dev.converge.pekko.ReplicatedEntity#usesContext()}; true if it is unknown. */
   public boolean usesContext(String key) {
     EntityType<?, ?, ?> type = runtime.types().get(Keys.typeOf(key));
@@ -146,11 +173,11 @@ public final class EntityMaintenance {
   }
 
   private <C, E, S> CompactionBase<S, E> baseOf(EntityType<C, E, S> type, String key) {
-    return new CompactionBase<>(
-        key,
-        EntityKind.of(type, type.factory().apply(Keys.idOf(key))),
-        runtime.parts(),
-        runtime.optionalSteps());
+    return new CompactionBase<>(key, kindOf(type, key), runtime.parts(), runtime.optionalSteps());
+  }
+
+  private static <C, E, S> EntityKind<C, E, S> kindOf(EntityType<C, E, S> type, String key) {
+    return EntityKind.of(type, type.factory().apply(Keys.idOf(key)));
   }
 
   private boolean waitsForHook(EntityType<?, ?, ?> type, String key, StoredSnapshot snapshot) {

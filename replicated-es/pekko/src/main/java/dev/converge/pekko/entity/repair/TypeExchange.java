@@ -61,6 +61,11 @@ final class TypeExchange {
     this.parts = runtime.parts();
     this.options = runtime.options();
     runtime.types().values().forEach(type -> code.put(type.name(), describe(type)));
+    runtime
+        .lifetimes()
+        .forEach(
+            (type, it) ->
+                code.computeIfPresent(type, (name, one) -> one + ", " + it.description()));
     parts.peers().handle(TOPIC, this::respond);
     options.askWith(this::askOnce);
     announce(runtime, ANNOUNCEMENTS);

@@ -28,6 +28,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -126,6 +127,10 @@ public final class EntityStorage<S, E> {
    * @throws IncompatibleDataException if the deployed code cannot rebuild it
    */
   public JournalFold<S, E> load(Load load) {
+    return log.withRowsOf(key, () -> fold(load));
+  }
+
+  private JournalFold<S, E> fold(Load load) {
     StoredSnapshot stored = newest(load);
     EntitySnapshot<S, E> newest = stored == null ? nothing() : usable(stored);
     JournalFold<S, E> fold = null;
@@ -154,6 +159,11 @@ public final class EntityStorage<S, E> {
    * @param needsEvents false if it may start from a later {@link SettledState}
    */
   public @Nullable EntityMemory<S, E> loadIfShort(Load load, boolean needsEvents) {
+    return log.withRowsOf(key, () -> Optional.ofNullable(memoryIfShort(load, needsEvents)))
+        .orElse(null);
+  }
+
+  private @Nullable EntityMemory<S, E> memoryIfShort(Load load, boolean needsEvents) {
     StoredSnapshot stored = newest(load);
     EntitySnapshot<S, E> start = stored == null ? nothing() : usable(stored);
     if (start == null) {

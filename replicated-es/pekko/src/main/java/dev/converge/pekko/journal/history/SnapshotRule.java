@@ -1,6 +1,7 @@
 package dev.converge.pekko.journal.history;
 
 import dev.converge.engine.frontier.Retention;
+import java.util.Optional;
 
 /**
  * Decides which snapshots can be the start of a fold for every future event. Compaction removes
@@ -22,5 +23,20 @@ public interface SnapshotRule {
   /** Returns the bounds for one entity, given those for all. */
   default Retention retentionOf(String persistenceId, Retention general) {
     return general;
+  }
+
+  /** Returns whether an entity is compacted once it is idle, however few events it has. */
+  default boolean hasLifetime(String persistenceId) {
+    return false;
+  }
+
+  /** Returns whether all members define the types of such entities alike. */
+  default boolean areLifetimesAgreed() {
+    return false;
+  }
+
+  /** Folds a snapshot that may replace all events of such an entity; empty if any has to stay. */
+  default Optional<StoredSnapshot> snapshotOfAll(String persistenceId) {
+    return Optional.empty();
   }
 }

@@ -10,6 +10,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -38,6 +39,9 @@ public final class SnapshotSql {
   public static void save(Connection connection, Snapshot snapshot) throws SQLException {
     Map<Long, Long> dates =
         snapshot.isOfEntity() ? created(connection, snapshot.persistenceId()) : new HashMap<>();
+    if (!dates.isEmpty() && snapshot.position() < Collections.min(dates.keySet())) {
+      return; // compaction may have removed the rows that follow it
+    }
     // A rewritten snapshot keeps its date, by which the later ones are thinned.
     long created = dates.computeIfAbsent(snapshot.position(), position -> snapshot.created());
     Statements.update(

@@ -4,7 +4,7 @@ package dev.converge.pekko.journal.index;
  * Thrown when the index of an entity's rows is damaged. Each row still names its entity, so a scan
  * can find them.
  */
-final class DamagedRunException extends RuntimeException {
+public final class DamagedRunException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
   DamagedRunException(String key, long first) {

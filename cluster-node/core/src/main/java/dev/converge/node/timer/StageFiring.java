@@ -1,0 +1,150 @@
+package dev.converge.node.timer;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import dev.converge.crdt.clock.VersionVector;
+import dev.converge.node.index.IndexDefinition;
+import dev.converge.node.timer.Firing.Attempt;
+import dev.converge.node.timer.Firing.Result;
+import dev.converge.pekko.EntityAnswer;
+import dev.converge.pekko.EntityLifetime;
+import dev.converge.pekko.EntityLifetime.Stage;
+import dev.converge.pekko.EntityRef;
+import dev.converge.pekko.EntityType;
+import dev.converge.pekko.Partition;
+import dev.converge.pekko.ReadLevel;
+import dev.converge.pekko.RunOptions;
+import dev.converge.pekko.SessionToken;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * The expiry or the purge of one type. Unlike a timer's command, it has no request id, which would
+ * outlast the entity. It runs only if the entity has had no event since its due time was checked.
+ *
+ * @param awaitsFloor whether it waits until no write can be concurrent with the entity's events
+ */
+record StageFiring<C, E, S>(
+    EntityType<C, E, S> type,
+    String name,
+    Stage<C, S> stage,
+    boolean awaitsFloor,
+    IndexDefinition index)
+    implements DueWork {
+  /** The floor rises about once an hour. */
+  private static final Duration FLOOR_PAUSE = Duration.ofHours(1);
+
+  @SuppressWarnings("unchecked") // the lifetime was made for this type
+  static <C, E, S> List<DueWork> of(
+      EntityType<C, E, S> type, EntityLifetime<?, ?> ofType, Duration horizon) {
+    EntityLifetime<C, S> lifetime = (EntityLifetime<C, S>) ofType;
+    List<DueWork> all = new ArrayList<>();
+    if (lifetime.expiry() != null) {
+      all.add(of(type, "$expiry", lifetime.expiry(), false));
+    }
+    if (lifetime.purge() != null) {
+      all.add(of(type, "$purge", lifetime.purge().notBefore(horizon), true));
+    }
+    return all;
+  }
+
+  private static <C, E, S> DueWork of(
+      EntityType<C, E, S> type, String name, Stage<C, S> stage, boolean awaitsFloor) {
+    IndexDefinition index =
+        IndexDefinition.byTime(
+            type, "timers/" + name + " " + stage.when(), (state, last) -> key(stage, state, last));
+    return new StageFiring<>(type, name, stage, awaitsFloor, index);
+  }
+
+  /** Makes a stage whose function throws due at once, so that its attempt reports the error. */
+  private static <S> Optional<Instant> key(Stage<?, S> stage, S state, Instant last) {
+    try {
+      return stage.due().apply(state, last);
+    } catch (RuntimeException e) {
+      return Optional.of(Firing.UNKNOWN_TIME);
+    }
+  }
+
+  /** A node with a mistyped setting, or with other code, must not delete what the others keep. */
+  @Override
+  public boolean isReady(Partition partition) {
+    return partition.entities().isAgreed(type.name());
+  }
+
+  @Override
+  public CompletionStage<Attempt> attempt(Partition partition, DueTimer entry, Instant now) {
+    return completedFuture(entry.id())
+        .thenCompose(id -> run(partition, id, now))
+        .exceptionally(error -> Result.failed(error, "", entry.time()))
+        .thenApply(Attempt::of);
+  }
+
+  private CompletionStage<Result> run(Partition partition, String id, Instant now) {
+    EntityRef<C, E, S> ref = partition.entities().get(type, id);
+    // Before the state, which then has every event that is concurrent with one below this floor.
+    VersionVector floor = partition.replicas().frontier().floor();
+    Instant trusted = Instant.ofEpochMilli(partition.entities().clock().trustedMillis());
+    return ref.get(ReadLevel.session(SessionToken.of(partition.database().held())), null)
+        .thenCompose(
+            read -> {
+              Instant due = due(read).orElse(null);
+              if (read.parked() > 0) {
+                String why = "it has events that this node's code cannot read; upgrade this node";
+                return completedFuture(
+                    new Result(Outcome.WAITING, "", now, new IllegalStateException(why)));
+              }
+              if (due == null) {
+                return result(Outcome.CANCELLED, now);
+              }
+              if (due.isAfter(now) || due.isAfter(trusted) || !isReady(partition)) {
+                return result(Outcome.MOVED, due);
+              }
+              if (awaitsFloor && !floor.covers(read.token().positions())) {
+                return result(Outcome.MOVED, now.plus(FLOOR_PAUSE));
+              }
+              // The decision on a conflict is an event, so it brings the entity back into the
+              // index.
+              return ref.conflicts()
+                  .thenCompose(
+                      open ->
+                          open.isEmpty() ? fire(ref, read, due) : result(Outcome.CANCELLED, due));
+            });
+  }
+
+  private CompletionStage<Result> fire(EntityRef<C, E, S> ref, EntityAnswer<S> read, Instant due) {
+    return ref.runIf(
+            present -> present.version().equals(read.version()),
+            stage.command(),
+            RunOptions.DEFAULT)
+        .thenCompose(
+            done -> result(done.written().isEmpty() ? Outcome.REJECTED : Outcome.FIRED, due));
+  }
+
+  private static CompletionStage<Result> result(Outcome outcome, Instant due) {
+    return completedFuture(new Result(outcome, "", due, null));
+  }
+
+  private Optional<Instant> due(EntityAnswer<S> read) {
+    return read.version().isEmpty()
+        ? Optional.empty()
+        : stage.due().apply(read.state(), Instant.ofEpochMilli(read.time().millis()));
+  }
+
+  @Override
+  public CompletionStage<Optional<Result>> stillDue(
+      Partition partition, String id, Result attempted, Instant now) {
+    return partition
+        .entities()
+        .get(type, id)
+        .get()
+        .thenApply(
+            read ->
+                due(read)
+                    .filter(due -> !due.isAfter(now))
+                    .map(due -> new Result(attempted.outcome(), "", due, attempted.cause())));
+  }
+}

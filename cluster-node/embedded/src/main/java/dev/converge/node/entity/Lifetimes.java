@@ -1,0 +1,122 @@
+package dev.converge.node.entity;
+
+import com.typesafe.config.Config;
+import dev.converge.node.config.AccessSettings;
+import dev.converge.node.config.InvalidConfigException;
+import dev.converge.node.config.LifetimeSettings;
+import dev.converge.node.config.NodeConfig;
+import dev.converge.pekko.EntityLifetime;
+import dev.converge.pekko.EntityType;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/**
+ * Combines the lifetimes that types declare with those of the configuration.
+ *
+ * <p>For Converge's own modules; not part of the API.
+ */
+public final class Lifetimes {
+  private Lifetimes() {}
+
+  /**
+   * Returns the lifetimes by type name.
+   *
+   * @param hosted those of {@code all} that HTTP clients may use
+   * @throws IllegalArgumentException if a type cannot have its lifetime
+   */
+  public static Map<String, EntityLifetime<?, ?>> of(
+      Config raw,
+      NodeConfig node,
+      List<EntityType<?, ?, ?>> all,
+      List<HostedType<?, ?, ?>> hosted,
+      Consumer<String> warnings) {
+    Map<String, LifetimeSettings> configured = new TreeMap<>(LifetimeSettings.from(raw, node));
+    Map<String, EntityLifetime<?, ?>> lifetimes = new TreeMap<>();
+    for (EntityType<?, ?, ?> type : all) {
+      LifetimeSettings settings = configured.remove(type.name());
+      EntityLifetime<?, ?> lifetime = type.lifetime();
+      if (settings != null && settings.removesEntities()) {
+        lifetime = builtIn(type, hosted, settings);
+      } else if (settings != null && lifetime == null) {
+        lifetime = EntityLifetime.compacted();
+      }
+      if (lifetime == null) {
+        continue;
+      }
+      requireCompactable(type);
+      if (lifetime.removesEntities()) {
+        requireNoHeirs(type.name(), lifetime.expiry() != null, raw, node);
+        // The other nodes then see another definition of the type, and wait as well.
+        if (node.holdsUpgrade()) {
+          warnings.accept(
+              "entities of type '%s' neither expire nor are purged while converge.upgrade.hold is on"
+                  .formatted(type.name()));
+          lifetime = EntityLifetime.compacted();
+        }
+      }
+      lifetimes.put(type.name(), lifetime);
+    }
+    for (String name : configured.keySet()) {
+      warnings.accept(
+          "converge.lifetimes.%s is ignored because this node hosts no entity type of that name"
+              .formatted(name));
+    }
+    return lifetimes;
+  }
+
+  private static EntityLifetime<?, ?> builtIn(
+      EntityType<?, ?, ?> type, List<HostedType<?, ?, ?>> hosted, LifetimeSettings settings) {
+    HostedType<?, ?, ?> served =
+        hosted.stream().filter(it -> it.type() == type).findFirst().orElse(null);
+    if (served instanceof DocumentType) {
+      return BuiltInLifetimes.ofDocuments(
+          settings.expireAfter(), settings.expireAt(), settings.purgeAfter());
+    }
+    if (served instanceof CartType) {
+      return BuiltInLifetimes.ofCarts(settings.expireAfter(), settings.purgeAfter());
+    }
+    throw new IllegalArgumentException(
+        ("converge.lifetimes.%s sets an expiry or a purge, which only documents and carts take from"
+                + " the configuration; remove it, and in a custom type call EntityType.expireAfter"
+                + " or purgeAfter")
+            .formatted(type.name()));
+  }
+
+  private static void requireCompactable(EntityType<?, ?, ?> type) {
+    if (type.keepsHistory() || type.states() == null) {
+      throw new IllegalArgumentException(
+          "entity type '%s' has a lifetime, but cannot be compacted because it %s"
+              .formatted(
+                  type.name(),
+                  type.keepsHistory()
+                      ? "keeps its history; remove the lifetime or keepHistory(). An actor type needs withDeleteEventsOnSnapshot()"
+                      : "stores no snapshots; add withStates()"));
+    }
+  }
+
+  /**
+   * A write to an heir does not keep an entity alive, and the deletion of children needs its
+   * parent.
+   */
+  private static void requireNoHeirs(String type, boolean expires, Config raw, NodeConfig node) {
+    AccessSettings access;
+    try {
+      access = AccessSettings.from(raw, node);
+    } catch (InvalidConfigException e) {
+      return; // the compilation of the rules reports it if the node needs them
+    }
+    access
+        .rules()
+        .forEach(
+            (heir, rules) -> {
+              boolean isChild = !rules.containsKey(AccessSettings.LIKE);
+              if (AccessSettings.parentsOf(rules).contains(type) && (expires || isChild)) {
+                throw new IllegalArgumentException(
+                    "entity type '%s' cannot %s, because converge.access.%s takes its permissions from it; remove that from its lifetime"
+                        .formatted(type, expires ? "expire" : "be purged", heir));
+              }
+            });
+  }
+}

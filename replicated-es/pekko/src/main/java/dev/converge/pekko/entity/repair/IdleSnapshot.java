@@ -1,0 +1,57 @@
+package dev.converge.pekko.entity.repair;
+
+import dev.converge.engine.fold.FoldCheckpoint;
+import dev.converge.pekko.entity.EntityEnvironment;
+import dev.converge.pekko.entity.memory.EntityKind;
+import dev.converge.pekko.entity.memory.EntityMemory;
+import dev.converge.pekko.entity.storage.EntityStorage;
+import dev.converge.pekko.entity.storage.OptionalSteps;
+import dev.converge.pekko.journal.history.StoredSnapshot;
+import dev.converge.pekko.replication.ReplicaState.Frontier;
+import dev.converge.pekko.snapshot.EntitySnapshot;
+import dev.converge.pekko.snapshot.SnapshotCodec;
+import org.jspecify.annotations.Nullable;
+
+/** Folds the one snapshot that can replace all events of an idle entity. Changes nothing. */
+final class IdleSnapshot {
+  private IdleSnapshot() {}
+
+  /**
+   * Returns the snapshot, or null if any event has to stay. Blocks on the database.
+   *
+   * @param frontier read before this call, so that the journal has every event that is concurrent
+   *     with one below its floor
+   */
+  static <S, E> @Nullable StoredSnapshot of(
+      String key,
+      EntityKind<?, E, S> kind,
+      EntityEnvironment parts,
+      OptionalSteps steps,
+      Frontier frontier) {
+    SnapshotCodec<S, E> codec = kind.snapshotCodec();
+    if (codec == null) {
+      return null;
+    }
+    EntityStorage<S, E> storage =
+        new EntityStorage<>(key, kind, parts.log(), parts.checkpoints(), steps);
+    EntityMemory<S, E> memory = storage.load();
+    if (!memory.isComplete() || memory.hasDeferred() || memory.isOpaque()) {
+      return null;
+    }
+    memory.advance(frontier, Long.MAX_VALUE, null);
+    if (memory.isTentative() || !memory.mayStoreSnapshot()) {
+      return null;
+    }
+    EntitySnapshot<S, E> snapshot = memory.snapshot();
+    FoldCheckpoint<S, E> fold = snapshot.fold();
+    // Whoever decides an open conflict may want to see its history.
+    if (!fold.dropped().covers(memory.replica().vector())
+        || !frontier.floor().covers(snapshot.covered())
+        || !fold.conflicts().isEmpty()) {
+      return null;
+    }
+    StoredSnapshot stored = new StoredSnapshot(codec.encode(snapshot), snapshot.position());
+    // It becomes the only copy of the events, and a custom codec is not verified as it writes.
+    return storage.usable(stored) == null ? null : stored;
+  }
+}
