@@ -1,7 +1,6 @@
 package dev.converge.pekko.journal;
 
 import dev.converge.engine.frontier.Retention;
-import dev.converge.pekko.journal.Compactor.Key;
 import dev.converge.pekko.journal.history.JournalArchive;
 import dev.converge.pekko.journal.history.SnapshotRule;
 import dev.converge.pekko.journal.history.StoredSnapshot;
@@ -121,7 +120,7 @@ final class IdleCompaction {
     return step.removed;
   }
 
-  private record Replacement(String id, StoredSnapshot snapshot, List<Key> rows) {}
+  private record Replacement(String id, StoredSnapshot snapshot, List<Compactor.Key> rows) {}
 
   private final class Step {
     private final Retention retention;
@@ -194,7 +193,8 @@ final class IdleCompaction {
     }
 
     private boolean addIfIdle(String id, boolean hasSnapshot) throws SQLException {
-      List<Key> rows = Compactor.events(reader.keys(id, 1, Long.MAX_VALUE, Long.MAX_VALUE));
+      List<Compactor.Key> rows =
+          Compactor.events(reader.keys(id, 1, Long.MAX_VALUE, Long.MAX_VALUE));
       // A single event is hardly ever larger than a snapshot, and is not worth a fold.
       if (rows.size() < (hasSnapshot ? 1 : 2)
           || rows.size() >= BATCH_ROWS
@@ -214,7 +214,7 @@ final class IdleCompaction {
       return true;
     }
 
-    private boolean savesSpace(String id, StoredSnapshot snapshot, List<Key> rows)
+    private boolean savesSpace(String id, StoredSnapshot snapshot, List<Compactor.Key> rows)
         throws SQLException {
       long overhead = ROW_OVERHEAD + (long) id.length();
       long added = snapshot.bytes().length + overhead;
@@ -223,7 +223,7 @@ final class IdleCompaction {
       }
       long freed =
           rows.size() * overhead
-              + reader.payloadBytes(rows.stream().mapToLong(Key::position).toArray());
+              + reader.payloadBytes(rows.stream().mapToLong(Compactor.Key::position).toArray());
       if (added > freed) {
         for (StoredSnapshot former : snapshots.readable(id)) {
           freed += former.bytes().length + overhead;
@@ -243,7 +243,7 @@ final class IdleCompaction {
         return;
       }
       stored.removeIf(one -> !isArchived(one));
-      Map<String, List<Key>> leaving = new HashMap<>();
+      Map<String, List<Compactor.Key>> leaving = new HashMap<>();
       try {
         for (Replacement one : stored) {
           if (locks.tryLock(one.id())) {
