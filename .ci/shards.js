@@ -69,7 +69,7 @@ export const SOAKS = {
   'many-logs': { tests: 'AgedClusterTest' },
   'many-logs-upgrade': { tests: 'ManyLogsUpgradeTest' },
   returns: { tests: 'ReturnInPlaceTest', options: RANDOM },
-  mistakes: { tests: 'OperatorNemesisTest', options: RANDOM },
+  mistakes: { tests: 'OperatorNemesisTest', pieces: 5, options: `${RANDOM} -Dconverge.seeds=1` },
   'region-nemesis': { tests: 'RegionNemesisTest', options: RANDOM },
   'failover-one-region': { ...FAILOVERS, method: 'oneRegion*' },
   'failover-two-regions': { ...FAILOVERS, method: 'twoRegions*' },

@@ -5,6 +5,7 @@ import static dev.converge.node.lifecycle.ClockedCluster.json;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.engine.fold.EventContext;
 import dev.converge.node.NodeBuilder;
 import dev.converge.node.cli.Tmpfs;
@@ -401,6 +402,22 @@ class AlarmCausesTest {
     cluster.launch(2);
 
     assertAlerts(2, "link-contradiction");
+  }
+
+  @Test
+  void aRetirementIsForcedOnBothSidesOfANetworkPartition() throws Exception {
+    create(2);
+    cluster.start(BUILT_IN, 0, 1);
+    cluster.settle();
+    cluster.node(0).faults().cut(Set.of("node-2"));
+    for (int node : new int[] {0, 1}) {
+      JsonNode other = json("{'replicas':['%s'],'force':true}", cluster.name(1 - node));
+      cluster.post(node, "/v1/replicas/retire", other, "").expect(200);
+    }
+    cluster.node(0).faults().heal();
+
+    assertAlerts(0, "forked-membership");
+    assertAlerts(1, "forked-membership");
   }
 
   @Test

@@ -62,8 +62,16 @@ final class EpochAudit {
     }
   }
 
+  /** Returns whether a peer differs; one with a new incarnation no longer does. */
+  boolean hasOtherSide() {
+    differing
+        .keySet()
+        .removeIf(peer -> context.link.replicaOf(peer.name()).filter(peer::equals).isEmpty());
+    return !differing.isEmpty();
+  }
+
   /**
-   * Describes the peers that differ, until they have new incarnations, and the remedy.
+   * Describes the peers that differ, and the remedy.
    *
    * @param takesPart whether this member is active, and so has agreed to every cut-off
    */
@@ -74,14 +82,14 @@ final class EpochAudit {
               .formatted(
                   epochs.set().epoch(), ReplicasStatus.DIVERGED, ReplicasStatus.REJOIN_HERE));
     }
-    differing
-        .keySet()
-        .removeIf(peer -> context.link.replicaOf(peer.name()).filter(peer::equals).isEmpty());
+    if (!hasOtherSide()) {
+      return List.of();
+    }
     boolean isMinority = 2 * differing.size() >= epochs.set().voters().size();
     return differing.entrySet().stream()
         .map(
             it ->
-                "epoch %d%s%s: a member has run on an older copy of its data, or a retirement was forced on both sides of a network partition. To keep the side with more members, run %s"
+                "epoch %d%s%s: a member has run on an older copy of its data, or a retirement was forced on both sides of a network partition. Give up one side, such as the smaller: run %s"
                     .formatted(
                         it.getValue(),
                         ReplicasStatus.DIVERGED,

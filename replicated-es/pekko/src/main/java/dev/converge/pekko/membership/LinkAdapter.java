@@ -108,7 +108,7 @@ record LinkAdapter(MembershipContext context, Incarnation incarnation) implement
     }
     incarnation.described(replica, received);
     incarnation.consent().met(peer);
-    incarnation.audit().met(peer);
+    incarnation.audit().met(peer, held);
     incarnation.confirmations().met(replica, held);
     Member member = incarnation.member();
     if (member != null) {

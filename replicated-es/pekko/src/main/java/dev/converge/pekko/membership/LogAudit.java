@@ -2,6 +2,7 @@ package dev.converge.pekko.membership;
 
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.membership.Roster;
 import dev.converge.pekko.journal.ReplicaLog;
 import dev.converge.pekko.membership.codec.VersionedReader;
@@ -25,7 +26,8 @@ import org.slf4j.LoggerFactory;
  * Finds members that hold different branches of a log. A replica that runs on an older copy of its
  * database can give one member new rows at positions that another has already, and positions alone
  * would never show that. A row is therefore compared wherever a log continues from another source,
- * and where it ends. Each position is a {@link Dot} of an origin and an LSN. Runs on the loop.
+ * where it ends, and at each handshake. Each position is a {@link Dot} of an origin and an LSN.
+ * Runs on the loop.
  */
 final class LogAudit {
   /** The name of the stored positions at which members have differed, and their topic. */
@@ -72,11 +74,20 @@ final class LogAudit {
   }
 
   /** Handles a handshake, before which the peer may have replaced its journal. */
-  void met(String peer) {
+  void met(String peer, VersionVector held) {
     if (witnesses.remove(peer)) {
       differing.remove(peer);
     }
     forks.forEach(row -> compare(peer, row));
+    Roster now = roster.get();
+    if (now != null) {
+      // Branches of equal length never continue from another source. The handshake itself has
+      // compared the logs of these two nodes.
+      VersionVector common = held.meet(context.log.held());
+      now.set().members().stream()
+          .filter(it -> !it.equals(context.self()) && !it.name().equals(peer) && common.get(it) > 0)
+          .forEach(it -> compare(peer, new Dot(it, common.get(it))));
+    }
   }
 
   /** Schedules the comparison of a row with every peer. */

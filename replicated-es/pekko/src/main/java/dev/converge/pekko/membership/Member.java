@@ -567,6 +567,10 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener {
     return progress;
   }
 
+  EpochAudit epochAudit() {
+    return epochAudit;
+  }
+
   OutdatedJournal outdated() {
     return outdated;
   }

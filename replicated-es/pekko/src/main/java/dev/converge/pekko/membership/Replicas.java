@@ -596,8 +596,8 @@ public final class Replicas implements ReplicaState {
             incarnation.move().rejoin(response);
             return;
           }
-          ReplicaSet set = incarnation.set();
-          if (set != null && set.members().size() == 1) {
+          Member now = incarnation.member();
+          if (now != null && now.set().members().size() == 1 && !now.epochAudit().hasOtherSide()) {
             response.completeExceptionally(alone(context.self()));
             return;
           }

@@ -311,6 +311,49 @@ class MistakeScenariosTest extends SimScript {
   }
 
   @Test
+  void branchesOfEqualLengthRaiseTheAlarmWithoutTheirWriter() {
+    form(3, 0);
+    cutOff("n2");
+    SimNode.Directory copy = world.node("n3").copyDirectory();
+    writeTo("n1", 2);
+    world.heal();
+    cutOff("n1");
+    world.node("n3").putBack(copy);
+    world.node("n3").start();
+    await("writes at n3", () -> replicas("n3").refusesWrites() == null);
+    writeTo("n2", 2);
+    world.node("n3").crash();
+    pass(2_000);
+    ReplicaId writer = copy.disk().id;
+    assertThat(world.node("n1").disk().held.get(writer))
+        .isEqualTo(world.node("n2").disk().held.get(writer));
+    world.heal();
+    pass(2_000);
+
+    assertThat(notes("n1")).map(ReplicasStatus::alarmOf).contains("forked-log");
+  }
+
+  @Test
+  void aRetirementThatIsForcedOnBothSidesRaisesTheAlarm() {
+    form(2, 0);
+    cutOff("n2");
+    new SimRemedies.Remedy(world.node("n1"), List.of("n2")).apply();
+    new SimRemedies.Remedy(world.node("n2"), List.of("n1")).apply();
+    pass(2_000);
+    write("n2");
+    world.heal();
+    pass(2_000);
+    for (String name : List.of("n1", "n2")) {
+      assertThat(notes(name)).map(ReplicasStatus::alarmOf).contains("forked-membership");
+    }
+    var rejoined = SimRemedies.in(world, world.node("n2"), notes("n2")).get(0).apply();
+    pass(5_000);
+    assertThat(rejoined).isCompleted();
+    assertThat(hasSameRows()).isTrue();
+    assertThat(world.node("n1").disk().requests()).containsAll(world.books().requests());
+  }
+
+  @Test
   void aSuccessorThatHasAskedForACopyStillAwaitsItsAdmission() {
     form(3, 1);
     isolate("n3");
