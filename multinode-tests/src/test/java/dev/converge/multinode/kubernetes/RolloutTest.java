@@ -104,7 +104,9 @@ class RolloutTest {
     }
 
     assertThat(result.failures()).isEmpty();
-    assertThat(result.longestPause()).isLessThanOrEqualTo(Duration.ofSeconds(3));
+    assertThat(result.longestPause())
+        .as("the pause until %s", result.pauseEnd())
+        .isLessThanOrEqualTo(Duration.ofSeconds(3));
     for (Pod pod : set.pods()) {
       patiently(pod + " has each write once")
           .untilAsserted(

@@ -3,8 +3,7 @@ package dev.converge.multinode.kubernetes;
 import dev.converge.multinode.suite.JsonHttp.Answer;
 import java.io.IOException;
 import java.time.Duration;
-import java.time.LocalTime;
-import java.time.ZoneOffset;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -19,16 +18,17 @@ final class ServiceLoad {
   private static final long PROBE_MILLIS = 2_000;
 
   private static final int FAILURE_THRESHOLD = 3;
-  private static final long WRITE_PAUSE_MILLIS = 200;
+  private static final long WRITE_PAUSE_MILLIS = 500;
 
   private final ScheduledThreadPoolExecutor threads = new ScheduledThreadPoolExecutor(16);
   private final List<String> failures = new CopyOnWriteArrayList<>();
   private final AtomicInteger acknowledged = new AtomicInteger();
   private long lastMajorityWrite = System.nanoTime();
   private long longestPause;
+  private Instant pauseEnd = Instant.now();
 
   /** The outcome of a load. */
-  record Result(int acknowledged, List<String> failures, Duration longestPause) {}
+  record Result(int acknowledged, List<String> failures, Duration longestPause, Instant pauseEnd) {}
 
   private interface Step {
     void run() throws InterruptedException;
@@ -77,14 +77,17 @@ final class ServiceLoad {
       acknowledged.incrementAndGet();
       return true;
     } catch (IOException | RuntimeException e) {
-      failures.add(LocalTime.now(ZoneOffset.UTC) + " " + pod + query + ": " + e);
+      failures.add(Instant.now() + " " + pod + query + ": " + e);
       return false;
     }
   }
 
   private synchronized void endPause() {
     long now = System.nanoTime();
-    longestPause = Math.max(longestPause, now - lastMajorityWrite);
+    if (now - lastMajorityWrite > longestPause) {
+      longestPause = now - lastMajorityWrite;
+      pauseEnd = Instant.now();
+    }
     lastMajorityWrite = now;
   }
 
@@ -96,7 +99,8 @@ final class ServiceLoad {
       failures.add("a request is still in flight");
     }
     synchronized (this) {
-      return new Result(acknowledged.get(), List.copyOf(failures), Duration.ofNanos(longestPause));
+      return new Result(
+          acknowledged.get(), List.copyOf(failures), Duration.ofNanos(longestPause), pauseEnd);
     }
   }
 }

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import com.typesafe.config.ConfigFactory;
 import dev.converge.pekko.partition.PartitionLayout;
 import dev.converge.pekko.peer.PeerTransport;
+import dev.converge.pekko.replication.PeerRequests;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -22,8 +23,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.apache.pekko.actor.ActorSystem;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -147,9 +152,49 @@ class PeerConnectionsTest {
             "b localhost:" + port(b) + " 127.0.0.2", "c localhost:" + port(c) + " 127.0.0.3");
 
     List.of("", "c", "c localhost:1 nowhere").forEach(b.connections::seenAt);
-    a.connections.hosts().forEach(b.connections::seenAt);
+    DirectRequests requests = new DirectRequests();
+    List<AddressExchange> exchanges =
+        List.of(requests.exchangeOf(a, "b", "c"), requests.exchangeOf(b, "a", "c"));
 
-    await().atMost(LIMIT).until(() -> b.connections.isUp("c") && c.connections.isUp("b"));
+    try {
+      await().atMost(LIMIT).until(() -> b.connections.isUp("c") && c.connections.isUp("b"));
+    } finally {
+      exchanges.forEach(AddressExchange::close);
+    }
+    // A fixture of the wire format; do not change it.
+    assertThat(
+            requests
+                .ask("a", "connection-addresses", new byte[0], LIMIT)
+                .toCompletableFuture()
+                .join())
+        .asString(StandardCharsets.UTF_8)
+        .contains("\nc localhost:" + port(c), "\n@ c localhost:" + port(c) + " 127.0.0.3");
+  }
+
+  /** Requests that all go to the node whose exchange has started first. */
+  private static final class DirectRequests implements PeerRequests {
+    private final List<Function<byte[], CompletionStage<byte[]>>> handlers =
+        new CopyOnWriteArrayList<>();
+
+    AddressExchange exchangeOf(Node node, String... peers) {
+      return AddressExchange.start(
+          this, () -> Set.of(peers), node.connections, new CompletableFuture<>());
+    }
+
+    @Override
+    public Set<String> peers() {
+      return Set.of("a");
+    }
+
+    @Override
+    public CompletionStage<byte[]> ask(String peer, String topic, byte[] request, Duration limit) {
+      return handlers.get(0).apply(request);
+    }
+
+    @Override
+    public void handle(String topic, Function<byte[], CompletionStage<byte[]>> handler) {
+      handlers.add(handler);
+    }
   }
 
   /** Starts a node whose host name leads to another address. */
