@@ -54,7 +54,7 @@ final class LocalEnd {
       boolean isWorker) {
     this.claims = new NameClaims(settings.silence().toMillis());
     this.ownName = new OwnName(name);
-    this.identity = isWorker ? null : UUID.randomUUID();
+    this.identity = isWorker ? null : new UUID(random.nextLong(), random.nextLong());
     this.sockets = new Sockets(system, settings);
     this.name = name;
     this.settings = settings;
