@@ -55,7 +55,11 @@ public final class LifetimeReport implements AutoCloseable {
   private static final int STEP_DAYS = 2;
   private static final int RATE = 2_000;
   private static final int TICKS_A_SECOND = 20;
-  private static final int WARM_UP_SECONDS = 40;
+  private static final int WARM_UP_SECONDS = 30;
+
+  /** The interval at which the offline horizon moves, which the clock skips every five seconds. */
+  private static final Duration FLOOR_INTERVAL = Duration.ofMinutes(5);
+
   private static final int SECONDS = 30;
   private static final HttpClient HTTP = HttpClient.newHttpClient();
 
@@ -71,9 +75,10 @@ public final class LifetimeReport implements AutoCloseable {
   /** Runs one measurement, and prints its figures. */
   public static void main(String[] args) throws Exception {
     if (args[0].equals("pace")) {
-      String lifetime = args[2].equals("on") ? "lifetimes.order {}," : "";
+      boolean isOn = args[2].equals("on");
+      String lifetime = isOn ? "lifetimes.order {}," : "";
       try (var report = new LifetimeReport(lifetime + "entities.offline-horizon = 5s")) {
-        report.pace(Integer.parseInt(args[1]));
+        report.pace(Integer.parseInt(args[1]), isOn);
       }
       return;
     }
@@ -236,7 +241,7 @@ public final class LifetimeReport implements AutoCloseable {
   }
 
   /** Each entity gets its events within half a second, and is then idle. */
-  private void pace(int idle) throws StartupException {
+  private void pace(int idle, boolean isCompacted) throws StartupException {
     try (ConvergeNode node = start(Duration.ofSeconds(5))) {
       int next = 0;
       while (next < idle) {
@@ -246,6 +251,10 @@ public final class LifetimeReport implements AutoCloseable {
         }
         writes.forEach(CompletableFuture::join);
       }
+      while (isCompacted && rows() > RATE) {
+        skipped.addAndGet(FLOOR_INTERVAL.toMillis());
+        awaitUpkeep();
+      }
       int perTick = RATE / TICKS_A_SECOND;
       long began = System.nanoTime();
       long cpu = 0;
@@ -253,6 +262,9 @@ public final class LifetimeReport implements AutoCloseable {
       for (int tick = 0; tick < (WARM_UP_SECONDS + SECONDS) * TICKS_A_SECOND; tick++) {
         if (tick == WARM_UP_SECONDS * TICKS_A_SECOND) {
           cpu = cpuNanos();
+        }
+        if (tick % (5 * TICKS_A_SECOND) == 0) {
+          skipped.addAndGet(FLOOR_INTERVAL.toMillis());
         }
         List<CompletableFuture<?>> writes = new ArrayList<>();
         for (int i = 0; i < perTick; i++) {
