@@ -20,12 +20,13 @@ import dev.converge.node.testing.Requests.Response;
 import dev.converge.node.testing.SoundFastPaths;
 import dev.converge.pekko.journal.JournalDatabase;
 import dev.converge.pekko.wire.Keys;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
@@ -70,7 +71,9 @@ class LifetimesTest {
     Deployment lifetimes = deployment("note " + MONTH);
     cluster = new ClockedCluster(folder, 3, clock, databases);
     cluster.start(lifetimes, 0, 1, 2);
-    patch(0, "note/n", "secret", "first");
+    byte[] secret = new byte[150];
+    new Random(1).nextBytes(secret);
+    patch(0, "note/n", "secret", HexFormat.of().formatHex(secret));
     String context = patch(1, "note/n", "other", "second").context();
     patch(0, "offer/o", "a", "1");
     patch(0, "offer/o", "a", "2");
@@ -89,10 +92,8 @@ class LifetimesTest {
       assertThat(journal.marks("note|n")).isEmpty();
       assertThat(journal.checkpoints("note|n"))
           .singleElement()
-          .satisfies(
-              it ->
-                  assertThat(new String(it.bytes(), StandardCharsets.ISO_8859_1))
-                      .doesNotContain("secret", "first", "second"));
+          .as("the snapshot of three writers, which has no room for the secret")
+          .satisfies(it -> assertThat(it.bytes()).hasSizeLessThan(110));
       assertThat(rows(node, "offer/o")).as("a type without a lifetime").isEqualTo(2);
     }
     JsonNode version = cluster.read(0, "note/n").body().path("version");

@@ -83,7 +83,17 @@ public record SnapshotHeader(
   public static byte[] movedTo(long position, byte[] checkpoint) {
     ArrayNode body = (ArrayNode) open(checkpoint);
     body.set(3, LongNode.valueOf(position));
-    return seal(body);
+    byte[] moved = seal(body);
+    return isSealed(checkpoint) ? moved : shortened(moved);
+  }
+
+  /**
+   * Returns a small checkpoint in a shorter format, which releases up to 0.6.0 cannot read, and any
+   * other unchanged.
+   */
+  public static byte[] shortened(byte[] checkpoint) {
+    byte[] packed = ShortForm.pack(bodyOf(checkpoint));
+    return packed == null ? checkpoint : packed;
   }
 
   static SnapshotHeader of(JsonNode body) {
@@ -114,14 +124,13 @@ public record SnapshotHeader(
     }
   }
 
-  /** Returns the body of what {@link #seal} wrote. */
+  /** Returns the body of what {@link #seal} or {@link #shortened} wrote. */
   static JsonNode open(byte[] sealed) {
-    if (sealed.length <= HASH_LENGTH
-        || !Arrays.equals(sealed, 0, HASH_LENGTH, sha256(sealed, HASH_LENGTH), 0, HASH_LENGTH)) {
-      throw new WireException("the snapshot is damaged: it does not match its hash", null);
-    }
     try {
-      JsonNode body = MAPPER.readTree(sealed, HASH_LENGTH, sealed.length - HASH_LENGTH);
+      JsonNode body =
+          isSealed(sealed)
+              ? MAPPER.readTree(sealed, HASH_LENGTH, sealed.length - HASH_LENGTH)
+              : MAPPER.readTree(bodyOf(sealed));
       int form = Parts.integer(body, 0);
       if (form < PLAIN || form > WITH_OMISSIONS) {
         throw new WireException(
@@ -135,6 +144,21 @@ public record SnapshotHeader(
     } catch (IOException e) {
       throw new WireException("invalid snapshot: " + e.getMessage(), e);
     }
+  }
+
+  private static byte[] bodyOf(byte[] checkpoint) {
+    if (isSealed(checkpoint)) {
+      return Arrays.copyOfRange(checkpoint, HASH_LENGTH, checkpoint.length);
+    }
+    if (ShortForm.matches(checkpoint)) {
+      return ShortForm.unpack(checkpoint);
+    }
+    throw new WireException("the snapshot is damaged: it does not match its hash", null);
+  }
+
+  private static boolean isSealed(byte[] bytes) {
+    return bytes.length > HASH_LENGTH
+        && Arrays.equals(bytes, 0, HASH_LENGTH, sha256(bytes, HASH_LENGTH), 0, HASH_LENGTH);
   }
 
   private static byte[] sha256(byte[] bytes, int from) {

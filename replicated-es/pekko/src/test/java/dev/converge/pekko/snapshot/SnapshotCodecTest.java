@@ -1,6 +1,7 @@
 package dev.converge.pekko.snapshot;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
@@ -22,15 +23,20 @@ import dev.converge.engine.replica.EntityFrontier;
 import dev.converge.engine.replica.EntityReplica;
 import dev.converge.engine.sync.SyncLimits;
 import dev.converge.pekko.StateCodec;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** What stands in a checkpoint, byte for byte, and how much that is. */
 class SnapshotCodecTest {
   private static final ReplicaId NODE = new ReplicaId("n", 5);
   private static final VersionVector EVENTS = VersionVector.empty().with(NODE, 9);
+  private static final String SHORT =
+      "055815659ceb636464e4694ecc63e5e40493d20c0c0cb977191818c13c30e1c80c540700";
   private static final int WRITES = Integer.getInteger("converge.writes", 1_000);
 
   private static final SnapshotCodec<Long, Long> FORM =
@@ -134,6 +140,63 @@ class SnapshotCodecTest {
         new EntitySnapshot<>(plain.fold(), plain.covered(), plain.position(), Map.of(), omissions),
         "930401010c83616e05090983616e05091b0000006ddd00000183616e050983616e05094103808080808280"
             + "808083616e05078183616bf683616e0508");
+  }
+
+  @Test
+  void form_5_is_the_deflated_body_and_stays_short_when_it_is_moved() {
+    EntitySnapshot<Long, Long> plain = checkpoint(List.of(), NumberedRequests.NONE);
+    assertThat(FORM.decode(HexFormat.of().parseHex(SHORT))).isEqualTo(plain);
+
+    byte[] shortened = SnapshotHeader.shortened(FORM.encode(plain));
+    assertThat(FORM.decode(shortened)).isEqualTo(plain);
+    byte[] moved = SnapshotHeader.movedTo(13, shortened);
+    assertThat(moved).hasSameSizeAs(shortened).hasSizeLessThan(FORM.encode(plain).length - 32);
+    assertThat(SnapshotHeader.read(moved).position()).isEqualTo(13);
+  }
+
+  @Test
+  void form_5_takes_the_states_of_purged_entities_from_its_dictionary() {
+    String cart = "0546bb4879eb636464e4694ecc63e5e40493d20c0c0cb977191818c13c3011215d8dd75a00";
+    String document = "05e356e166eb636464e4694ecc63e5e40493d20c0c0cb977191818c13c30418eb100";
+    assertThat(stateOf(cart)).isEqualTo("{\"checkouts\":[],\"items\":{}}");
+    assertThat(stateOf(document))
+        .isEqualTo("{\"status\":\"DELETED\",\"deletions\":[],\"fields\":{}}");
+  }
+
+  private static String stateOf(String snapshot) {
+    byte[] state = Parts.bytes(SnapshotHeader.open(HexFormat.of().parseHex(snapshot)), 10);
+    return new String(state, StandardCharsets.UTF_8);
+  }
+
+  @Test
+  void form_5_notices_every_changed_bit_and_every_truncation() {
+    byte[] intact = HexFormat.of().parseHex(SHORT);
+    for (int bit = 0; bit < 8 * intact.length; bit++) {
+      byte[] changed = intact.clone();
+      changed[bit / 8] ^= (byte) (1 << bit % 8);
+      byte[] truncated = Arrays.copyOf(intact, bit / 8);
+      assertThatThrownBy(() -> FORM.decode(changed)).hasMessageContaining("damaged");
+      assertThatThrownBy(() -> FORM.decode(truncated)).hasMessageContaining("damaged");
+    }
+  }
+
+  @Test
+  void snapshots_of_every_size_survive_shortening_and_large_ones_keep_their_format() {
+    for (int requests = 0; requests < 100; requests++) {
+      EntitySnapshot<Long, Long> snapshot =
+          checkpoint(
+              IntStream.range(0, requests)
+                  .mapToObj(
+                      i ->
+                          new CountedRequest(
+                              new OriginId("r" + i), new Dot(NODE, 1), new HybridTimestamp(i, 0)))
+                  .toList(),
+              NumberedRequests.NONE);
+      byte[] bytes = FORM.encode(snapshot);
+      byte[] shortened = SnapshotHeader.shortened(bytes);
+      assertThat(FORM.decode(shortened)).isEqualTo(snapshot);
+      assertThat(Arrays.equals(shortened, bytes)).isEqualTo(bytes.length > 32 + 1024);
+    }
   }
 
   @Test

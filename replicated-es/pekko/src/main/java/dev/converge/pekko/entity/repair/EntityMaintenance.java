@@ -4,6 +4,7 @@ import dev.converge.crdt.clock.VersionVector;
 import dev.converge.crdt.platform.Sha256;
 import dev.converge.engine.fold.UserCode;
 import dev.converge.pekko.EntitiesStatus;
+import dev.converge.pekko.EntityLifetime;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.RepairReport;
 import dev.converge.pekko.StateCodec;
@@ -153,11 +154,16 @@ public final class EntityMaintenance {
       return Optional.empty();
     }
     OptionalSteps steps = runtime.optionalSteps();
+    // Members agree on a purge only if all have been upgraded, and none holds the upgrade back.
+    EntityLifetime<?, ?> lifetime = runtime.lifetimes().get(type.name());
+    boolean isShort = lifetime != null && lifetime.purge() != null;
     return Optional.ofNullable(
             steps.get(
                 FastPath.SNAPSHOT_WRITE,
                 key,
-                () -> IdleSnapshot.of(key, kindOf(type, key), runtime.parts(), steps, frontier)))
+                () ->
+                    IdleSnapshot.of(
+                        key, kindOf(type, key), runtime.parts(), steps, frontier, isShort)))
         .filter(snapshot -> !waitsForHook(type, key, snapshot));
   }
 

@@ -10,6 +10,7 @@ import dev.converge.pekko.journal.history.StoredSnapshot;
 import dev.converge.pekko.replication.ReplicaState.Frontier;
 import dev.converge.pekko.snapshot.EntitySnapshot;
 import dev.converge.pekko.snapshot.SnapshotCodec;
+import dev.converge.pekko.snapshot.SnapshotHeader;
 import org.jspecify.annotations.Nullable;
 
 /** Folds the one snapshot that can replace all events of an idle entity. Changes nothing. */
@@ -21,13 +22,15 @@ final class IdleSnapshot {
    *
    * @param frontier read before this call, so that the journal has every event that is concurrent
    *     with one below its floor
+   * @param isShort whether every member reads {@linkplain SnapshotHeader#shortened short} snapshots
    */
   static <S, E> @Nullable StoredSnapshot of(
       String key,
       EntityKind<?, E, S> kind,
       EntityEnvironment parts,
       OptionalSteps steps,
-      Frontier frontier) {
+      Frontier frontier,
+      boolean isShort) {
     SnapshotCodec<S, E> codec = kind.snapshotCodec();
     if (codec == null) {
       return null;
@@ -50,7 +53,9 @@ final class IdleSnapshot {
         || !fold.conflicts().isEmpty()) {
       return null;
     }
-    StoredSnapshot stored = new StoredSnapshot(codec.encode(snapshot), snapshot.position());
+    byte[] bytes = codec.encode(snapshot);
+    StoredSnapshot stored =
+        new StoredSnapshot(isShort ? SnapshotHeader.shortened(bytes) : bytes, snapshot.position());
     // It becomes the only copy of the events, and a custom codec is not verified as it writes.
     return storage.usable(stored) == null ? null : stored;
   }
