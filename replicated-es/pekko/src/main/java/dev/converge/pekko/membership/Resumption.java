@@ -87,6 +87,9 @@ final class Resumption {
   /** The end of the {@link ReturnDelay}; null until a quorum has responded. */
   private @Nullable Long returnsAt;
 
+  /** Since when the others have had no majority without this member; null while they have one. */
+  private @Nullable Long neededSince;
+
   private boolean isCopying;
   private @Nullable JournalCopy copy;
   private @Nullable ReplicaId copiedFor;
@@ -119,6 +122,7 @@ final class Resumption {
   /** Forgets a return that has ended, because a reopened log can be closed again. */
   void reset() {
     returnsAt = null;
+    neededSince = null;
     goal = null;
     rounds = 0;
   }
@@ -209,11 +213,23 @@ final class Resumption {
       returnsAt = context.nanos() + delay.toNanos();
     }
     Duration left = Duration.ofNanos(returnsAt - context.nanos());
-    if (left.isNegative() || left.isZero() || probe.isNeeded()) {
+    if (left.isNegative() || left.isZero() || isStillNeeded()) {
       return false;
     }
     status = "it was suspended repeatedly, and returns in " + (left.toSeconds() + 1) + " s";
     return true;
+  }
+
+  /** After a network partition, the first member to reconnect looks like the only one. */
+  private boolean isStillNeeded() {
+    if (!probe.isNeeded()) {
+      neededSince = null;
+      return false;
+    }
+    if (neededSince == null) {
+      neededSince = context.nanos();
+    }
+    return context.nanos() - neededSince >= 8 * context.settings.retryInterval().toNanos();
   }
 
   private void removeTail() {

@@ -257,7 +257,10 @@ final class SimBooks {
 
   /** Checks that no removed row was final. */
   void removedTail(SimDisk disk, List<LogRow> removed) {
-    returnsInPlace++;
+    // A tail of watermarks alone is in no snapshot, so it never needs a copy.
+    if (removed.stream().anyMatch(row -> row.entry() instanceof LogEntry.Event)) {
+      returnsInPlace++;
+    }
     world.send(disk.id + " removes " + removed.size() + " rows");
     for (LogRow row : removed) {
       waiting.computeIfAbsent(disk.id, id -> new HashMap<>()).remove(place(row));
