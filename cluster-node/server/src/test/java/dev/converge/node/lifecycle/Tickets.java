@@ -41,6 +41,7 @@ final class Tickets {
   private final List<String> read = new ArrayList<>();
   private String cursor = "start";
   private long began;
+  private long lastUse;
   private int uses;
 
   Tickets(ClockedCluster cluster, TestClock clock) {
@@ -60,6 +61,7 @@ final class Tickets {
 
   void begin() {
     began = clock.wallMillis();
+    lastUse = began;
     for (String id : List.of("used", "idle", "deleted", "revived", "pinned")) {
       write(0, id, "{'command':'patch','fields':{'title':'" + id + "'}}").expect(200);
       write(0, id, "{'command':'patch','fields':{'n':1}}").expect(200);
@@ -80,7 +82,11 @@ final class Tickets {
   /** Checks what must hold at any time, and lets a reader of the feed catch up. */
   void verify() {
     int writer = cluster.running().get(0);
-    write(writer, "used", "{'command':'patch','fields':{'n':" + ++uses + "}}").expect(200);
+    // The wait for an offline author can be so long that this ticket rightly expires too.
+    boolean mayHaveExpired = clock.wallMillis() - lastUse > IDLE.minusHours(1).toMillis();
+    String fields = (mayHaveExpired ? "'title':'used'," : "") + "'n':" + ++uses;
+    lastUse = clock.wallMillis();
+    write(writer, "used", "{'command':'patch','fields':{" + fields + "}}").expect(200);
     cluster.replicate();
     for (int node : cluster.running()) {
       assertThat(state(node, "used"))
