@@ -224,7 +224,8 @@ class UnusualClassesTest {
   /**
    * Adds a state.
    *
-   * @param outcome "snapshot", "no snapshot", or the field that the node must name
+   * @param outcome "snapshot", "no snapshot", "unreadable" if registration warns of that too, or
+   *     the field that the node must name
    */
   private <S> PlainLoop<Integer, S> state(
       Supplier<S> empty, BiFunction<S, Integer, S> handler, Function<S, ?> shown, String outcome) {
@@ -241,6 +242,11 @@ class UnusualClassesTest {
               assertThat(program.wasCompacted).isEqualTo(outcome.equals("snapshot"));
               if (outcome.equals("snapshot")) {
                 assertThat(program.warnings).isEmpty();
+              } else if (outcome.equals("unreadable")) {
+                assertThat(program.warnings)
+                    .satisfiesExactlyInAnyOrder(
+                        it -> assertThat(it).contains("some of its states cannot be stored"),
+                        it -> assertThat(it).contains("cannot store a snapshot"));
               } else {
                 assertThat(program.warnings)
                     .singleElement()
@@ -355,7 +361,7 @@ class UnusualClassesTest {
         () -> new Lines(HashTreePMap.singleton("tea", new Line())),
         modifying((it, i) -> it.lines().get("tea").count++),
         it -> it.lines().get("tea").count,
-        "no snapshot");
+        "unreadable");
     state(
         Counts::new,
         modifying((it, i) -> it.counts.merge(word(i), 1, Integer::sum)),

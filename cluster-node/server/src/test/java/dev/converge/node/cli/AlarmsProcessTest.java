@@ -4,13 +4,16 @@ import static dev.converge.node.testing.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.converge.node.json.Json;
 import dev.converge.node.metrics.Promtool;
 import dev.converge.node.region.TestRegion;
 import dev.converge.node.testing.NodeFixture;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.URI;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -47,7 +50,15 @@ class AlarmsProcessTest {
       } finally {
         second.destroyForcibly().waitFor();
       }
+      await("the alarm with the worker's name")
+          .until(() -> workersInAlarms(region.http(1)), List.of("eu-2")::equals);
       Promtool.awaitAlerts(folder, region.http(1), "worker-unreachable");
+    }
+  }
+
+  private static List<String> workersInAlarms(URI worker) throws IOException {
+    try (InputStream status = worker.resolve("/v1/status").toURL().openStream()) {
+      return new ObjectMapper().readTree(status).path("alarms").findValuesAsText("worker");
     }
   }
 

@@ -3,10 +3,10 @@ package dev.converge.node.entity;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.pekko.EntityLifetime;
 import dev.converge.pekko.EntityLifetime.Stage;
+import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
-import java.time.format.DateTimeParseException;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -56,7 +56,7 @@ final class BuiltInLifetimes {
       return value != null && value.isTextual()
           ? OffsetDateTime.parse(value.textValue()).toInstant()
           : null;
-    } catch (DateTimeParseException e) {
+    } catch (DateTimeException e) {
       return null;
     }
   }

@@ -1,10 +1,10 @@
 package dev.converge.pekko.membership;
 
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /** The machine's boot id, which shows whether it has rebooted since a process last ran. */
@@ -13,7 +13,12 @@ public final class BootId {
   private static final String LINUX =
       System.getProperty("dev.converge.boot-id-file", "/proc/sys/kernel/random/boot_id");
 
-  private static final String THIS_RUN = "run " + UUID.randomUUID();
+  /** With the time, because a container's process always has the same id. */
+  private static final String THIS_RUN =
+      "run "
+          + ProcessHandle.current().pid()
+          + " "
+          + ManagementFactory.getRuntimeMXBean().getStartTime();
 
   private BootId() {}
 

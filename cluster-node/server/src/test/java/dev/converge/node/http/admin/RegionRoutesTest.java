@@ -65,7 +65,7 @@ class RegionRoutesTest {
   }
 
   @Test
-  void theStatusNamesTheHostsAndHasAnAlarmForALostWorker() {
+  void theStatusNamesTheHosts() {
     ObjectNode status = Json.object();
     status.putArray("partitions").addObject().put("partition", 0);
     status.withArrayProperty("partitions").addObject().put("partition", 1);
@@ -74,7 +74,5 @@ class RegionRoutesTest {
 
     assertThat(quoted(status.path("partitions")))
         .isEqualTo("[{'partition':0,'host':'eu-1'},{'partition':1}]");
-    assertThat(status.findValuesAsText("kind")).containsExactly("worker-unreachable");
-    assertThat(status.at("/alarms/0/worker").asText()).isEqualTo("eu-2");
   }
 }
