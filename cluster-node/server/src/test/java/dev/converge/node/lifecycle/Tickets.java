@@ -43,6 +43,7 @@ final class Tickets {
   private long began;
   private long lastUse;
   private int uses;
+  private boolean wasEverIdle;
 
   Tickets(ClockedCluster cluster, TestClock clock) {
     this.cluster = cluster;
@@ -84,6 +85,7 @@ final class Tickets {
     int writer = cluster.running().get(0);
     // The wait for an offline author can be so long that this ticket rightly expires too.
     boolean mayHaveExpired = clock.wallMillis() - lastUse > IDLE.minusHours(1).toMillis();
+    wasEverIdle |= mayHaveExpired;
     String fields = (mayHaveExpired ? "'title':'used'," : "") + "'n':" + ++uses;
     lastUse = clock.wallMillis();
     write(writer, "used", "{'command':'patch','fields':{" + fields + "}}").expect(200);
@@ -158,7 +160,10 @@ final class Tickets {
                       "idle patched", "idle patched", "idle deleted", "idle purged")
                   .containsSubsequence("deleted deleted", "deleted purged");
             });
-    assertThat(read).doesNotContain("used deleted", "pinned deleted");
+    assertThat(read).doesNotContain("pinned deleted", "used purged");
+    if (!wasEverIdle) {
+      assertThat(read).doesNotContain("used deleted");
+    }
   }
 
   private void awaitPurge(String id) {
