@@ -56,7 +56,7 @@ public final class ProductionCheck {
             replicas < 3
                 || !RetirementSettings.suspendAfter(loaded.raw()).isZero()
                 || !RetirementSettings.retireAfter(loaded.raw()).isZero(),
-            "replicas.suspend-after, for example to 10s",
+            "replicas.suspend-after, for example to 2s",
             "one dead node stops finality, and with it hooks, the feed and final writes, until an"
                 + " operator retires it"),
         new Rule(

@@ -22,6 +22,9 @@ public final class RetirementSettings {
   /** Below this, a reconnection or a long garbage collection would retire a healthy node. */
   private static final Duration LEAST = Duration.ofSeconds(10);
 
+  /** Two heartbeat intervals. A member that is only silent gets five seconds all the same. */
+  private static final Duration LEAST_TO_SUSPEND = Duration.ofSeconds(2);
+
   private RetirementSettings() {}
 
   /**
@@ -91,8 +94,9 @@ public final class RetirementSettings {
   }
 
   private static Duration read(Section section, String key) {
-    String description = "must be off, or a duration from 10s to 365d";
+    Duration least = key.equals(SUSPEND) ? LEAST_TO_SUSPEND : LEAST;
+    String description = "must be off, or a duration from %ds to 365d".formatted(least.toSeconds());
     boolean isOff = section.text(key, text -> true, description, OFF).equals(OFF);
-    return isOff ? Duration.ZERO : section.duration(key, LEAST, Duration.ofDays(365), description);
+    return isOff ? Duration.ZERO : section.duration(key, least, Duration.ofDays(365), description);
   }
 }

@@ -28,6 +28,7 @@ final class Dialer implements Remote, SocketHandler.Owner {
   private volatile @Nullable Line line;
   private volatile String trouble = "no connection attempt has been made yet";
   private volatile @Nullable String closedBecause;
+  private volatile boolean wasRefused;
 
   /** The process that has answered at the peer's address. */
   private byte[] knownProcess = LocalEnd.ANY_PROCESS;
@@ -140,6 +141,7 @@ final class Dialer implements Remote, SocketHandler.Owner {
   public void ended(Line ended, String why) {
     boolean wasUp = ended.equals(line);
     trouble = why;
+    wasRefused = ended.wasClosedByPeer();
     local.recordMismatch(ended);
     NameClaims.Refusal refusal = ended.refusal();
     if (refusal != null) {
@@ -161,6 +163,11 @@ final class Dialer implements Remote, SocketHandler.Owner {
   @Override
   public boolean isUp() {
     return line != null;
+  }
+
+  /** Returns whether the other end has refused or closed the latest connection. */
+  boolean isRefused() {
+    return wasRefused && line == null;
   }
 
   @Override

@@ -16,6 +16,7 @@ final class Line {
   private final Predicate<String> cut;
   private final ToLongFunction<String> delayNanos;
   private volatile @Nullable InetAddress remoteHost;
+  private volatile boolean wasClosedByPeer;
   private boolean wasCut;
   private @Nullable Runnable wake;
 
@@ -49,6 +50,15 @@ final class Line {
   /** Returns the IP address of the other end; null before the socket is open. */
   @Nullable InetAddress remoteHost() {
     return remoteHost;
+  }
+
+  /** Records that the other end has refused or closed the socket, which a cut would hide. */
+  synchronized void closedByPeer() {
+    wasClosedByPeer = !isCut();
+  }
+
+  boolean wasClosedByPeer() {
+    return wasClosedByPeer;
   }
 
   long delayNanos() {

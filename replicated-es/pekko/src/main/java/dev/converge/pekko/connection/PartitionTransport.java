@@ -66,6 +66,11 @@ public final class PartitionTransport implements PeerTransport, AutoCloseable {
   }
 
   @Override
+  public boolean isRefused(String peer) {
+    return connections.isRefused(partition.nodeName(peer));
+  }
+
+  @Override
   public synchronized void onNewWay(Consumer<String> listener) {
     if (!isClosed) {
       Consumer<String> byNode = node -> listener.accept(partition.replicaName(node));

@@ -302,6 +302,11 @@ public final class PeerConnections implements AutoCloseable {
     return known != null && known.isUp();
   }
 
+  /** See {@link PeerTransport#isRefused}. A region never counts, since its partitions move. */
+  boolean isRefused(String peer) {
+    return peers.get(peer) instanceof Dialer dialer && dialer.isRefused();
+  }
+
   /** Returns whether the peer has refused each of this node's secrets since it last connected. */
   public boolean refusesSecret(String peer) {
     Remote known = peers.get(peer);

@@ -6,9 +6,11 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.ConnectTimeoutException;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.codec.DecoderException;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Objects;
@@ -155,19 +157,31 @@ final class SocketHandler extends SimpleChannelInboundHandler<ByteBuf> {
 
   @Override
   public void channelUnregistered(ChannelHandlerContext context) {
-    end(
-        context.executor().isShuttingDown()
-            ? "this node is stopping"
-            : line.peer() + " closed the connection");
+    if (context.executor().isShuttingDown()) {
+      end("this node is stopping");
+    } else {
+      end(line.peer() + " closed the connection", true);
+    }
   }
 
   /** Ends the line, also if it never got a socket. */
   void failed(Throwable cause) {
-    end(Objects.requireNonNullElse(cause.getMessage(), "the connection was closed"));
+    boolean isByPeer =
+        line.remoteHost() == null
+            ? cause instanceof ConnectException && !(cause instanceof ConnectTimeoutException)
+            : cause instanceof IOException;
+    end(Objects.requireNonNullElse(cause.getMessage(), "the connection was closed"), isByPeer);
   }
 
   private void end(String why) {
+    end(why, false);
+  }
+
+  private void end(String why, boolean isByPeer) {
     if (hasEnded.compareAndSet(false, true)) {
+      if (isByPeer) {
+        line.closedByPeer();
+      }
       owner.ended(line, why);
     }
   }

@@ -4,10 +4,13 @@ import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.engine.frontier.Promise;
 import dev.converge.engine.membership.Change;
 import dev.converge.engine.membership.ReplicaSet;
+import dev.converge.pekko.membership.SilenceWatch.Silence;
 import dev.converge.pekko.membership.codec.VersionedReader;
 import dev.converge.pekko.membership.codec.VersionedWriter;
 import dev.converge.pekko.wire.WireException;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -40,10 +43,18 @@ final class AutoRetirement {
   }
 
   private static final int FORMAT_VERSION = 1;
+
+  /** The others find a member overdue at about the same time, so the first requests come fast. */
+  private static final int QUICK_REQUESTS = 8;
+
   private static final Logger LOG = LoggerFactory.getLogger(AutoRetirement.class);
 
   private final Action action;
   private final Duration limit;
+
+  /** The limit for a member that may only be slow, because it has refused no connection. */
+  private final Duration slowLimit;
+
   private final MembershipContext context;
   private final Epochs epochs;
   private final Proposals proposals;
@@ -58,6 +69,7 @@ final class AutoRetirement {
 
   private boolean isProposing;
   private long quietUntil;
+  private int requests;
 
   AutoRetirement(
       Action action,
@@ -74,6 +86,7 @@ final class AutoRetirement {
           case SUSPEND -> context.settings.suspendAfter();
           case RELEASE -> context.settings.releaseAfter();
         };
+    this.slowLimit = Collections.max(List.of(limit, context.settings.patience()));
     this.context = context;
     this.epochs = epochs;
     this.proposals = proposals;
@@ -81,7 +94,7 @@ final class AutoRetirement {
     this.logs = logs;
     this.isAllowed = isAllowed;
     this.stalls = new StallWatch(context.settings.patience());
-    this.watch = new SilenceWatch(limit, context.settings.patience());
+    this.watch = new SilenceWatch(context.settings.patience());
     this.quietUntil = context.nanos();
   }
 
@@ -92,7 +105,7 @@ final class AutoRetirement {
     }
     ReplicaSet set = epochs.set();
     Set<ReplicaId> alive = new TreeSet<>();
-    Set<ReplicaId> silent = new TreeSet<>();
+    Map<ReplicaId, Silence> silent = new TreeMap<>();
     leaving.removeIf(member -> !epochs.roster().isActive(member));
     for (ReplicaId voter : set.voters()) {
       if (leaving.contains(voter)) {
@@ -103,17 +116,20 @@ final class AutoRetirement {
             action == Action.RETIRE
                 || (action == Action.RELEASE && !epochs.roster().isReleased(voter));
         if (applies && !peers.isSeatTaken(voter, epochs.roster())) {
-          silent.add(voter);
+          silent.put(voter, silenceOf(voter));
         }
       } else if (voter.equals(context.self()) || isPresent(voter)) {
         alive.add(voter);
       } else if (action != Action.RELEASE) {
-        silent.add(voter);
+        silent.put(voter, silenceOf(voter));
       }
     }
     // Time in a minority does not count, or the last node to reconnect after an outage would go.
     boolean mayJudge = isAllowed.getAsBoolean() && set.isMajority(alive);
-    Set<ReplicaId> overdue = watch.observe(mayJudge ? silent : Set.of(), context.nanos());
+    if (!mayJudge) {
+      watch.interrupt();
+    }
+    Set<ReplicaId> overdue = mayJudge ? watch.observe(silent, context.nanos()) : Set.of();
     Set<ReplicaId> stalled = stalledAmong(mayJudge && action == Action.SUSPEND ? alive : Set.of());
     alive.removeAll(stalled);
     if (!mayJudge || overdue.size() < silent.size()) {
@@ -126,6 +142,21 @@ final class AutoRetirement {
     }
     overdue.addAll(leaving);
     return overdue;
+  }
+
+  /** A suspension is undone cheaply, so only its limit includes the time to detect a failure. */
+  private Silence silenceOf(ReplicaId member) {
+    if (action != Action.SUSPEND) {
+      return new Silence(Duration.ZERO, limit);
+    }
+    return new Silence(context.link.silenceOf(member.name()), isDead(member) ? limit : slowLimit);
+  }
+
+  /** Returns whether a member's process has ended, which the link notices only after a timeout. */
+  private boolean isDead(ReplicaId member) {
+    return action == Action.SUSPEND
+        && context.link.refusesConnections(member.name())
+        && context.link.silenceOf(member.name()).compareTo(limit) >= 0;
   }
 
   /** Records that a member is stopping, and starts its suspension. */
@@ -155,21 +186,24 @@ final class AutoRetirement {
     // One large row can take longer than the limit, and would again after the member's return.
     progress.keySet().removeIf(member -> context.link.isBacklogged(member.name()));
     stalls.observe(progress, logs.needed(), context.nanos());
-    return stalls.stalledFor(limit);
+    return stalls.stalledFor(slowLimit);
   }
 
   /** A joiner that is still copying holds finality back like a member that is down. */
   private boolean isPresent(ReplicaId member) {
-    return peers.isAlive(member) && (action == Action.RETIRE || peers.isOfSameSet(member));
+    return peers.isAlive(member)
+        && !isDead(member)
+        && (action == Action.RETIRE || peers.isOfSameSet(member));
   }
 
   /** Observes the members and starts a change that is due; called periodically. */
   void tick() {
     Set<ReplicaId> silent = overdue();
     // A member that is still storing older events does not know that a watermark is due.
-    for (ReplicaId member : stalls.stalledFor(limit.dividedBy(4))) {
+    for (ReplicaId member : stalls.stalledFor(slowLimit.dividedBy(4))) {
       FinalityRequests.ask(context, member, logs.needed());
     }
+    requests = silent.isEmpty() ? 0 : requests;
     if (silent.isEmpty() || isProposing || context.nanos() - quietUntil < 0) {
       return;
     }
@@ -179,7 +213,8 @@ final class AutoRetirement {
     if (!context.self().equals(others.pollFirst())) {
       return;
     }
-    quietUntil = context.nanos() + context.settings.retryInterval().toNanos() * 4;
+    long interval = context.settings.retryInterval().toNanos();
+    quietUntil = context.nanos() + (requests++ < QUICK_REQUESTS ? interval / 2 : interval * 4);
     Set<ReplicaId> awaited = new TreeSet<>(others);
     for (ReplicaId other : others) {
       context.then(
@@ -238,10 +273,12 @@ final class AutoRetirement {
   }
 
   private String cause(Set<ReplicaId> silent) {
-    if (!stalls.stalledFor(limit).isEmpty()) {
+    if (!stalls.stalledFor(slowLimit).isEmpty()) {
       return "holding finality back";
     }
-    return silent.stream().allMatch(peers::isAlive) ? "still joining" : "unreachable";
+    return silent.stream().allMatch(it -> peers.isAlive(it) && !isDead(it))
+        ? "still joining"
+        : "unreachable";
   }
 
   static byte[] encode(Set<ReplicaId> silent) {

@@ -291,6 +291,11 @@ public final class Replicas implements ReplicaState {
   }
 
   @Override
+  public boolean suspendsMembers() {
+    return !context.settings.suspendAfter().isZero();
+  }
+
+  @Override
   public @Nullable ReplicaSet activeSet() {
     Roster roster = incarnation.roster();
     return roster == null ? null : roster.active();

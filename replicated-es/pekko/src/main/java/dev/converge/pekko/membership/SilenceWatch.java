@@ -9,24 +9,32 @@ import java.util.TreeSet;
 
 /**
  * Measures for how long members have been silent. Only uninterrupted observation counts, so the
- * measurement starts again after this node's own start or pause. Pure; not thread-safe. Times are
- * monotonic nanoseconds.
+ * measurement starts again after this node's own start or pause, and after time in a minority.
+ * Pure; not thread-safe. Times are monotonic nanoseconds.
  */
 final class SilenceWatch {
-  private final long limit;
+  /**
+   * A member that is missing now.
+   *
+   * @param detection how long it had been silent when it was found missing
+   * @param limit the silence after which it is overdue
+   */
+  record Silence(Duration detection, Duration limit) {}
+
   private final long maxGap;
   private final Map<ReplicaId, Long> since = new TreeMap<>();
+  private boolean isObserving;
+  private long observedSince;
   private long observedAt;
 
-  /**
-   * Creates a watch.
-   *
-   * @param limit the silence after which a member is overdue
-   * @param maxGap a longer time between two observations counts as a pause of this node
-   */
-  SilenceWatch(Duration limit, Duration maxGap) {
-    this.limit = limit.toNanos();
+  /** Creates a watch; a longer time than {@code maxGap} between observations is a local pause. */
+  SilenceWatch(Duration maxGap) {
     this.maxGap = maxGap.toNanos();
+  }
+
+  /** Discards the measurements, because this node cannot judge the others now. */
+  void interrupt() {
+    isObserving = false;
   }
 
   /**
@@ -35,14 +43,20 @@ final class SilenceWatch {
    * @return these members if all of them are overdue, and otherwise none: a retirement needs the
    *     vote of every member that remains
    */
-  Set<ReplicaId> observe(Set<ReplicaId> silent, long now) {
-    if (now - observedAt > maxGap) {
+  Set<ReplicaId> observe(Map<ReplicaId, Silence> silent, long now) {
+    if (!isObserving || now - observedAt > maxGap) {
       since.clear();
+      isObserving = true;
+      observedSince = now;
     }
     observedAt = now;
-    since.keySet().retainAll(silent);
-    silent.forEach(member -> since.putIfAbsent(member, now));
-    boolean isOverdue = since.values().stream().allMatch(start -> now - start >= limit);
-    return isOverdue ? new TreeSet<>(silent) : new TreeSet<>();
+    since.keySet().retainAll(silent.keySet());
+    boolean isOverdue = true;
+    for (Map.Entry<ReplicaId, Silence> member : silent.entrySet()) {
+      long detection = Math.min(member.getValue().detection().toNanos(), now - observedSince);
+      long start = since.computeIfAbsent(member.getKey(), it -> now - detection);
+      isOverdue &= now - start >= member.getValue().limit().toNanos();
+    }
+    return isOverdue ? new TreeSet<>(silent.keySet()) : new TreeSet<>();
   }
 }

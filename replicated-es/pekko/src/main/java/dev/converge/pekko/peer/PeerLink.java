@@ -416,6 +416,19 @@ public final class PeerLink implements LinkSide, AutoCloseable {
   }
 
   @Override
+  public Duration silenceOf(String peer) {
+    Peer found = machine.peer(peer);
+    return found == null || found.peering.lastSession() == 0
+        ? Duration.ofDays(1)
+        : Duration.ofMillis(machine.now() - found.peering.lastHeard());
+  }
+
+  @Override
+  public boolean refusesConnections(String peer) {
+    return transport.isRefused(peer);
+  }
+
+  @Override
   public boolean isBacklogged(String peer) {
     LinkLoad load = transport.load(peer);
     return load.sendsRows() || load.receivesRows();

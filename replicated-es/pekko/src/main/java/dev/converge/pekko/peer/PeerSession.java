@@ -93,6 +93,10 @@ final class PeerSession {
     lastTold = now;
   }
 
+  long lastHeard() {
+    return lastHeard;
+  }
+
   long lastTold() {
     return lastTold;
   }

@@ -37,6 +37,14 @@ public interface PeerTransport {
   }
 
   /**
+   * Returns whether the peer's host has refused or closed the latest connection, as it does when
+   * the process has died. A timeout does not count, because a slow peer causes it too.
+   */
+  default boolean isRefused(String peer) {
+    return false;
+  }
+
+  /**
    * Sets a listener for the names of peers with a new or already existing route: recent messages
    * may be lost, and new ones arrive again. Must not block.
    */

@@ -25,6 +25,12 @@ public interface LinkSide {
   /** Returns whether something was heard of that peer lately. */
   boolean isReachable(String peer);
 
+  /** Returns the time since the peer's last message; at least a day if it has sent none. */
+  Duration silenceOf(String peer);
+
+  /** Returns whether the peer's host has refused or closed the latest connection. */
+  boolean refusesConnections(String peer);
+
   /** Returns a number that identifies the peer's running replica; 0 if it is unreachable. */
   long sessionOf(String peer);
 

@@ -4,9 +4,11 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.pekko.membership.SilenceWatch.Silence;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -165,12 +167,27 @@ class AutoRetirementTest {
 
   @Test
   void aGapBetweenObservationsRestartsTheMeasurement() {
-    SilenceWatch watch = new SilenceWatch(Duration.ofNanos(10), Duration.ofNanos(5));
-    Set<ReplicaId> silent = Set.of(new ReplicaId("n3", 1));
+    SilenceWatch watch = new SilenceWatch(Duration.ofNanos(5));
+    var silent = Map.of(new ReplicaId("n3", 1), new Silence(Duration.ZERO, Duration.ofNanos(10)));
     for (long now : new long[] {0, 5, 9, 15, 20, 24}) {
       assertThat(watch.observe(silent, now)).as("at %d", now).isEmpty();
     }
-    assertThat(watch.observe(silent, 25)).isEqualTo(silent);
+    assertThat(watch.observe(silent, 25)).isEqualTo(silent.keySet());
+  }
+
+  @Test
+  void theTimeToDetectAFailureCountsOnlyWhileItWasObserved() {
+    SilenceWatch watch = new SilenceWatch(Duration.ofNanos(50));
+    var silent =
+        Map.of(new ReplicaId("n3", 1), new Silence(Duration.ofNanos(8), Duration.ofNanos(10)));
+    assertThat(watch.observe(Map.of(), 0)).isEmpty();
+    assertThat(watch.observe(silent, 20)).isEmpty();
+    assertThat(watch.observe(silent, 22)).isEqualTo(silent.keySet());
+
+    watch.interrupt();
+    assertThat(watch.observe(silent, 23)).isEmpty();
+    assertThat(watch.observe(silent, 32)).isEmpty();
+    assertThat(watch.observe(silent, 33)).isEqualTo(silent.keySet());
   }
 
   @Test

@@ -356,6 +356,17 @@ final class SimLink implements LinkSide {
   }
 
   @Override
+  public Duration silenceOf(String peer) {
+    Peer known = peers.get(peer);
+    return known == null ? Duration.ofDays(1) : Duration.ofNanos(world.now() - known.heard);
+  }
+
+  @Override
+  public boolean refusesConnections(String peer) {
+    return world.node(peer).process() == null && !world.isCut(node, world.node(peer));
+  }
+
+  @Override
   public boolean isReachable(String peer) {
     Peer known = peers.get(peer);
     return known != null && known.up && world.now() - known.heard < 1_000 * SimWorld.MS;

@@ -145,12 +145,16 @@ final class SimWorld {
     cuts.add(b.name() + ">" + a.name());
   }
 
+  boolean isCut(SimNode from, SimNode to) {
+    return cuts.contains(from.name() + ">" + to.name());
+  }
+
   void heal() {
     cuts.clear();
   }
 
   void send(SimNode from, SimNode to, Runnable arrives) {
-    if (cuts.contains(from.name() + ">" + to.name()) || (!calm && chance(0.03))) {
+    if (isCut(from, to) || (!calm && chance(0.03))) {
       return;
     }
     later(1 + random.nextInt(calm ? 5 : 30), arrives);

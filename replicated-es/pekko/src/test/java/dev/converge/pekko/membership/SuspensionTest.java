@@ -61,6 +61,28 @@ class SuspensionTest extends SimScript {
     assertThat(world.books().predecessors).as("new logs").isEmpty();
   }
 
+  /** The simulated link needs 1 s to find a peer unreachable, and a slow one gets 1.5 s. */
+  @ParameterizedTest
+  @CsvSource({"true, 400, 400", "false, 400, 1500", "true, 3000, 3000", "false, 3000, 3000"})
+  void theLimitCountsFromTheLastMessageAndOnlyADeadMemberGetsLessThanTheTimeout(
+      boolean isDead, long limit, long expected) {
+    form(
+        3,
+        node -> {
+          enable(node);
+          node.suspendAfter(Duration.ofMillis(limit));
+        });
+    long failedAt = now();
+    if (isDead) {
+      world.node("n3").crash();
+    } else {
+      cutOff("n3");
+    }
+    write("n1");
+    await("the suspension", () -> world.books().suspended().contains("n3"));
+    assertThat(now() - failedAt).isBetween(expected - 100, expected + 300);
+  }
+
   @Test
   void aSessionWaitsUntilItsTailHasReturned() {
     form(3);
