@@ -86,17 +86,25 @@ export class Entity {
 
   /**
    * Performs a strong read from a majority of nodes, or a causal read of a state that covers the session token `after`.
+   * A `linearizable` read returns a final state with every write that any node had acknowledged before.
    * First sends the device's earlier writes that can affect the result. Rejects if the consistency level cannot be met.
-   * @param {{ after?: string }} options @returns {Promise<T>}
+   * @param {{ after?: string, linearizable?: boolean }} options @returns {Promise<T>}
    */
-  async read({ after } = {}) {
+  async read({ after, linearizable } = {}) {
     const { isLoaded, seen, value } = this.view();
-    if (after && isLoaded && covers(seen, after)) return value;
+    const level = linearizable ? 'linearizable' : after ? 'causal' : 'strong';
+    if (after && !linearizable && isLoaded && covers(seen, after)) return value;
     await sendEarlier(this.tab, this.name);
-    const answer = await this.tab.call('read', this.name, after ? 'causal' : 'strong', after);
+    const answer = await this.tab.call('read', this.name, level, after);
     const erased = answer.item?.erased === undefined ? undefined : { code: 'erased', detail: 'the entity was erased' };
     const problem = answer.problem ?? answer.item.problem ?? erased;
     if (problem) throw failure(problem.code, `cannot read ${this.name.id}: ${problem.detail}`);
+    demand(
+      !linearizable || answer.linearizable,
+      'the node has no linearizable reads; upgrade it',
+      'unavailable',
+      Error,
+    );
     return answer.item.state;
   }
 

@@ -141,6 +141,7 @@ const FRAMES = {
     ...entity,
     level: (value, field) => like(/^(causal|strong)$/)(value ?? 'causal', field),
     after: maybeText,
+    linearizable: flag,
   }),
   got: shape({
     ask: number,
@@ -179,7 +180,7 @@ const FRAMES = {
     // An empty list says that the device should hold nothing.
     sums: (value, field) => value && sums(value, field),
   }),
-  answer: shape({ ask: number, item: optional(state), problem: optional(problem) }),
+  answer: shape({ ask: number, item: optional(state), problem: optional(problem), linearizable: flag }),
   peers: shape({
     ...entity,
     peers: list(shape({ device: text, run: text, state: any, user: maybeText })),

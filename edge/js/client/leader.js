@@ -88,7 +88,9 @@ export class Leader {
       new Promise((resolve) =>
         this.step((machine) => {
           if (machine.isAtRest) return resolve(this.#noAnswer());
-          const frame = { frame: 'read', ask: ++machine.counter, t: type, k: id, level, after };
+          // A gateway that does not know the flag responds without it, and would refuse a new level.
+          const how = level === 'linearizable' ? { linearizable: true } : { level, after };
+          const frame = { frame: 'read', ask: ++machine.counter, t: type, k: id, ...how };
           this.#reads.set(frame.ask, { frame, resolve });
           machine.session ? machine.send(frame) : machine.wake(true);
         }),

@@ -33,7 +33,10 @@ export class Calls {
         demand(Number.isInteger(first) && typeof second === 'boolean', 'settle needs a number and a boolean');
         return this.#ask('settle', first, second);
       case 'read':
-        demand(second === 'strong' || second === 'causal', "the level must be 'strong' or 'causal'");
+        demand(
+          second === 'strong' || second === 'causal' || second === 'linearizable',
+          "the level must be 'strong', 'causal' or 'linearizable'",
+        );
         return this.#ask('read', entityOf(tab, first), second, second === 'causal' ? tokenOf(third) : undefined);
       case 'watch': {
         const entity = entityOf(tab, second);

@@ -162,9 +162,10 @@ final class ConfigFile {
     }
     EdgeConfig config =
         type.flag("readyMade", BUILT_IN.contains(name)) ? before : before.documents(name);
-    String level = type.oneOf("read", "session", "strong", "eventual");
+    String level = type.oneOf("read", "session", "strong", "eventual", "linearizable");
     ReadLevel read =
         switch (level) {
+          case "linearizable" -> ReadLevel.linearizable();
           case "strong" -> ReadLevel.strong();
           case "eventual" ->
               ReadLevel.eventual(Duration.ofMillis(time(type, "maxStaleness", 60_000)));

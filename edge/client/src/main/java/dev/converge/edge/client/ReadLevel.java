@@ -11,11 +11,11 @@ import org.jspecify.annotations.Nullable;
  * @param maxStaleness for {@link Kind#EVENTUAL}, the maximum age of the state
  */
 public record ReadLevel(Kind kind, @Nullable String after, @Nullable Duration maxStaleness) {
-  /** The consistency levels, from strongest to weakest. */
+  /** The consistency levels. */
   public enum Kind {
     /**
-     * Reads from a majority of nodes, for data such as account balances. Fails if no gateway
-     * responds.
+     * Reads from a majority of nodes, which has every write that was acknowledged by a majority.
+     * The state need not be final. Fails if no gateway responds.
      */
     STRONG,
     /**
@@ -29,7 +29,18 @@ public record ReadLevel(Kind kind, @Nullable String after, @Nullable Duration ma
      * Returns a state within the staleness bound if a gateway responds, and the local state
      * otherwise.
      */
-    EVENTUAL
+    EVENTUAL,
+    /**
+     * Returns a final state with every write that any node had acknowledged before, for data such
+     * as account balances. It has none of the device's pending writes. Fails if no gateway
+     * responds, or if a node is unreachable and not suspended.
+     */
+    LINEARIZABLE
+  }
+
+  /** Returns the level that reads the current final state. */
+  public static ReadLevel linearizable() {
+    return new ReadLevel(Kind.LINEARIZABLE, null, null);
   }
 
   /** Returns the level that reads from a majority of nodes. */

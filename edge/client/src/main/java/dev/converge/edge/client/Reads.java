@@ -117,15 +117,20 @@ final class Reads {
         loop.subscribe(new Input.Want(Set.of(name))); // else its state would not be kept
       }
       open.put(++asks, new Open(name, level, result));
-      loop.take(new Input.Read(asks, name, level.kind() == ReadLevel.Kind.STRONG, level.after()));
+      boolean isStrong = level.kind() == ReadLevel.Kind.STRONG;
+      loop.take(new Input.Read(asks, name, isStrong, level.after(), isLinearizable(level)));
     }
     return result;
+  }
+
+  private static boolean isLinearizable(ReadLevel level) {
+    return level.kind() == ReadLevel.Kind.LINEARIZABLE;
   }
 
   private boolean isEnough(EntityName name, View here, ReadLevel level) {
     String after = level.after();
     return switch (level.kind()) {
-      case STRONG -> false;
+      case STRONG, LINEARIZABLE -> false;
       case CAUSAL ->
           after == null || SessionToken.parse(token(name)).covers(SessionToken.parse(after));
       case SESSION -> true;
@@ -153,9 +158,32 @@ final class Reads {
         throw new OfflineException(
             error.code(), "cannot read " + read.name() + " from a gateway: " + error);
       }
-      read.result().complete(view(read.name()));
+      EntityState exact = isLinearizable(read.level()) ? answered.state() : null;
+      read.result().complete(exact == null ? view(read.name()) : viewOf(read.name(), exact));
     } catch (RuntimeException e) {
       read.result().completeExceptionally(loop.isClosed() ? EdgeException.closed() : e);
+    }
+  }
+
+  /** Shows a gateway's state alone, since the local view may have events that are not final. */
+  private View viewOf(EntityName name, EntityState state) {
+    String erased = state.erased();
+    if (erased != null) {
+      List<String> problems = List.of(new SyncError(SyncError.ERASED, erased).toString());
+      return new View(NullNode.instance, 0, true, true, Duration.ZERO, problems, Map.of());
+    }
+    synchronized (loop) {
+      JsonNode value = types.get(name.type()).stack(name.id(), state.gone() ? null : state).value();
+      Sealing sealing = types.sealing(name.type());
+      SealedDocument sealed = sealing == null ? null : new SealedDocument(sealing, name, value);
+      return new View(
+          sealed == null ? value : sealed.value(),
+          0,
+          true,
+          true,
+          Duration.ZERO,
+          List.of(),
+          sealed == null ? Map.of() : sealed.unreadable());
     }
   }
 

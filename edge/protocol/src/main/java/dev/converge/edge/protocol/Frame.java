@@ -157,9 +157,21 @@ public sealed interface Frame {
    * @param ask a number that is given back
    * @param strong whether a majority of nodes is to be asked
    * @param after a token that the state has to cover; null for none
+   * @param linearizable whether the state must be final and current; older gateways ignore it
    */
-  record Read(long ask, String type, String id, boolean strong, @Nullable String after)
-      implements Frame {}
+  record Read(
+      long ask,
+      String type,
+      String id,
+      boolean strong,
+      @Nullable String after,
+      boolean linearizable)
+      implements Frame {
+    /** Creates a read that is not linearizable. */
+    public Read(long ask, String type, String id, boolean strong, @Nullable String after) {
+      this(ask, type, id, strong, after, false);
+    }
+  }
 
   /**
    * From the device: send what is new. Answered by {@link Changes}.
@@ -480,8 +492,16 @@ public sealed interface Frame {
    * @param ask the number of the question
    * @param item the state; null if there is a problem
    * @param problem what went wrong; null if nothing did
+   * @param linearizable whether the state comes from a linearizable read
    */
-  record Answer(long ask, @Nullable EntityState item, @Nullable Problem problem) implements Frame {}
+  record Answer(
+      long ask, @Nullable EntityState item, @Nullable Problem problem, boolean linearizable)
+      implements Frame {
+    /** Creates a response that is not linearizable. */
+    public Answer(long ask, @Nullable EntityState item, @Nullable Problem problem) {
+      this(ask, item, problem, false);
+    }
+  }
 
   /**
    * An error reported by a gateway.

@@ -22,7 +22,8 @@ final class FrameReader {
               part.text("t"),
               part.text("k"),
               level(part),
-              part.textOrNull("after"));
+              part.textOrNull("after"),
+              part.flag("linearizable"));
       case "got" ->
           new Frame.Got(
               part.number("ask"),
@@ -64,7 +65,8 @@ final class FrameReader {
           new Frame.Answer(
               part.number("ask"),
               part.has("item") ? state(part.part("item")) : null,
-              part.has("problem") ? problem(part.part("problem")) : null);
+              part.has("problem") ? problem(part.part("problem")) : null,
+              part.flag("linearizable"));
       case "problem" -> problem(part);
       default -> new Frame.Unknown(name);
     };

@@ -25,7 +25,8 @@ final class FrameWriter {
       ObjectNode node = named("read").put("ask", read.ask());
       node.put("t", read.type()).put("k", read.id());
       node.put("level", read.strong() ? "strong" : "causal");
-      return text(node, "after", read.after());
+      text(node, "after", read.after());
+      return read.linearizable() ? node.put("linearizable", true) : node;
     } else if (frame instanceof Frame.Got got) {
       ObjectNode node = text(named("got").put("ask", got.ask()), "from", got.from());
       filters(node, "behind", got.behind());
@@ -69,7 +70,7 @@ final class FrameWriter {
       if (answer.problem() != null) {
         node.set("problem", problem(object(), answer.problem()));
       }
-      return node;
+      return answer.linearizable() ? node.put("linearizable", true) : node;
     } else if (frame instanceof Frame.Problem problem) {
       return problem(named("problem"), problem);
     }

@@ -52,13 +52,7 @@ final class SingleReads {
           new Frame.Answer(read.ask(), null, EncodedStates.unknownType(read.type())));
     }
     String key = Keys.key(read.type(), read.id());
-    String after = read.after();
-    ReadLevel level =
-        read.strong()
-            ? ReadLevel.majority()
-            : after == null || after.isEmpty()
-                ? ReadLevel.local()
-                : ReadLevel.session(SessionToken.parse(after));
+    ReadLevel level = levelOf(read);
     return turns
         .run(
             open.who().name(),
@@ -75,8 +69,20 @@ final class SingleReads {
               ResponseStates response = states.newResponse(open);
               EntityState whole = response.add(key, state, true);
               response.sent();
-              return new Frame.Answer(read.ask(), whole, null);
+              return new Frame.Answer(read.ask(), whole, null, read.linearizable());
             });
+  }
+
+  private static ReadLevel levelOf(Frame.Read read) {
+    String after = read.after();
+    if (read.linearizable()) {
+      return ReadLevel.linearizable();
+    } else if (read.strong()) {
+      return ReadLevel.majority();
+    }
+    return after == null || after.isEmpty()
+        ? ReadLevel.local()
+        : ReadLevel.session(SessionToken.parse(after));
   }
 
   private CompletionStage<Encoded> shown(

@@ -54,7 +54,13 @@ final class GatewayReads {
     step.send(
         new Effect.Send(
             step.link,
-            new Frame.Read(read.ask(), name.type(), name.id(), read.strong(), read.after())));
+            new Frame.Read(
+                read.ask(),
+                name.type(),
+                name.id(),
+                read.strong(),
+                read.after(),
+                read.linearizable())));
   }
 
   static void onResponse(SyncStep step, Frame.Answer answer) {
@@ -81,6 +87,13 @@ final class GatewayReads {
           problem == null
               ? new SyncError(Frame.Problem.BAD_FRAME, "the response has no state")
               : SyncError.of(problem));
+    } else if (open.read().linearizable() && !answer.linearizable()) {
+      fail(
+          step,
+          answer.ask(),
+          new SyncError(
+              Frame.Problem.UNAVAILABLE,
+              "the gateway has no linearizable reads; upgrade its node"));
     } else if (isUnmet(step, open.read(), item)) {
       step.asks = step.asks.put(answer.ask(), new Open(open.read(), open.deadline(), true));
       if (step.phase == Phase.IDLE) {

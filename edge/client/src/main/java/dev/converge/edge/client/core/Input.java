@@ -107,8 +107,14 @@ public sealed interface Input {
    * @param ask the number that identifies the response
    * @param after a session token that the response has to cover, or null
    */
-  record Read(long ask, EntityName entity, boolean strong, @Nullable String after)
-      implements Input {}
+  record Read(
+      long ask, EntityName entity, boolean strong, @Nullable String after, boolean linearizable)
+      implements Input {
+    /** Creates a read that is not linearizable. */
+    public Read(long ask, EntityName entity, boolean strong, @Nullable String after) {
+      this(ask, entity, strong, after, false);
+    }
+  }
 
   /**
    * The application has handled a conflict, and has written its resolution if it has decided one.
