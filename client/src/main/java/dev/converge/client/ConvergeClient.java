@@ -92,6 +92,15 @@ public final class ConvergeClient implements AutoCloseable {
     return new ClaimClient(entities("claim"), id);
   }
 
+  /**
+   * Returns one owner's client for an entity of the built-in {@code lease} type.
+   *
+   * @param duration how long the lease outlasts a holder that has failed; from a second to a day
+   */
+  public LeaseClient lease(String id, String owner, Duration duration) {
+    return new LeaseClient(transport, id, owner, duration);
+  }
+
   /** Returns a client for an entity of the built-in {@code cart} type. */
   public CartClient cart(String id) {
     return new CartClient(entities("cart"), id);

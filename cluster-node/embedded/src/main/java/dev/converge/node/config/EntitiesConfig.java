@@ -20,8 +20,8 @@ import java.util.Optional;
  * @param archive the directory in which rows are archived before compaction; empty to discard them
  * @param plugins the directory of jars with custom entity types; it does not have to exist
  * @param levels the default consistency levels of HTTP requests, by entity type
- * @param crdtTypes which of the types {@code value}, {@code text}, {@code list}, {@code claim} and
- *     {@code ydoc} the node serves
+ * @param crdtTypes which of the types {@code value}, {@code text}, {@code list}, {@code claim},
+ *     {@code ydoc} and {@code lease} the node serves
  */
 public record EntitiesConfig(
     Duration idleTime,
@@ -33,7 +33,7 @@ public record EntitiesConfig(
     Path plugins,
     Map<String, Levels> levels,
     List<String> crdtTypes) {
-  static final List<String> CRDT_TYPES = List.of("value", "text", "list", "claim", "ydoc");
+  static final List<String> CRDT_TYPES = List.of("value", "text", "list", "claim", "ydoc", "lease");
 
   /** Makes immutable copies of the collections. */
   public EntitiesConfig {

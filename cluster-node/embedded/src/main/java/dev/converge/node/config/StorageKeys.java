@@ -70,7 +70,7 @@ final class StorageKeys {
         section.texts(
             "crdt-types",
             EntitiesConfig.CRDT_TYPES::contains,
-            "must be a list of value, text, list, claim, ydoc");
+            "must be a list of value, text, list, claim, ydoc, lease");
     section.finish();
     return new EntitiesConfig(
         idleTime,

@@ -32,7 +32,9 @@ public final class ReplacedTypes {
   private static final int SAMPLE = 100;
 
   private static final List<HostedType<?, ?, ?>> REPLACEABLE =
-      Stream.concat(ReadyMadeTypes.BUILT_IN.stream(), CrdtTypes.all().stream()).toList();
+      Stream.concat(
+              ReadyMadeTypes.BUILT_IN.stream(), CrdtTypes.all(System::currentTimeMillis).stream())
+          .toList();
 
   private ReplacedTypes() {}
 

@@ -19,10 +19,15 @@ class CrdtTypesTest {
                 List.of(
                     new DocumentType("list", policy),
                     new DocumentType("claim", policy),
-                    new DocumentType("ydoc", policy)),
+                    new DocumentType("ydoc", policy),
+                    new DocumentType("lease", policy)),
                 List.of(new DocumentType("text", policy).type()),
                 EntitiesConfig.DEFAULT))
         .hasExactlyElementsOfTypes(
-            DocumentType.class, DocumentType.class, DocumentType.class, ValueType.class);
+            DocumentType.class,
+            DocumentType.class,
+            DocumentType.class,
+            DocumentType.class,
+            ValueType.class);
   }
 }

@@ -8,6 +8,7 @@ import dev.converge.pekko.journal.ReplicaLog;
 import dev.converge.pekko.replication.ReplicaState;
 import dev.converge.pekko.wire.CborRecords;
 import dev.converge.pekko.wire.Keys;
+import dev.converge.pekko.wire.ReplaceableStates;
 import dev.converge.pekko.wire.WireException;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,6 +41,9 @@ public final class LinearizableOptions {
 
   /** The option, as an item in the description of a type. */
   public static final String OPTION = "linearizable";
+
+  /** Part of the description of a type with {@link ReplaceableStates}. */
+  public static final String BUILT_IN = ", built-in";
 
   /** The description of a type that a node lacks. It cannot write those entities either. */
   public static final String NOT_HOSTED = "not hosted";
@@ -115,10 +119,18 @@ public final class LinearizableOptions {
   /** Takes in the descriptions of a member's types, by their names. */
   public synchronized void heard(String member, Map<String, String> descriptions) {
     SortedSet<String> linearizable = new TreeSet<>(descriptions.keySet());
+    linearizable.removeIf(name -> isReplacedHere(name, descriptions.getOrDefault(name, "")));
+    Set<String> hosted = Set.copyOf(linearizable);
     linearizable.removeIf(name -> !isSet(descriptions.getOrDefault(name, "")));
-    members.put(member, new Known(linearizable, Set.copyOf(descriptions.keySet())));
+    members.put(member, new Known(linearizable, hosted));
     disputed = findDisputed();
     store();
+  }
+
+  private boolean isReplacedHere(String name, String description) {
+    EntityType<?, ?, ?> own = types.get(name);
+    return description.contains(BUILT_IN)
+        && (own == null || !(own.states() instanceof ReplaceableStates));
   }
 
   private Set<String> findDisputed() {

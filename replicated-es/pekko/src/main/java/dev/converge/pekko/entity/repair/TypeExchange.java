@@ -11,6 +11,7 @@ import dev.converge.pekko.entity.LinearizableOptions;
 import dev.converge.pekko.replication.PeerRequests;
 import dev.converge.pekko.threads.Scheduler;
 import dev.converge.pekko.wire.CborRecords;
+import dev.converge.pekko.wire.ReplaceableStates;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -107,7 +108,8 @@ final class TypeExchange {
         + (type.upcasters().isEmpty() ? "" : ", upcasters " + type.upcasters().keySet())
         + StoredStates.fingerprints(type)
         + (type.keepsHistory() ? ", keeps history" : "")
-        + (type.isLinearizable() ? ", " + LinearizableOptions.OPTION : "");
+        + (type.isLinearizable() ? ", " + LinearizableOptions.OPTION : "")
+        + (type.states() instanceof ReplaceableStates ? LinearizableOptions.BUILT_IN : "");
   }
 
   /** Adds settings from the node's configuration to the definition of a type. */

@@ -1,0 +1,142 @@
+package dev.converge.client;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * An acquired lease, which is renewed after each fifth of its duration. It counts as lost once four
+ * fifths have passed, on the monotonic clock, since the last successful renewal was sent. The last
+ * fifth allows for the difference between the nodes' clocks. Thread-safe.
+ */
+public final class HeldLease {
+  private static final Logger LOG = LoggerFactory.getLogger(HeldLease.class);
+  private static final Duration RETRY = Duration.ofMillis(100);
+  private static final Future<?> NOTHING = CompletableFuture.completedFuture(true);
+
+  private final LeaseClient client;
+  private final String id;
+  private final long token;
+  private final Duration duration;
+  private final Consumer<Throwable> onLoss;
+
+  // Guarded by this.
+  private long validUntil;
+  private boolean hasEnded;
+  private Future<?> expiry = NOTHING;
+  private Future<?> renewal = NOTHING;
+  private @Nullable Throwable lastFailure;
+
+  HeldLease(
+      LeaseClient client, String id, long token, Duration duration, Consumer<Throwable> onLoss) {
+    this.client = client;
+    this.id = id;
+    this.token = token;
+    this.duration = duration;
+    this.onLoss = onLoss;
+  }
+
+  static Duration interval(Duration duration) {
+    return duration.dividedBy(5);
+  }
+
+  /**
+   * Returns the fencing token, which is greater than that of every earlier holder. Send it with
+   * each write to the protected resource, and reject a write there once a greater one has arrived.
+   */
+  public long token() {
+    return token;
+  }
+
+  /**
+   * Returns whether the lease is still held; once false, it stays false. The process can pause
+   * immediately afterwards, so only the {@link #token} protects a resource.
+   */
+  public synchronized boolean isHeld() {
+    return !hasEnded && System.nanoTime() - validUntil < 0;
+  }
+
+  /**
+   * Stops the renewals and frees the lease, unless it has a new holder. If that fails, the lease
+   * expires by itself.
+   */
+  public CompletionStage<Void> release() {
+    end();
+    return client
+        .run("release", token)
+        .<Void>thenApply(released -> null)
+        .exceptionallyCompose(
+            error ->
+                LeaseClient.isRefusal(error, "lost")
+                    ? CompletableFuture.completedFuture(null)
+                    : CompletableFuture.failedFuture(error));
+  }
+
+  /** Plans the expiry and the next renewal, after a successful command that was sent then. */
+  synchronized void start(long sentAt) {
+    validUntil = sentAt + duration.minus(interval(duration)).toNanos();
+    lastFailure = null;
+    long now = System.nanoTime();
+    expiry.cancel(false);
+    expiry = Later.run(Duration.ofNanos(validUntil - now), this::expire);
+    renewal = Later.run(interval(duration).minusNanos(now - sentAt), this::renew);
+  }
+
+  private void renew() {
+    long sentAt = System.nanoTime();
+    if (isHeld()) {
+      client.run("renew", token).whenComplete((state, error) -> renewed(sentAt, error));
+    }
+  }
+
+  private void renewed(long sentAt, @Nullable Throwable error) {
+    if (error != null && LeaseClient.isRefusal(error, "lost")) {
+      lose(LeaseClient.cause(error));
+      return;
+    }
+    synchronized (this) {
+      if (error == null && isHeld()) {
+        start(sentAt);
+      } else if (error != null && isHeld()) {
+        lastFailure = LeaseClient.cause(error);
+        renewal = Later.run(RETRY, this::renew);
+      }
+    }
+  }
+
+  private void expire() {
+    Throwable why = new TimeoutException("lease '" + id + "' could not be renewed in time");
+    synchronized (this) {
+      if (isHeld()) {
+        return; // it was renewed while this task was starting
+      }
+      why.initCause(lastFailure);
+    }
+    lose(why);
+  }
+
+  private void lose(Throwable why) {
+    if (end()) {
+      try {
+        onLoss.accept(why);
+      } catch (RuntimeException e) {
+        LOG.error("the callback for the loss of lease '{}' failed", id, e);
+      }
+    }
+  }
+
+  /** Returns whether this call has ended the lease. */
+  private synchronized boolean end() {
+    boolean isFirst = !hasEnded;
+    hasEnded = true;
+    expiry.cancel(false);
+    renewal.cancel(false);
+    return isFirst;
+  }
+}
