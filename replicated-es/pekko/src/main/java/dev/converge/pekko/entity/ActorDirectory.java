@@ -306,17 +306,13 @@ final class ActorDirectory {
       }
       CompletableFuture<EntityAnswer<Object>> result = new CompletableFuture<>();
       await(result);
-      runtime
-          .sequencer()
-          .submit(
-              key,
-              request.response,
-              result,
-              attempt -> {
-                Loan loan = new Loan(runtime, key, request, borrower, attempt);
-                loan.start();
-                return loan.response;
-              });
+      QueuedCommand.Execution execution =
+          attempt -> {
+            Loan loan = new Loan(runtime, key, request, borrower, attempt);
+            loan.start();
+            return loan.response;
+          };
+      runtime.sequencer().submit(key, new QueuedCommand(request.response, result, execution));
       return result;
     }
 

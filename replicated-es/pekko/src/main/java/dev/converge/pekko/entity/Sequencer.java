@@ -1,45 +1,82 @@
 package dev.converge.pekko.entity;
 
+import dev.converge.engine.membership.ReplicaSet;
 import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.entity.command.Attempt;
 import dev.converge.pekko.entity.command.WaitingLimit;
+import dev.converge.pekko.entity.memory.EntityKind;
+import dev.converge.pekko.replication.ReplicaState;
+import dev.converge.pekko.threads.Scheduler;
 import dev.converge.pekko.wire.Keys;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The queues of a partition's linearizable commands. Each entity runs one {@link Turn} at a time,
  * which keeps the order of a sender's commands although some run again. It also limits what an
- * unreachable member costs to one undecided execution for each entity. Thread-safe.
+ * unreachable member costs to one undecided turn for each entity. Between two turns, it lets the
+ * {@link Rivals} go first, and waits briefly for the callers that have just got a response.
+ * Thread-safe.
  */
 final class Sequencer {
   /** The most entities with an undecided command, each of which keeps a state in memory. */
   private static final int MAX_LANES = 10_000;
+
+  /** The most commands of a turn. */
+  private static final int MAX_GROUP = 256;
+
+  /** The longest wait for further commands, which is otherwise an eighth of the last round. */
+  private static final Duration MAX_PAUSE = Duration.ofMillis(20);
 
   private final EntityRuntime runtime;
 
   /** Changed under the lock. */
   private final Map<String, Lane> lanes = new ConcurrentHashMap<>();
 
-  /** The commands of one entity. */
+  private final Set<String> warned = ConcurrentHashMap.newKeySet();
+
+  /** The commands of one entity. The sequencer guards the private fields. */
   static final class Lane {
-    /** The first one is running. Guarded by the sequencer. */
-    private final Deque<Turn> turns = new ArrayDeque<>(2);
+    private final Deque<QueuedCommand> waiting = new ArrayDeque<>(2);
+    private @Nullable Turn turn;
+    private Turn.@Nullable End last;
+    private boolean isYielding;
+
+    /** The number of commands for which the next turn waits. */
+    private int gathers;
 
     /** Counts the entity's committed rows. */
     final AtomicInteger rows = new AtomicInteger();
 
     /** The own LSN after which events stay in memory, so that their decisions are at hand. */
     volatile long holdBehind = Long.MAX_VALUE;
+
+    private List<QueuedCommand> running() {
+      return turn == null ? List.of() : turn.commands();
+    }
+
+    private int size() {
+      return waiting.size() + running().size();
+    }
+
+    @SuppressWarnings("ReferenceEquality") // a later turn may have an equal end
+    private void stopGathering(Turn.End after) {
+      gathers = last == after ? 0 : gathers;
+    }
   }
 
   Sequencer(EntityRuntime runtime) {
@@ -61,7 +98,7 @@ final class Sequencer {
     if (write.request().attempt() != null || !handles(key)) {
       return false;
     }
-    submit(key, write.response(), write.response(), attempt -> give(key, write, attempt));
+    submit(key, new QueuedCommand(write.response(), write.response(), it -> give(key, write, it)));
     return true;
   }
 
@@ -80,35 +117,39 @@ final class Sequencer {
     return response;
   }
 
-  /**
-   * Queues a command.
-   *
-   * @param caller is done once nobody waits for the command, which then does not run again
-   * @param result gets the final outcome
-   */
-  void submit(
-      String key,
-      CompletableFuture<?> caller,
-      CompletableFuture<EntityAnswer<Object>> result,
-      Turn.Execution execution) {
+  /** Queues a command. */
+  void submit(String key, QueuedCommand command) {
+    warnOfOutages(Keys.typeOf(key));
     Turn turn;
-    boolean isFirst;
     try {
       synchronized (this) {
         Lane lane = laneOf(key);
-        turn = new Turn(runtime, key, lane, caller, result, execution, () -> finished(key, lane));
-        isFirst = lane.turns.isEmpty();
-        lane.turns.add(turn);
-        if (!isFirst) {
-          result.exceptionally(timeout -> withdraw(lane, turn));
+        lane.waiting.add(command);
+        turn = nextTurn(key, lane);
+        if (turn == null) {
+          command.result.exceptionally(timeout -> withdraw(lane, command));
         }
       }
     } catch (EntityUnavailableException e) {
-      result.completeExceptionally(e);
+      command.result.completeExceptionally(e);
       return;
     }
-    if (isFirst) {
+    if (turn != null) {
       turn.start();
+    }
+  }
+
+  /** Waits for a type's first command, because every node has the type {@code lease}. */
+  private void warnOfOutages(String type) {
+    ReplicaState replicas = runtime.parts().replicas();
+    ReplicaSet set = replicas.suspendsMembers() || warned.contains(type) ? null : replicas.set();
+    if (set != null && set.voters().size() > 1 && warned.add(type)) {
+      EntityKind.warn(
+          Objects.requireNonNull(runtime.types().get(type)),
+          runtime.handlerChecks(type),
+          "it is linearizable, so while any node is down, even for an orderly restart, its commands"
+              + " time out on all nodes; run at least three nodes, and set"
+              + " converge.replicas.suspend-after = 2s on each");
     }
   }
 
@@ -120,27 +161,67 @@ final class Sequencer {
               + " linearizable commands are already waiting on this node; retry later, and check"
               + " that all replicas are reachable",
           null);
-    } else if (lane != null && lane.turns.size() > runtime.directory().maxWaiting) {
+    } else if (lane != null && lane.size() > runtime.directory().maxWaiting) {
       throw WaitingLimit.exceeded(key);
     }
     return lanes.computeIfAbsent(key, entity -> new Lane());
   }
 
-  private synchronized @Nullable EntityAnswer<Object> withdraw(Lane lane, Turn turn) {
-    if (lane.turns.peek() != turn) {
-      lane.turns.remove(turn);
-    }
+  private synchronized @Nullable EntityAnswer<Object> withdraw(Lane lane, QueuedCommand command) {
+    lane.waiting.remove(command);
     return null;
   }
 
-  private void finished(String key, Lane lane) {
+  /** Creates the lane's next turn if one is due, or removes an idle lane. Needs the lock. */
+  private @Nullable Turn nextTurn(String key, Lane lane) {
+    if (lane.turn != null || lane.isYielding || lane.waiting.size() < lane.gathers) {
+      return null;
+    } else if (lane.waiting.isEmpty()) {
+      lanes.remove(key, lane);
+      return null;
+    }
+    List<QueuedCommand> group = new ArrayList<>(List.of(lane.waiting.remove()));
+    while (group.size() < MAX_GROUP
+        && !group.get(0).isOfActor()
+        && !lane.waiting.isEmpty()
+        && !lane.waiting.element().isOfActor()) {
+      group.add(lane.waiting.remove());
+    }
+    lane.turn = new Turn(runtime, key, lane, group, end -> ended(key, lane, end));
+    return lane.turn;
+  }
+
+  private void ended(String key, Lane lane, Turn.End end) {
+    // Without this pause, the callers would form two groups, of which each waits for the other.
+    Duration pause = Duration.ofNanos(Math.min(end.round().toNanos() / 8, MAX_PAUSE.toNanos()));
+    boolean gathers = end.callers() > 1 && pause.toMillis() > 0;
+    boolean yields = !end.rivals().nodes().isEmpty();
+    resume(
+        key,
+        lane,
+        () -> {
+          lane.turn = null;
+          lane.last = end;
+          lane.isYielding = yields;
+          lane.gathers = gathers ? Math.min(end.callers(), MAX_GROUP) : 0;
+        });
+    if (gathers) {
+      Scheduler.on(runtime.executor())
+          .later(pause, () -> resume(key, lane, () -> lane.stopGathering(end)));
+    }
+    if (yields) {
+      end.rivals()
+          .await(runtime, key, end.round())
+          .whenComplete((done, timeout) -> resume(key, lane, () -> lane.isYielding = false));
+    }
+  }
+
+  /** Changes a lane, and starts the turn that is then due. */
+  private void resume(String key, Lane lane, Runnable change) {
     Turn next;
     synchronized (this) {
-      lane.turns.remove();
-      next = lane.turns.peek();
-      if (next == null) {
-        lanes.remove(key);
-      }
+      change.run();
+      next = nextTurn(key, lane);
     }
     if (next != null) {
       runtime.executor().execute(next::start);
@@ -150,7 +231,7 @@ final class Sequencer {
   /** Returns the number of an entity's commands that run or wait. */
   synchronized int waiting(String key) {
     Lane lane = lanes.get(key);
-    return lane == null ? 0 : lane.turns.size();
+    return lane == null ? 0 : lane.size();
   }
 
   /** Signals a committed row, before any final time that depends on it takes effect. */
@@ -169,10 +250,13 @@ final class Sequencer {
 
   /** Fails all commands, once the entities have stopped. */
   void close() {
-    List<Turn> all = new ArrayList<>();
+    Map<String, List<QueuedCommand>> all = new HashMap<>();
     synchronized (this) {
-      lanes.values().forEach(lane -> all.addAll(lane.turns));
+      lanes.forEach(
+          (key, lane) ->
+              all.put(key, Stream.concat(lane.running().stream(), lane.waiting.stream()).toList()));
     }
-    all.forEach(turn -> turn.abort("the replica has stopped"));
+    all.forEach(
+        (key, commands) -> commands.forEach(it -> it.abort(key, "the replica has stopped")));
   }
 }

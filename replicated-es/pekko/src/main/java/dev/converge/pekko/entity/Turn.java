@@ -6,7 +6,9 @@ import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityErasedException;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.EntityUnavailableException;
+import dev.converge.pekko.entity.Round.Run;
 import dev.converge.pekko.entity.command.Attempt;
+import dev.converge.pekko.entity.command.LiveEntity;
 import dev.converge.pekko.entity.command.WriteProgress;
 import dev.converge.pekko.threads.Backoff;
 import dev.converge.pekko.threads.Failures;
@@ -14,84 +16,82 @@ import dev.converge.pekko.threads.Scheduler;
 import dev.converge.pekko.wire.Forms;
 import dev.converge.pekko.wire.Keys;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * One linearizable command, from its first attempt to its final outcome. Its steps follow each
- * other, on any thread. The argument is rule 15 of replicated-es/PROOFS.md.
+ * The linearizable commands that were waiting for an entity, from their first attempt to their
+ * final outcomes. They run in order, as one {@link Round}, and share the wait for finality. The
+ * steps follow each other, on any thread. The argument is rule 15 of replicated-es/PROOFS.md.
  *
  * <table>
- * <caption>What follows an attempt</caption>
- * <tr><th>it has</th><th>waits for</th><th>counts if</th></tr>
- * <tr><td>events</td><td>their finality</td><td>they are applied</td></tr>
- * <tr><td>no events, or a refusal</td><td>one barrier, and the finality of what it saw</td>
+ * <caption>What follows a round</caption>
+ * <tr><th>it has</th><th>waits for</th><th>an attempt counts if</th></tr>
+ * <tr><td>events</td><td>their finality</td><td>{@linkplain Round#confirmedBy applied events
+ * confirm it}</td></tr>
+ * <tr><td>no events</td><td>one barrier, and the finality of what it saw</td>
  * <td>it saw that final state</td></tr>
  * <tr><td>met an erasure</td><td>its finality</td><td>always</td></tr>
  * </table>
  *
- * <p>Otherwise the command runs again. An attempt with events is awaited even after its caller's
+ * <p>The other commands run again. An attempt with events is awaited even after its caller's
  * timeout, so that its side effects run if it is applied.
  */
 final class Turn {
+  private static final Logger LOG = LoggerFactory.getLogger(Turn.class);
   private static final Backoff PAUSE_MILLIS = new Backoff(4, 1_000);
 
-  /** Runs a command once. */
-  interface Execution {
-    /** Returns the entity's response. Cancelling it releases the entity. */
-    CompletableFuture<EntityAnswer<Object>> start(Attempt attempt);
-  }
+  /**
+   * What the next turn needs to know of this one.
+   *
+   * @param round the duration of the last round
+   * @param callers the commands that ran or waited just before the last responses
+   */
+  record End(Duration round, int callers, Rivals rivals) {}
 
   private final EntityRuntime runtime;
   private final String key;
   private final Sequencer.Lane lane;
-  private final CompletableFuture<?> caller;
-  private final CompletableFuture<EntityAnswer<Object>> result;
-  private final Execution execution;
-  private final Runnable onEnd;
+  private final List<QueuedCommand> commands;
+  private final Consumer<End> onEnd;
   private boolean hasPassedBarrier;
   private long pauseMillis;
-  private volatile @Nullable CompletableFuture<?> running;
+  private long startedAt;
+  private Duration lastRound = Duration.ZERO;
+  private int callers;
+  private Rivals rivals = Rivals.NONE;
 
-  /**
-   * An attempt with its tentative outcome.
-   *
-   * @param rows the lane's count of rows if none but the attempt's own have followed its start
-   */
-  private record Ran(
-      Attempt attempt,
-      int rows,
-      @Nullable EntityAnswer<Object> answer,
-      @Nullable Throwable error) {}
-
+  /** Creates a turn, which calls {@code onEnd} once all its commands have ended. */
   Turn(
       EntityRuntime runtime,
       String key,
       Sequencer.Lane lane,
-      CompletableFuture<?> caller,
-      CompletableFuture<EntityAnswer<Object>> result,
-      Execution execution,
-      Runnable onEnd) {
+      List<QueuedCommand> commands,
+      Consumer<End> onEnd) {
     this.runtime = runtime;
     this.key = key;
     this.lane = lane;
-    this.caller = caller;
-    this.result = result;
-    this.execution = execution;
+    this.commands = commands;
     this.onEnd = onEnd;
   }
 
+  List<QueuedCommand> commands() {
+    return commands;
+  }
+
   void start() {
-    if (caller != result) {
-      // An actor that stops cancels its command, and must not keep the entity.
-      result.whenComplete((answer, error) -> cancelRunning());
-    }
-    if (runtime.level() >= Forms.LINEARIZABLE || caller.isDone()) {
+    if (runtime.level() >= Forms.LINEARIZABLE || open().isEmpty()) {
       attempt();
       return;
     }
@@ -107,58 +107,99 @@ final class Turn {
             });
   }
 
-  private void cancelRunning() {
-    CompletableFuture<?> now = running;
-    if (now != null && result.isCancelled()) {
-      now.cancel(false);
-    }
+  private List<QueuedCommand> open() {
+    List<QueuedCommand> open = new ArrayList<>(commands);
+    open.removeIf(QueuedCommand::endIfAbandoned);
+    return open;
   }
 
+  /** Runs the commands that have not ended, or ends the turn. */
   private void attempt() {
-    String refusal = runtime.parts().replicas().refusesWrites();
-    if (caller.isDone() || result.isDone()) {
-      result.cancel(false);
-      onEnd.run();
-      return;
+    List<QueuedCommand> open = open();
+    String refusal = open.isEmpty() ? null : runtime.parts().replicas().refusesWrites();
+    if (open.isEmpty()) {
+      onEnd.accept(new End(lastRound, callers, rivals));
     } else if (refusal != null) {
       fail(new EntityUnavailableException(refusal, null));
-      return;
     } else if (!runtime.options().areKnown(Keys.typeOf(key))) {
       pauseMillis = PAUSE_MILLIS.after(pauseMillis);
       Scheduler.on(runtime.executor()).later(Duration.ofMillis(pauseMillis), this::attempt);
-      return;
+    } else {
+      run(open);
     }
-    int rows = lane.rows.get();
-    lane.holdBehind = runtime.log().held().get(runtime.self());
-    Attempt attempt = new Attempt(caller);
-    CompletableFuture<EntityAnswer<Object>> response = execution.start(attempt);
-    running = response;
-    cancelRunning();
-    response.whenComplete(
-        (answer, error) -> {
-          Throwable cause = error == null ? null : Failures.cause(error);
-          if (cause instanceof EntityErasedException erased) {
-            confirm(erased);
-          } else if (cause == null
-              || (attempt.isRefused() && !(cause instanceof EntityUnavailableException))) {
-            confirm(new Ran(attempt, rows + attempt.events(), answer, cause));
-          } else {
-            fail(cause);
-          }
-        });
   }
 
-  private void confirm(Ran ran) {
-    if (ran.attempt.events() > 0 || hasPassedBarrier) {
-      then(runtime.awaitFinal(ran.attempt.time(), null), reached -> judge(ran));
+  private void run(List<QueuedCommand> open) {
+    startedAt = System.nanoTime();
+    rivals = Rivals.NONE;
+    int rows = lane.rows.get();
+    lane.holdBehind = runtime.log().held().get(runtime.self());
+    List<CompletableFuture<Run>> runs = new ArrayList<>(open.size());
+    Attempt previous = null;
+    for (QueuedCommand command : open) {
+      Attempt attempt = new Attempt(command.caller, previous);
+      runs.add(
+          command.run(attempt).handle((answer, error) -> ran(command, attempt, answer, error)));
+      previous = attempt;
+    }
+    CompletableFuture.allOf(runs.toArray(CompletableFuture[]::new))
+        .thenRun(() -> confirm(runs.stream().map(CompletableFuture::join).toList(), rows));
+  }
+
+  /** Records an attempt's response, and fails its command if the entity has not decided it. */
+  private static Run ran(
+      QueuedCommand command,
+      Attempt attempt,
+      @Nullable EntityAnswer<Object> answer,
+      @Nullable Throwable error) {
+    Run run = new Run(command, attempt, answer, error == null ? null : Failures.cause(error));
+    Throwable cause = run.refusal();
+    if (cause != null
+        && !isDecided(run)
+        && !attempt.isDeferred()
+        && !(cause instanceof EntityErasedException)) {
+      command.result.completeExceptionally(cause);
+    }
+    return run;
+  }
+
+  private static boolean isDecided(Run run) {
+    Throwable cause = run.refusal();
+    return cause == null
+        || (run.attempt().isRefused()
+            && !(cause instanceof EntityUnavailableException)
+            && !(cause instanceof EntityErasedException));
+  }
+
+  private void confirm(List<Run> runs, int rows) {
+    List<Run> decided = runs.stream().filter(Turn::isDecided).toList();
+    if (!decided.isEmpty()) {
+      confirm(new Round(decided, rows));
       return;
     }
+    for (Run run : runs) {
+      if (run.refusal() instanceof EntityErasedException erased) {
+        confirm(erased);
+        return;
+      }
+    }
+    attempt();
+  }
+
+  private void confirm(Round round) {
+    if (hasPassedBarrier || !round.firstEvents().isEmpty()) {
+      then(runtime.awaitFinal(round.time(), null), reached -> judge(round));
+      return;
+    }
+    var allCallers =
+        CompletableFuture.allOf(
+            commands.stream().map(it -> it.caller).toArray(CompletableFuture[]::new));
     then(
-        FinalReads.barrier(runtime, caller, obstacle -> {}),
+        FinalReads.barrier(runtime, allCallers, obstacle -> {}),
         passed -> {
           hasPassedBarrier = true;
-          if (isUndisturbed(ran)) {
-            confirm(ran);
+          if (isUndisturbed(round)) {
+            confirm(round);
           } else {
             attempt();
           }
@@ -169,73 +210,89 @@ final class Turn {
     then(FinalReads.awaitFinal(runtime, key, erased, null), reached -> fail(erased));
   }
 
-  /** Returns whether the entity has no event that the attempt has not seen or written. */
-  private boolean isUndisturbed(Ran ran) {
-    return lane.rows.get() == ran.rows;
+  /** Returns whether the entity has no event that the round has not seen or written. */
+  private boolean isUndisturbed(Round round) {
+    return lane.rows.get() == round.rowsAfter();
   }
 
-  private void judge(Ran ran) {
-    if (isUndisturbed(ran)) {
-      respond(ran);
+  private void judge(Round round) {
+    if (isUndisturbed(round)) {
+      respond(round.runs());
     } else {
-      then(counts(ran), counts -> proceed(ran, counts));
+      then(counting(round), this::respond);
     }
   }
 
-  private void proceed(Ran ran, boolean counts) {
-    if (counts) {
-      respond(ran);
-    } else {
-      attempt();
-    }
-  }
-
-  private CompletionStage<Boolean> counts(Ran ran) {
-    Attempt attempt = ran.attempt;
-    Duration limit = runtime.settings().askTimeout();
-    if (attempt.events() == 0) {
-      return FinalReads.await(
-          runtime,
-          key,
-          live -> live.isFinal(attempt.time()) ? attempt.sawFinalState(live) : null,
-          limit);
-    }
-    Dot first = Objects.requireNonNull(ran.answer).written().get(0);
+  /** Returns the attempts that count, once the entity knows the round as final. */
+  private CompletionStage<List<Run>> counting(Round round) {
     return FinalReads.await(
-            runtime, key, live -> live.isFinal(attempt.time()) ? live.event(first) : null, limit)
+            runtime,
+            key,
+            live -> live.isFinal(round.time()) ? counting(round, live) : null,
+            runtime.settings().askTimeout())
         .thenCompose(
-            event ->
-                event.isPresent()
-                    ? CompletableFuture.completedFuture(event.get().effect().isPresent())
-                    : isAppliedInJournal(first));
+            known ->
+                known.isPresent()
+                    ? CompletableFuture.completedFuture(known.get())
+                    : countingInJournal(round));
   }
 
-  /** Looks up an event that has left memory, because its entity was evicted. */
-  private CompletionStage<Boolean> isAppliedInJournal(Dot event) {
+  /** Returns empty if an event has left memory, because its entity was evicted. */
+  private Optional<List<Run>> counting(Round round, LiveEntity<?, ?, ?> live) {
+    List<Dot> events = round.firstEvents();
+    if (events.isEmpty()) {
+      return Optional.of(
+          round.runs().stream().filter(it -> it.attempt().sawFinalState(live)).toList());
+    }
+    rivals = Rivals.of(live, runtime.self(), round.first().seen());
+    Set<Dot> applied = new HashSet<>();
+    for (Dot event : events) {
+      Folded<?> outcome = live.event(event).orElse(null);
+      if (outcome == null) {
+        return Optional.empty();
+      }
+      outcome.effect().ifPresent(effect -> applied.add(event));
+    }
+    return Optional.of(round.confirmedBy(applied));
+  }
+
+  private CompletionStage<List<Run>> countingInJournal(Round round) {
     EntityType<?, ?, ?> type = Objects.requireNonNull(runtime.types().get(Keys.typeOf(key)));
     return new Outcomes(runtime)
-        .of(type, key, List.of(event))
+        .of(type, key, round.firstEvents())
         .thenApply(
             found -> {
-              Folded<?> outcome = found.outcomes().get(event);
-              if (outcome == null) {
-                throw new EntityUnavailableException("its event is no longer stored", null);
+              Set<Dot> applied = new HashSet<>();
+              for (Dot event : round.firstEvents()) {
+                Folded<?> outcome = found.outcomes().get(event);
+                if (outcome == null) {
+                  throw new EntityUnavailableException("its event is no longer stored", null);
+                }
+                outcome.effect().ifPresent(effect -> applied.add(event));
               }
-              return outcome.effect().isPresent();
+              return round.confirmedBy(applied);
             });
   }
 
-  private void respond(Ran ran) {
-    if (ran.answer == null) {
-      fail(Objects.requireNonNull(ran.error));
+  private void respond(List<Run> counting) {
+    lastRound = Duration.ofNanos(System.nanoTime() - startedAt);
+    callers = runtime.sequencer().waiting(key);
+    counting.forEach(this::respond);
+    attempt();
+  }
+
+  private void respond(Run run) {
+    EntityAnswer<Object> answer = run.answer();
+    if (answer == null) {
+      run.command().result.completeExceptionally(Objects.requireNonNull(run.refusal()));
       return;
     }
     try {
-      ran.attempt.runSideEffects();
-    } finally {
-      result.complete(FinalWrite.with(ran.answer, true, null));
-      onEnd.run();
+      run.attempt().runSideEffects();
+    } catch (Throwable e) {
+      LOG.warn("a side effect of a command to {} failed", Keys.shown(key), e);
     }
+    run.command().result.complete(FinalWrite.with(answer, true, null));
   }
 
   /** Continues off the threads of the journal and the replication, which user code must not use. */
@@ -248,25 +305,19 @@ final class Turn {
             confirm(erased);
           } else {
             Throwable cause = Failures.cause(error);
-            abort(
+            String why =
                 cause instanceof TimeoutException
                     ? "the entity did not respond"
-                    : WriteProgress.reason(cause));
-            onEnd.run();
+                    : WriteProgress.reason(cause);
+            commands.forEach(it -> it.abort(key, why));
+            attempt();
           }
         },
         runtime.executor());
   }
 
-  /** Fails a command without a decision. A waiting one then ends when it starts. */
-  void abort(String why) {
-    result.completeExceptionally(
-        new EntityUnavailableException(
-            "the command to %s was not decided (%s)".formatted(Keys.shown(key), why), null));
-  }
-
   private void fail(Throwable why) {
-    result.completeExceptionally(why);
-    onEnd.run();
+    commands.forEach(it -> it.result.completeExceptionally(why));
+    attempt();
   }
 }

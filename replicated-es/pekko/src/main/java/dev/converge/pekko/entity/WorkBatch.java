@@ -155,22 +155,23 @@ final class WorkBatch<C, E, S> {
 
   private void write(EntityMsg.Write write, Supplier<CommandResult<S>> decide) {
     Attempt attempt = write.request().attempt();
-    if ((attempt != null && attempt.isAbandoned()) || !write.progress().beginDeciding()) {
+    if ((attempt != null && !attempt.begin(live)) || !write.progress().beginDeciding()) {
       write.response().cancel(false);
       return;
-    } else if (attempt != null) {
-      attempt.begin(live);
     }
     CommandResult<S> decided;
     try {
       decided = decide.get();
     } catch (RefoldNeededException e) {
       write.progress().undo();
+      if (attempt != null) {
+        attempt.interrupted();
+      }
       throw e;
     } catch (Throwable e) {
       write.progress().undo();
       if (attempt != null) {
-        attempt.refused();
+        attempt.refused(live);
       }
       fail(write, failureOf(key, e));
       return;
