@@ -78,7 +78,7 @@ public record TypeWiring(
     served.forEach(HostedType::commands); // those of an actor type are derived only now
     features.addServedTypes(served);
     List<HostedType<?, ?, ?>> hosted =
-        CrdtTypes.addedTo(served, setup.ownTypes(), config.entities(), setup.wallMillis());
+        CrdtTypes.addedTo(served, setup.ownTypes(), config.entities());
     features.startRules(
         hosted, maxLag -> watchLag(partitions, maxLag, setup.wallMillis(), lifetime));
     List<EntityType<?, ?, ?>> all = new ArrayList<>(setup.ownTypes());

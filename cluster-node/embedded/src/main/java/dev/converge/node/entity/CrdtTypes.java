@@ -7,23 +7,17 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.LongSupplier;
 
 /**
- * The types {@code value}, {@code text}, {@code list}, {@code claim}, {@code ydoc} and {@code
- * lease}, which yield their names to users' types.
+ * The types {@code value}, {@code text}, {@code list}, {@code claim} and {@code ydoc}, which yield
+ * their names to users' types.
  */
 public final class CrdtTypes {
   private CrdtTypes() {}
 
-  static List<HostedType<?, ?, ?>> all(LongSupplier wallMillis) {
+  static List<HostedType<?, ?, ?>> all() {
     return List.of(
-        new ValueType(),
-        new TextType(),
-        new ListType(),
-        new ClaimType(),
-        new YDocType(),
-        new LeaseType(wallMillis));
+        new ValueType(), new TextType(), new ListType(), new ClaimType(), new YDocType());
   }
 
   /**
@@ -35,20 +29,11 @@ public final class CrdtTypes {
       List<HostedType<?, ?, ?>> hosted,
       Collection<? extends EntityType<?, ?, ?>> unserved,
       EntitiesConfig config) {
-    return addedTo(hosted, unserved, config, System::currentTimeMillis);
-  }
-
-  /** Works like the other overload, for a node with this clock. */
-  public static List<HostedType<?, ?, ?>> addedTo(
-      List<HostedType<?, ?, ?>> hosted,
-      Collection<? extends EntityType<?, ?, ?>> unserved,
-      EntitiesConfig config,
-      LongSupplier wallMillis) {
     Set<String> free = new TreeSet<>(config.crdtTypes());
     hosted.forEach(type -> free.remove(type.type().name()));
     unserved.forEach(type -> free.remove(type.name()));
     List<HostedType<?, ?, ?>> all = new ArrayList<>(hosted);
-    for (HostedType<?, ?, ?> type : all(wallMillis)) {
+    for (HostedType<?, ?, ?> type : all()) {
       if (free.contains(type.type().name())) {
         all.add(type);
       }

@@ -32,9 +32,7 @@ public final class ReplacedTypes {
   private static final int SAMPLE = 100;
 
   private static final List<HostedType<?, ?, ?>> REPLACEABLE =
-      Stream.concat(
-              ReadyMadeTypes.BUILT_IN.stream(), CrdtTypes.all(System::currentTimeMillis).stream())
-          .toList();
+      Stream.concat(ReadyMadeTypes.BUILT_IN.stream(), CrdtTypes.all().stream()).toList();
 
   private ReplacedTypes() {}
 
