@@ -3,12 +3,12 @@
 //
 //   node benchmarks/distance/levels.mjs [ROUND_TRIP_MS [REQUESTS]]    80 and 20 by default
 import assert from 'node:assert/strict';
-import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { folder, freePorts, request, run, start, stopAll } from '../documents/servers.mjs';
+import { request, run, stopAll } from '../documents/servers.mjs';
 import { fieldsOf, writeConverge } from '../documents/workload.mjs';
 import { startNodes } from '../partitions/nodes.mjs';
 import { median } from '../statistics.mjs';
+import { base64, leaderOf, startEtcd } from './etcd.mjs';
 import { Links } from './links.mjs';
 
 const [roundTrip = 80, requests = 20] = process.argv.slice(2).map(Number);
@@ -19,7 +19,6 @@ const AFTERMATH_MILLIS = 1000;
 const BULK = 1000;
 
 const post = (url, body) => request('POST', url, JSON.stringify(body));
-const base64 = (text) => Buffer.from(text).toString('base64');
 let next = 0;
 
 function convergeRows([first, second]) {
@@ -45,41 +44,6 @@ function convergeRows([first, second]) {
     'Store: majority write': (n) => set('majority', n),
     'Store: majority read': () => request('GET', `${first.url}/v1/data/k0?read=majority`),
   };
-}
-
-async function startEtcd(links) {
-  const port = await freePorts(9);
-  const at = (number) => `http://127.0.0.1:${number}`;
-  const members = [];
-  for (let i = 0; i < 3; i++) {
-    await links.relay(port + 6 + i, port + 3 + i);
-    members.push({ name: `etcd-${i + 1}`, url: at(port + i), listen: at(port + 3 + i), relay: at(port + 6 + i) });
-  }
-  const cluster = members.map(({ name, relay }) => `${name}=${relay}`).join();
-  await Promise.all(
-    members.map(({ name, url, listen, relay }) => {
-      const options = {
-        name,
-        'data-dir': path.join(folder, name),
-        'initial-cluster': cluster,
-        'listen-client-urls': url,
-        'advertise-client-urls': url,
-        'listen-peer-urls': listen,
-        'initial-advertise-peer-urls': relay,
-      };
-      const args = Object.entries(options).map(([option, value]) => `--${option}=${value}`);
-      return start(name, 'etcd', args, {}, () => request('GET', `${url}/health`));
-    }),
-  );
-  return members;
-}
-
-async function leaderOf(members) {
-  for (const member of members) {
-    const status = JSON.parse(await post(`${member.url}/v3/maintenance/status`, {}));
-    if (status.leader === status.header.member_id) return member;
-  }
-  throw new Error('etcd has no leader');
 }
 
 function etcdRows(leader, follower) {
