@@ -76,6 +76,7 @@ for (const transport of TRANSPORTS) {
       await atNode('counter', at, { command: 'increment', by: 10 });
       await eventually(() => [counter.view().value, counter.view().pending], [{ value: 16 }, 0]);
       assert.deepEqual([await counter.read(), client.status.transport], [{ value: 16 }, transport]);
+      assert.deepEqual(await counter.read({ linearizable: true }), { value: 16 });
       proxy.cut();
       await eventually(() => client.status.code, 'offline');
     });

@@ -101,6 +101,8 @@ test('a watched entity that is reassigned becomes empty, and comes back', async 
   const { value, isLoaded, code } = mine.view();
   assert.deepEqual([value, isLoaded, code, removed.length], [{ tags: [] }, true, undefined, 1]);
   assert.deepEqual(await world.until(mine.read()), { tags: [] });
+  // Like a node of 0.6.0, this gateway ignores the flag.
+  await assert.rejects(world.until(mine.read({ linearizable: true })), { code: 'unavailable', message: /upgrade/ });
   cluster.groups = ['a', 'b', 'c'];
   await world.pass(1000);
   assert.deepEqual(tagsOf(client, 'mine'), ['secret']);

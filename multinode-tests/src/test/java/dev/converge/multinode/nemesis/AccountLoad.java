@@ -48,7 +48,7 @@ final class AccountLoad {
   private volatile boolean isStopping;
 
   /**
-   * Starts two clients for each node.
+   * Starts four clients for each node, so that commands often wait for each other.
    *
    * @param isForwarded whether a request may still be on its way to its host after a 503
    */
@@ -56,7 +56,7 @@ final class AccountLoad {
     this.group = group;
     this.isForwarded = isForwarded;
     IntStream.range(0, ACCOUNTS).forEach(it -> histories.add(new ConcurrentLinkedQueue<>()));
-    for (int i = 0; i < 2 * group.names().size(); i++) {
+    for (int i = 0; i < 4 * group.names().size(); i++) {
       int client = i;
       clients.add(
           CompletableFuture.runAsync(

@@ -11,7 +11,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The histories of linearizable accounts on real processes, under faults. */
+/** The histories of linearizable accounts and of a lease on real processes, under faults. */
 @Tag("integration")
 class LinearizableNemesisTest {
   static final long SEED = Long.getLong("converge.seed", 1);
@@ -33,17 +33,19 @@ class LinearizableNemesisTest {
     try (MultiNode group =
             MultiNode.start(
                 Layout.of("linearizable", names, ConvergeTestNode.class, output)
-                    .withConfig("test.accounts = on, converge.replicas.suspend-after = 10s")
+                    .withConfig("test.accounts = on, converge.replicas.suspend-after = 2s")
                     .withProxies());
         Recorder recorder = new Recorder(output.resolve("faults.jsonl"))) {
       group.setClock("node-1", Duration.ofMillis(-1_500));
       group.setClock("node-2", Duration.ofMillis(1_500));
       AccountLoad load = new AccountLoad(group, SEED, false);
+      LeaseLoad leases = new LeaseLoad(group, SEED);
       load.awaitProgress(names);
       new Nemesis(new NodeFaults(group, null), recorder, SEED).run(TIME);
       load.awaitProgress(names);
       outage(group, load, names.subList(0, nodes / 2), false);
       outage(group, load, names.subList(nodes - nodes / 2, nodes), true);
+      leases.check();
       load.check();
     }
   }

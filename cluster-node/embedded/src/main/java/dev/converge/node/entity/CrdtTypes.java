@@ -9,15 +9,20 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The types {@code value}, {@code text}, {@code list}, {@code claim} and {@code ydoc}, which yield
- * their names to users' types.
+ * The types {@code value}, {@code text}, {@code list}, {@code claim}, {@code ydoc} and {@code
+ * lease}, which yield their names to users' types.
  */
 public final class CrdtTypes {
   private CrdtTypes() {}
 
   static List<HostedType<?, ?, ?>> all() {
     return List.of(
-        new ValueType(), new TextType(), new ListType(), new ClaimType(), new YDocType());
+        new ValueType(),
+        new TextType(),
+        new ListType(),
+        new ClaimType(),
+        new YDocType(),
+        new LeaseType());
   }
 
   /**

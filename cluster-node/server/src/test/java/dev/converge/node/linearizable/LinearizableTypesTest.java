@@ -11,6 +11,7 @@ import dev.converge.client.ConvergeClient;
 import dev.converge.client.Read;
 import dev.converge.edge.client.EdgeClient;
 import dev.converge.edge.client.EdgeConfig;
+import dev.converge.edge.client.OfflineException;
 import dev.converge.edge.client.Written;
 import dev.converge.engine.event.OriginId;
 import dev.converge.engine.fold.Folded;
@@ -385,6 +386,61 @@ class LinearizableTypesTest {
       done(written.verdict());
       assertThat(json(http(2, path + "?read=linearizable", "")).at("/state/fields/count").asInt())
           .isEqualTo(12);
+    }
+  }
+
+  @Test
+  void aDevicesLinearizableReadNeverShowsAnUndecidedAttempt(@TempDir File folder) {
+    String path = "/v1/entities/stock/cocoa";
+    String patch = "{\"command\": \"patch\", \"fields\": {\"count\": %d}}";
+    var level = dev.converge.edge.client.ReadLevel.linearizable();
+    EdgeConfig config = EdgeConfig.in(folder).documents("stock").gateway(cluster.uri(3).toString());
+    try (EdgeClient phone = EdgeClient.open(config)) {
+      var document = phone.document("stock", "cocoa");
+      assertThat(done(document.read(level)).value().path("fields")).isEmpty();
+      for (int count = 1; count <= 5; count++) {
+        json(http(1, path, patch.formatted(count)));
+        assertThat(done(document.read(level)).value().at("/fields/count").asInt()).isEqualTo(count);
+      }
+
+      cluster.partition(3);
+      assertThat(http(1, path + "?timeout=500ms", patch.formatted(6)).statusCode()).isEqualTo(503);
+      // The clock of node 3 is slow, so its attempt could win without this pause in event time.
+      long later = System.currentTimeMillis() + 1_600;
+      await("a later time").until(() -> System.currentTimeMillis() > later);
+      assertThat(http(3, path + "?timeout=500ms", patch.formatted(7)).statusCode()).isEqualTo(503);
+      await("the attempt").until(() -> document.view().value().at("/fields/count").asInt() == 7);
+      var during = document.read(level);
+      assertThatThrownBy(() -> done(during)).hasCauseInstanceOf(OfflineException.class);
+
+      cluster.heal();
+      var after =
+          await("a read").ignoreExceptions().until(() -> done(document.read(level)), it -> true);
+      assertThat(after.value().at("/fields/count").asInt()).isEqualTo(6);
+      assertThat(after.isFinal()).isTrue();
+    }
+  }
+
+  @Test
+  void aTypeGetsAWarningWithItsFirstCommandUnlessMembersAreSuspended() {
+    done(account(1, "plain", "warned").run(add("warned", 1), PATIENT));
+    assertThat(cluster.node(1).entities().warnings())
+        .anySatisfy(
+            it -> assertThat(it).contains("'plain'", "while any node is down", "suspend-after"))
+        .noneMatch(it -> it.contains("'lease'"));
+
+    EntityType<Add, Event, State> type = TYPES.get("plain");
+    try (var own =
+        ClusterTestKit.builder(3)
+            .settings("converge.replicas.suspend-after = 2s")
+            .configure(node -> node.host(type))
+            .start()) {
+      var account = own.node(1).entities().get(type, "a");
+      done(account.run(add("before the stop", 1), PATIENT));
+      own.stop(3);
+      assertThat(done(account.run(add("after the stop", 1), PATIENT)).state().balance())
+          .isEqualTo(2);
+      assertThat(own.node(1).entities().warnings()).isEmpty();
     }
   }
 

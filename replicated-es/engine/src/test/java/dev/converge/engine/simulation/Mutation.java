@@ -50,6 +50,8 @@ enum Mutation {
   LOSERS_APPLIED,
   /** A command without events responds from the local state. */
   REFUSAL_AT_ONCE,
+  /** A refusal in a group counts once the group is final, even if its events have lost. */
+  REFUSAL_IN_LOST_GROUP,
   /** A read waits for the finality of the local state, and asks no member. */
   NO_BARRIER,
   /** A recovered execution is judged by its context alone. */

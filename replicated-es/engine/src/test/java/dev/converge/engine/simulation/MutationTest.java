@@ -88,6 +88,7 @@ class MutationTest {
   @CsvSource({
     "LOSERS_APPLIED, 50",
     "REFUSAL_AT_ONCE, 50",
+    "REFUSAL_IN_LOST_GROUP, 200",
     "NO_BARRIER, 200",
     "RECOVERED_BY_CONTEXT, 600"
   })

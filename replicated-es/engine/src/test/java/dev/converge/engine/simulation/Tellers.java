@@ -1,5 +1,6 @@
 package dev.converge.engine.simulation;
 
+import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
@@ -20,6 +21,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,10 +59,48 @@ final class Tellers {
     this.world = world;
   }
 
-  /** Starts a deposit, a withdrawal or a read. */
+  /** Starts a deposit, a withdrawal or a read, or several that wait for one entity at one node. */
   void start(SplittableRandom random) {
-    open++;
-    new Request(random).send();
+    int entity = random.nextInt(world.settings().entities());
+    int count = random.nextInt(4) == 0 ? 2 + random.nextInt(3) : 1;
+    open += count;
+    List<Request> group = Stream.generate(() -> new Request(random, entity)).limit(count).toList();
+    Shell shell = count == 1 ? null : group.get(0).anyShell();
+    if (shell != null && group.get(0).isReady(shell)) {
+      runTogether(shell, group);
+    } else {
+      group.forEach(Request::send);
+    }
+  }
+
+  /**
+   * Runs each request on the state after the one before. One without events counts if the events
+   * before it are applied, or else the first ones after it. Any other request runs again alone.
+   */
+  private void runTogether(Shell shell, List<Request> group) {
+    int entity = group.get(0).entity;
+    Account state = Account.of(shell.entity(entity).state());
+    CausalContext context = shell.entity(entity).context();
+    List<Consumer<Boolean>> unconfirmed = new ArrayList<>();
+    List<Consumer<Boolean>> latest = null;
+    for (Request request : group) {
+      request.attempt++;
+      request.retryAfterTimeout();
+      Account before = state;
+      state = before.add(request.amount).state();
+      if (state.changes() > before.changes()) {
+        List<Consumer<Boolean>> dependents = latest == null ? unconfirmed : new ArrayList<>();
+        Consumer<Boolean> tell = isApplied -> dependents.forEach(it -> it.accept(isApplied));
+        context = context.with(request.write(shell, 1, state, context, tell).dot());
+        latest = dependents;
+      } else {
+        (latest == null ? unconfirmed : latest)
+            .add(counts -> request.refuse(shell, before, counts));
+      }
+    }
+    if (latest == null) {
+      group.forEach(it -> it.execute(shell, 1, false));
+    }
   }
 
   boolean isIdle() {
@@ -87,21 +127,43 @@ final class Tellers {
      */
     int attempt;
 
-    Request(SplittableRandom random) {
+    Request(SplittableRandom random, int entity) {
       this.random = random;
-      this.entity = random.nextInt(world.settings().entities());
+      this.entity = entity;
       this.amount = random.nextInt(3) == 0 ? 0 : random.nextInt(19) - 9;
       this.id = random.nextInt(6) == 0 ? null : new OriginId("request-" + ++requests);
     }
 
+    @Nullable Shell anyShell() {
+      return world.nodes().get(random.nextInt(world.nodes().size())).shell();
+    }
+
+    boolean isReady(Shell shell) {
+      return serves(shell)
+          && shell.entity(entity).context().vector().equals(shell.entity(entity).vector());
+    }
+
     void send() {
       attempt++;
-      Shell shell = world.nodes().get(random.nextInt(world.nodes().size())).shell();
+      Shell shell = anyShell();
       if (shell != null && amount == 0) {
         read(shell);
       } else if (shell != null) {
         execute(shell, attempt, false);
       }
+      retryAfterTimeout();
+    }
+
+    /** Responds to a request without events whose group is decided, or runs it again. */
+    void refuse(Shell shell, Account seen, boolean counts) {
+      if (attempt == 1 && (counts || world.mutation() == Mutation.REFUSAL_IN_LOST_GROUP)) {
+        respond("still " + seen);
+      } else {
+        execute(shell, 1, false);
+      }
+    }
+
+    void retryAfterTimeout() {
       world.later(
           30 + random.nextInt(TIMEOUT),
           () -> {
@@ -137,7 +199,7 @@ final class Tellers {
         return;
       }
       var replica = shell.entity(entity);
-      if (!replica.context().vector().equals(replica.vector())) {
+      if (!isReady(shell)) {
         shell.later(POLL, () -> execute(shell, number, isFresh)); // a commit is in flight
         return;
       }
@@ -145,7 +207,7 @@ final class Tellers {
       Account after = Account.of(seen).add(amount).state();
       boolean isDuplicate = id != null && replica.find(id).isPresent();
       if (!isDuplicate && after.changes() > seen.size()) {
-        write(shell, number, after);
+        write(shell, number, after, replica.context(), isApplied -> {});
       } else if (!isDuplicate && world.mutation() == Mutation.REFUSAL_AT_ONCE) {
         respond("still " + after);
       } else if (!isFresh) {
@@ -156,18 +218,19 @@ final class Tellers {
       }
     }
 
-    void write(Shell shell, int number, Account after) {
+    ReplicatedEvent<Note> write(
+        Shell shell, int number, Account after, CausalContext seen, Consumer<Boolean> decided) {
       hasWritten = true;
       EventFields fields =
           world.mutation() == Mutation.LOSERS_APPLIED
               ? Events.NEWEST_RULES
               : Events.NEWEST_RULES.linearizable();
-      shell.write(
+      return shell.write(
           entity,
           Note.on("account", String.valueOf(after.balance())),
           id,
           fields,
-          null,
+          seen,
           event ->
               awaitFinal(
                   shell,
@@ -177,7 +240,9 @@ final class Tellers {
                         .anyMatch(it -> it.dot().equals(event.dot()) && it.effect().isPresent())) {
                       world.books().acknowledged(entity, event);
                       respond("now " + after);
+                      decided.accept(true);
                     } else {
+                      decided.accept(false);
                       hasWritten = id != null;
                       execute(shell, number, false);
                     }

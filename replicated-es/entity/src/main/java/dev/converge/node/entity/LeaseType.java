@@ -8,15 +8,16 @@ import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Fields;
 import dev.converge.node.json.Json;
 import dev.converge.node.json.Schemas;
+import dev.converge.pekko.CommandAuthor;
 import dev.converge.pekko.Effect;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.ReplicatedEntity;
+import dev.converge.pekko.wire.AuthorOnNode;
 import dev.converge.pekko.wire.ReplaceableStates;
 import java.math.BigInteger;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,9 +33,10 @@ public final class LeaseType
   private static final long MAX_MILLIS = 24 * 60 * 60 * 1_000L;
 
   /** The type, for {@code Entities.get}. */
-  public static final EntityType<Command, State, State> TYPE = type(System::currentTimeMillis);
-
-  private final EntityType<Command, State, State> type;
+  public static final EntityType<Command, State, State> TYPE =
+      EntityType.<Command, State, State>of("lease", State.class, id -> new Lease())
+          .withStates(new States())
+          .linearizable();
 
   /** A command. If it is refused, the reason starts with {@code "held: "} or {@code "lost: "}. */
   public sealed interface Command {}
@@ -73,24 +75,7 @@ public final class LeaseType
       @JsonProperty("durationMillis") long durationMillis,
       @JsonProperty("expiresAt") long expiresAt) {}
 
-  /** Creates the type for a node with this clock, in milliseconds since 1970. */
-  LeaseType(LongSupplier wallMillis) {
-    this.type = type(wallMillis);
-  }
-
-  private static EntityType<Command, State, State> type(LongSupplier wallMillis) {
-    return EntityType.<Command, State, State>of("lease", State.class, id -> new Lease(wallMillis))
-        .withStates(new States())
-        .linearizable();
-  }
-
   private static final class Lease extends ReplicatedEntity<Command, State, State> {
-    private final LongSupplier wallMillis;
-
-    Lease(LongSupplier wallMillis) {
-      this.wallMillis = wallMillis;
-    }
-
     @Override
     public State emptyState() {
       return free(0);
@@ -98,7 +83,17 @@ public final class LeaseType
 
     @Override
     public Effect<State> onCommand(State state, Command command) {
-      long now = wallMillis.getAsLong();
+      return decide(state, command, System.currentTimeMillis());
+    }
+
+    @Override
+    public Effect<State> onCommand(State state, Command command, CommandAuthor<State> author) {
+      return author instanceof AuthorOnNode node
+          ? decide(state, command, node.trustedMillis())
+          : onCommand(state, command);
+    }
+
+    private static Effect<State> decide(State state, Command command, long now) {
       if (command instanceof Acquire acquire) {
         return acquire(state, acquire, now);
       }
@@ -173,7 +168,7 @@ public final class LeaseType
 
   @Override
   public EntityType<Command, State, State> type() {
-    return type;
+    return TYPE;
   }
 
   @Override

@@ -215,6 +215,15 @@ class ReadyMadeLawsTest {
         .isEqualTo(new ClaimType.State("cy", null));
   }
 
+  @Test
+  void stored_leases_stay_readable() {
+    assertThat(
+            TypeFixture.verify(Path.of("src/test/resources/fixtures/lease-1.json"), LeaseType.TYPE)
+                .refolded())
+        .extracting(LeaseType.State::owner, LeaseType.State::durationMillis)
+        .containsExactly("bob", 2_000L);
+  }
+
   private static <E, S> void checkAll(HostedType<?, E, S> type, EventGenerator<S, E> events) {
     EntityModel<S, E> model = type.type().factory().apply("x").model();
     EntityLaws.of(model).events(events).histories(60).check();

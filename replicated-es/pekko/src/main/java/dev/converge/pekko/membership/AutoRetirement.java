@@ -9,8 +9,6 @@ import dev.converge.pekko.membership.codec.VersionedReader;
 import dev.converge.pekko.membership.codec.VersionedWriter;
 import dev.converge.pekko.wire.WireException;
 import java.time.Duration;
-import java.util.Collections;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -86,7 +84,7 @@ final class AutoRetirement {
           case SUSPEND -> context.settings.suspendAfter();
           case RELEASE -> context.settings.releaseAfter();
         };
-    this.slowLimit = Collections.max(List.of(limit, context.settings.patience()));
+    this.slowLimit = action == Action.SUSPEND ? context.settings.suspendSlowAfter() : limit;
     this.context = context;
     this.epochs = epochs;
     this.proposals = proposals;

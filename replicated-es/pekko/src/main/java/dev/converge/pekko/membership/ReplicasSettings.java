@@ -156,6 +156,11 @@ public record ReplicasSettings(
           false,
           null);
 
+  /** Returns the silence after which a member that refuses no connection is suspended. */
+  Duration suspendSlowAfter() {
+    return suspendAfter.compareTo(patience) > 0 ? suspendAfter : patience;
+  }
+
   /** The components that a copy may change. */
   private final class Draft {
     Duration grace = grace();

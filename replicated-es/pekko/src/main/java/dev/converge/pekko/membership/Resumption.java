@@ -209,7 +209,8 @@ final class Resumption {
               .sorted()
               .toList();
       Duration delay =
-          ReturnDelay.after(joins, context.clock.now().millis(), context.settings.suspendAfter());
+          ReturnDelay.after(
+              joins, context.clock.now().millis(), context.settings.suspendSlowAfter());
       returnsAt = context.nanos() + delay.toNanos();
     }
     Duration left = Duration.ofNanos(returnsAt - context.nanos());

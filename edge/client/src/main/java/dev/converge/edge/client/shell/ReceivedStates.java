@@ -86,7 +86,8 @@ public final class ReceivedStates {
       return Patches.withItems(changes, items);
     }
     if (frame instanceof Frame.Answer answer && answer.item() != null) {
-      return new Frame.Answer(answer.ask(), readable(answer.item()), answer.problem());
+      return new Frame.Answer(
+          answer.ask(), readable(answer.item()), answer.problem(), answer.linearizable());
     }
     return frame;
   }

@@ -2,19 +2,28 @@ package dev.converge.pekko.entity.command;
 
 import dev.converge.pekko.CommandAuthor;
 import dev.converge.pekko.CommandUser;
+import dev.converge.pekko.replication.HybridClock;
+import dev.converge.pekko.wire.AuthorOnNode;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The author of a request, as the command handler sees it. Subclasses supply the seen state. */
-abstract class RequestAuthor<S> implements CommandAuthor<S>, SideEffects<S> {
+abstract class RequestAuthor<S> implements CommandAuthor<S>, SideEffects<S>, AuthorOnNode {
   private final CommandRequest request;
   private final long parked;
+  private final HybridClock clock;
   private @Nullable Consumer<S> sideEffects;
 
   RequestAuthor(LiveEntity<?, ?, S> live, CommandRequest request) {
     this.parked = live.memory().parked().count();
     this.request = request;
+    this.clock = live.clock();
+  }
+
+  @Override
+  public long trustedMillis() {
+    return clock.trustedMillis();
   }
 
   @Override

@@ -1,0 +1,7 @@
+package dev.converge.pekko.wire;
+
+/** The author of a command that a node runs, rather than a device or a test kit. */
+public interface AuthorOnNode {
+  /** Returns the node's wall clock as far as it is trusted, in milliseconds since 1970. */
+  long trustedMillis();
+}
