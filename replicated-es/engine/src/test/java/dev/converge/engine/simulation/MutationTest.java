@@ -88,13 +88,20 @@ class MutationTest {
   @CsvSource({
     "LOSERS_APPLIED, 50",
     "REFUSAL_AT_ONCE, 50",
-    "REFUSAL_IN_LOST_GROUP, 200",
     "NO_BARRIER, 200",
     "RECOVERED_BY_CONTEXT, 600"
   })
   void eachRuleOfLinearizableEntitiesIsNeeded(Mutation mutation, int seeds) {
     Caught caught = caught(mutation, Settings.LINEARIZABLE, seeds, "is not linearizable");
     System.out.println(mutation + " is caught by seed " + caught.seed());
+    assertThat(caught.seed()).isBetween(1L, (long) seeds);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"LOSERS_APPLIED, 50", "REFUSAL_IN_LOST_GROUP, 200"})
+  void eachRuleOfGroupsIsNeeded(Mutation mutation, int seeds) {
+    Caught caught = caught(mutation, Settings.GROUPS, seeds, "is not linearizable");
+    System.out.println(mutation + " is caught by seed " + caught.seed() + " with groups");
     assertThat(caught.seed()).isBetween(1L, (long) seeds);
   }
 }

@@ -19,6 +19,7 @@ import java.util.SplittableRandom;
  * @param batchSize rows in a batch
  * @param neverConnected whether the first and the third machine cannot reach each other
  * @param isLinearizable whether the clients are {@link Tellers}
+ * @param hasGroups whether several of their commands may run together
  * @param suspends whether members are suspended, instead of retired and replaced
  */
 record Settings(
@@ -31,12 +32,16 @@ record Settings(
     boolean neverConnected,
     Model<List<String>> model,
     boolean isLinearizable,
+    boolean hasGroups,
     boolean suspends) {
   /** The seeds from here on are those of worlds with suspensions. */
   static final long SUSPENDING = 1_000_000_000;
 
   /** The seeds from here on are those of linearizable entities; every second has suspensions. */
   static final long LINEARIZABLE = 2_000_000_000;
+
+  /** From here on, commands of linearizable entities also run in groups. */
+  static final long GROUPS = 3_000_000_000L;
 
   static final SyncLimits<Note> ACCEPTED = SyncLimits.events(50);
 
@@ -55,6 +60,7 @@ record Settings(
         random.nextInt(4) == 0 && seed < SUSPENDING,
         isLinearizable ? Models.append(Resolvers.none()) : model(random),
         isLinearizable,
+        seed >= GROUPS,
         suspends);
   }
 

@@ -45,6 +45,7 @@ class SimulationTest {
     Runs runs = new Runs(Mutation.NONE, Set.of());
     long seeds = Long.getLong("converge.seeds", SEEDS) / 5;
     runs.run(Settings.LINEARIZABLE + 1, Settings.LINEARIZABLE + seeds);
+    runs.run(Settings.GROUPS + 1, Settings.GROUPS + seeds);
     System.out.println(runs);
   }
 

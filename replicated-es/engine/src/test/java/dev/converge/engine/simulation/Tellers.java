@@ -62,7 +62,7 @@ final class Tellers {
   /** Starts a deposit, a withdrawal or a read, or several that wait for one entity at one node. */
   void start(SplittableRandom random) {
     int entity = random.nextInt(world.settings().entities());
-    int count = random.nextInt(4) == 0 ? 2 + random.nextInt(3) : 1;
+    int count = world.settings().hasGroups() && random.nextInt(3) == 0 ? 2 + random.nextInt(3) : 1;
     open += count;
     List<Request> group = Stream.generate(() -> new Request(random, entity)).limit(count).toList();
     Shell shell = count == 1 ? null : group.get(0).anyShell();

@@ -83,7 +83,8 @@ public final class LeaseType
 
     @Override
     public Effect<State> onCommand(State state, Command command) {
-      return decide(state, command, System.currentTimeMillis());
+      return Effect.refuse(
+          "a lease needs the clock of a node; send the command to one, or use ClusterTestKit");
     }
 
     @Override
