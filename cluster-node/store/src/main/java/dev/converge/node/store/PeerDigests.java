@@ -68,6 +68,12 @@ final class PeerDigests {
     pushing = new BitSet();
   }
 
+  /** Continues with the digests of an earlier connection, so that only changes cross the link. */
+  void resume(PeerDigests earlier) {
+    System.arraycopy(earlier.digests, 0, digests, 0, digests.length);
+    version = earlier.version;
+  }
+
   void update(Digests all) {
     Arrays.setAll(digests, all.digests()::get);
     update(all.status());

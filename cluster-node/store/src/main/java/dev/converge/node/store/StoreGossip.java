@@ -128,6 +128,9 @@ final class StoreGossip {
   /** The latest process run of each node. Messages from earlier runs are ignored. */
   private final Map<String, Long> processes = new HashMap<>();
 
+  /** The digests of each peer's latest connection, also after its end. */
+  private final Map<String, PeerDigests> lastDigests = new HashMap<>();
+
   private final Map<Long, Quorum> open = new TreeMap<>();
   private long lastNumber;
   private long retryAt;
@@ -235,6 +238,10 @@ final class StoreGossip {
       }
       GossipPeer peer =
           new GossipPeer(up.peer(), up.system(), new PeerQueue(() -> ++lastNumber), now);
+      PeerDigests earlier = lastDigests.put(up.peer(), peer.digests);
+      if (earlier != null) {
+        peer.digests.resume(earlier);
+      }
       peers.put(up.peer(), peer);
       open.values().forEach(quorum -> requestQuorum(peer, quorum, now));
       compare(peer, now);

@@ -165,6 +165,20 @@ class NarrowLinkSimulationTest {
   }
 
   @Test
+  void aNewConnectionDoesNotTransferAllDigestsAgain() {
+    each(
+        it -> {
+          for (int round = 0; round < 3; round++) {
+            it.link.bytes = 0;
+            it.whileCut(() -> it.write(it.near, 20, 20, true));
+            it.simulation.pass(15_000);
+            assertThat(it.simulation.isSettled()).isTrue();
+          }
+          assertThat(it.link.bytes).isLessThan(Buckets.COUNT * Long.BYTES);
+        });
+  }
+
+  @Test
   void comparisonsDuringSteadyWritesCostLittle() {
     each(
         it -> {

@@ -255,7 +255,7 @@ final class AutoRetirement {
           action == Action.RETIRE ? "retiring" : "suspending",
           silent,
           cause(silent),
-          limit.toSeconds(),
+          (silent.stream().allMatch(this::isDead) ? limit : slowLimit).toSeconds(),
           action.verb);
     }
     isProposing = true;
