@@ -26,6 +26,8 @@ public final class HeldLease {
   private final Duration duration;
   private final Consumer<Throwable> onLoss;
 
+  private final Runnable onClose;
+
   // Guarded by this.
   private long validUntil;
   private boolean hasEnded;
@@ -40,6 +42,8 @@ public final class HeldLease {
     this.token = token;
     this.duration = duration;
     this.onLoss = onLoss;
+    this.onClose =
+        () -> lose(new IllegalStateException("the client of lease '" + id + "' is closed"));
   }
 
   static Duration interval(Duration duration) {
@@ -78,8 +82,13 @@ public final class HeldLease {
                     : CompletableFuture.failedFuture(error));
   }
 
-  /** Plans the expiry and the next renewal, after a successful command that was sent then. */
-  synchronized void start(long sentAt) {
+  /** Starts the renewals, after a successful command that was sent then. */
+  void start(long sentAt) {
+    extend(sentAt);
+    client.underWay().began(onClose);
+  }
+
+  private synchronized void extend(long sentAt) {
     validUntil = sentAt + duration.minus(interval(duration)).toNanos();
     lastFailure = null;
     long now = System.nanoTime();
@@ -102,7 +111,7 @@ public final class HeldLease {
     }
     synchronized (this) {
       if (error == null && isHeld()) {
-        start(sentAt);
+        extend(sentAt);
       } else if (error != null && isHeld()) {
         lastFailure = LeaseClient.cause(error);
         renewal = Later.run(RETRY, this::renew);
@@ -137,6 +146,7 @@ public final class HeldLease {
     hasEnded = true;
     expiry.cancel(false);
     renewal.cancel(false);
+    client.underWay().ended(onClose);
     return isFirst;
   }
 }

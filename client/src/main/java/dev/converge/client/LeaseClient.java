@@ -94,6 +94,10 @@ public final class LeaseClient {
     return lease;
   }
 
+  Transport.UnderWay underWay() {
+    return transport.underWay();
+  }
+
   CompletionStage<Entity> run(String command, long token) {
     return entities.run(id, Command.of(command).with("token", token));
   }

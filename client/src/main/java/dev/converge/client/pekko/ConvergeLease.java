@@ -52,7 +52,7 @@ public final class ConvergeLease extends Lease {
                 settings.leaseName(),
                 settings.ownerName(),
                 settings.timeoutSettings().getHeartbeatTimeout());
-    // The renewals then fail, and the lease expires if its user has not released it.
+    // The lease then expires, unless its user has released it.
     system
         .getWhenTerminated()
         .thenRun(

@@ -152,6 +152,17 @@ class LeaseTest {
   }
 
   @Test
+  void closingTheClientIsALoss() {
+    CompletableFuture<Throwable> loss = new CompletableFuture<>();
+    HeldLease held;
+    try (var client = ConvergeClient.of(cluster.uri(3))) {
+      held = done(client.lease("closed", "ada", MINUTE).acquire(loss::complete)).orElseThrow();
+    }
+    assertThat(held.isHeld()).isFalse();
+    assertThat(done(loss)).hasMessageContaining("is closed");
+  }
+
+  @Test
   void anAcquisitionWithAnUnknownOutcomeIsCompletedByTheNextCall() {
     done(acquire(first, "unknown", "ada").orElseThrow().release());
     var lease = first.within(Duration.ofSeconds(2)).lease("unknown", "ada", Duration.ofHours(1));
