@@ -73,7 +73,7 @@ public final class TypeGraph {
   private final ObjectMapper configured;
 
   private final DataFields.Catalog fields;
-  private final Set<Map.Entry<JavaType, Place>> visited = new HashSet<>();
+  private final Set<Visit> visited = new HashSet<>();
 
   /** The user's classes, each after its parts, and whether they are {@link Place#DECLARED}. */
   private final Map<JavaType, Boolean> classes = new LinkedHashMap<>();
@@ -121,6 +121,9 @@ public final class TypeGraph {
     /** Within a class with {@code @JsonSerialize}, whose private fields 0.6.0 did not check. */
     UNCHECKED
   }
+
+  /** R8 fails on an enum in {@code Map.entry}. */
+  private record Visit(JavaType type, Place place) {}
 
   /** Walks {@code root} as {@code base} would read it. */
   public static TypeGraph of(ObjectMapper base, JavaType root, Use use, CodecSettings settings) {
@@ -446,7 +449,7 @@ public final class TypeGraph {
   }
 
   private void visit(JavaType type, Place place) {
-    if (type.isPrimitive() || !visited.add(Map.entry(type, place))) {
+    if (type.isPrimitive() || !visited.add(new Visit(type, place))) {
       return;
     }
     String name = type.getRawClass().getName();
