@@ -13,6 +13,7 @@ import dev.converge.node.config.DatabaseConfig;
 import dev.converge.node.lifecycle.ClockedCluster.Deployment;
 import dev.converge.node.metrics.Promtool;
 import dev.converge.node.region.TestPostgres;
+import dev.converge.node.testing.Waits;
 import dev.converge.node.testkit.NodeGroup;
 import dev.converge.pekko.Effect;
 import dev.converge.pekko.EntityType;
@@ -402,6 +403,16 @@ class AlarmCausesTest {
     cluster.launch(2);
 
     assertAlerts(2, "link-contradiction");
+
+    cluster.stop(0);
+    cluster.wipe(0);
+    cluster.launch(0);
+    Waits.await("the end of the alarm, because the other version is gone")
+        .untilAsserted(
+            () ->
+                assertThat(
+                        cluster.get(2, "/v1/status").body().path("alarms").findValuesAsText("kind"))
+                    .doesNotContain("link-contradiction"));
   }
 
   @Test

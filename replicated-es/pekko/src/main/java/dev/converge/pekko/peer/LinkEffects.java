@@ -43,4 +43,7 @@ interface LinkEffects extends Executor {
 
   /** Reports a fault that will not resolve itself. */
   void report(LinkReport report);
+
+  /** Withdraws the reported contradictions with a peer that has given up its journal. */
+  default void withdrawContradictions(String peer) {}
 }

@@ -635,6 +635,9 @@ final class LinkMachine {
       fetches.awaitOthers(now, effects.load(peer.name));
     }
     peer.peering.up(now);
+    if (isSame && !replica.equals(peer.met)) {
+      effects.withdrawContradictions(peer.name);
+    }
     peer.met = replica;
     receiver.dropIncomplete(replica);
     receiver.met(peer.name);

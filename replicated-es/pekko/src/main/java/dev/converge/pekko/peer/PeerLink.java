@@ -394,6 +394,14 @@ public final class PeerLink implements LinkSide, AutoCloseable {
     }
 
     @Override
+    public void withdrawContradictions(String peer) {
+      synchronized (reports) {
+        reports.removeIf(
+            it -> it.kind() == LinkReport.Kind.CONTRADICTION && it.peer().equals(peer));
+      }
+    }
+
+    @Override
     public void execute(Runnable task) {
       input(task);
     }
