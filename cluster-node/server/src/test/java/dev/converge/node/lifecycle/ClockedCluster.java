@@ -76,6 +76,7 @@ public final class ClockedCluster implements AutoCloseable {
   private final AtomicInteger names = new AtomicInteger();
   private Optional<SecondWorkers> regions = Optional.empty();
   private SessionToken acknowledged = SessionToken.EMPTY;
+  private final Map<Integer, Object> restartLocks = new ConcurrentHashMap<>();
   private boolean restartsNodes;
   private List<NodeConfig.Expiry> expiry = List.of();
   private final Set<Integer> withoutPeers = ConcurrentHashMap.newKeySet();
@@ -242,9 +243,11 @@ public final class ClockedCluster implements AutoCloseable {
                   () ->
                       inThread(
                           () -> {
-                            started.stop();
-                            if (group.find(node).orElse(null) == started) {
-                              launch(node, config, deployment);
+                            synchronized (restartLock(node)) {
+                              started.stop();
+                              if (group.find(node).orElse(null) == started) {
+                                launch(node, config, deployment);
+                              }
                             }
                           }));
         }
@@ -263,7 +266,14 @@ public final class ClockedCluster implements AutoCloseable {
 
   public void stop(int node) {
     regions.ifPresent(workers -> workers.stop(node));
-    group.stop(node);
+    synchronized (restartLock(node)) {
+      group.stop(node);
+    }
+  }
+
+  /** A node responds before its restart has returned, and a stop must not miss it. */
+  private Object restartLock(int node) {
+    return restartLocks.computeIfAbsent(node, it -> new Object());
   }
 
   /** Loses a stopped node's disk. */

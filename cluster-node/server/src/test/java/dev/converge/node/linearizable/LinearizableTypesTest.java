@@ -111,6 +111,7 @@ class LinearizableTypesTest {
   @AfterEach
   void heal() {
     cluster.heal();
+    cluster.delay(Duration.ZERO);
   }
 
   @AfterAll
@@ -172,6 +173,9 @@ class LinearizableTypesTest {
   @ParameterizedTest
   @ValueSource(strings = {"plain", "actor"})
   void contendedCommandsRunAsInOneActorAndOnlyWinnersAreShown(String type) {
+    // Otherwise one node can finish before the others have their first command accepted.
+    inParallel(3, it -> done(account(1 + it, type, "warm").run(add("warm", 1), PATIENT)));
+    cluster.delay(Duration.ofMillis(10));
     Queue<Operation<Integer, State>> history = new ConcurrentLinkedQueue<>();
     inParallel(
         6,
