@@ -26,6 +26,7 @@ import dev.converge.node.entity.HostedType;
 import dev.converge.node.index.IndexPage;
 import dev.converge.node.index.IndexQuery;
 import dev.converge.node.json.Json;
+import dev.converge.node.testkit.ClusterTestKit;
 import dev.converge.pekko.CommandRefusedException;
 import dev.converge.pekko.Entities;
 import dev.converge.pekko.EntityTestKit;
@@ -286,7 +287,8 @@ class EntityActorsTest {
 
   @Test
   void anActorRefCannotBePartOfAState() {
-    assertThatThrownBy(() -> ReplicatedEventSourcing.entityType("leaky", Leaky::new).withStates())
+    var type = ReplicatedEventSourcing.entityType("leaky", Leaky::new).withStates();
+    assertThatThrownBy(() -> ClusterTestKit.start(1, type).close())
         .hasMessageContaining("An ActorRef cannot be stored");
   }
 

@@ -2,6 +2,7 @@ package dev.converge.pekko;
 
 import dev.converge.pekko.journal.ReplicaLog;
 import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
@@ -13,7 +14,12 @@ final class RowCounting {
   static ReplicaLog of(ReplicaLog log, String name, LongAdder rowsRead) {
     InvocationHandler handler =
         (proxy, method, arguments) -> {
-          Object result = method.invoke(log, arguments);
+          Object result;
+          try {
+            result = method.invoke(log, arguments);
+          } catch (InvocationTargetException e) {
+            throw e.getCause();
+          }
           if (method.getName().equals(name)) {
             rowsRead.add(((List<?>) result).size());
           }

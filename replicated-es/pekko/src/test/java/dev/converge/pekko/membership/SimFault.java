@@ -4,9 +4,9 @@ package dev.converge.pekko.membership;
 enum SimFault {
   NONE(1),
   /** The state machine's decisions are not stored, so a crash forgets them. */
-  EFFECTS_BEFORE_STORED(167),
+  EFFECTS_BEFORE_STORED(439),
   /** A row on its way into the journal does not hold up the closing of its log. */
-  CLOSED_WHILE_STORING(310),
+  CLOSED_WHILE_STORING(313),
   /** Nothing is carried over from a former incarnation. */
   NO_CARRY_OVER(1);
 
