@@ -394,6 +394,7 @@ class AlarmCausesTest {
     cluster.launch(1);
 
     assertAlerts(0, "forked-log");
+    assertEndsWithJournalOf(1, 0, "forked-log");
   }
 
   @Test
@@ -403,16 +404,24 @@ class AlarmCausesTest {
     cluster.launch(2);
 
     assertAlerts(2, "link-contradiction");
+    assertEndsWithJournalOf(0, 2, "link-contradiction");
+  }
 
-    cluster.stop(0);
-    cluster.wipe(0);
-    cluster.launch(0);
-    Waits.await("the end of the alarm, because the other version is gone")
+  /** The alarm's remedy would give up the only journal that is left. */
+  private void assertEndsWithJournalOf(int peer, int node, String kind) {
+    cluster.stop(peer);
+    cluster.wipe(peer);
+    cluster.launch(peer);
+    Waits.await("the end of the alarm " + kind)
         .untilAsserted(
             () ->
                 assertThat(
-                        cluster.get(2, "/v1/status").body().path("alarms").findValuesAsText("kind"))
-                    .doesNotContain("link-contradiction"));
+                        cluster
+                            .get(node, "/v1/status")
+                            .body()
+                            .path("alarms")
+                            .findValuesAsText("kind"))
+                    .doesNotContain(kind));
   }
 
   @Test

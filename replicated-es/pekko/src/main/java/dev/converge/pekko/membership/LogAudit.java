@@ -45,6 +45,7 @@ final class LogAudit {
   private final Set<Dot> forks = new TreeSet<>();
   private final Map<String, Deque<Dot>> pending = new TreeMap<>();
   private final Map<String, Set<Dot>> differing = new TreeMap<>();
+  private final Map<String, ReplicaId> incarnations = new TreeMap<>();
   private final Set<String> asked = new HashSet<>();
 
   /** The peers whose version of the own log stops this member. */
@@ -75,7 +76,10 @@ final class LogAudit {
 
   /** Handles a handshake, before which the peer may have replaced its journal. */
   void met(String peer, VersionVector held) {
-    if (witnesses.remove(peer)) {
+    // A new incarnation may be empty, and can be compared only once it is a member again.
+    ReplicaId id = context.link.replicaOf(peer).orElse(null);
+    boolean isNew = id != null && !id.equals(incarnations.put(peer, id));
+    if (witnesses.remove(peer) || isNew) {
       differing.remove(peer);
     }
     forks.forEach(row -> compare(peer, row));
