@@ -310,9 +310,9 @@ class RecoveryRunbookTest {
         increment(eu.start(1), "c", "local");
 
         us.start(1);
-        awaitPhase(eu, "joining");
+        awaitPhase(eu, "checking");
         assertServesNoEntities(eu);
-        assertThat(operate(eu, "retire us --force").text()).contains("it is not a member yet");
+        assertThat(operate(eu, "retire us").text()).contains("its journal is outdated");
         Output retired = operate(us, "retire eu --force");
 
         assertThat(retired.code()).as(retired.text()).isZero();
