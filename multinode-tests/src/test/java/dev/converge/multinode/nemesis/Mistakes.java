@@ -223,6 +223,8 @@ final class Mistakes {
     isolate(node);
     write(List.of(node));
     discard(node);
+    // The new machine has the template's settings, without which an empty node is ready.
+    Files.deleteIfExists(ConvergeTestNode.ownSettings(group.dataFolder(node)));
     group.start(node);
     awaitAlarm(node, "joining");
     assertThat(get(node, "/health/ready").status())
