@@ -15,9 +15,11 @@ import dev.converge.engine.testkit.Linearizability;
 import dev.converge.engine.testkit.Linearizability.Operation;
 import dev.converge.engine.testkit.Linearizability.Step;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -40,18 +42,30 @@ final class Tellers {
           events.isEmpty() ? 0 : Integer.parseInt(events.get(events.size() - 1)), events.size());
     }
 
+    Response now() {
+      return new Response(true, this);
+    }
+
+    Response still() {
+      return new Response(false, this);
+    }
+
     /** Adds an amount unless that overdraws the account; 0 only reads it. */
-    Step<Account, String> add(int amount) {
+    Step<Account, Response> add(int amount) {
       if (amount == 0 || balance + amount < 0) {
-        return new Step<>(this, "still " + this, true);
+        return new Step<>(this, still(), true);
       }
       Account next = new Account(balance + amount, changes + 1);
-      return new Step<>(next, "now " + next);
+      return new Step<>(next, next.now());
     }
   }
 
+  private record Call(int amount, boolean isAnswered) {}
+
+  private record Response(boolean hasChanged, Account account) {}
+
   private final World world;
-  private final Map<Integer, List<Operation<Integer, String>>> histories = new HashMap<>();
+  private final Map<Integer, List<Operation<Call, Response>>> histories = new HashMap<>();
   private int requests;
   private int open;
 
@@ -108,7 +122,27 @@ final class Tellers {
   }
 
   void check() {
-    histories.values().forEach(it -> Linearizability.check(new Account(0, 0), Account::add, it));
+    histories.values().forEach(Tellers::check);
+  }
+
+  /**
+   * A call without a response can only have made a change that some response shows and none claims.
+   * Otherwise the search would try all subsets of such calls.
+   */
+  private static void check(List<Operation<Call, Response>> history) {
+    List<Response> responses =
+        history.stream().map(Operation::output).filter(Objects::nonNull).toList();
+    BitSet unclaimed = new BitSet();
+    responses.forEach(it -> unclaimed.set(1, it.account().changes() + 1));
+    responses.stream()
+        .filter(Response::hasChanged)
+        .forEach(it -> unclaimed.clear(it.account().changes()));
+    Linearizability.check(
+        new Account(0, 0),
+        (Account account, Call call) ->
+            account.add(
+                call.isAnswered() || unclaimed.get(account.changes() + 1) ? call.amount() : 0),
+        history);
   }
 
   /** One operation of a client, from its first attempt to its last. */
@@ -157,7 +191,7 @@ final class Tellers {
     /** Responds to a request without events whose group is decided, or runs it again. */
     void refuse(Shell shell, Account seen, boolean counts) {
       if (attempt == 1 && (counts || world.mutation() == Mutation.REFUSAL_IN_LOST_GROUP)) {
-        respond("still " + seen);
+        respond(seen.still());
       } else {
         execute(shell, 1, false);
       }
@@ -175,13 +209,13 @@ final class Tellers {
           });
     }
 
-    void respond(@Nullable String output) {
+    void respond(@Nullable Response output) {
       if (!isOver) {
         isOver = true;
         open--;
         histories
             .computeIfAbsent(entity, it -> new ArrayList<>())
-            .add(new Operation<>(amount, output, called, world.now()));
+            .add(new Operation<>(new Call(amount, output != null), output, called, world.now()));
       }
     }
 
@@ -190,7 +224,7 @@ final class Tellers {
           shell,
           () -> {
             HybridTimestamp time = shell.entity(entity).latestTime();
-            awaitFinal(shell, time, fold -> respond("still " + Account.of(fold.state())));
+            awaitFinal(shell, time, fold -> respond(Account.of(fold.state()).still()));
           });
     }
 
@@ -209,7 +243,7 @@ final class Tellers {
       if (!isDuplicate && after.changes() > seen.size()) {
         write(shell, number, after, replica.context(), isApplied -> {});
       } else if (!isDuplicate && world.mutation() == Mutation.REFUSAL_AT_ONCE) {
-        respond("still " + after);
+        respond(after.still());
       } else if (!isFresh) {
         barrier(shell, () -> execute(shell, number, true));
       } else {
@@ -239,7 +273,7 @@ final class Tellers {
                     if (fold.history().stream()
                         .anyMatch(it -> it.dot().equals(event.dot()) && it.effect().isPresent())) {
                       world.books().acknowledged(entity, event);
-                      respond("now " + after);
+                      respond(after.now());
                       decided.accept(true);
                     } else {
                       decided.accept(false);
@@ -265,7 +299,7 @@ final class Tellers {
         }
       }
       if (number == attempt) {
-        respond(own != null ? "now " + own : "still " + Account.of(events));
+        respond(own != null ? own.now() : Account.of(events).still());
       }
     }
 
