@@ -31,9 +31,9 @@ public record ReadLevel(Kind kind, @Nullable String after, @Nullable Duration ma
      */
     EVENTUAL,
     /**
-     * Returns a final state with every write that any node had acknowledged before, for data such
-     * as account balances. It has none of the device's pending writes. Fails if no gateway
-     * responds, or if a node is unreachable and not suspended.
+     * Returns a final state with every write that a node had acknowledged before, unless only a
+     * suspended node has it. It is for data such as account balances. It has none of the device's
+     * pending writes. Fails if no gateway responds, or if a node is unreachable and not suspended.
      */
     LINEARIZABLE
   }
