@@ -106,14 +106,14 @@ public final class HeldLease {
 
   private void renewed(long sentAt, @Nullable Throwable error) {
     if (error != null && LeaseClient.isRefusal(error, "lost")) {
-      lose(LeaseClient.cause(error));
+      lose(Request.cause(error));
       return;
     }
     synchronized (this) {
       if (error == null && isHeld()) {
         extend(sentAt);
       } else if (error != null && isHeld()) {
-        lastFailure = LeaseClient.cause(error);
+        lastFailure = Request.cause(error);
         renewal = Later.run(RETRY, this::renew);
       }
     }

@@ -3,7 +3,6 @@ package dev.converge.client;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -73,7 +72,7 @@ public final class LeaseClient {
                 result.complete(Optional.empty());
               } else {
                 undecided.set(acquisition);
-                result.completeExceptionally(cause(error));
+                result.completeExceptionally(Request.cause(error));
               }
             });
     return result;
@@ -103,14 +102,8 @@ public final class LeaseClient {
   }
 
   static boolean isRefusal(Throwable error, String code) {
-    return cause(error) instanceof ProblemException problem
+    return Request.cause(error) instanceof ProblemException problem
         && problem.status() == 422
         && String.valueOf(problem.getMessage()).contains(" " + code + ": ");
-  }
-
-  static Throwable cause(Throwable error) {
-    return error instanceof CompletionException && error.getCause() != null
-        ? error.getCause()
-        : error;
   }
 }

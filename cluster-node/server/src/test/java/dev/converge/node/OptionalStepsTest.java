@@ -1,6 +1,7 @@
 package dev.converge.node;
 
 import static dev.converge.node.testing.Waits.await;
+import static dev.converge.node.testing.Waits.done;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -8,7 +9,6 @@ import dev.converge.engine.fold.EventContext;
 import dev.converge.engine.fold.HistoryPage;
 import dev.converge.node.json.Json;
 import dev.converge.node.testing.NodeFixture;
-import dev.converge.node.testing.Waits;
 import dev.converge.pekko.Effect;
 import dev.converge.pekko.Entities;
 import dev.converge.pekko.EntityRef;
@@ -31,9 +31,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.apache.pekko.persistence.query.Offset;
@@ -126,10 +124,6 @@ class OptionalStepsTest {
     return fault == Fault.LOSSY_STATE || fault == Fault.TABLES_MISSING
         ? type.withStates(Top.class)
         : type.withStates(failing(fault));
-  }
-
-  private static <T> T done(CompletionStage<T> stage) {
-    return stage.toCompletableFuture().orTimeout(Waits.LIMIT.toSeconds(), TimeUnit.SECONDS).join();
   }
 
   private static List<Integer> upTo(int last) {

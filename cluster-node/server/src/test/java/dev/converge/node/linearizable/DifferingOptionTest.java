@@ -1,6 +1,7 @@
 package dev.converge.node.linearizable;
 
 import static dev.converge.node.testing.Waits.await;
+import static dev.converge.node.testing.Waits.done;
 import static dev.converge.pekko.javadsl.ReplicatedEventSourcing.noReply;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -25,9 +26,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -78,10 +77,6 @@ class DifferingOptionTest {
       withOption.add(node);
     }
     cluster.restart(node);
-  }
-
-  private static <T> T done(CompletionStage<T> stage) {
-    return stage.toCompletableFuture().orTimeout(Waits.LIMIT.toSeconds(), TimeUnit.SECONDS).join();
   }
 
   private void add(int node) {

@@ -1,6 +1,7 @@
 package dev.converge.node.linearizable;
 
 import static dev.converge.node.testing.Waits.await;
+import static dev.converge.node.testing.Waits.done;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -22,9 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -78,10 +77,6 @@ class LeaseTest {
     first.close();
     second.close();
     cluster.close();
-  }
-
-  private static <T> T done(CompletionStage<T> stage) {
-    return stage.toCompletableFuture().orTimeout(Waits.LIMIT.toSeconds(), TimeUnit.SECONDS).join();
   }
 
   private static Optional<HeldLease> acquire(ConvergeClient client, String id, String owner) {

@@ -1,6 +1,8 @@
 package dev.converge.node.linearizable;
 
 import static dev.converge.node.testing.Waits.await;
+import static dev.converge.node.testing.Waits.done;
+import static dev.converge.node.testing.Waits.inParallel;
 import static dev.converge.pekko.javadsl.ReplicatedEventSourcing.noReply;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -47,13 +49,10 @@ import java.util.Queue;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
-import java.util.function.IntConsumer;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -119,10 +118,6 @@ class LinearizableTypesTest {
     cluster.close();
   }
 
-  private static <T> T done(CompletionStage<T> stage) {
-    return stage.toCompletableFuture().orTimeout(Waits.LIMIT.toSeconds(), TimeUnit.SECONDS).join();
-  }
-
   private static EntityRef<Add, Event, State> account(int node, String type, String id) {
     return cluster.node(node).entities().get(TYPES.get(type), id);
   }
@@ -135,16 +130,6 @@ class LinearizableTypesTest {
 
   private static Add add(String name, int amount) {
     return new Add(name, amount, noReply());
-  }
-
-  private static void inParallel(int clients, IntConsumer client) {
-    IntStream.range(0, clients)
-        .mapToObj(
-            it ->
-                CompletableFuture.runAsync(
-                    () -> client.accept(it), task -> new Thread(task).start()))
-        .toList()
-        .forEach(LinearizableTypesTest::done);
   }
 
   /** In the second layout, node 5 is three links away from nodes 1 and 2. */

@@ -1,6 +1,8 @@
 package dev.converge.node.linearizable;
 
 import static dev.converge.node.testing.Waits.await;
+import static dev.converge.node.testing.Waits.done;
+import static dev.converge.node.testing.Waits.inParallel;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.engine.event.OriginId;
@@ -22,14 +24,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.Random;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicIntegerArray;
-import java.util.function.IntConsumer;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -99,10 +97,6 @@ class TurnsTest {
     cluster.close();
   }
 
-  private static <T> T done(CompletionStage<T> stage) {
-    return stage.toCompletableFuture().orTimeout(Waits.LIMIT.toSeconds(), TimeUnit.SECONDS).join();
-  }
-
   private static EntityRef<Add, Add, Total> stock(int node, String id) {
     return cluster.node(node).entities().get(TYPE, id);
   }
@@ -122,16 +116,6 @@ class TurnsTest {
             });
   }
 
-  private static void inParallel(int clients, IntConsumer client) {
-    IntStream.range(0, clients)
-        .mapToObj(
-            it ->
-                CompletableFuture.runAsync(
-                    () -> client.accept(it), task -> new Thread(task).start()))
-        .toList()
-        .forEach(TurnsTest::done);
-  }
-
   @Test
   void waitingCommandsRunInOrderAndShareTheWaitForFinality() {
     cluster.partition(3);
@@ -148,7 +132,7 @@ class TurnsTest {
     cluster.heal();
 
     assertThat(results)
-        .map(TurnsTest::done)
+        .map(Waits::done)
         .containsExactly(
             "Total[amount=5, changes=1]",
             "only Total[amount=5, changes=1]",

@@ -1,6 +1,11 @@
 package dev.converge.node.testing;
 
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntConsumer;
+import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 
@@ -17,5 +22,21 @@ public final class Waits {
         .pollInSameThread()
         .pollDelay(Duration.ZERO)
         .pollInterval(Duration.ofMillis(25));
+  }
+
+  /** Returns the result of a stage, or throws its {@code CompletionException}. */
+  public static <T> T done(CompletionStage<T> stage) {
+    return stage.toCompletableFuture().orTimeout(LIMIT.toSeconds(), TimeUnit.SECONDS).join();
+  }
+
+  /** Runs each client on a thread of its own, and waits for all. */
+  public static void inParallel(int clients, IntConsumer client) {
+    IntStream.range(0, clients)
+        .mapToObj(
+            it ->
+                CompletableFuture.runAsync(
+                    () -> client.accept(it), task -> new Thread(task).start()))
+        .toList()
+        .forEach(Waits::done);
   }
 }

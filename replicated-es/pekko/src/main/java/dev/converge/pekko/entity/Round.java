@@ -3,12 +3,15 @@ package dev.converge.pekko.entity;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.engine.fold.Folded;
 import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.entity.command.Attempt;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,22 +63,32 @@ record Round(List<Run> runs, int rowsBefore) {
    * Returns the attempts that count: those whose events are applied, and those without events that
    * saw the state immediately before or after such an attempt.
    *
-   * @param applied those of {@link #firstEvents} that are applied
+   * @param outcomes gives the final outcome of each of the {@link #firstEvents}, or null
+   * @return empty if an outcome is missing
    */
-  List<Run> confirmedBy(Set<Dot> applied) {
+  Optional<List<Run>> confirmedBy(Function<Dot, @Nullable Folded<?>> outcomes) {
+    Set<Dot> applied = new HashSet<>();
     Set<VersionVector> finalStates = new HashSet<>();
     for (Run run : runs) {
-      if (run.hasEvents() && applied.contains(run.firstEvent())) {
+      if (!run.hasEvents()) {
+        continue;
+      }
+      Folded<?> outcome = outcomes.apply(run.firstEvent());
+      if (outcome == null) {
+        return Optional.empty();
+      } else if (outcome.effect().isPresent()) {
+        applied.add(run.firstEvent());
         finalStates.add(run.attempt().seen());
         finalStates.add(run.attempt().left());
       }
     }
-    return runs.stream()
-        .filter(
-            it ->
-                it.hasEvents()
-                    ? applied.contains(it.firstEvent())
-                    : finalStates.contains(it.attempt().seen()))
-        .toList();
+    return Optional.of(
+        runs.stream()
+            .filter(
+                it ->
+                    it.hasEvents()
+                        ? applied.contains(it.firstEvent())
+                        : finalStates.contains(it.attempt().seen()))
+            .toList());
   }
 }

@@ -1,7 +1,5 @@
 package dev.converge.pekko.entity;
 
-import dev.converge.crdt.clock.Dot;
-import dev.converge.engine.fold.Folded;
 import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityErasedException;
 import dev.converge.pekko.EntityType;
@@ -17,11 +15,9 @@ import dev.converge.pekko.wire.Forms;
 import dev.converge.pekko.wire.Keys;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
@@ -239,21 +235,12 @@ final class Turn {
 
   /** Returns empty if an event has left memory, because its entity was evicted. */
   private Optional<List<Run>> counting(Round round, LiveEntity<?, ?, ?> live) {
-    List<Dot> events = round.firstEvents();
-    if (events.isEmpty()) {
+    if (round.firstEvents().isEmpty()) {
       return Optional.of(
           round.runs().stream().filter(it -> it.attempt().sawFinalState(live)).toList());
     }
     rivals = Rivals.of(live, runtime.self(), round.first().seen());
-    Set<Dot> applied = new HashSet<>();
-    for (Dot event : events) {
-      Folded<?> outcome = live.event(event).orElse(null);
-      if (outcome == null) {
-        return Optional.empty();
-      }
-      outcome.effect().ifPresent(effect -> applied.add(event));
-    }
-    return Optional.of(round.confirmedBy(applied));
+    return round.confirmedBy(event -> live.event(event).orElse(null));
   }
 
   private CompletionStage<List<Run>> countingInJournal(Round round) {
@@ -261,17 +248,12 @@ final class Turn {
     return new Outcomes(runtime)
         .of(type, key, round.firstEvents())
         .thenApply(
-            found -> {
-              Set<Dot> applied = new HashSet<>();
-              for (Dot event : round.firstEvents()) {
-                Folded<?> outcome = found.outcomes().get(event);
-                if (outcome == null) {
-                  throw new EntityUnavailableException("its event is no longer stored", null);
-                }
-                outcome.effect().ifPresent(effect -> applied.add(event));
-              }
-              return round.confirmedBy(applied);
-            });
+            found ->
+                round
+                    .confirmedBy(found.outcomes()::get)
+                    .orElseThrow(
+                        () ->
+                            new EntityUnavailableException("its event is no longer stored", null)));
   }
 
   private void respond(List<Run> counting) {
