@@ -252,7 +252,8 @@ public final class MemberFrontiers {
   }
 
   private void settle() {
-    safe = safe.merge(majorityHas());
+    // This node's vote must contain whatever it has counted before its fence.
+    safe = safe.merge(majorityHas().meet(held));
     for (ReplicaId replica : known) {
       finals.received(replica, Math.min(held.get(replica), safe.get(replica)));
     }

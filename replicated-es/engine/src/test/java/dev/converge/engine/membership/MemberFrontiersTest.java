@@ -64,6 +64,24 @@ class MemberFrontiersTest {
     assertThat(node.safe()).isEqualTo(vector(1, 0, 0));
   }
 
+  /** This node's vote lacked the row, and two of its holders are about to leave. */
+  @Test
+  void aRowThatArrivesAfterAFenceIsNotCountedByEarlierConfirmationsOfTheFenced() {
+    List<ReplicaId> leaving = List.of(ReplicaId.of("node-4"), ReplicaId.of("node-5"));
+    ReplicaSet five = ReplicaSet.first(List.of(R1, R2, R3, leaving.get(0), leaving.get(1)));
+    MemberFrontiers voter = new MemberFrontiers(R1, five);
+    five.members().forEach(it -> voter.promised(it, new Promise(it.equals(R2) ? 1 : 0, at(50))));
+    voter.confirmed(R2, 0, vector(0, 1, 0));
+    leaving.forEach(it -> voter.confirmed(it, 0, vector(0, 1, 0)));
+    voter.fence(leaving);
+    voter.received(R2, 1);
+    assertThat(voter.finalTime()).isEqualTo(HybridTimestamp.ZERO);
+    assertThat(voter.safe().isEmpty()).isTrue();
+
+    voter.confirmed(R3, 0, vector(0, 1, 0));
+    assertThat(voter.finalTime()).isEqualTo(at(50));
+  }
+
   @Test
   void stableIsWhatAllConfirmedAndOnlyOnceTheLogOfWhoConfirmedHasCome() {
     node.received(R1, 4);
