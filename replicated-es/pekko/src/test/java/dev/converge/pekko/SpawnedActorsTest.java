@@ -785,6 +785,25 @@ class SpawnedActorsTest {
   }
 
   @Test
+  void inherited_commands_stay_first_when_their_heir_stops_too() {
+    // Nothing shows when the new actor has attached, so only most rounds have that order.
+    for (int round = 0; round < 10; round++) {
+      ActorRef<Do> managed = actorOf("a");
+      whileBlocked(
+          managed,
+          () -> {
+            ref("a").tell(sum -> sum.effect().none().thenStop());
+            ref("a").tell(sum -> sum.effect().reply(probe.ref(), 1L));
+            kit.spawn(behavior());
+            actorOf("b");
+            actorOf("b");
+            ref("a").tell(sum -> sum.effect().reply(probe.ref(), 2L));
+          });
+      assertThat(probe.receiveSeveralMessages(2)).containsExactly(1L, 2L);
+    }
+  }
+
+  @Test
   void commands_by_reference_keep_their_place_in_the_mailbox() {
     ActorRef<Do> actor = spawn(behavior());
     whileBlocked(

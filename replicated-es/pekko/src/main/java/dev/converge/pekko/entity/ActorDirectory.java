@@ -210,7 +210,11 @@ final class ActorDirectory {
     remove(link);
     if (!requests.isEmpty()) {
       Link heir = next < all.size() ? all.get(next) : recipient(link.key);
+      // The heir passes its open requests on in this order if it stops too.
+      List<Request> later = List.copyOf(heir.open);
+      heir.open.clear();
       requests.forEach(request -> assign(heir, request));
+      heir.open.addAll(later);
       heir.actor.inherit(requests);
     }
     for (Link other : linksOf(link.key)) {
