@@ -291,6 +291,7 @@
         </includes>
         <!-- The bundle has modules of these names, so their sources are never served. -->
         <excludes>
+          <exclude>client/escrow.js</exclude>
           <exclude>client/files*.js</exclude>
           <exclude>client/finality.js</exclude>
           <exclude>client/increments.js</exclude>

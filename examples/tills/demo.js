@@ -11,6 +11,27 @@ const FILES = /^\/(edge\/js\/(client|site|sqlite)|examples\/(web|tills\/page))\/
 /** @type {Record<string, string>} */
 const MEDIA_TYPES = { '.html': 'text/html', '.css': 'text/css', '.js': 'text/javascript' };
 
+/** Does what the head office would: enrolls the hub, and books one delivery. @param {number} port @param {string} device */
+export async function setUpShop(port, device) {
+  /** @param {string} path @param {object} body */
+  async function post(path, body, headers = {}) {
+    const request = {
+      method: 'POST',
+      body: JSON.stringify(body),
+      headers: { 'Content-Type': 'application/json', ...headers },
+    };
+    const response = await fetch(`http://127.0.0.1:${port}/v1/${path}`, request);
+    if (!response.ok) throw new Error(`POST /v1/${path} failed: ${await response.text()}`);
+    return /** @type {Promise<{ token: string }>} */ (response.json());
+  }
+  await post(
+    'entities/escrow/harbour%2Fcarrot-cake',
+    { command: 'add', amount: 12 },
+    { 'Idempotency-Key': 'delivery-1' },
+  );
+  return (await post('devices', { device, types: ['order:harbour/', 'escrow:harbour/'] })).token;
+}
+
 /** Starts a TCP proxy to a node on loopback. @param {number} port */
 export async function startUplink(port) {
   /** @type {Set<Socket>} */

@@ -1,9 +1,21 @@
-// The lock and the channel of tabs that exist only in memory. A device has one of each, so names are ignored.
+// The locks and the channel of tabs that exist only in memory. A device has one channel, so its name is ignored.
 /** @import { Channel, Json, Locks } from './types.js' */
 /** @typedef {{ hold(): Promise<unknown>, resolve(value: unknown): void, reject(error: unknown): void }} Request */
 
 /** @implements {Locks} */
 export class MemoryLocks {
+  /** @type {Map<string, Lock>} */
+  #locks = new Map();
+
+  /** @type {Locks['request']} */
+  request(name, options, hold) {
+    const lock = this.#locks.get(name) ?? new Lock();
+    this.#locks.set(name, lock);
+    return lock.request(name, options, hold);
+  }
+}
+
+class Lock {
   /** @type {Request | undefined} */
   #holder;
   /** @type {Set<Request>} */

@@ -29,6 +29,7 @@ const withPending = (view, writes = 1, value = view.value) => ({
 export class Mirror {
   queue = new Queue();
   revision = -1;
+  device = '';
   /** The number of the last write that was stored. */
   seq = 0;
   /** @type {Progress} */
@@ -68,6 +69,7 @@ export class Mirror {
   reset({ head, writes, states }) {
     if (head.revision <= this.revision) return;
     this.revision = head.revision;
+    this.device = head.device;
     this.seq = head.seq;
     this.#setProgress(head.progress);
     this.queue = new Queue();
@@ -150,6 +152,7 @@ export class Mirror {
 
   /** Returns the view after a new command, or throws if that is refused. @param {View} view @param {Command} command @param {number} writes */
   check(view, command, writes) {
+    this.model(view.type).admit?.(view.value, command, this);
     const next = this.#predict(view, command, writes);
     this.validate?.(view, next.value, command);
     return frozen(next);
@@ -174,7 +177,8 @@ export class Mirror {
 
   /** @param {View} view @param {Command} command @returns {View} */
   #predict(view, command, writes = 1) {
-    const value = command.command === '~decide' ? view.value : this.model(view.type).predict(view.value, command);
+    const model = this.model(view.type);
+    const value = command.command === '~decide' ? view.value : model.predict(view.value, command, model.admit && this);
     return withPending(view, writes, value);
   }
 

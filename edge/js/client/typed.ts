@@ -53,7 +53,7 @@ export interface ClaimQuery<Documents> extends Omit<Query, 'type' | 'where' | 'o
 /** A filter for a document type, or for a built-in type. */
 export type TypedFilter<Documents> =
   | (Filter & { type: 'counter' | 'cart' | 'value' | 'text' | 'list' })
-  | (Filter & { type: ClaimName<Documents> | Exclude<'ydoc', keyof Documents> })
+  | (Filter & { type: ClaimName<Documents> | Exclude<'ydoc' | 'escrow', keyof Documents> })
   | {
       [N in keyof Documents]: Omit<Filter, 'type' | 'where'> & {
         type: N;

@@ -79,7 +79,11 @@ export interface Edit {
 export interface Model {
   empty: Json;
   /** Returns the state after a command. Must not modify its arguments. Throws to refuse the command. */
-  predict(state: Json, command: Command): Json;
+  predict(state: Json, command: Command, context?: { device: string }): Json;
+  /** Internal to the type `escrow`: throws to refuse a new command or a retry, but is not called for queued writes. */
+  admit?(state: Json, command: Command, context: { device: string }): void;
+  /** Internal to the type `escrow`: stores the writes of a tab. */
+  commit?(tab: Json, change: Change): Promise<void>;
   /** Merges two unsent commands. Implement this only for idempotent commands. */
   coalesce?(first: Command, second: Command): Command | undefined;
   /** Splits a command that exceeds the nodes' size limit into smaller commands with the same effect. */
@@ -396,7 +400,7 @@ export interface Change {
   files?: Map<string, Json>;
   /** The keys of entities whose states have left the device. Their files are deleted too, except unsent ones. */
   purged?: string[];
-  /** Set by the store of a terminal: the added writes that the hub has rejected, while it stored the others. */
+  /** The added writes that a hub or an escrow has rejected, while the others were stored. */
   rejected?: Map<Write, Error>;
 }
 

@@ -35,7 +35,7 @@ export class Writer {
   #files = [];
   /** @type {Map<string, Write>} the last write to each entity, until it is stored */
   #unsaved = new Map();
-  /** @type {WeakMap<Write, Error>} the writes that a hub has left out of their transaction */
+  /** @type {WeakMap<Write, Error>} the writes that a hub or an escrow has left out of their transaction */
   #rejected = new WeakMap();
   #tab;
 
@@ -133,7 +133,7 @@ export class Writer {
     try {
       /** @type {Change} */
       const change = files.size ? { added, files } : { added };
-      await this.#tab.commit(change);
+      await (this.#tab.mirror.models.get('escrow')?.commit?.(this.#tab, change) ?? this.#tab.commit(change));
       for (const [write, error] of change.rejected ?? []) {
         this.#rejected.set(write, error);
         this.#tab.mirror.unstage(write);

@@ -1,9 +1,12 @@
 /** @import { Row } from '@converge/edge' */
 /** @typedef {{ till: number, items: string, cents: number, at: string, isServed: boolean }} Order */
 import { EdgeClient } from '@converge/edge';
+import { escrow, shareOf } from '@converge/edge/escrow';
 import { terminal } from '@converge/edge/terminal';
 
 const MENU = { Espresso: 240, Cappuccino: 360, Tea: 280, Lemonade: 320, Croissant: 260, 'Carrot cake': 420 };
+/** The one item that can run out. Its stock is an escrow, of which the hub holds a share. */
+const CAKE = { name: 'Carrot cake', id: 'harbour/carrot-cake' };
 const till = new URLSearchParams(location.search).get('till') === '2' ? 2 : 1;
 /** @type {[string, number][]} */
 let basket = [];
@@ -14,6 +17,7 @@ const find = (selector, parent = document) => /** @type {HTMLButtonElement} */ (
 /** @param {number} cents */
 const price = (cents) => (cents / 100).toLocaleString('en', { style: 'currency', currency: 'EUR' });
 const total = () => basket.reduce((sum, [, cents]) => sum + cents, 0);
+const slicesInBasket = () => basket.filter(([name]) => name === CAKE.name).length;
 /** @param {Error} [error] */
 const report = (error) => find('#error').replaceChildren(error?.message ?? '');
 
@@ -22,7 +26,7 @@ async function open() {
   for (;;) {
     try {
       const options = terminal(`ws://${location.host}`, { token: `demo-${till}` });
-      return await EdgeClient.open({ ...options, documents: ['order'] });
+      return await EdgeClient.open({ ...options, documents: ['order'], types: { escrow } });
     } catch (error) {
       report(/** @type {Error} */ (error));
       await new Promise((resolve) => setTimeout(resolve, 2000));
@@ -43,6 +47,16 @@ function showBasket(next = basket) {
   find('#charge').textContent = basket.length ? `Charge ${price(total())}` : 'Charge';
   find('#charge').disabled = find('#clear').disabled = isCharging || !basket.length;
   find('#menu').inert = isCharging;
+  showCake();
+}
+
+function showCake() {
+  const { value } = client.entity('escrow', CAKE.id).view();
+  const left = shareOf(client, value);
+  const button = find(`#menu [name="${CAKE.name}"]`);
+  const note = left ? `${left} here` : value.available > 0 ? 'none here' : 'sold out';
+  find('small', button).textContent = `${price(MENU['Carrot cake'])} · ${note}`;
+  button.disabled = slicesInBasket() >= left;
 }
 
 /** Keeps the basket until the hub has stored the order. */
@@ -51,7 +65,11 @@ async function charge() {
   isCharging = true;
   showBasket();
   try {
-    await client.document('order', `harbour/${crypto.randomUUID()}`).replace(order);
+    const amount = slicesInBasket();
+    await client.batch((batch) => {
+      batch.document('order', `harbour/${crypto.randomUUID()}`).replace(order);
+      if (amount) batch.entity('escrow', CAKE.id).write({ command: 'take', amount });
+    });
     basket = [];
     report();
   } catch (error) {
@@ -108,6 +126,7 @@ const client = await open();
 report();
 for (const [name, cents] of Object.entries(MENU)) {
   const button = Object.assign(document.createElement('button'), {
+    name,
     onclick: () => showBasket([...basket, [name, cents]]),
   });
   button.append(name, Object.assign(document.createElement('small'), { textContent: price(cents) }));
@@ -116,6 +135,7 @@ for (const [name, cents] of Object.entries(MENU)) {
 find('#clear').onclick = () => showBasket([]);
 find('#charge').onclick = charge;
 client.watch({ type: 'order', orderBy: 'fields.at', descending: true, limit: 20 }, showOrders);
+client.entity('escrow', CAKE.id).watch(showCake);
 client.on('status', showLink);
 client.on('refused', ({ why }) => report(new Error(`The head office refused a change: ${why}`)));
 showLink();

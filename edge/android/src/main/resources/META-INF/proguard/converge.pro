@@ -8,6 +8,7 @@
 -keep class * extends com.fasterxml.jackson.core.type.TypeReference
 -keepclassmembers enum com.fasterxml.jackson.** { *; }
 -keep class dev.converge.node.entity.** { *; }
+-keep class dev.converge.escrow.** { *; }
 
 # Stored names are read by Enum.valueOf, which finds the constants by reflection.
 -keepclassmembers enum dev.converge.**, org.java_websocket.** { public static **[] values(); }

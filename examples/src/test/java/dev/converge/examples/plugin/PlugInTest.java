@@ -75,7 +75,7 @@ class PlugInTest {
           .isInstanceOfSatisfying(
               ProblemException.class, no -> assertThat(no.status()).isEqualTo(404))
           .hasMessageContainingAll(
-              "entity type 'hall' not found; available types: [cart, claim, converge.telemetry, counter, lease, list, text, value, ydoc]",
+              "entity type 'hall' not found; available types: [cart, claim, converge.telemetry, counter, escrow, lease, list, text, value, ydoc]",
               "add it with NodeBuilder.serve");
       node.counter("c").increment(1).toCompletableFuture().join();
       assertThat(node.counter("c").get().toCompletableFuture().join().intValue()).isEqualTo(1);

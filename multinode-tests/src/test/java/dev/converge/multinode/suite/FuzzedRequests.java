@@ -59,6 +59,7 @@ final class FuzzedRequests {
           "/v1/public/@/@/children?child=@",
           "/v1/entities/cart/@/repair",
           "/v1/entities/profile/@/erase",
+          "/v1/shares/reclaim",
           "/v1/conflicts",
           "/v1/conflicts/@",
           "/v1/hooks",

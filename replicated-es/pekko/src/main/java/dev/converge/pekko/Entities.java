@@ -9,6 +9,7 @@ import dev.converge.pekko.batch.BatchRefusedException;
 import dev.converge.pekko.entity.EntityEnvironment;
 import dev.converge.pekko.entity.EntityResources;
 import dev.converge.pekko.entity.EntityRuntime;
+import dev.converge.pekko.entity.EscrowStatus;
 import dev.converge.pekko.entity.LocalBatch;
 import dev.converge.pekko.entity.StateReader;
 import dev.converge.pekko.entity.command.WaitingLimit;
@@ -622,6 +623,17 @@ public final class Entities {
     Map<String, Integer> all = new TreeMap<>();
     placement.open().forEach(partition -> all.putAll(partition.hosting().setAside()));
     return all;
+  }
+
+  /**
+   * Returns the status of the escrows of the open partitions. Does not access the database.
+   *
+   * <p>For Converge's own modules; not part of the API.
+   */
+  public EscrowStatus escrows() {
+    return placement.open().stream()
+        .map(partition -> partition.hosting().escrowStatus())
+        .reduce(EscrowStatus.NONE, EscrowStatus::plus);
   }
 
   /**

@@ -216,6 +216,7 @@ public final class FeatureWiring implements NodeFeatures {
     NodeStore store = services.store();
     metrics.addProjections(entities.feed(), setup.wallMillis());
     metrics.addSetAside(entities::setAside);
+    metrics.addEscrows(entities::escrows);
     metrics.addPools(storage.shared().journals());
     leases.ifPresent(metrics::addLeases);
     metrics.addLosses(partitions, setup.wallMillis());

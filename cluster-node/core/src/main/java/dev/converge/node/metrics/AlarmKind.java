@@ -21,6 +21,7 @@ public enum AlarmKind {
   LINK_NARROW,
   DAMAGED,
   SET_ASIDE,
+  OVERSOLD,
   DIFFERING,
   TOO_LATE,
   INCOMPATIBLE,

@@ -6,6 +6,7 @@ import dev.converge.node.region.PartitionLeases;
 import dev.converge.pekko.FeedReaders;
 import dev.converge.pekko.FinalFeed;
 import dev.converge.pekko.Partitions;
+import dev.converge.pekko.entity.EscrowStatus;
 import dev.converge.pekko.journal.JournalGroup;
 import io.prometheus.metrics.expositionformats.ExpositionFormatWriter;
 import io.prometheus.metrics.expositionformats.OpenMetricsTextFormatWriter;
@@ -97,6 +98,11 @@ public final class NodeMetrics {
   /** Adds the metric and the alarms of events that are set aside. Call it at most once. */
   public void addSetAside(Supplier<Map<String, Integer>> byEntity) {
     stuck.add(new SetAsideMetrics(registry, byEntity)::alarms);
+  }
+
+  /** Adds the metrics and the alarms of escrows. Call it at most once. */
+  public void addEscrows(Supplier<EscrowStatus> status) {
+    stuck.add(new EscrowMetrics(registry, status)::alarms);
   }
 
   /** Adds the metrics of a worker's region. Call it at most once. */

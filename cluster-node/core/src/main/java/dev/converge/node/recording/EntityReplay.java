@@ -19,6 +19,7 @@ import dev.converge.engine.event.ReplicatedEvent;
 import dev.converge.engine.fold.FoldCheckpoint;
 import dev.converge.engine.fold.FoldOptions;
 import dev.converge.engine.fold.IndexedFold;
+import dev.converge.escrow.Escrow;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.history.EventDecoder;
 import dev.converge.node.json.BadInputException;
@@ -156,6 +157,9 @@ final class EntityReplay<C, E, S> {
   private Optional<Window> window(RecordedWrite write) {
     if (Decision.is(write.item().command())) {
       return skip("manual conflict resolution");
+    }
+    if (Escrow.is(type.type())) {
+      return skip("the command of an escrow, which depends on its node");
     }
     if (Parts.referredTo(write.item().command()) != null) {
       return skip("its first parts arrived before the recording started");

@@ -21,7 +21,7 @@ import java.util.Optional;
  * @param plugins the directory of jars with custom entity types; it does not have to exist
  * @param levels the default consistency levels of HTTP requests, by entity type
  * @param crdtTypes which of the types {@code value}, {@code text}, {@code list}, {@code claim},
- *     {@code ydoc} and {@code lease} the node serves
+ *     {@code ydoc}, {@code lease} and {@code escrow} the node serves
  */
 public record EntitiesConfig(
     Duration idleTime,
@@ -33,7 +33,8 @@ public record EntitiesConfig(
     Path plugins,
     Map<String, Levels> levels,
     List<String> crdtTypes) {
-  static final List<String> CRDT_TYPES = List.of("value", "text", "list", "claim", "ydoc", "lease");
+  static final List<String> CRDT_TYPES =
+      List.of("value", "text", "list", "claim", "ydoc", "lease", "escrow");
 
   /** Makes immutable copies of the collections. */
   public EntitiesConfig {

@@ -70,7 +70,7 @@ final class StorageKeys {
         section.texts(
             "crdt-types",
             EntitiesConfig.CRDT_TYPES::contains,
-            "must be a list of value, text, list, claim, ydoc, lease");
+            "must be a list of value, text, list, claim, ydoc, lease, escrow");
     section.finish();
     return new EntitiesConfig(
         idleTime,

@@ -9,8 +9,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The types {@code value}, {@code text}, {@code list}, {@code claim}, {@code ydoc} and {@code
- * lease}, which yield their names to users' types.
+ * The types {@code value}, {@code text}, {@code list}, {@code claim}, {@code ydoc}, {@code lease}
+ * and {@code escrow}, which yield their names to users' types.
  */
 public final class CrdtTypes {
   private CrdtTypes() {}
@@ -22,7 +22,8 @@ public final class CrdtTypes {
         new ListType(),
         new ClaimType(),
         new YDocType(),
-        new LeaseType());
+        new LeaseType(),
+        new EscrowType());
   }
 
   /**

@@ -51,6 +51,7 @@ final class EveryAlarm {
                         AlarmKind.LOST_COMMITS,
                         AlarmKind.DUPLICATE_PEER,
                         AlarmKind.SET_ASIDE,
+                        AlarmKind.OVERSOLD,
                         AlarmKind.TIMER,
                         AlarmKind.TIMERS_PAUSED,
                         AlarmKind.PROJECTION)

@@ -3,6 +3,7 @@ package dev.converge.node.metrics;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.node.cluster.PartitionStatus;
+import dev.converge.pekko.entity.EscrowStatus;
 import dev.converge.pekko.partition.PartitionId;
 import io.prometheus.metrics.core.metrics.Counter;
 import io.prometheus.metrics.core.metrics.CounterWithCallback;
@@ -98,6 +99,7 @@ class MetricsPageTest {
     CompactionMetrics.register(registry, () -> 0);
     var unusedLosses = new LossMetrics(registry, () -> 0, () -> 0);
     var unusedSetAside = new SetAsideMetrics(registry, Map::of);
+    var unusedEscrows = new EscrowMetrics(registry, () -> EscrowStatus.NONE);
     new SyncMetrics(registry).registerMqtt();
     new DatabaseMetrics(registry).registerPools(null);
     new DatabaseMetrics(registry).registerLeases(null);

@@ -12,6 +12,7 @@ import dev.converge.edge.client.core.Settings;
 import dev.converge.edge.client.crypto.AesGcm;
 import dev.converge.edge.client.crypto.Keyring;
 import dev.converge.edge.client.shell.ConfigReader;
+import dev.converge.node.entity.EscrowType;
 import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Fields;
 import java.io.File;
@@ -162,6 +163,9 @@ final class ConfigFile {
     }
     EdgeConfig config =
         type.flag("readyMade", BUILT_IN.contains(name)) ? before : before.documents(name);
+    if (name.equals("escrow") && type.flag("readyMade", false)) {
+      config = config.type(new EscrowType());
+    }
     String level = type.oneOf("read", "session", "strong", "eventual", "linearizable");
     ReadLevel read =
         switch (level) {

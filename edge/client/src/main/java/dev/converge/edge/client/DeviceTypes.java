@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The entity types that a device knows, with their settings. Immutable. */
@@ -21,7 +22,7 @@ final class DeviceTypes {
   private final Map<String, Sealing> sealed;
   private final String client;
 
-  DeviceTypes(EdgeConfig config) {
+  DeviceTypes(EdgeConfig config, Supplier<String> device) {
     this.client = config.client();
     this.policies = config.writes();
     this.sealed = config.sealed();
@@ -35,7 +36,7 @@ final class DeviceTypes {
                 all.put(
                     type.type().name(),
                     type)); // Configured types override built-in types of the same name.
-    all.forEach((name, type) -> types.put(name, new EngineView<>(type)));
+    all.forEach((name, type) -> types.put(name, new EngineView<>(type, device)));
     for (String name : sealed.keySet()) {
       if (!(all.get(name) instanceof DocumentType)) {
         throw new IllegalArgumentException(

@@ -98,7 +98,7 @@ public final class EdgeClient implements AutoCloseable {
       @Nullable Damage damage) {
     this.damage = damage;
     this.folder = config.folder();
-    this.types = new DeviceTypes(config);
+    this.types = new DeviceTypes(config, this::device);
     Map<String, Integer> schemas = types.schemas();
     Function<String, DeviceIdentity> self =
         device ->
@@ -262,6 +262,14 @@ public final class EdgeClient implements AutoCloseable {
    */
   public EdgeValue value(String kind, String id) {
     return new EdgeValue(this, subscriptions.wanted("value", id), types.handling("value"), kind);
+  }
+
+  /**
+   * Returns an escrow, and subscribes to it. Register the type with {@code EdgeConfig.type(new
+   * EscrowType())}.
+   */
+  public EdgeEscrow escrow(String id) {
+    return new EdgeEscrow(this, subscriptions.wanted("escrow", id), types.handling("escrow"));
   }
 
   /**

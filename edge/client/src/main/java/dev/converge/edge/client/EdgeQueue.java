@@ -89,8 +89,11 @@ public final class EdgeQueue {
   public void again(long number) {
     Queued write = left(number);
     loop.state().queue().unit(write).forEach(part -> client.writes.requireNotErased(part.entity()));
-    if (!client.writes.moveBehindCreation(write)) {
-      loop.request(new Input.Again(number), null);
+    synchronized (loop) {
+      loop.state().queue().unit(write).forEach(client.writes::requireShare);
+      if (!client.writes.moveBehindCreation(write)) {
+        loop.request(new Input.Again(number), null);
+      }
     }
   }
 

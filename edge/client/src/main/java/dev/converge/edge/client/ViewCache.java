@@ -94,7 +94,7 @@ final class ViewCache {
       creation = creates(command) ? seq : creation;
       String problem;
       try {
-        problem = stack.add(command);
+        problem = stack.replay(command);
       } catch (RuntimeException e) {
         // It succeeded on an earlier state. The entity stays usable, and a gateway decides.
         problem = "write " + seq + " cannot be applied locally: " + e;

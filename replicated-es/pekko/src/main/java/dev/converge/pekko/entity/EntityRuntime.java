@@ -127,6 +127,9 @@ public final class EntityRuntime implements EntityHost {
   /** Null if no type has a hook. */
   private final @Nullable HookRunner hooks;
 
+  /** Null if the built-in type {@code escrow} is not hosted. */
+  final @Nullable Escrows escrows;
+
   /**
    * Starts the runtime of a partition. The memory limits, including the one in {@code settings},
    * apply to all runtimes of {@code resources} together. Blocks shortly on the database.
@@ -166,6 +169,7 @@ public final class EntityRuntime implements EntityHost {
     this.options = new LinearizableOptions(parts.log(), parts.replicas(), this.types);
     this.conflicts = new ConflictWatch(this);
     this.hooks = hookFactory.start(this, system.settings().config());
+    this.escrows = Escrows.of(this, partition);
     this.preloader = new Preloader(this::hasSnapshots, this::preload, executor);
     // An entity's weight includes its events.
     long bytes = budget.bytes(Share.ENTITIES) + budget.bytes(Share.EVENTS);
@@ -183,6 +187,10 @@ public final class EntityRuntime implements EntityHost {
     dispatchProgress.begin(parts.log().held());
     parts.replicas().onFrontier(this::frontierMoved);
     frontierMoved();
+    if (escrows != null) {
+      escrows.requests.serve();
+      shared.every(TICK, escrows.keeper::tick);
+    }
     shared.countHookCalls();
     shared.every(TICK, this::tick);
     Duration sweep = settings.idleTime().dividedBy(2);
@@ -285,6 +293,9 @@ public final class EntityRuntime implements EntityHost {
     conflicts.committed(rows);
     if (hooks != null) {
       hooks.committed(rows);
+    }
+    if (escrows != null) {
+      escrows.keeper.committed(rows);
     }
     if (dispatchProgress.add(rows)) {
       tellFrontier();
@@ -530,6 +541,9 @@ public final class EntityRuntime implements EntityHost {
     stateReader.replaced();
     tell(new Registry.Replaced());
     actors.allChanged();
+    if (escrows != null) {
+      escrows.keeper.rescan();
+    }
   }
 
   /** Returns the dots of an entity that are stored here, including compacted ones. */
@@ -705,6 +719,10 @@ public final class EntityRuntime implements EntityHost {
   /** Returns the number of undecided events that are set aside, by the key of their entity. */
   public Map<String, Integer> setAside() {
     return conflicts.setAside();
+  }
+
+  public EscrowStatus escrowStatus() {
+    return escrows == null ? EscrowStatus.NONE : escrows.status();
   }
 
   /** See {@link ConflictWatch#warning}. */

@@ -5,6 +5,7 @@ import dev.converge.engine.event.EventFields;
 import dev.converge.engine.fold.Folded;
 import dev.converge.engine.membership.EventRecoveryPlan;
 import dev.converge.engine.membership.ReplicaSet;
+import dev.converge.escrow.Escrow;
 import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.EntityUnavailableException;
@@ -97,13 +98,14 @@ record IssuedRetry(
 
   /**
    * The original may still return from a tail. A linearizable command is then void if its retry has
-   * run. Any other is a duplicate only if it has one event, and the retry has that event's id.
+   * run. Any other is a duplicate only if it has one event, and the retry has that event's id. An
+   * escrow may have spent what the original added, so its original must not become a duplicate.
    */
   private Optional<EntityAnswer<?>> absent(LiveEntity<?, ?, ?> live) {
     ReplicaId origin = issued.first().replica();
     ReplicaSet active = runtime.parts().replicas().activeSet();
     if (type.isLinearizable()
-        || (issued.count() == 1 && issued.shared())
+        || (issued.count() == 1 && issued.shared() && !Escrow.is(type))
         || (active != null && active.members().contains(origin))
         || !live.memory().replica().fold().standsFor(issued.name()).isEmpty()) {
       return Optional.empty();

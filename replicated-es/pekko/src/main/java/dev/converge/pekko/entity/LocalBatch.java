@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.converge.crdt.platform.Sha256;
 import dev.converge.engine.event.OriginId;
+import dev.converge.escrow.Escrow;
 import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityErasedException;
 import dev.converge.pekko.EntityRef;
@@ -45,8 +46,8 @@ public final class LocalBatch {
   /**
    * One part of a batch.
    *
-   * @param write calls {@code run} or {@code runIf} on the reference exactly once, and returns the
-   *     result; it may read before that
+   * @param write calls {@code run} or {@code runIf} on the reference once in each attempt, and
+   *     returns the result; it may read before that
    */
   public record Part<C, E, S>(
       EntityType<C, E, S> type,
@@ -146,6 +147,17 @@ public final class LocalBatch {
    */
   public static CompletionStage<Outcome> run(
       EntityRuntime runtime, PartitionId partition, List<Part<?, ?, ?>> parts) {
+    Escrows escrows = runtime.escrows;
+    return escrows != null && parts.stream().anyMatch(part -> Escrow.is(part.type()))
+        ? Sale.run(escrows, sale -> attempt(runtime, partition, parts, sale))
+        : attempt(runtime, partition, parts, null);
+  }
+
+  private static CompletionStage<Outcome> attempt(
+      EntityRuntime runtime,
+      PartitionId partition,
+      List<Part<?, ?, ?>> parts,
+      @Nullable Sale sale) {
     BatchCoordinator coordinator =
         new BatchCoordinator(runtime, parts.stream().map(Part::key).toList());
     CompletableFuture<Outcome> outcome = new CompletableFuture<>();
@@ -153,7 +165,7 @@ public final class LocalBatch {
     for (Part<?, ?, ?> part : parts) {
       int index = results.size();
       results.add(
-          start(runtime, partition, part, coordinator, index)
+          start(runtime, partition, part, sale, coordinator, index)
               .whenComplete(
                   (answer, error) -> {
                     coordinator.abortIf(error != null, index);
@@ -172,9 +184,10 @@ public final class LocalBatch {
       EntityRuntime runtime,
       PartitionId partition,
       Part<C, E, S> part,
+      @Nullable Sale sale,
       BatchCoordinator coordinator,
       int index) {
-    LocalRef<C, E, S> ref = new LocalRef<>(runtime, partition, part.type(), part.id());
+    LocalRef<C, E, S> ref = new LocalRef<>(runtime, partition, part.type(), part.id()).within(sale);
     return Failures.attempt(
         () -> part.write().apply(ref.inBatch(write -> coordinator.submit(index, write))));
   }

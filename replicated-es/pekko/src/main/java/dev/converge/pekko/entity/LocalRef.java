@@ -7,6 +7,8 @@ import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.event.OriginId;
 import dev.converge.engine.fold.Folded;
 import dev.converge.engine.fold.HistoryPage;
+import dev.converge.escrow.Escrow;
+import dev.converge.escrow.EscrowCommand;
 import dev.converge.pekko.Choice;
 import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityErasedException;
@@ -76,10 +78,13 @@ public final class LocalRef<C, E, S>
   /** Receives the writes instead of the entity, if they are parts of a batch or a bulk write. */
   private final @Nullable Consumer<EntityMsg.Write> batch;
 
+  /** The command or batch that this reference serves, if that concerns escrows. */
+  private final @Nullable Sale sale;
+
   /** Creates a reference to the entity of an id. */
   public LocalRef(
       EntityRuntime runtime, PartitionId partition, EntityType<C, E, S> type, String id) {
-    this(runtime, partition, type, type.key(id), id, null, null);
+    this(runtime, partition, type, type.key(id), id, null, null, null);
   }
 
   private LocalRef(
@@ -89,7 +94,8 @@ public final class LocalRef<C, E, S>
       String key,
       String id,
       @Nullable Supplier<CompletionStage<CommandGuard<S>>> guards,
-      @Nullable Consumer<EntityMsg.Write> batch) {
+      @Nullable Consumer<EntityMsg.Write> batch,
+      @Nullable Sale sale) {
     this.runtime = runtime;
     this.partition = partition;
     this.type = type;
@@ -97,11 +103,12 @@ public final class LocalRef<C, E, S>
     this.id = id;
     this.guards = guards;
     this.batch = batch;
+    this.sale = sale;
   }
 
   @Override
   public EntityRef<C, E, S> guardedBy(Supplier<CompletionStage<CommandGuard<S>>> guards) {
-    return new LocalRef<>(runtime, partition, type, key, id, guards, batch);
+    return new LocalRef<>(runtime, partition, type, key, id, guards, batch, sale);
   }
 
   @Override
@@ -111,7 +118,11 @@ public final class LocalRef<C, E, S>
 
   /** Returns a reference whose write goes to the coordinator of a batch. */
   LocalRef<C, E, S> inBatch(Consumer<EntityMsg.Write> coordinator) {
-    return new LocalRef<>(runtime, partition, type, key, id, guards, coordinator);
+    return new LocalRef<>(runtime, partition, type, key, id, guards, coordinator, sale);
+  }
+
+  LocalRef<C, E, S> within(@Nullable Sale outer) {
+    return new LocalRef<>(runtime, partition, type, key, id, guards, batch, outer);
   }
 
   @Override
@@ -141,9 +152,28 @@ public final class LocalRef<C, E, S>
 
   @Override
   public CompletionStage<EntityAnswer<S>> run(C command, RunOptions options) {
+    return run(command, null, options);
+  }
+
+  private CompletionStage<EntityAnswer<S>> run(
+      C given, @Nullable Predicate<EntityAnswer<?>> condition, RunOptions options) {
+    Escrows escrows = runtime.escrows;
+    Object command = given;
+    if (escrows != null && Escrow.is(type) && given instanceof EscrowCommand ofEscrow) {
+      if (sale == null) {
+        return Sale.run(escrows, outer -> within(outer).run(given, condition, options));
+      }
+      command = sale.prepare(id, ofEscrow, options);
+    }
+    Object prepared = command;
     return write(
         options,
-        (request, response, progress) -> new EntityMsg.Run(command, request, response, progress));
+        (request, response, progress) ->
+            new EntityMsg.Run(
+                prepared,
+                condition == null ? request : request.onlyIf(condition),
+                response,
+                progress));
   }
 
   /**
@@ -169,11 +199,7 @@ public final class LocalRef<C, E, S>
   @Override
   public CompletionStage<EntityAnswer<S>> runIf(
       Predicate<EntityAnswer<S>> condition, C command, RunOptions options) {
-    Predicate<EntityAnswer<?>> untyped = present -> condition.test(typed(present));
-    return write(
-        options,
-        (request, response, progress) ->
-            new EntityMsg.Run(command, request.onlyIf(untyped), response, progress));
+    return run(command, present -> condition.test(typed(present)), options);
   }
 
   @Override
@@ -206,7 +232,7 @@ public final class LocalRef<C, E, S>
   }
 
   private CompletionStage<EntityAnswer<S>> write(RunOptions options, Message message) {
-    Deadline deadline = new Deadline(options.limit());
+    Deadline deadline = new Deadline(sale == null ? options.limit() : sale.limit(options.limit()));
     IssuedKey issued = IssuedKey.in(options);
     if (issued == null) {
       return write(options, options.request(), deadline, message);

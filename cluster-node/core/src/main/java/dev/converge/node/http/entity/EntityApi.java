@@ -63,6 +63,7 @@ public final class EntityApi implements RouteGroup {
       new PublicRoutes(host, ListHost.of(entities, indexes), types, rules)
           .addTo(router, HostedAt.entity(partitions.layout()));
     }
+    new ReclaimRoute(entities, context.blocking()).addTo(router);
     new ReaderRoutes(host, types, rules, linked).addTo(router);
     new ConflictRoutes(host, types, rules).addTo(router, partitions.layout());
     new HookRoutes(entities.hooks(), entities.names(), FeedHost.of(entities)::heldBackBy)

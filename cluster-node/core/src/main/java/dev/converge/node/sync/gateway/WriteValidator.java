@@ -15,6 +15,7 @@ import dev.converge.edge.protocol.Verdict;
 import dev.converge.edge.protocol.WriteItem;
 import dev.converge.engine.event.OriginId;
 import dev.converge.engine.fold.UserCodeException;
+import dev.converge.escrow.Escrow;
 import dev.converge.node.changes.TimedPositions;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.history.Author;
@@ -380,6 +381,12 @@ final class WriteValidator {
       HostedType<?, ?, ?> type = types.find(item.type());
       if (type == null) {
         return afterUpgrade("unknown entity type '" + item.type() + "' on this node");
+      }
+      if (Escrow.is(type.type()) && !open.record().hasEnrolled()) {
+        // Anybody may use the name of another device, and would spend its share.
+        return refused(
+            EntityCommands.COMMAND,
+            "only an enrolled device can hold a share of an escrow; enroll this device");
       }
       int present = types.version(type);
       if (item.schema() > present) {

@@ -17,6 +17,8 @@ import dev.converge.engine.fold.FoldOptions;
 import dev.converge.engine.fold.UserCode;
 import dev.converge.engine.replica.EntityReplica;
 import dev.converge.engine.sync.SyncLimits;
+import dev.converge.escrow.Escrow;
+import dev.converge.escrow.EscrowCommand;
 import dev.converge.node.entity.Document;
 import dev.converge.node.entity.DocumentType;
 import dev.converge.node.entity.HostedType;
@@ -56,10 +58,17 @@ public final class EngineView<C, E, S> {
   private static final int MOST_EVENTS = 256;
 
   private final HostedType<C, E, S> type;
+  private final Supplier<String> device;
 
   /** Creates a view for entities of this type. */
   public EngineView(HostedType<C, E, S> type) {
+    this(type, () -> "");
+  }
+
+  /** Creates a view for the device of a name, which an escrow needs. */
+  public EngineView(HostedType<C, E, S> type, Supplier<String> device) {
     this.type = type;
+    this.device = device;
   }
 
   /**
@@ -78,6 +87,11 @@ public final class EngineView<C, E, S> {
   /** Returns whether this is a document type. */
   public boolean isDocument() {
     return type instanceof DocumentType;
+  }
+
+  /** Returns whether this is the built-in type {@code escrow}. */
+  public boolean isEscrow() {
+    return Escrow.is(type.type());
   }
 
   /** Returns whether this is a text or a list, whose events have the same effect in any order. */
@@ -197,7 +211,7 @@ public final class EngineView<C, E, S> {
      */
     public List<JsonNode> preview(JsonNode json) {
       S state = CopyingModel.copy(entity.model(), replica.state());
-      Effect<E> effect = entity.onCommand(state, command(json), () -> state);
+      Effect<E> effect = entity.onCommand(state, command(json, true), () -> state);
       if (effect instanceof Effect.Refuse<E> refuse) {
         throw new CommandRefusedException(refuse.reason());
       }
@@ -217,10 +231,19 @@ public final class EngineView<C, E, S> {
      *     type's code threw an error
      */
     public @Nullable String add(JsonNode json) {
+      return add(json, true);
+    }
+
+    /** Works like {@link #add}, for a command that is in the queue already. */
+    public @Nullable String replay(JsonNode json) {
+      return add(json, false);
+    }
+
+    private @Nullable String add(JsonNode json, boolean isNew) {
       if (Decision.is(json)) {
         return null; // its effect depends on concurrent writes
       }
-      Effect<E> effect = UserCode.call(code("a command"), () -> decide(command(json)));
+      Effect<E> effect = UserCode.call(code("a command"), () -> decide(command(json, isNew)));
       if (effect instanceof Effect.Persist<E> persist) {
         try {
           events.addAll(fold(persist.events()));
@@ -286,11 +309,14 @@ public final class EngineView<C, E, S> {
     return step + " of type '" + type.type().name() + "'";
   }
 
-  private C command(JsonNode json) {
+  @SuppressWarnings("unchecked") // the commands of an escrow are of that interface
+  private C command(JsonNode json, boolean isNew) {
     Fields fields = Fields.of("the command", json);
     C command = type.command(fields.text("command"), fields);
     fields.end();
-    return command;
+    return command instanceof EscrowCommand it
+        ? (C) new EscrowCommand.OnDevice(Escrow.device(device.get()), isNew, it)
+        : command;
   }
 
   /** Returns why this code cannot decode a state, or null if it can. */

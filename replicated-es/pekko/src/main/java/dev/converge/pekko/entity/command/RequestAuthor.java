@@ -1,8 +1,8 @@
 package dev.converge.pekko.entity.command;
 
+import dev.converge.crdt.clock.VersionVector;
 import dev.converge.pekko.CommandAuthor;
 import dev.converge.pekko.CommandUser;
-import dev.converge.pekko.replication.HybridClock;
 import dev.converge.pekko.wire.AuthorOnNode;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -12,18 +12,23 @@ import org.jspecify.annotations.Nullable;
 abstract class RequestAuthor<S> implements CommandAuthor<S>, SideEffects<S>, AuthorOnNode {
   private final CommandRequest request;
   private final long parked;
-  private final HybridClock clock;
+  private final LiveEntity<?, ?, S> live;
   private @Nullable Consumer<S> sideEffects;
 
   RequestAuthor(LiveEntity<?, ?, S> live, CommandRequest request) {
     this.parked = live.memory().parked().count();
     this.request = request;
-    this.clock = live.clock();
+    this.live = live;
   }
 
   @Override
   public long trustedMillis() {
-    return clock.trustedMillis();
+    return live.clock().trustedMillis();
+  }
+
+  @Override
+  public VersionVector version() {
+    return live.version();
   }
 
   @Override

@@ -1,0 +1,146 @@
+package dev.converge.pekko.entity;
+
+import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.engine.event.OriginId;
+import dev.converge.engine.membership.ReplicaSet;
+import dev.converge.escrow.Distribution;
+import dev.converge.escrow.Escrow;
+import dev.converge.escrow.EscrowCommand;
+import dev.converge.escrow.EscrowState;
+import dev.converge.pekko.CommandRefusedException;
+import dev.converge.pekko.EntityAnswer;
+import dev.converge.pekko.EntityType;
+import dev.converge.pekko.partition.PartitionId;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One partition's replica as a holder of {@linkplain Escrow escrows}. {@link ShareRequests} gets
+ * the units that its commands lack, and {@link ShareKeeper} gives away what it can spare.
+ * Thread-safe.
+ */
+final class Escrows {
+  /** Only the gateway issues such request ids, and for an escrow only to enrolled devices. */
+  private static final Pattern DEVICE_REQUEST =
+      Pattern.compile("~([A-Za-z0-9-]{1,40})\\.[0-9a-z]{1,16}\\.[0-9]+");
+
+  final EntityRuntime runtime;
+  final EntityType<EscrowCommand, ?, EscrowState> type;
+  final PartitionId partition;
+  final ShareRequests requests;
+  final ShareKeeper keeper;
+
+  // See EscrowStatus.
+  final LongAdder local = new LongAdder();
+  final LongAdder waited = new LongAdder();
+  final LongAdder refused = new LongAdder();
+
+  private Escrows(
+      EntityRuntime runtime,
+      EntityType<EscrowCommand, ?, EscrowState> type,
+      PartitionId partition) {
+    this.runtime = runtime;
+    this.type = type;
+    this.partition = partition;
+    this.requests = new ShareRequests(this);
+    this.keeper = new ShareKeeper(this);
+  }
+
+  /** Returns null if the runtime does not host the built-in type. */
+  @SuppressWarnings("unchecked") // the test identifies the type
+  static @Nullable Escrows of(EntityRuntime runtime, PartitionId partition) {
+    EntityType<?, ?, ?> type = runtime.types().get(Escrow.TYPE.name());
+    return type != null && Escrow.is(type)
+        ? new Escrows(runtime, (EntityType<EscrowCommand, ?, EscrowState>) type, partition)
+        : null;
+  }
+
+  EscrowStatus status() {
+    return new EscrowStatus(keeper.oversold(), local.sum(), waited.sum(), refused.sum());
+  }
+
+  /** A node keeps its shares in its next incarnation, which first recovers what it had sold. */
+  String holder(ReplicaId replica) {
+    return Escrow.node(partition.nodeName(replica.name()));
+  }
+
+  /** Returns the replica names of the peers with which units can move now, by holder. */
+  Map<String, String> peers() {
+    Map<String, String> peers = new TreeMap<>();
+    ReplicaSet active = runtime.parts().replicas().activeSet();
+    if (active != null && active.members().contains(runtime.self())) {
+      active.members().forEach(member -> peers.put(holder(member), member.name()));
+      peers.values().retainAll(runtime.parts().peers().peers());
+    }
+    return peers;
+  }
+
+  /** Returns whether all nodes that finality needs are reachable. */
+  boolean canFinalize() {
+    ReplicaSet active = runtime.parts().replicas().activeSet();
+    return active == null || peers().size() == active.members().size() - 1;
+  }
+
+  /**
+   * Adds to a command who sends and runs it.
+   *
+   * @throws CommandRefusedException if it would spend the share of another holder
+   */
+  EscrowCommand atNode(EscrowCommand command, @Nullable OriginId request) {
+    if (command instanceof EscrowCommand.Reclaim reclaim) {
+      requireNoMember(reclaim.holder());
+    }
+    Matcher device = DEVICE_REQUEST.matcher(request == null ? "" : request.value());
+    return new EscrowCommand.AtNode(
+        holder(runtime.self()),
+        runtime.self().name(),
+        device.matches() ? Escrow.device(device.group(1)) : null,
+        request != null,
+        finalTime(),
+        command);
+  }
+
+  private void requireNoMember(String holder) {
+    ReplicaSet set = runtime.parts().replicas().set();
+    if (holder.startsWith(Escrow.node(""))
+        && (set == null || set.members().stream().map(this::holder).anyMatch(holder::equals))) {
+      throw new CommandRefusedException(
+          holder + " may still sell its share; retire that node before you reclaim the share");
+    }
+  }
+
+  /** An entity has all events up to this time before it gets a message that is sent afterwards. */
+  long finalTime() {
+    return runtime.frontier().finalTime().packed();
+  }
+
+  /** Reads an entity as this node sees it. */
+  CompletionStage<Distribution> view(String id) {
+    long finalTime = finalTime();
+    ReplicaId self = runtime.self();
+    CompletableFuture<Distribution> view = new CompletableFuture<>();
+    runtime.give(
+        type.key(id),
+        new EntityMsg.Query<>(
+            live ->
+                Distribution.of(
+                    (EscrowState) live.state(),
+                    live.version(),
+                    holder(self),
+                    self.name(),
+                    finalTime),
+            view));
+    return view.orTimeout(runtime.settings().askTimeout().toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  CompletionStage<EntityAnswer<EscrowState>> distribute(String id, EscrowCommand.Distribute how) {
+    return new LocalRef<>(runtime, partition, type, id).run(how);
+  }
+}

@@ -1,0 +1,192 @@
+package dev.converge.pekko.entity;
+
+import dev.converge.escrow.Distribution;
+import dev.converge.escrow.Escrow;
+import dev.converge.escrow.EscrowCommand;
+import dev.converge.pekko.CommandRefusedException;
+import dev.converge.pekko.RunOptions;
+import dev.converge.pekko.batch.BatchRefusedException;
+import dev.converge.pekko.threads.Failures;
+import dev.converge.pekko.threads.Scheduler;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A command or a batch that concerns escrows. If it lacks units, it asks the reachable nodes and
+ * runs again. It is refused once they have all responded and cannot help, or at its timeout.
+ * Thread-safe.
+ */
+final class Sale {
+  /** How long a command that seems sold out waits for stock that a peer may just have received. */
+  private static final Duration SOLD_OUT_WAIT = Duration.ofSeconds(1);
+
+  private static final Duration LONGEST_PAUSE = Duration.ofMillis(200);
+
+  private final Escrows escrows;
+  private final long started;
+
+  /** Of two sales that need the same units, the older gets them, so that one of them succeeds. */
+  final long sinceMillis;
+
+  /** The units that it needs, by id. */
+  private final Map<String, Long> needs = new ConcurrentHashMap<>();
+
+  private volatile Duration limit;
+  private volatile int repeats;
+
+  private Sale(Escrows escrows) {
+    this.escrows = escrows;
+    this.started = escrows.runtime.nanoTime();
+    this.sinceMillis = escrows.runtime.clock().trustedMillis();
+    this.limit = escrows.runtime.settings().askTimeout();
+  }
+
+  /** Runs attempts, each of which passes its commands through {@link #prepare}. */
+  static <T> CompletionStage<T> run(Escrows escrows, Function<Sale, CompletionStage<T>> attempt) {
+    Sale sale = new Sale(escrows);
+    return sale.attempt(attempt, true).whenComplete((result, error) -> sale.ended(error));
+  }
+
+  private void ended(@Nullable Throwable error) {
+    if (repeats > 0) {
+      needs.keySet().forEach(id -> escrows.requests.leave(id, this));
+    }
+    if (error == null && !needs.isEmpty()) {
+      (repeats == 0 ? escrows.local : escrows.waited).increment();
+    } else if (error != null && lacksUnits(refusal(error))) {
+      escrows.refused.increment();
+    }
+  }
+
+  private static boolean lacksUnits(String refusal) {
+    return refusal.startsWith(Escrow.SOLD_OUT) || refusal.startsWith(Escrow.HELD_ELSEWHERE);
+  }
+
+  /** Notes what a command needs, and returns it as its entity takes it. */
+  EscrowCommand prepare(String id, EscrowCommand command, RunOptions options) {
+    limit = options.limit() == null ? limit : options.limit();
+    if (command instanceof EscrowCommand.Take take) {
+      needs.put(id, take.amount());
+    } else if (command instanceof EscrowCommand.Acquire acquire) {
+      needs.put(id, acquire.amount());
+    }
+    return escrows.atNode(command, options.request());
+  }
+
+  /** Returns the timeout of an attempt. */
+  @Nullable Duration limit(@Nullable Duration given) {
+    return repeats == 0 ? given : left(limit);
+  }
+
+  private Duration left(Duration of) {
+    long passed = escrows.runtime.nanoTime() - started;
+    return Duration.ofNanos(Math.max(0, of.toNanos() - passed)).plusMillis(1);
+  }
+
+  private <T> CompletionStage<T> attempt(
+      Function<Sale, CompletionStage<T>> attempt, boolean mayRepeat) {
+    return Failures.attempt(() -> attempt.apply(this))
+        .exceptionallyCompose(
+            error -> {
+              String why = refusal(error);
+              boolean isSoldOut = why.startsWith(Escrow.SOLD_OUT);
+              if (!mayRepeat || !lacksUnits(why)) {
+                return CompletableFuture.failedFuture(error);
+              }
+              // The last attempt needs time too, so that its caller gets a refusal, not a timeout.
+              Duration wait = limit.multipliedBy(3).dividedBy(4);
+              wait = isSoldOut && wait.compareTo(SOLD_OUT_WAIT) > 0 ? SOLD_OUT_WAIT : wait;
+              return gather(left(wait)).thenCompose(mayHelp -> attempt(attempt, mayHelp));
+            });
+  }
+
+  private String refusal(Throwable error) {
+    Throwable failure = Failures.cause(error);
+    Throwable cause = failure instanceof BatchRefusedException part ? part.getCause() : failure;
+    return cause instanceof CommandRefusedException && !needs.isEmpty()
+        ? String.valueOf(cause.getMessage())
+        : "";
+  }
+
+  /** Asks for all missing units; completes with whether another round could succeed. */
+  private CompletionStage<Boolean> gather(Duration wait) {
+    Executor pause = pause(repeats);
+    repeats = repeats + 1;
+    List<String> ids = List.copyOf(needs.keySet());
+    ids.forEach(id -> escrows.requests.join(id, this, needs.getOrDefault(id, 0L)));
+    CompletableFuture<Boolean> mayHelp = new CompletableFuture<>();
+    pause.execute(
+        () -> {
+          List<CompletableFuture<Boolean>> all = ids.stream().map(this::gather).toList();
+          CompletableFuture.allOf(all.toArray(CompletableFuture[]::new))
+              .whenComplete(
+                  (done, error) ->
+                      mayHelp.complete(
+                          error == null && all.stream().allMatch(CompletableFuture::join)));
+        });
+    return mayHelp
+        .completeOnTimeout(false, wait.toNanos(), TimeUnit.NANOSECONDS)
+        .thenApply(may -> may && wait.toMillis() > 1);
+  }
+
+  /** Peers give nothing while an older sale waits there, so later rounds slow down. */
+  private Executor pause(int rounds) {
+    Duration pause = Duration.ofMillis(5L * rounds * rounds);
+    return rounds == 0
+        ? Runnable::run
+        : Scheduler.on(escrows.runtime.executor())
+            .delayed(pause.compareTo(LONGEST_PAUSE) < 0 ? pause : LONGEST_PAUSE);
+  }
+
+  private CompletableFuture<Boolean> gather(String id) {
+    long amount = needs.getOrDefault(id, 0L);
+    return escrows
+        .view(id)
+        .thenCompose(
+            view ->
+                view.canSell(amount)
+                    ? CompletableFuture.completedFuture(true)
+                    : ask(id, amount, view))
+        .toCompletableFuture();
+  }
+
+  /** Completes as soon as the node has enough, so that a silent peer does not delay the sale. */
+  private CompletionStage<Boolean> ask(String id, long amount, Distribution before) {
+    Set<String> responded = ConcurrentHashMap.newKeySet();
+    List<CompletionStage<?>> sources = new ArrayList<>();
+    escrows
+        .peers()
+        .forEach(
+            (holder, peer) ->
+                sources.add(escrows.requests.ask(id, peer).thenRun(() -> responded.add(holder))));
+    sources.add(escrows.requests.settle(id, before));
+    CompletableFuture<Boolean> mayHelp = new CompletableFuture<>();
+    CompletableFuture<?>[] checks =
+        sources.stream()
+            .map(
+                source ->
+                    source
+                        .thenCompose(done -> escrows.view(id))
+                        .thenApply(now -> now.canSell(amount) && mayHelp.complete(true))
+                        .toCompletableFuture())
+            .toArray(CompletableFuture<?>[]::new);
+    CompletableFuture.allOf(checks)
+        .exceptionally(unreachable -> null)
+        .thenCompose(done -> escrows.view(id))
+        .whenComplete(
+            (now, error) ->
+                mayHelp.complete(
+                    error == null && now.mayGet(amount, responded, escrows.canFinalize())));
+    return mayHelp;
+  }
+}

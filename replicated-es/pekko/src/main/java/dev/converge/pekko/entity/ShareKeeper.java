@@ -1,0 +1,185 @@
+package dev.converge.pekko.entity;
+
+import dev.converge.crdt.clock.HybridTimestamp;
+import dev.converge.escrow.Distribution;
+import dev.converge.escrow.EscrowCommand.Distribute;
+import dev.converge.pekko.threads.Failures;
+import dev.converge.pekko.wire.Keys;
+import dev.converge.pekko.wire.LogEntry;
+import dev.converge.pekko.wire.LogRow;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Looks at each escrow after it has changed, gives away what this node can spare, and notes
+ * oversales. It stores no progress: after a start, and when a peer becomes reachable, it goes
+ * through all escrows. A reaction would not do, because it runs only at the node of the event.
+ * Thread-safe.
+ */
+final class ShareKeeper {
+  private static final Logger LOG = LoggerFactory.getLogger(ShareKeeper.class);
+  private static final int AT_ONCE = 32;
+  private static final int SCANNED_PER_TICK = 500;
+  private static final int TICKS_PER_RETRY = 5;
+
+  private final Escrows escrows;
+  private final String prefix;
+  private final Map<String, Long> oversold = new ConcurrentHashMap<>();
+  private final Set<String> awaitingFinality = ConcurrentHashMap.newKeySet();
+
+  // Guarded by this.
+  private final Set<String> due = new LinkedHashSet<>();
+  private final Set<String> running = new HashSet<>();
+  private final Set<String> failed = new HashSet<>();
+  private Set<String> reached = Set.of();
+  private boolean needsScan = true;
+  private boolean isScanning;
+  private long ticks;
+
+  /** The last key of the present scan; null if there is none. */
+  private @Nullable String scanned;
+
+  ShareKeeper(Escrows escrows) {
+    this.escrows = escrows;
+    this.prefix = Keys.key(escrows.type.name(), "");
+  }
+
+  /** Returns the oversold units by key. */
+  Map<String, Long> oversold() {
+    return Map.copyOf(oversold);
+  }
+
+  void committed(List<LogRow> rows) {
+    for (LogRow row : rows) {
+      if (row.entry() instanceof LogEntry.Event event && event.key().startsWith(prefix)) {
+        changed(Keys.idOf(event.key()));
+      }
+    }
+  }
+
+  void changed(String id) {
+    synchronized (this) {
+      if (!due.add(id)) {
+        return;
+      }
+    }
+    escrows.runtime.executor().execute(this::work);
+  }
+
+  synchronized void rescan() {
+    needsScan = true;
+  }
+
+  private void work() {
+    for (String id = claim(); id != null; id = claim()) {
+      String claimed = id;
+      Failures.attempt(() -> keep(claimed))
+          .whenCompleteAsync((done, error) -> ended(claimed, error), escrows.runtime.executor());
+    }
+  }
+
+  private synchronized @Nullable String claim() {
+    Iterator<String> ids = due.iterator();
+    while (running.size() < AT_ONCE && ids.hasNext() && !escrows.runtime.isStopping()) {
+      String id = ids.next();
+      if (running.add(id)) {
+        ids.remove();
+        return id;
+      }
+    }
+    return null;
+  }
+
+  private void ended(String id, @Nullable Throwable error) {
+    synchronized (this) {
+      running.remove(id);
+      if (error != null) {
+        LOG.debug("cannot distribute the escrow '{}' now; it is retried", id, error);
+        failed.add(id);
+      }
+    }
+    work();
+  }
+
+  private CompletionStage<?> keep(String id) {
+    if (escrows.runtime.isErased(prefix + id)) {
+      oversold.remove(prefix + id);
+      return CompletableFuture.allOf();
+    }
+    return escrows.view(id).thenCompose(view -> keep(id, view));
+  }
+
+  private CompletionStage<?> keep(String id, Distribution view) {
+    long units = view.state().oversold();
+    if (units == 0) {
+      oversold.remove(prefix + id);
+    } else if (oversold.put(prefix + id, units) == null) {
+      LOG.warn("the escrow '{}' is oversold by {} units; add stock or return sales", id, units);
+    }
+    long awaited = view.awaitedTime();
+    if (awaited != 0 && awaitingFinality.add(id)) {
+      escrows
+          .runtime
+          .awaitFinal(HybridTimestamp.ofPacked(awaited), null)
+          .whenComplete(
+              (reached, error) -> {
+                awaitingFinality.remove(id);
+                changed(id);
+              });
+    }
+    Distribute how = levelling(id);
+    return view.decide(how) == null ? CompletableFuture.allOf() : escrows.distribute(id, how);
+  }
+
+  private Distribute levelling(String id) {
+    return new Distribute(
+        escrows.peers().keySet(), escrows.requests.waiting(id, Long.MAX_VALUE), null, 0);
+  }
+
+  /** Called every second. */
+  void tick() {
+    Set<String> peers = escrows.peers().keySet();
+    String after;
+    synchronized (this) {
+      needsScan |= !reached.containsAll(peers);
+      reached = peers;
+      if (++ticks % TICKS_PER_RETRY == 0 && !failed.isEmpty()) {
+        due.addAll(failed);
+        failed.clear();
+        escrows.runtime.executor().execute(this::work);
+      }
+      if (scanned == null && needsScan) {
+        scanned = "";
+        needsScan = false;
+      }
+      after = isScanning || due.size() > SCANNED_PER_TICK ? null : scanned;
+      isScanning |= after != null;
+    }
+    if (after != null) {
+      CompletableFuture.supplyAsync(() -> scan(after), escrows.runtime.blocking())
+          .whenComplete((last, error) -> scanned(error == null ? last : after));
+    }
+  }
+
+  /** Returns the last key of a page; null after the last page. Blocks. */
+  private @Nullable String scan(String after) {
+    List<String> keys = escrows.runtime.parts().rows().keys(prefix, after, SCANNED_PER_TICK);
+    keys.forEach(key -> changed(Keys.idOf(key)));
+    return keys.size() < SCANNED_PER_TICK ? null : keys.get(keys.size() - 1);
+  }
+
+  private synchronized void scanned(@Nullable String last) {
+    scanned = last;
+    isScanning = false;
+  }
+}
