@@ -1,20 +1,18 @@
 package dev.converge.examples.replicatedcounter;
 
-import dev.converge.engine.fold.Folded;
 import dev.converge.examples.Await;
-import dev.converge.examples.NodesInJvm;
-import dev.converge.node.ConvergeNode;
 import dev.converge.node.cli.ExampleMain;
 import dev.converge.node.lifecycle.StartupException;
-import dev.converge.pekko.javadsl.ReplicatedEntityRef;
-import java.io.PrintWriter;
-import java.time.Duration;
+import java.io.IOException;
+import java.sql.SQLException;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.pekko.pattern.StatusReply;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /**
@@ -26,112 +24,123 @@ import picocli.CommandLine.Spec;
     description = "Increment and reset a custom counter entity during a network partition.",
     mixinStandardHelpOptions = true)
 public final class ReplicatedCounter implements ExampleMain {
-  private static final Duration LIMIT = Duration.ofSeconds(30);
-  private static final String ID = "visitors";
+  private static final int EVENTS = 4;
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
+  @Option(
+      names = "--stock",
+      description =
+          "Run on Pekko's own Replicated Event Sourcing and Persistence JDBC instead of Converge.")
+  private boolean isStock;
+
   @Override
-  public Integer call() throws StartupException, InterruptedException {
-    PrintWriter out = spec.commandLine().getOut();
-    say(out, "Starting three nodes in this JVM.");
-    try (NodesInJvm nodes = NodesInJvm.start(3, List.of(Tally.TYPE))) {
-      return tell(nodes.nodes(), out) ? 0 : 1;
+  public Integer call() throws StartupException, InterruptedException, IOException, SQLException {
+    return (isStock ? tellOnPekko() : tellOnConverge()) ? 0 : 1;
+  }
+
+  private boolean tellOnConverge() throws StartupException, InterruptedException {
+    say("Starting three nodes in this JVM.");
+    try (Counters counters = new ConvergeCounters()) {
+      boolean good = writeOnBothSides(counters);
+      say("3. The partition heals, and the conflict is resolved automatically:");
+      counters.heal();
+      good &= expect(counters, List.of(7L, 7L, 7L));
+
+      say(
+          "4. The nodes converge because they apply the same events and conflict rule in the same order:");
+      List<List<String>> histories = histories(counters);
+      histories.get(0).forEach(line -> say("   " + line));
+      boolean same = Set.copyOf(histories).size() == 1;
+      say(
+          same
+              ? "   The history is identical on all three nodes."
+              : "   FAILED: the histories differ: " + histories);
+      return good && same;
     }
   }
 
-  private static boolean tell(List<ConvergeNode> nodes, PrintWriter out)
-      throws InterruptedException {
-    ConvergeNode first = nodes.get(0);
-    ConvergeNode third = nodes.get(2);
+  private boolean tellOnPekko() throws IOException, SQLException, InterruptedException {
+    say("Starting three replicas of Pekko's Replicated Event Sourcing, each with a JDBC journal.");
+    try (StockCounters counters = new StockCounters()) {
+      counters.start();
+      boolean good = writeOnBothSides(counters);
+      say("3. The partition heals, and every replica receives every event:");
+      counters.heal();
+      List<List<String>> histories =
+          Await.until(Counters.LIMIT, () -> histories(counters), ReplicatedCounter::areComplete);
+      good &= areComplete(histories) && expect(counters, List.of(2L, 2L, 7L));
+
+      say("4. Each replica has applied the events in the order of their arrival:");
+      for (int i = 0; i < histories.size(); i++) {
+        say("   node-" + (i + 1) + "  " + String.join(", ", histories.get(i)));
+      }
+      if (!good) {
+        say("   FAILED: unexpected state; see above.");
+        return false;
+      }
+      say("   The values stay different, because a reset does not commute with an addition.");
+      say(
+          "   Pekko requires events that commute, such as a reset that subtracts what it has seen.");
+      return true;
+    }
+  }
+
+  /** Runs the steps that are the same on both systems, and returns whether they went as planned. */
+  private boolean writeOnBothSides(Counters counters) throws InterruptedException {
     say(
-        out,
         "1. node-1 adds 10 and responds as soon as its local journal has the event: "
-            + add(first, 10));
-    boolean good = expect(nodes, 10, out);
+            + add(counters, 1, 10));
+    boolean good = expect(counters, List.of(10L, 10L, 10L));
 
-    say(out, "2. A network partition isolates node-3 from node-1 and node-2.");
-    third.faults().cut(Set.of("node-1", "node-2"));
-    say(out, "   node-1 adds 5; local value: " + add(first, 5));
-    say(out, "   node-3 resets the counter; local value: " + reset(third));
-    say(out, "   node-3 adds 2; local value: " + add(third, 2));
-
-    say(out, "3. The partition heals, and the conflict is resolved automatically:");
-    third.faults().heal();
-    good &= expect(nodes, 7, out);
-
-    say(
-        out,
-        "4. The nodes converge because they apply the same events and conflict rule in the same order:");
-    List<String> stories = nodes.stream().map(ReplicatedCounter::story).toList();
-    say(out, stories.get(0));
-    boolean same = Set.copyOf(stories).size() == 1;
-    say(
-        out,
-        same
-            ? "   The history is identical on all three nodes."
-            : "   FAILED: the histories differ: " + stories);
-    return good && same;
+    say("2. A network partition isolates node-3 from node-1 and node-2.");
+    counters.isolateThird();
+    say("   node-1 adds 5; local value: " + add(counters, 1, 5));
+    say("   node-3 resets the counter; local value: " + reset(counters, 3));
+    say("   node-3 adds 2; local value: " + add(counters, 3, 2));
+    return expect(counters, List.of(15L, 15L, 2L)) && good;
   }
 
-  private static ReplicatedEntityRef<Tally.Command> tally(ConvergeNode node) {
-    return node.entityRefFor(Tally.TYPE, ID);
+  private static long add(Counters counters, int node, long by) {
+    return join(counters.<StatusReply<Long>>ask(node, replyTo -> new Tally.Add(by, replyTo)))
+        .getValue();
   }
 
-  private static long add(ConvergeNode node, long by) {
-    return join(tally(node).askWithStatus(replyTo -> new Tally.Add(by, replyTo), LIMIT));
-  }
-
-  private static long reset(ConvergeNode node) {
-    return join(tally(node).ask(replyTo -> new Tally.ResetTo(0, replyTo), LIMIT));
+  private static long reset(Counters counters, int node) {
+    return join(counters.<Long>ask(node, replyTo -> new Tally.ResetTo(0, replyTo)));
   }
 
   /** Returns -1 while the node is still joining, and so accepts no commands. */
-  private static long value(ConvergeNode node) {
-    return join(tally(node).ask(Tally.GetValue::new, LIMIT).exceptionally(joining -> -1L));
+  private static long value(Counters counters, int node) {
+    return join(counters.<Long>ask(node, Tally.GetValue::new).exceptionally(joining -> -1L));
   }
 
-  private static long join(CompletionStage<Long> reply) {
+  private static <T> T join(CompletionStage<T> reply) {
     return reply.toCompletableFuture().join();
   }
 
-  /** Waits until every node returns {@code value}, and prints each node's value. */
-  private static boolean expect(List<ConvergeNode> nodes, long value, PrintWriter out)
-      throws InterruptedException {
+  /** Waits until the nodes return these values, and prints each node's value. */
+  private boolean expect(Counters counters, List<Long> values) throws InterruptedException {
     List<Long> seen =
         Await.until(
-            LIMIT,
-            () -> nodes.stream().map(ReplicatedCounter::value).toList(),
-            values -> values.stream().allMatch(v -> v == value));
-    boolean all = seen.stream().allMatch(v -> v == value);
-    say(out, "   Values on the three nodes: " + seen + (all ? "" : "; expected " + value));
-    return all;
+            Counters.LIMIT,
+            () -> Stream.of(1, 2, 3).map(node -> value(counters, node)).toList(),
+            values::equals);
+    boolean good = seen.equals(values);
+    say("   Values on the three nodes: " + seen + (good ? "" : "; expected " + values));
+    return good;
   }
 
-  private static String story(ConvergeNode node) {
-    return node
-        .entities()
-        .get(Tally.TYPE, ID)
-        .history(0, 100)
-        .toCompletableFuture()
-        .join()
-        .events()
-        .stream()
-        .map(folded -> "   " + line(node, folded))
-        .collect(Collectors.joining("\n"));
+  private static List<List<String>> histories(Counters counters) {
+    return Stream.of(1, 2, 3).map(counters::history).toList();
   }
 
-  private static String line(ConvergeNode node, Folded<Tally.Event> folded) {
-    return node.entities().names().display(folded.dot().replica())
-        + ":"
-        + folded.dot().sequence()
-        + "  "
-        + folded.event().payload()
-        + folded.decision().explanation().map(why -> "  " + why).orElse("");
+  private static boolean areComplete(List<List<String>> histories) {
+    return histories.stream().allMatch(history -> history.size() == EVENTS);
   }
 
-  private static void say(PrintWriter out, String line) {
-    out.println(line);
-    out.flush();
+  private void say(String line) {
+    spec.commandLine().getOut().println(line);
+    spec.commandLine().getOut().flush();
   }
 }

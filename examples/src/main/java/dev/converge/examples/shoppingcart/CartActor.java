@@ -37,8 +37,7 @@ final class CartActor {
   record Discard(ActorRef<StatusReply<Done>> replyTo) implements Command {}
 
   /** A response of the replicator, adapted to the reply that it leads to. */
-  private record Respond<T>(ActorRef<StatusReply<T>> replyTo, StatusReply<T> reply)
-      implements Command {
+  record Respond<T>(ActorRef<StatusReply<T>> replyTo, StatusReply<T> reply) implements Command {
     void send() {
       replyTo.tell(reply);
     }

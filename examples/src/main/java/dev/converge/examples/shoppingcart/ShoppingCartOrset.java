@@ -15,11 +15,13 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /**
  * Shows how an observed-remove set (OR-Set) resolves a concurrent add and remove. On its own nodes,
  * it uses a {@link CartActor}; a running cluster is in other processes, and is reached over HTTP.
+ * With {@code --stock}, it uses a {@link StockCartActor} in a Pekko cluster.
  */
 @Command(
     name = "shopping-cart-orset",
@@ -36,10 +38,18 @@ public final class ShoppingCartOrset implements ExampleMain {
       description = "Time to wait for the nodes to converge at each step.")
   private int timeout = 20;
 
+  @Option(
+      names = "--stock",
+      description = "Run on Pekko's own Distributed Data, in this JVM, instead of Converge.")
+  private boolean isStock;
+
   @Override
   public Integer call() throws StartupException, InterruptedException {
     PrintWriter out = spec.commandLine().getOut();
     String key = "example-cart-" + Long.toString(System.currentTimeMillis(), 36);
+    if (isStock) {
+      return tellOnPekko(key, out);
+    }
     try (ExampleCluster running = cluster.findRunning(out).orElse(null)) {
       if (running == null) {
         return tellOnOwnNodes(key, out);
@@ -55,7 +65,22 @@ public final class ShoppingCartOrset implements ExampleMain {
 
   int tellOnOwnNodes(String key, PrintWriter out) throws StartupException, InterruptedException {
     try (NodesInJvm own = NodesInJvm.start(3, List.of())) {
-      return tell(own.nodes().stream().map(node -> new ActorSet(node, key)), out);
+      return tell(own.nodes().stream().map(node -> ActorSet.on(node, key)), out);
+    }
+  }
+
+  private int tellOnPekko(String key, PrintWriter out)
+      throws StartupException, InterruptedException {
+    if (spec.commandLine().getParseResult().hasMatchedOption("--url")) {
+      throw new ParameterException(
+          spec.commandLine(),
+          "--stock starts its own Pekko cluster, so it cannot be used with --url.");
+    }
+    out.println("Starting a Pekko cluster of three members with Distributed Data in this JVM.");
+    out.flush();
+    try (StockCluster stock = new StockCluster()) {
+      stock.start();
+      return tell(stock.sets(key), out);
     }
   }
 

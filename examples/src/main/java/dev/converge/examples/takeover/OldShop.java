@@ -2,13 +2,9 @@ package dev.converge.examples.takeover;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import dev.converge.examples.JdbcJournal;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
-import java.sql.Connection;
-import java.sql.DriverManager;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -21,7 +17,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /** The legacy application: an actor system of carts with an H2 journal. Not thread-safe. */
 final class OldShop implements AutoCloseable {
-  static final String USER = "shop";
+  static final String USER = JdbcJournal.USER;
 
   private static final Duration LIMIT = Duration.ofSeconds(30);
   private static final String SETTINGS =
@@ -46,7 +42,7 @@ final class OldShop implements AutoCloseable {
 
   /** Starts the application on a new database. */
   OldShop(String url) throws SQLException, IOException {
-    createTables(url);
+    JdbcJournal.createTables(url);
     system = ActorSystem.create(Behaviors.empty(), "shop", settings(url));
   }
 
@@ -55,23 +51,6 @@ final class OldShop implements AutoCloseable {
     return ConfigFactory.parseString(SETTINGS.formatted(url, USER))
         .resolve()
         .withFallback(ConfigFactory.load());
-  }
-
-  /** Creates the tables with the script that ships with the journal plugin. */
-  static void createTables(String url) throws SQLException, IOException {
-    try (InputStream script = OldShop.class.getResourceAsStream("/schema/h2/h2-create-schema.sql");
-        Connection connection = DriverManager.getConnection(url, USER, "");
-        Statement statement = connection.createStatement()) {
-      if (script == null) {
-        throw new IOException("pekko-persistence-jdbc is not on the class path");
-      }
-      String all = new String(script.readAllBytes(), StandardCharsets.UTF_8);
-      for (String one : all.split(";")) {
-        if (!one.isBlank()) {
-          statement.execute(one);
-        }
-      }
-    }
   }
 
   /** Applies an event to a cart and returns the resulting contents. */

@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.converge.engine.event.OriginId;
 import dev.converge.examples.Await;
+import dev.converge.examples.JdbcJournal;
 import dev.converge.examples.JsonEvents;
 import dev.converge.examples.NodesInJvm;
 import dev.converge.examples.takeover.OldCart.Added;
@@ -79,7 +80,7 @@ public final class SideBySide implements ExampleMain {
 
   private void start(Path folder) throws IOException, SQLException, InterruptedException {
     String url = "jdbc:h2:file:" + folder.resolve("shop");
-    OldShop.createTables(url);
+    JdbcJournal.createTables(url);
     int port = FreePorts.row(2 * MEMBERS, new Random());
     for (int i = 0; i < MEMBERS; i++) {
       String own =

@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.converge.examples.FakeCluster;
 import dev.converge.examples.FakeCluster.Fault;
 import dev.converge.examples.Run;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -38,6 +41,42 @@ class ShoppingCartOrsetTest {
       assertThat(told.toString().lines())
           .isEqualTo(Run.of(new ShoppingCartOrset(), cluster.options()).lines());
     }
+  }
+
+  @Test
+  void pekkosDistributedDataTellsTheSameStory() throws Exception {
+    Run stock = Run.of(new ShoppingCartOrset(), "--stock", "--timeout", "60");
+
+    assertThat(stock.lines()).first().asString().startsWith("Starting a Pekko cluster");
+    try (FakeCluster cluster = new FakeCluster(Fault.NONE)) {
+      assertThat(stock.lines().stream().skip(1))
+          .isEqualTo(Run.of(new ShoppingCartOrset(), cluster.options()).lines());
+    }
+    assertThat(stock.exit()).isZero();
+  }
+
+  @Test
+  void theActorOnPekkoDiffersOnlyInItsImports() throws Exception {
+    assertThat(bodyOf("StockCartActor")).isEqualTo(bodyOf("CartActor"));
+  }
+
+  /** Returns an actor's source after its messages, without its name and white space. */
+  private static String bodyOf(String actor) throws IOException {
+    String source =
+        Files.readString(
+            Path.of("src/main/java/dev/converge/examples/shoppingcart", actor + ".java"));
+    return source
+        .substring(source.indexOf("private final Key"))
+        .replace(actor, "")
+        .replaceAll("\\s", "");
+  }
+
+  @Test
+  void pekkosClusterHasNoUrl() {
+    Run run = Run.of(new ShoppingCartOrset(), "--stock", "--url", "http://127.0.0.1:8551");
+
+    assertThat(run.lines()).first().asString().contains("cannot be used with --url");
+    assertThat(run.exit()).isEqualTo(2);
   }
 
   @Test
