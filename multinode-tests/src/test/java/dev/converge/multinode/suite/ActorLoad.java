@@ -2,6 +2,7 @@ package dev.converge.multinode.suite;
 
 import dev.converge.crdt.ORSet;
 import dev.converge.multinode.NodeContext;
+import dev.converge.multinode.TestNode;
 import dev.converge.node.ConvergeNode;
 import dev.converge.node.replicator.Keys;
 import dev.converge.node.replicator.Replicator;
@@ -76,7 +77,9 @@ final class ActorLoad {
   private ActorLoad() {}
 
   private static ConvergeNode running(NodeContext node) {
-    return node.node(ConvergeTestNode.class).running();
+    return node.node(TestNode.class) instanceof ClusterMemberNode member
+        ? member.running()
+        : node.node(ConvergeTestNode.class).running();
   }
 
   static List<String> ask(

@@ -27,6 +27,18 @@ import org.jspecify.annotations.Nullable;
  * are that node's alone.
  */
 public final class ConvergeTestNode implements TestNode {
+  /** The document types that the scenarios use, as HOCON. */
+  static final String DOCUMENT_TYPES =
+      """
+      converge.documents {
+        note { resolver = last-writer-wins }
+        profile { resolver = field-merge, on-delete-update = update-wins }
+        contract { resolver = manual }
+        pledge { resolver = field-merge, on-create-create = first-wins }
+        leveled {}
+      }
+      """;
+
   private @Nullable RestartingNode node;
 
   /** Made by the harness. */
@@ -84,13 +96,9 @@ public final class ConvergeTestNode implements TestNode {
       }
     }
     text.append("  ]\n");
-    text.append("  documents {\n    note { resolver = last-writer-wins }\n");
-    text.append("    profile { resolver = field-merge, on-delete-update = update-wins }\n");
-    text.append("    contract { resolver = manual }\n");
-    text.append("    pledge { resolver = field-merge, on-create-create = first-wins }\n");
-    text.append("    leveled {}\n  }\n");
     text.append("  entities.levels.leveled.write = 9\n");
     text.append("  store.expiry = [ { prefix = \"expires/\", after = 3s } ]\n}\n");
+    text.append(DOCUMENT_TYPES);
     text.append("pekko.fail-mixed-versions = off\n");
     text.append("pekko.remote.artery.bind ");
     text.append("{ hostname = \"127.0.0.1\", port = ").append(context.bindPort()).append(" }\n");
