@@ -58,7 +58,8 @@ record Firing<C, E, S>(EntityType<C, E, S> type, EntityTimer<C, S> timer, IndexD
       if (cause instanceof CommandTooLateException) {
         String why =
             "it is overdue by more than the deduplication window, so it fires once all members have"
-                + " responded; start or retire those that are down";
+                + " responded or are released; start those that are down, or set"
+                + " converge.replicas.suspend-after and release-after";
         return new Result(Outcome.WAITING, key, due, new IllegalStateException(why));
       }
       boolean isRejected = cause instanceof CommandRefusedException;
