@@ -185,7 +185,7 @@ public final class ImportOptions {
       names = "--read-as",
       paramLabel = "VERSION",
       description =
-          "0.4.0 or 0.5.0: the release whose ids and values a recurring import keeps. Default:"
+          "0.4.0 or 0.5.0: the version whose ids and values a recurring import keeps. Default:"
               + " 0.5.0, but stop if the rows exist under the ids of 0.4.0.")
   @Nullable String readAs;
 
