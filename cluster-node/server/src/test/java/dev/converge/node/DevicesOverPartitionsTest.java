@@ -16,8 +16,6 @@ import dev.converge.edge.protocol.Filter;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.Verdict;
 import dev.converge.edge.protocol.WriteItem;
-import dev.converge.node.cli.local.FreePorts;
-import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.DocumentTypeConfig;
 import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.config.NodeConfig.OnCreateCreate;
@@ -27,14 +25,12 @@ import dev.converge.node.config.TelemetryConfig;
 import dev.converge.node.entity.CartType;
 import dev.converge.node.json.Json;
 import dev.converge.node.recording.LiveRecording;
+import dev.converge.node.testing.Requests;
+import dev.converge.node.testing.Waits;
+import dev.converge.node.testkit.NodeGroup;
 import dev.converge.pekko.SessionToken;
 import dev.converge.pekko.partition.PartitionLayout;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -43,10 +39,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -58,7 +52,6 @@ import org.junit.jupiter.api.io.TempDir;
 class DevicesOverPartitionsTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final PartitionLayout LAYOUT = new PartitionLayout(4, 1);
-  private static final HttpClient HTTP = HttpClient.newHttpClient();
 
   /** A tenant of each partition, in the order of their numbers. */
   private static final List<String> TENANTS = List.of("south", "east", "acme", "north");
@@ -69,13 +62,13 @@ class DevicesOverPartitionsTest {
 
   @BeforeAll
   static void start() throws Exception {
-    int port = FreePorts.row(2, new Random());
-    http = new Endpoint("127.0.0.1", port);
+    NodeGroup group = new NodeGroup(1);
+    http = group.peers().get(0).http();
     node =
         ConvergeNode.start(
-            NodeConfig.builder("node-1")
+            group
+                .config(0)
                 .dataDir(folder.resolve("node"))
-                .http(http)
                 .documents(
                     Map.of(
                         "account",
@@ -83,7 +76,6 @@ class DevicesOverPartitionsTest {
                             Resolver.FIELD_MERGE,
                             OnDeleteUpdate.DELETE_WINS,
                             OnCreateCreate.FIRST_WINS)))
-                .remote(new Endpoint("127.0.0.1", port + 1))
                 .edge(
                     dev.converge.node.config.EdgeConfig.DEFAULT.withTelemetry(
                         new TelemetryConfig(Duration.ZERO, Optional.empty(), Duration.ZERO)))
@@ -106,20 +98,11 @@ class DevicesOverPartitionsTest {
 
   private static HttpResponse<String> call(String method, String path, String body)
       throws Exception {
-    return HTTP.send(
-        HttpRequest.newBuilder(URI.create("http://" + http + path))
-            .header("Content-Type", "application/json")
-            .method(method, BodyPublishers.ofString(body))
-            .build(),
-        BodyHandlers.ofString());
+    return Requests.text(http, method, path, body);
   }
 
-  private static void await(Callable<Boolean> condition) throws Exception {
-    long end = System.nanoTime() + LIMIT.toNanos();
-    while (!condition.call()) {
-      assertThat(System.nanoTime() - end).as("within " + LIMIT).isNegative();
-      LockSupport.parkNanos(Duration.ofMillis(50).toNanos());
-    }
+  private static void await(Callable<Boolean> condition) {
+    Waits.await("the condition").until(condition);
   }
 
   /** Syncs until a sync succeeds with nothing left to send. */

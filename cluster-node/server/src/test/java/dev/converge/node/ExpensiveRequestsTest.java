@@ -1,23 +1,23 @@
 package dev.converge.node;
 
+import static dev.converge.node.testing.Requests.HTTP;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.typesafe.config.ConfigFactory;
-import dev.converge.node.cli.local.FreePorts;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.DocumentTypeConfig;
 import dev.converge.node.config.NodeConfig.OnCreateCreate;
 import dev.converge.node.config.NodeConfig.OnDeleteUpdate;
 import dev.converge.node.config.NodeConfig.Resolver;
 import dev.converge.node.json.Json;
+import dev.converge.node.testkit.NodeGroup;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
@@ -28,7 +28,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -40,8 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("integration")
 class ExpensiveRequestsTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);
-  private static final HttpClient HTTP =
-      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+
   private static final String NOTE = "/v1/entities/note/large";
   private static final int VERSIONS = 50;
   private static final int CHARS = 500_000;
@@ -53,15 +51,16 @@ class ExpensiveRequestsTest {
 
   @BeforeAll
   static void start() throws Exception {
-    int port = FreePorts.row(2, new Random());
-    url = URI.create("http://127.0.0.1:" + port);
+    NodeGroup group = new NodeGroup(1);
+    url = URI.create("http://" + group.peers().get(0).http());
     DocumentTypeConfig note =
         new DocumentTypeConfig(
             Resolver.LAST_WRITER_WINS, OnDeleteUpdate.DELETE_WINS, OnCreateCreate.MERGE);
     NodeConfig config =
-        NodeConfig.builder("a")
+        group
+            .place(0, NodeConfig.builder("a"))
+            .peers(List.of())
             .dataDir(folder)
-            .ports(port, port + 1)
             .documents(Map.of("note", note))
             .build();
     node =

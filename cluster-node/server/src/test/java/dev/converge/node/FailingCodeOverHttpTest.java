@@ -1,5 +1,6 @@
 package dev.converge.node;
 
+import static dev.converge.node.testing.Requests.HTTP;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -9,18 +10,15 @@ import dev.converge.edge.protocol.Filter;
 import dev.converge.edge.protocol.Verdict;
 import dev.converge.edge.protocol.WriteItem;
 import dev.converge.engine.fold.EventContext;
-import dev.converge.node.cli.local.FreePorts;
-import dev.converge.node.config.NodeConfig;
-import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.json.Fields;
 import dev.converge.node.json.Json;
+import dev.converge.node.testing.NodeFixture;
 import dev.converge.pekko.Effect;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.ReplicatedEntity;
 import java.io.IOException;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
@@ -29,21 +27,18 @@ import java.net.http.WebSocket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Random;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A served type whose code fails, as HTTP clients, devices and operators see it. */
 class FailingCodeOverHttpTest {
   @TempDir static Path folder;
-  private static Endpoint at;
-  private static ConvergeNode node;
-  private static final HttpClient HTTP = HttpClient.newHttpClient();
+  @RegisterExtension static final NodeFixture NODE = new NodeFixture();
 
   /** The word {@code onEvent:linkage} makes {@code onEvent} throw a linkage error, and so on. */
   record Say(String word) {}
@@ -109,22 +104,15 @@ class FailingCodeOverHttpTest {
 
   @BeforeAll
   static void start() throws Exception {
-    int port = FreePorts.row(2, new Random());
-    at = new Endpoint("127.0.0.1", port);
-    node =
-        ConvergeNode.builder(NodeConfig.builder("a").dataDir(folder).ports(port, port + 1).build())
-            .serve(new Served(EntityType.of("word", LastWord::new)))
-            .serve(new Served(BROKEN))
-            .start();
-  }
-
-  @AfterAll
-  static void stop() {
-    node.stop();
+    NODE.building(
+            node ->
+                node.serve(new Served(EntityType.of("word", LastWord::new)))
+                    .serve(new Served(BROKEN)))
+        .start(folder.resolve("data"));
   }
 
   private static HttpRequest.Builder request(String path) {
-    return HttpRequest.newBuilder(URI.create("http://" + at + "/v1/" + path));
+    return NODE.request("/v1/" + path);
   }
 
   private static String send(HttpRequest.Builder request) throws Exception {
@@ -202,7 +190,7 @@ class FailingCodeOverHttpTest {
   private static WebSocket socket(List<String> messages) {
     return HTTP.newWebSocketBuilder()
         .buildAsync(
-            URI.create("ws://" + at + "/v1/stream"),
+            URI.create("ws://" + NODE.http() + "/v1/stream"),
             new WebSocket.Listener() {
               @Override
               public @Nullable CompletionStage<?> onText(
@@ -221,7 +209,7 @@ class FailingCodeOverHttpTest {
     for (String word : failingCommands()) {
       WriteItem bad = phone.item("word", "device", command(word), "");
       WriteItem next = phone.item("word", "device", command("good"), "", bad);
-      List<Verdict> verdicts = phone.write(at, bad, next);
+      List<Verdict> verdicts = phone.write(NODE.http(), bad, next);
       assertThat(verdicts)
           .as(word)
           .extracting(Verdict::is)
@@ -235,7 +223,7 @@ class FailingCodeOverHttpTest {
     say("d1", "state:stack");
     say("d2", "good");
     Phone phone = new Phone("phone-b", Filter.of("word", "d1", "d2"));
-    assertThat(phone.changes(at, null, 0).items())
+    assertThat(phone.changes(NODE.http(), null, 0).items())
         .extracting(EntityState::id)
         .containsExactly("d2");
   }

@@ -1,6 +1,7 @@
 package dev.converge.node;
 
 import static dev.converge.node.SyncSocketClient.hello;
+import static dev.converge.node.testing.Requests.HTTP;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -15,12 +16,10 @@ import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.FrameCodec;
 import dev.converge.edge.protocol.Verdict;
 import dev.converge.edge.protocol.WriteItem;
-import dev.converge.node.cli.local.FreePorts;
 import dev.converge.node.config.AccessConfig;
 import dev.converge.node.config.AccessConfig.Exposed;
 import dev.converge.node.config.AccessConfig.WithoutToken;
 import dev.converge.node.config.EdgeConfig;
-import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.DocumentTypeConfig;
 import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.config.NodeConfig.OnCreateCreate;
@@ -32,10 +31,10 @@ import dev.converge.node.security.access.Role;
 import dev.converge.node.security.access.Scopes;
 import dev.converge.node.security.access.Token;
 import dev.converge.node.security.access.TokenLines;
+import dev.converge.node.testkit.NodeGroup;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
@@ -47,7 +46,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Random;
 import java.util.UUID;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
@@ -64,8 +62,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Timeout(120)
 @Tag("any-partitions")
 class FleetTest {
-  private static final HttpClient HTTP =
-      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
   private static final Duration LIMIT = Duration.ofSeconds(45);
   private static final int CONNECTIONS = 12;
   private static final int BYTES_A_DAY = 100_000;
@@ -78,8 +74,8 @@ class FleetTest {
 
   @BeforeAll
   static void start() throws Exception {
-    int port = FreePorts.row(2, new Random());
-    at = new Endpoint("127.0.0.1", port);
+    NodeGroup group = new NodeGroup(1);
+    at = group.peers().get(0).http();
     Path tokens =
         Files.write(
             folder.resolve("tokens.conf"),
@@ -90,10 +86,9 @@ class FleetTest {
                 token("fleet", Role.WRITE, new Scopes(List.of(), List.of("note:north/")))));
     node =
         ConvergeNode.start(
-            NodeConfig.builder("node-1")
+            group
+                .config(0)
                 .dataDir(folder.resolve("data"))
-                .http(at)
-                .remote(new Endpoint("127.0.0.1", port + 1))
                 .documents(
                     Map.of(
                         "note",

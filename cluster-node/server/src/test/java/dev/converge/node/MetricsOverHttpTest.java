@@ -2,22 +2,13 @@ package dev.converge.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.typesafe.config.ConfigFactory;
-import dev.converge.node.cli.local.FreePorts;
-import dev.converge.node.config.NodeConfig;
-import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.metrics.PrometheusText;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
+import dev.converge.node.testing.Requests;
+import dev.converge.node.testkit.NodeGroup;
 import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -25,43 +16,23 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** One whole node, and what it tells of itself. */
 class MetricsOverHttpTest {
-  private static final HttpClient HTTP = HttpClient.newHttpClient();
   private static final String ANSWERS = "converge_http_request_duration_seconds_count";
 
   @TempDir private Path folder;
-  private URI url;
-  private ConvergeNode node;
+  private final NodeGroup group = new NodeGroup(1);
 
   @BeforeEach
   void start() throws Exception {
-    int port = FreePorts.row(2, new Random());
-    url = URI.create("http://127.0.0.1:" + port);
-    node =
-        ConvergeNode.start(
-            new NodeConfig(
-                "node-1",
-                folder,
-                new Endpoint("127.0.0.1", port),
-                new Endpoint("127.0.0.1", port + 1),
-                List.of(),
-                1 << 20,
-                false,
-                Map.of()),
-            ConfigFactory.empty());
+    group.add(0, ConvergeNode.builder(group.config(0).dataDir(folder).build()).start());
   }
 
   @AfterEach
   void stop() {
-    node.stop();
+    group.stop(0);
   }
 
   private HttpResponse<String> send(String method, String path, String body) throws Exception {
-    return HTTP.send(
-        HttpRequest.newBuilder(url.resolve(path))
-            .header("Content-Type", "application/json")
-            .method(method, BodyPublishers.ofString(body))
-            .build(),
-        BodyHandlers.ofString());
+    return Requests.text(group.peers().get(0).http(), method, path, body);
   }
 
   private Map<String, Double> scrape() throws Exception {

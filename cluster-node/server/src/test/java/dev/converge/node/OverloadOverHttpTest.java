@@ -1,20 +1,19 @@
 package dev.converge.node;
 
+import static dev.converge.node.testing.Requests.HTTP;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.engine.fold.EventContext;
-import dev.converge.node.cli.local.FreePorts;
-import dev.converge.node.config.NodeConfig;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.json.Fields;
 import dev.converge.node.json.Json;
+import dev.converge.node.testkit.NodeGroup;
 import dev.converge.pekko.Effect;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.ReplicatedEntity;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
@@ -24,7 +23,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
@@ -42,8 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("integration")
 class OverloadOverHttpTest {
   private static final Duration LIMIT = Duration.ofSeconds(40);
-  private static final HttpClient HTTP =
-      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+
   private static final Semaphore GATE = new Semaphore(0);
 
   @TempDir static Path folder;
@@ -92,10 +89,10 @@ class OverloadOverHttpTest {
 
   @BeforeAll
   static void start() throws Exception {
-    int port = FreePorts.row(2, new Random());
-    url = URI.create("http://127.0.0.1:" + port);
+    NodeGroup group = new NodeGroup(1);
+    url = URI.create("http://" + group.peers().get(0).http());
     node =
-        ConvergeNode.builder(NodeConfig.builder("a").dataDir(folder).ports(port, port + 1).build())
+        ConvergeNode.builder(group.config(0).dataDir(folder).build())
             .serve(new Served(EntityType.of("tally", Tally::new)))
             .start();
   }

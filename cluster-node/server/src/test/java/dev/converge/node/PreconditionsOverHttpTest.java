@@ -1,77 +1,45 @@
 package dev.converge.node;
 
+import static dev.converge.node.testing.Requests.HTTP;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.converge.node.cli.local.FreePorts;
-import dev.converge.node.config.NodeConfig;
-import dev.converge.node.config.NodeConfig.DocumentTypeConfig;
-import dev.converge.node.config.NodeConfig.OnCreateCreate;
-import dev.converge.node.config.NodeConfig.OnDeleteUpdate;
-import dev.converge.node.config.NodeConfig.Resolver;
 import dev.converge.node.entity.CounterType;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
+import dev.converge.node.testing.NodeFixture;
+import dev.converge.node.testing.Requests;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
-import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Conditional requests (RFC 9110, section 13) at a real node. */
 @Timeout(120)
 @Tag("any-partitions")
 class PreconditionsOverHttpTest {
-  private static final HttpClient HTTP =
-      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
   private static final String INCREMENT = "{'command':'increment'}";
   private static final String COUNT = "{'type':'gcounter','op':'increment'}";
 
   @TempDir static Path folder;
-  private static ConvergeNode node;
-  private static int port;
+  @RegisterExtension static final NodeFixture NODE = new NodeFixture();
 
   @BeforeAll
   static void start() throws Exception {
-    port = FreePorts.row(2, new Random());
-    DocumentTypeConfig note =
-        new DocumentTypeConfig(
-            Resolver.LAST_WRITER_WINS, OnDeleteUpdate.DELETE_WINS, OnCreateCreate.MERGE);
-    NodeConfig config =
-        NodeConfig.builder("node-1")
-            .dataDir(folder)
-            .ports(port, port + 1)
-            .documents(Map.of("note", note))
-            .build();
-    node = ConvergeNode.builder(config).start();
-  }
-
-  @AfterAll
-  static void stop() {
-    node.stop();
+    NODE.settings("converge.documents.note.resolver = last-writer-wins")
+        .start(folder.resolve("data"));
   }
 
   private static CompletableFuture<HttpResponse<String>> send(
       String method, String path, String body, String... headers) {
-    HttpRequest.Builder request =
-        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
-            .method(method, BodyPublishers.ofString(body.replace('\'', '"')))
-            .header("Content-Type", "application/json");
-    for (int i = 0; i < headers.length; i += 2) {
-      request.header(headers[i], headers[i + 1]);
-    }
-    return HTTP.sendAsync(request.build(), BodyHandlers.ofString());
+    return HTTP.sendAsync(
+        Requests.request(NODE.http(), method, path, body, headers), BodyHandlers.ofString());
   }
 
   private static HttpResponse<String> get(String path, String... headers) {
@@ -155,7 +123,7 @@ class PreconditionsOverHttpTest {
     String path = "/v1/entities/counter/final";
     HttpResponse<String> written = send("POST", path, INCREMENT, "If-None-Match", "*").join();
     assertThat(written.body()).contains("\"final\":false");
-    var counter = node.entities().get(new CounterType().type(), "final");
+    var counter = NODE.node().entities().get(new CounterType().type(), "final");
     counter
         .get()
         .thenCompose(answer -> counter.awaitFinal(answer.version(), Duration.ofMinutes(1)))

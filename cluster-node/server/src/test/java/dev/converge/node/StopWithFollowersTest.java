@@ -1,25 +1,21 @@
 package dev.converge.node;
 
+import static dev.converge.node.testing.Requests.HTTP;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
-import dev.converge.node.cli.local.FreePorts;
-import dev.converge.node.config.NodeConfig;
-import dev.converge.node.config.NodeConfig.Endpoint;
+import dev.converge.node.testkit.NodeGroup;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.net.http.WebSocket;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
-import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -30,27 +26,15 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A whole node that is stopped while clients follow it. */
 class StopWithFollowersTest {
-  private static final HttpClient HTTP = HttpClient.newHttpClient();
-
   @TempDir private Path folder;
 
   /** A connection that is cut, as those are that outlast the limit of a stop, is none of these. */
   @Test
   void eachHearsOfTheEndInTheOrderOfItsProtocol() throws Exception {
-    int port = FreePorts.row(2, new Random());
-    URI url = URI.create("http://127.0.0.1:" + port);
+    NodeGroup group = new NodeGroup(1);
+    URI url = URI.create("http://" + group.peers().get(0).http());
     ConvergeNode node =
-        ConvergeNode.start(
-            new NodeConfig(
-                "node-1",
-                folder,
-                new Endpoint("127.0.0.1", port),
-                new Endpoint("127.0.0.1", port + 1),
-                List.of(),
-                1 << 20,
-                false,
-                Map.of()),
-            ConfigFactory.empty());
+        ConvergeNode.start(group.config(0).dataDir(folder).build(), ConfigFactory.empty());
     List<CompletableFuture<String>> streams;
     CompletableFuture<String> socket;
     try {
@@ -60,7 +44,7 @@ class StopWithFollowersTest {
               follow(url.resolve("/v1/data?prefix=")),
               follow(url.resolve("/v1/entities/counter/c/changes")),
               follow(url.resolve("/v1/feed?from=end")));
-      socket = webSocket(URI.create("ws://127.0.0.1:" + port + "/v1/stream"));
+      socket = webSocket(URI.create("ws://" + url.getAuthority() + "/v1/stream"));
     } finally {
       node.stop();
     }

@@ -1,5 +1,6 @@
 package dev.converge.node;
 
+import static dev.converge.node.testing.Requests.HTTP;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
@@ -9,15 +10,13 @@ import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.Verdict;
 import dev.converge.edge.protocol.WriteItem;
 import dev.converge.node.backup.BackupContents;
-import dev.converge.node.cli.local.FreePorts;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.entity.CounterType;
 import dev.converge.node.features.OfflineRestore;
+import dev.converge.node.testing.Requests;
+import dev.converge.node.testkit.NodeGroup;
 import dev.converge.pekko.SessionToken;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,7 +24,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -42,8 +40,8 @@ import org.junit.jupiter.api.io.TempDir;
 class SyncAfterRestoreTest {
   private static final String INCREMENT = "{'command':'increment'}";
   private static final Filter COUNTERS = Filter.all("counter", "");
-  private static final int PORT = FreePorts.row(2, new Random());
-  private static final Endpoint AT = new Endpoint("127.0.0.1", PORT);
+  private static final NodeGroup GROUP = new NodeGroup(1);
+  private static final Endpoint AT = GROUP.peers().get(0).http();
 
   @TempDir static Path folder;
   private static @Nullable ConvergeNode node;
@@ -56,11 +54,7 @@ class SyncAfterRestoreTest {
   private final Phone phone = new Phone("phone", COUNTERS);
 
   private static NodeConfig config(String data) {
-    return NodeConfig.builder("node-1")
-        .dataDir(folder.resolve(data))
-        .http(AT)
-        .remote(new Endpoint("127.0.0.1", PORT + 1))
-        .build();
+    return GROUP.config(0).dataDir(folder.resolve(data)).build();
   }
 
   private static void start(String data) throws Exception {
@@ -108,10 +102,9 @@ class SyncAfterRestoreTest {
     start("original");
     Verdict kept = phone.write(AT, first).get(0);
     afterFirst = Instant.now();
-    HttpClient.newHttpClient()
-        .send(
-            HttpRequest.newBuilder(URI.create("http://" + AT + "/v1/backup")).build(),
-            BodyHandlers.ofFile(folder.resolve("backup")));
+    HTTP.send(
+        Requests.request(AT, "GET", "/v1/backup", ""),
+        BodyHandlers.ofFile(folder.resolve("backup")));
     stop();
     try (Stream<Path> files = Files.walk(folder.resolve("original"))) {
       for (Path file : files.toList()) {

@@ -1,5 +1,6 @@
 package dev.converge.node;
 
+import static dev.converge.node.testing.Requests.HTTP;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
@@ -9,20 +10,17 @@ import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.Verdict;
 import dev.converge.edge.protocol.WriteItem;
 import dev.converge.node.backup.BackupContents;
-import dev.converge.node.cli.local.FreePorts;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.features.OfflineRestore;
+import dev.converge.node.testing.Requests;
+import dev.converge.node.testkit.NodeGroup;
 import dev.converge.pekko.partition.PartitionLayout;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
@@ -37,7 +35,8 @@ class SyncAfterSplitTest {
 
   @TempDir Path directory;
 
-  private final Endpoint at = new Endpoint("127.0.0.1", FreePorts.row(2, new Random()));
+  private final NodeGroup group = new NodeGroup(1);
+  private final Endpoint at = group.peers().get(0).http();
   private final Phone phone = new Phone("phone", COUNTERS);
 
   @Test
@@ -53,10 +52,7 @@ class SyncAfterSplitTest {
       phone.write(at, writes);
       synced = phone.say(at, new Frame.Got(1, null, List.of(), 0));
       other.write(at, increment(other, "c1"), increment(other, "c2"));
-      HttpClient.newHttpClient()
-          .send(
-              HttpRequest.newBuilder(URI.create("http://" + at + "/v1/backup")).build(),
-              BodyHandlers.ofFile(backup));
+      HTTP.send(Requests.request(at, "GET", "/v1/backup", ""), BodyHandlers.ofFile(backup));
     }
     Frame.Changes loaded = (Frame.Changes) synced.get(synced.size() - 1);
     assertThat(loaded.items()).hasSize(writes.length);
@@ -85,11 +81,7 @@ class SyncAfterSplitTest {
   }
 
   private NodeConfig config(int partitions) {
-    return NodeConfig.builder("node-1")
-        .dataDir(directory.resolve("with-" + partitions))
-        .http(at)
-        .remote(new Endpoint(at.host(), at.port() + 1))
-        .build();
+    return group.config(0).dataDir(directory.resolve("with-" + partitions)).build();
   }
 
   private ConvergeNode start(int partitions) throws Exception {

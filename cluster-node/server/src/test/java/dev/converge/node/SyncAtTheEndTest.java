@@ -5,14 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.typesafe.config.ConfigFactory;
 import dev.converge.edge.protocol.Filter;
 import dev.converge.edge.protocol.Frame;
-import dev.converge.node.cli.local.FreePorts;
-import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.metrics.PrometheusText;
+import dev.converge.node.testkit.NodeGroup;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
-import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
@@ -23,20 +20,10 @@ class SyncAtTheEndTest {
 
   @Test
   void a_device_that_waits_for_news_is_answered_when_its_gateway_stops() throws Exception {
-    int port = FreePorts.row(2, new Random());
-    Endpoint at = new Endpoint("127.0.0.1", port);
+    NodeGroup group = new NodeGroup(1);
+    Endpoint at = group.peers().get(0).http();
     ConvergeNode node =
-        ConvergeNode.start(
-            new NodeConfig(
-                "node-1",
-                folder,
-                at,
-                new Endpoint("127.0.0.1", port + 1),
-                List.of(),
-                1 << 20,
-                false,
-                Map.of()),
-            ConfigFactory.empty());
+        ConvergeNode.start(group.config(0).dataDir(folder).build(), ConfigFactory.empty());
     Phone phone = new Phone("waits", Filter.of("cart", "c"));
     String from = phone.changes(at, null, 0).from();
     CompletableFuture<Frame.Changes> answer =

@@ -1,16 +1,16 @@
 package dev.converge.node.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import com.typesafe.config.ConfigFactory;
 import dev.converge.engine.fold.EventContext;
 import dev.converge.node.ConvergeNode;
 import dev.converge.node.NodeBuilder;
 import dev.converge.node.backup.BackupContents;
-import dev.converge.node.cli.local.FreePorts;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.features.OfflineRestore;
+import dev.converge.node.testing.Waits;
+import dev.converge.node.testkit.NodeGroup;
 import dev.converge.pekko.Effect;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.FinalEvent;
@@ -18,10 +18,8 @@ import dev.converge.pekko.ReplicatedEntity;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -53,7 +51,7 @@ class HooksCommandTest {
   }
 
   @TempDir Path folder;
-  private final int port = FreePorts.row(2, new Random());
+  private final NodeGroup group = new NodeGroup(1);
   private final List<String> sent = new CopyOnWriteArrayList<>();
   private volatile boolean hangs = true;
   private final EntityType<Send, Send, Integer> type =
@@ -68,7 +66,11 @@ class HooksCommandTest {
   }
 
   private NodeConfig config(String data) {
-    return NodeConfig.builder("a").dataDir(folder.resolve(data)).ports(port, port + 1).build();
+    return group
+        .place(0, NodeConfig.builder("a"))
+        .peers(List.of())
+        .dataDir(folder.resolve(data))
+        .build();
   }
 
   private NodeBuilder node(String data) {
@@ -86,7 +88,7 @@ class HooksCommandTest {
   /** Returns the exit code and the output. */
   private String run(String... arguments) {
     List<String> all = new ArrayList<>(List.of(arguments));
-    all.addAll(List.of("--url", "http://127.0.0.1:" + port));
+    all.addAll(List.of("--url", "http://" + group.peers().get(0).http()));
     StringWriter out = new StringWriter();
     int code =
         Main.commandLine(
@@ -101,7 +103,7 @@ class HooksCommandTest {
   }
 
   private static void eventually(ThrowingRunnable assertion) {
-    await().atMost(Duration.ofSeconds(30)).untilAsserted(assertion);
+    Waits.await("the assertion").untilAsserted(assertion);
   }
 
   @Test

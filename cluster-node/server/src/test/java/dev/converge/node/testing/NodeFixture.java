@@ -13,6 +13,7 @@ import dev.converge.node.ListPages;
 import dev.converge.node.NodeBuilder;
 import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.config.LoadedConfig;
+import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.config.NodeConfig.Peer;
 import dev.converge.node.json.Json;
 import dev.converge.node.testing.Requests.Response;
@@ -103,6 +104,10 @@ public final class NodeFixture implements AfterAllCallback {
 
   public ConvergeNode node() {
     return group.node(0);
+  }
+
+  public Endpoint http() {
+    return self.http();
   }
 
   public String url() {

@@ -4,14 +4,17 @@ import static dev.converge.node.testing.Waits.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.json.Json;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.HttpURLConnection;
 import java.net.Proxy;
+import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.util.Objects;
@@ -50,6 +53,35 @@ public final class Requests {
       Thread.currentThread().interrupt();
       throw new IllegalStateException(e);
     }
+  }
+
+  /**
+   * Builds a request whose body is JSON with single quotes, or empty.
+   *
+   * @param headers names and values in turn
+   */
+  public static HttpRequest request(
+      Endpoint to, String method, String path, String body, String... headers) {
+    HttpRequest.Builder request =
+        HttpRequest.newBuilder(URI.create("http://" + to + path))
+            .timeout(LIMIT)
+            .header("Content-Type", "application/json")
+            .method(method, BodyPublishers.ofString(body.replace('\'', '"')));
+    return (headers.length == 0 ? request : request.headers(headers)).build();
+  }
+
+  /** Sends a {@link #request}, for tests that need the response's headers or its exact text. */
+  public static HttpResponse<String> text(
+      Endpoint to, String method, String path, String body, String... headers)
+      throws IOException, InterruptedException {
+    return HTTP.send(request(to, method, path, body, headers), BodyHandlers.ofString());
+  }
+
+  /** Works like {@link #text}, but does not decode the response. */
+  public static HttpResponse<byte[]> bytes(
+      Endpoint to, String method, String path, String body, String... headers)
+      throws IOException, InterruptedException {
+    return HTTP.send(request(to, method, path, body, headers), BodyHandlers.ofByteArray());
   }
 
   /** Tests make thousands of reads, and {@link HttpClient} passes each through several threads. */
