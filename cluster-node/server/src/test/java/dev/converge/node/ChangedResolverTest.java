@@ -1,37 +1,28 @@
 package dev.converge.node;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.node.backup.BackupContents;
-import dev.converge.node.cli.local.FreePorts;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.DocumentTypeConfig;
-import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.config.NodeConfig.OnCreateCreate;
 import dev.converge.node.config.NodeConfig.OnDeleteUpdate;
 import dev.converge.node.config.NodeConfig.Peer;
 import dev.converge.node.config.NodeConfig.Resolver;
 import dev.converge.node.features.OfflineRestore;
 import dev.converge.node.json.Json;
+import dev.converge.node.testing.Requests;
 import dev.converge.node.testing.Waits;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse.BodyHandlers;
+import dev.converge.node.testkit.NodeGroup;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.Callable;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -40,10 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Final decisions stay when the configuration names another resolver. */
 @Tag("integration")
 class ChangedResolverTest {
-  private static final HttpClient HTTP = HttpClient.newHttpClient();
-  private static final Duration LIMIT = Duration.ofSeconds(60);
-
-  private final int port = FreePorts.row(8, new Random());
+  private final NodeGroup group = new NodeGroup(4);
   private final Map<Integer, ConvergeNode> nodes = new HashMap<>();
 
   @TempDir private Path folder;
@@ -81,9 +69,8 @@ class ChangedResolverTest {
     restart(3, config(3, Resolver.MANUAL));
     Path backup = folder.resolve("backup");
     List<JsonNode> all = List.of(unnamed, mixed, manual);
-    Waits.await("the joined node")
-        .atMost(LIMIT)
-        .untilAsserted(() -> assertThat(documents(3)).isEqualTo(all));
+    Waits.await("the joined node").untilAsserted(() -> assertThat(documents(3)).isEqualTo(all));
+
     Files.write(backup, send(3, "/v1/backup", ""));
     stop();
 
@@ -136,20 +123,16 @@ class ChangedResolverTest {
   private NodeConfig config(int node, Resolver resolver) {
     DocumentTypeConfig contact =
         new DocumentTypeConfig(resolver, OnDeleteUpdate.DELETE_WINS, OnCreateCreate.MERGE);
-    return NodeConfig.builder("node-" + node)
+    return group
+        .config(node - 1)
         .dataDir(folder.resolve("node-" + node))
-        .http(peer(node).http())
-        .remote(peer(node).remote())
         .peers(List.of(peer(1), peer(2)))
-        .faultsEnabled(true)
         .documents(Map.of("contact", contact))
         .build();
   }
 
-  private Peer peer(int node) {
-    int remote = port + 2 * (node - 1);
-    return new Peer(
-        "node-" + node, new Endpoint("127.0.0.1", remote), new Endpoint("127.0.0.1", remote + 1));
+  private Peer peer(int n) {
+    return group.peers().get(n - 1);
   }
 
   private void restart(int node, NodeConfig config) throws Exception {
@@ -164,21 +147,10 @@ class ChangedResolverTest {
   }
 
   private byte[] send(int node, String path, String body) throws Exception {
-    HttpRequest.Builder request =
-        HttpRequest.newBuilder(URI.create("http://" + peer(node).http() + path));
-    if (!body.isEmpty()) {
-      request
-          .header("Content-Type", "application/json")
-          .POST(BodyPublishers.ofString(body.replace('\'', '"'), UTF_8));
-    }
-    return HTTP.send(request.build(), BodyHandlers.ofByteArray()).body();
+    return Requests.bytes(peer(node).http(), body.isEmpty() ? "GET" : "POST", path, body).body();
   }
 
-  private static void await(Callable<Boolean> condition) throws Exception {
-    long end = System.nanoTime() + LIMIT.toNanos();
-    while (!condition.call()) {
-      assertThat(System.nanoTime() - end).as("within " + LIMIT).isNegative();
-      LockSupport.parkNanos(Duration.ofMillis(50).toNanos());
-    }
+  private static void await(Callable<Boolean> condition) {
+    Waits.await("the condition").until(condition);
   }
 }

@@ -5,29 +5,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.typesafe.config.ConfigFactory;
-import dev.converge.node.cli.local.FreePorts;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.DocumentTypeConfig;
-import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.config.NodeConfig.OnCreateCreate;
 import dev.converge.node.config.NodeConfig.OnDeleteUpdate;
 import dev.converge.node.config.NodeConfig.Peer;
 import dev.converge.node.config.NodeConfig.Resolver;
 import dev.converge.node.json.Json;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
+import dev.converge.node.testing.Requests;
+import dev.converge.node.testing.Waits;
+import dev.converge.node.testkit.NodeGroup;
 import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
 import java.util.concurrent.Callable;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -37,8 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Two whole nodes that are cut off from each other, and a person who decides, over HTTP only. */
 @Tag("integration")
 class DecisionsOverHttpTest {
-  private static final Duration LIMIT = Duration.ofSeconds(60);
-  private static final HttpClient HTTP = HttpClient.newHttpClient();
+  private static final NodeGroup GROUP = new NodeGroup(2);
 
   @TempDir static Path folder;
   private static Peer one;
@@ -48,11 +40,10 @@ class DecisionsOverHttpTest {
 
   @BeforeAll
   static void start() throws Exception {
-    int port = FreePorts.row(4, new Random());
-    one = peer("node-1", port);
-    two = peer("node-2", port + 2);
-    first = ConvergeNode.start(config(one, two), FirstStart.BEFORE_A_PEER);
-    second = ConvergeNode.start(config(two, one), ConfigFactory.empty());
+    one = GROUP.peers().get(0);
+    two = GROUP.peers().get(1);
+    first = ConvergeNode.start(config(0), FirstStart.BEFORE_A_PEER);
+    second = ConvergeNode.start(config(1), ConfigFactory.empty());
     post(one, "/v1/entities/counter/met", "{'command':'increment'}");
     await(() -> get(two, "/v1/entities/counter/met").at("/state/value").asInt() == 1);
   }
@@ -63,37 +54,21 @@ class DecisionsOverHttpTest {
     second.stop();
   }
 
-  private static Peer peer(String name, int port) {
-    return new Peer(name, new Endpoint("127.0.0.1", port), new Endpoint("127.0.0.1", port + 1));
-  }
-
-  private static NodeConfig config(Peer self, Peer other) {
-    return new NodeConfig(
-        self.name(),
-        folder.resolve(self.name()),
-        self.http(),
-        self.remote(),
-        List.of(other),
-        1 << 20,
-        true,
-        Map.of(
-            "contract",
-            new DocumentTypeConfig(
-                Resolver.MANUAL, OnDeleteUpdate.DELETE_WINS, OnCreateCreate.MERGE)));
+  private static NodeConfig config(int index) {
+    return GROUP
+        .config(index)
+        .dataDir(folder.resolve("node-" + (index + 1)))
+        .documents(
+            Map.of(
+                "contract",
+                new DocumentTypeConfig(
+                    Resolver.MANUAL, OnDeleteUpdate.DELETE_WINS, OnCreateCreate.MERGE)))
+        .build();
   }
 
   private static HttpResponse<byte[]> send(Peer to, String method, String path, String body)
       throws Exception {
-    HttpRequest request =
-        HttpRequest.newBuilder(URI.create("http://" + to.http() + path))
-            .method(
-                method,
-                body.isEmpty()
-                    ? BodyPublishers.noBody()
-                    : BodyPublishers.ofString(body.replace('\'', '"')))
-            .header("Content-Type", "application/json")
-            .build();
-    return HTTP.send(request, BodyHandlers.ofByteArray());
+    return Requests.bytes(to.http(), method, path, body);
   }
 
   private static JsonNode ok(Peer to, String method, String path, String body) throws Exception {
@@ -110,12 +85,8 @@ class DecisionsOverHttpTest {
     return ok(from, "GET", path, "");
   }
 
-  private static void await(Callable<Boolean> condition) throws Exception {
-    long end = System.nanoTime() + LIMIT.toNanos();
-    while (!condition.call()) {
-      assertThat(System.nanoTime()).as("within " + LIMIT).isLessThan(end);
-      LockSupport.parkNanos(Duration.ofMillis(50).toNanos());
-    }
+  private static void await(Callable<Boolean> condition) {
+    Waits.await("the condition").until(condition);
   }
 
   private static void whileApart(Callable<?> work) throws Exception {

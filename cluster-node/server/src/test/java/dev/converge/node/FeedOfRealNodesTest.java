@@ -6,12 +6,11 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.converge.engine.fold.EventContext;
-import dev.converge.node.cli.local.FreePorts;
 import dev.converge.node.config.EntitiesConfig;
 import dev.converge.node.config.NodeConfig;
-import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.config.NodeConfig.Peer;
 import dev.converge.node.lifecycle.StartupException;
+import dev.converge.node.testkit.NodeGroup;
 import dev.converge.pekko.Effect;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.ReplicatedEntity;
@@ -26,7 +25,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterEach;
@@ -73,7 +71,7 @@ class FeedOfRealNodesTest {
           Map.of());
 
   @TempDir Path folder;
-  private final int port = FreePorts.row(4, new Random());
+  private final NodeGroup group = new NodeGroup(2);
   private final AtomicLong ahead = new AtomicLong();
   private final List<ConvergeNode> started = new ArrayList<>();
 
@@ -83,19 +81,15 @@ class FeedOfRealNodesTest {
   }
 
   private Peer peer(int n) {
-    return new Peer(
-        "node-" + n,
-        new Endpoint("127.0.0.1", port + 2 * n - 2),
-        new Endpoint("127.0.0.1", port + 2 * n - 1));
+    return group.peers().get(n - 1);
   }
 
   private ConvergeNode start(int n, List<Peer> peers, EntityType<?, ?, ?>... types)
       throws StartupException {
     NodeConfig config =
-        NodeConfig.builder(peer(n).name())
+        group
+            .config(n - 1)
             .dataDir(folder.resolve(peer(n).name()))
-            .http(peer(n).http())
-            .remote(peer(n).remote())
             .peers(peers)
             .entities(RETAINING)
             .drainTime(Duration.ZERO)

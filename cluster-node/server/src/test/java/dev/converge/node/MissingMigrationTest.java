@@ -7,10 +7,10 @@ import static org.awaitility.Awaitility.await;
 import com.typesafe.config.ConfigFactory;
 import dev.converge.engine.fold.EventContext;
 import dev.converge.engine.fold.Folded;
-import dev.converge.node.cli.local.FreePorts;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.lifecycle.StartupException;
 import dev.converge.node.region.TestRegion;
+import dev.converge.node.testkit.NodeGroup;
 import dev.converge.pekko.Effect;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.ReplicatedEntity;
@@ -21,7 +21,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
-import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.awaitility.core.ThrowingRunnable;
@@ -109,13 +108,9 @@ class MissingMigrationTest {
         .isEqualTo(new Balance(EVENTS));
   }
 
-  private ConvergeNode startNode(int port, EntityType<?, ?, ?> type) throws StartupException {
-    NodeConfig config =
-        NodeConfig.builder("a")
-            .dataDir(directory)
-            .ports(port, port + 1)
-            .drainTime(Duration.ZERO)
-            .build();
+  private ConvergeNode startNode(NodeGroup group, EntityType<?, ?, ?> type)
+      throws StartupException {
+    NodeConfig config = group.config(0).dataDir(directory).drainTime(Duration.ZERO).build();
     return with(ConvergeNode.builder(config), type)
         .settings(ConfigFactory.parseString("converge.partitions.count = 2"))
         .start();
@@ -123,20 +118,20 @@ class MissingMigrationTest {
 
   @Test
   void aNodeRefusesToStartIfOneOfItsPartitionsNeedsTheMigration() throws Exception {
-    int port = FreePorts.row(2, new Random());
-    try (ConvergeNode node = startNode(port, OLD)) {
+    NodeGroup group = new NodeGroup(1);
+    try (ConvergeNode node = startNode(group, OLD)) {
       pay(node, "a");
     }
-    try (ConvergeNode node = startNode(port, OLD)) {
-      awaitCompacted(URI.create("http://127.0.0.1:" + port), "a");
+    try (ConvergeNode node = startNode(group, OLD)) {
+      awaitCompacted(URI.create("http://" + group.peers().get(0).http()), "a");
       assertIntact(node, "a");
     }
 
-    assertThatThrownBy(() -> startNode(port, UNMIGRATED).stop())
+    assertThatThrownBy(() -> startNode(group, UNMIGRATED).stop())
         .isInstanceOf(StartupException.class)
         .hasMessageContainingAll("ledger/a", "migrateState(1,");
 
-    try (ConvergeNode node = startNode(port, OLD)) {
+    try (ConvergeNode node = startNode(group, OLD)) {
       assertIntact(node, "a");
     }
   }

@@ -1,24 +1,20 @@
 package dev.converge.node;
 
+import static dev.converge.node.testing.Requests.HTTP;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.ConfigFactory;
-import dev.converge.node.cli.local.FreePorts;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.Endpoint;
+import dev.converge.node.testing.Requests;
+import dev.converge.node.testkit.NodeGroup;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.Socket;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
-import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
@@ -29,17 +25,10 @@ class NodeFailureTest {
 
   @Test
   void aNodeStopsAndSaysWhyWhenAThreadOfItsOwnMeetsAnError() throws Exception {
-    int port = FreePorts.row(2, new Random());
-    NodeConfig config =
-        new NodeConfig(
-            "node-1",
-            folder,
-            new Endpoint("127.0.0.1", port),
-            new Endpoint("127.0.0.1", port + 1),
-            List.of(),
-            1 << 20,
-            true,
-            Map.of());
+    NodeGroup group = new NodeGroup(1);
+    Endpoint at = group.peers().get(0).http();
+    int port = at.port();
+    NodeConfig config = group.config(0).dataDir(folder).build();
     AtomicBoolean isBroken = new AtomicBoolean();
     ConvergeNode node =
         ConvergeNode.start(
@@ -55,14 +44,9 @@ class NodeFailureTest {
     assertThat(node.terminated().toCompletableFuture()).isNotDone();
     isBroken.set(true);
     // After a write a promise is made, by a thread of the node's own, which asks the clock.
-    HttpClient.newHttpClient()
-        .sendAsync(
-            HttpRequest.newBuilder(
-                    URI.create("http://127.0.0.1:" + port + "/v1/entities/counter/a"))
-                .header("Content-Type", "application/json")
-                .POST(BodyPublishers.ofString("{\"command\": \"increment\"}"))
-                .build(),
-            BodyHandlers.discarding());
+    HTTP.sendAsync(
+        Requests.request(at, "POST", "/v1/entities/counter/a", "{'command': 'increment'}"),
+        BodyHandlers.discarding());
     assertThatThrownBy(
             () -> node.terminated().toCompletableFuture().orTimeout(60, TimeUnit.SECONDS).join())
         .hasMessageContaining("node-1 cannot continue")

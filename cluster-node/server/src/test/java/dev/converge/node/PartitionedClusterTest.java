@@ -13,15 +13,11 @@ import dev.converge.node.config.NodeConfig.Peer;
 import dev.converge.node.http.Described;
 import dev.converge.node.http.server.OpenApi;
 import dev.converge.node.lifecycle.StartupException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
+import dev.converge.node.testing.Requests;
+import dev.converge.node.testing.Waits;
 import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -29,7 +25,6 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.FutureTask;
-import org.awaitility.Awaitility;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -39,7 +34,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** The operation of three nodes with four partitions. The steps share one cluster. */
 @Tag("integration")
 class PartitionedClusterTest {
-  private static final HttpClient HTTP = HttpClient.newHttpClient();
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final int COUNT = 4;
 
@@ -87,13 +81,7 @@ class PartitionedClusterTest {
   }
 
   private static HttpResponse<String> call(Peer node, String path, String body) throws Exception {
-    HttpRequest.Builder request =
-        HttpRequest.newBuilder(URI.create("http://" + node.http() + path))
-            .header("Content-Type", "application/json");
-    if (!body.isEmpty()) {
-      request.POST(BodyPublishers.ofString(body.replace('\'', '"')));
-    }
-    return HTTP.send(request.build(), BodyHandlers.ofString());
+    return Requests.text(node.http(), body.isEmpty() ? "GET" : "POST", path, body);
   }
 
   private static JsonNode get(Peer node, String path) throws Exception {
@@ -105,7 +93,7 @@ class PartitionedClusterTest {
   }
 
   private static void eventually(ThrowingRunnable assertion) {
-    Awaitility.await().atMost(Duration.ofSeconds(90)).untilAsserted(assertion);
+    Waits.await("the assertion").untilAsserted(assertion);
   }
 
   /** Waits until every partition of a node is active, and has exactly these members. */

@@ -12,11 +12,12 @@ import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.fold.EventContext;
 import dev.converge.engine.frontier.Retention;
-import dev.converge.node.cli.local.FreePorts;
 import dev.converge.node.config.NodeConfig;
-import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.config.NodeConfig.Peer;
 import dev.converge.node.lifecycle.StartupException;
+import dev.converge.node.testing.Requests;
+import dev.converge.node.testing.Waits;
+import dev.converge.node.testkit.NodeGroup;
 import dev.converge.pekko.Effect;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.ReplicatedEntity;
@@ -24,8 +25,6 @@ import dev.converge.pekko.journal.JournalDatabase;
 import dev.converge.pekko.partition.PartitionLayout;
 import java.io.IOException;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,7 +32,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import org.awaitility.core.ThrowingRunnable;
@@ -68,8 +66,8 @@ class PartitionedFeedTest {
   private static final EntityType<Tick, Tick, Long> TICKS =
       EntityType.of("ticks", Ticks::new).withStates();
   private static final PartitionLayout LAYOUT = new PartitionLayout(4, 1);
-  private static final int PORT = FreePorts.row(4, new Random());
-  private static final HttpClient HTTP = HttpClient.newHttpClient();
+  private static final NodeGroup GROUP = new NodeGroup(2);
+
   private static final List<ConvergeNode> NODES = new ArrayList<>();
 
   @TempDir static Path directory;
@@ -91,19 +89,14 @@ class PartitionedFeedTest {
   }
 
   private static Peer peer(int n) {
-    return new Peer(
-        "node-" + n,
-        new Endpoint("127.0.0.1", PORT + 2 * n - 2),
-        new Endpoint("127.0.0.1", PORT + 2 * n - 1));
+    return GROUP.peers().get(n - 1);
   }
 
   private static ConvergeNode start(int n) throws StartupException {
     NodeConfig config =
-        NodeConfig.builder(peer(n).name())
+        GROUP
+            .config(n - 1)
             .dataDir(directory.resolve(peer(n).name()))
-            .http(peer(n).http())
-            .remote(peer(n).remote())
-            .peers(List.of(peer(3 - n)))
             .drainTime(Duration.ZERO)
             .build();
     return ConvergeNode.builder(config)
@@ -113,7 +106,7 @@ class PartitionedFeedTest {
   }
 
   private static void eventually(ThrowingRunnable assertion) {
-    await().atMost(Duration.ofSeconds(30)).ignoreExceptions().untilAsserted(assertion);
+    Waits.await("the assertion").ignoreExceptions().untilAsserted(assertion);
   }
 
   /** Returns an id with this prefix that lies in a partition. */
@@ -145,8 +138,7 @@ class PartitionedFeedTest {
 
   private static HttpResponse<String> get(int node, String path)
       throws IOException, InterruptedException {
-    HttpRequest request = HttpRequest.newBuilder(url(node).resolve("/v1/" + path)).build();
-    return HTTP.send(request, HttpResponse.BodyHandlers.ofString());
+    return Requests.text(peer(node).http(), "GET", "/v1/" + path, "");
   }
 
   private static JsonNode page(int node, String query) throws IOException, InterruptedException {

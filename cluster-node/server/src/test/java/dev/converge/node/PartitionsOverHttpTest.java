@@ -1,38 +1,33 @@
 package dev.converge.node;
 
+import static dev.converge.node.testing.Requests.HTTP;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.typesafe.config.ConfigFactory;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
-import dev.converge.node.cli.local.FreePorts;
-import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.DocumentTypeConfig;
-import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.config.NodeConfig.OnCreateCreate;
 import dev.converge.node.config.NodeConfig.OnDeleteUpdate;
 import dev.converge.node.config.NodeConfig.Peer;
 import dev.converge.node.config.NodeConfig.Resolver;
 import dev.converge.node.json.Json;
+import dev.converge.node.testing.Requests;
+import dev.converge.node.testing.Waits;
+import dev.converge.node.testkit.NodeGroup;
 import dev.converge.pekko.SessionToken;
-import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -50,7 +45,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("integration")
 @Timeout(120)
 class PartitionsOverHttpTest {
-  private static final HttpClient HTTP = HttpClient.newHttpClient();
+  private static final NodeGroup GROUP = new NodeGroup(2);
   private static final String COUNTERS = "/v1/entities/counter";
   private static final String INCREMENT = "{'command':'increment'}";
   private static final String CONTEXT = "Converge-Context";
@@ -63,11 +58,10 @@ class PartitionsOverHttpTest {
 
   @BeforeAll
   static void start() throws Exception {
-    int port = FreePorts.row(4, new Random());
-    one = peer("node-1", port);
-    two = peer("node-2", port + 2);
-    first = startNode(one, two);
-    second = startNode(two, one);
+    one = GROUP.peers().get(0);
+    two = GROUP.peers().get(1);
+    first = startNode(0);
+    second = startNode(1);
     awaitReplication();
   }
 
@@ -83,24 +77,18 @@ class PartitionsOverHttpTest {
     second.stop();
   }
 
-  private static Peer peer(String name, int port) {
-    return new Peer(name, new Endpoint("127.0.0.1", port), new Endpoint("127.0.0.1", port + 1));
-  }
-
-  private static ConvergeNode startNode(Peer self, Peer other) throws Exception {
+  private static ConvergeNode startNode(int index) throws Exception {
+    Peer self = GROUP.peers().get(index);
     return ConvergeNode.start(
-        new NodeConfig(
-            self.name(),
-            folder.resolve(self.name()),
-            self.http(),
-            self.remote(),
-            List.of(other),
-            1 << 20,
-            true,
-            Map.of(
-                "contract",
-                new DocumentTypeConfig(
-                    Resolver.MANUAL, OnDeleteUpdate.DELETE_WINS, OnCreateCreate.MERGE))),
+        GROUP
+            .config(index)
+            .dataDir(folder.resolve(self.name()))
+            .documents(
+                Map.of(
+                    "contract",
+                    new DocumentTypeConfig(
+                        Resolver.MANUAL, OnDeleteUpdate.DELETE_WINS, OnCreateCreate.MERGE)))
+            .build(),
         ConfigFactory.parseString("converge.partitions { count = 4, key-segments = 1 }")
             .withFallback(FirstStart.of(self, List.of(one, two))));
   }
@@ -115,11 +103,7 @@ class PartitionsOverHttpTest {
   }
 
   private static void eventually(ThrowingRunnable assertion) {
-    await()
-        .pollDelay(Duration.ZERO)
-        .atMost(Duration.ofSeconds(60))
-        .ignoreExceptions()
-        .untilAsserted(assertion);
+    Waits.await("the assertion").ignoreExceptions().untilAsserted(assertion);
   }
 
   private static String counter(String id) {
@@ -129,16 +113,7 @@ class PartitionsOverHttpTest {
   /** Sends a POST, or a GET if the body is empty. */
   private static HttpResponse<byte[]> send(Peer to, String path, String body, String... headers)
       throws Exception {
-    HttpRequest.Builder request = HttpRequest.newBuilder(URI.create("http://" + to.http() + path));
-    if (!body.isEmpty()) {
-      request
-          .POST(BodyPublishers.ofString(body.replace('\'', '"')))
-          .header("Content-Type", "application/json");
-    }
-    if (headers.length > 0) {
-      request.headers(headers);
-    }
-    return HTTP.send(request.build(), BodyHandlers.ofByteArray());
+    return Requests.bytes(to.http(), body.isEmpty() ? "GET" : "POST", path, body, headers);
   }
 
   private static JsonNode ok(HttpResponse<byte[]> response) {
@@ -276,8 +251,7 @@ class PartitionsOverHttpTest {
   void a_stream_continues_after_its_partition_reopens() throws Exception {
     String path = counter("hooli/stream");
     ok(send(one, path, INCREMENT));
-    HttpRequest changes =
-        HttpRequest.newBuilder(URI.create("http://" + one.http() + path + "/changes")).build();
+    HttpRequest changes = Requests.request(one.http(), "GET", path + "/changes", "");
     try (Stream<String> lines = HTTP.send(changes, BodyHandlers.ofLines()).body()) {
       Iterator<String> data = lines.filter(line -> line.startsWith("data:")).iterator();
       assertThat(data.next()).contains("\"value\":1");
@@ -305,7 +279,7 @@ class PartitionsOverHttpTest {
     second.stop();
     Files.move(directory, aside);
     try {
-      second = startNode(two, one);
+      second = startNode(1);
       eventually(() -> ok(send(two, counter("acme/open"), INCREMENT)));
 
       String merge = counter("-") + "?consistency=local";
@@ -329,7 +303,7 @@ class PartitionsOverHttpTest {
     second.stop();
     Files.move(directory, aside);
     try {
-      second = startNode(two, one);
+      second = startNode(1);
       eventually(() -> ok(send(two, counter("b/closed"), INCREMENT)));
 
       String closed = "partition 2 is unavailable";

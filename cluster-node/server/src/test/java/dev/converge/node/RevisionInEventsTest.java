@@ -7,12 +7,10 @@ import dev.converge.engine.conflict.ConflictResolver;
 import dev.converge.engine.conflict.Decision;
 import dev.converge.engine.conflict.Resolvers;
 import dev.converge.engine.fold.EventContext;
-import dev.converge.node.cli.local.FreePorts;
 import dev.converge.node.config.NodeConfig;
-import dev.converge.node.config.NodeConfig.Endpoint;
-import dev.converge.node.config.NodeConfig.Peer;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.json.Json;
+import dev.converge.node.testkit.NodeGroup;
 import dev.converge.pekko.Effect;
 import dev.converge.pekko.EntityTestKit;
 import dev.converge.pekko.EntityType;
@@ -23,7 +21,6 @@ import dev.converge.pekko.SessionToken;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -67,8 +64,7 @@ class RevisionInEventsTest {
 
   @Test
   void oldEventsKeepTheirEffectAfterADeploy(@TempDir Path folder) throws Exception {
-    int port = FreePorts.row(2, new Random());
-    NodeConfig config = NodeConfig.builder("node-1").dataDir(folder).ports(port, port + 1).build();
+    NodeConfig config = new NodeGroup(1).config(0).dataDir(folder).build();
     assertThat(payTwiceConcurrently(config, FIRST)).isEqualTo(200);
     assertThat(payTwiceConcurrently(config, SECOND)).isEqualTo(299);
   }
@@ -76,25 +72,11 @@ class RevisionInEventsTest {
   @Test
   void theFirstEventsOfAClusterThatHasNotFormedHaveTheirRevision(@TempDir Path folder)
       throws Exception {
-    int port = FreePorts.row(4, new Random());
-    Peer absent =
-        new Peer(
-            "node-2", new Endpoint("127.0.0.1", port + 2), new Endpoint("127.0.0.1", port + 3));
-    NodeConfig config =
-        NodeConfig.builder("node-1")
-            .dataDir(folder)
-            .ports(port, port + 1)
-            .peers(List.of(absent))
-            .build();
+    NodeGroup group = new NodeGroup(2);
+    NodeConfig config = group.config(0).dataDir(folder).build();
     assertThat(payTwiceConcurrently(config, SECOND)).isEqualTo(99);
 
-    NodeConfig other =
-        NodeConfig.builder(absent.name())
-            .dataDir(folder.resolve("other"))
-            .http(absent.http())
-            .remote(absent.remote())
-            .peers(List.of(new Peer(config.name(), config.remote(), config.http())))
-            .build();
+    NodeConfig other = group.config(1).dataDir(folder.resolve("other")).build();
     try (ConvergeNode first = ConvergeNode.builder(config).host(SECOND).start();
         ConvergeNode second = ConvergeNode.builder(other).host(SECOND).start()) {
       SessionToken all =

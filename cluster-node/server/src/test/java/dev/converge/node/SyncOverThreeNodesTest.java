@@ -1,5 +1,6 @@
 package dev.converge.node;
 
+import static dev.converge.node.testing.Requests.HTTP;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.edge.protocol.Filter;
@@ -7,26 +8,21 @@ import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.Verdict;
 import dev.converge.edge.protocol.Verdict.Is;
 import dev.converge.edge.protocol.WriteItem;
-import dev.converge.node.cli.local.FreePorts;
-import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.config.NodeConfig.Peer;
 import dev.converge.node.entity.CartType;
 import dev.converge.node.json.Json;
 import dev.converge.node.recording.LiveRecording;
+import dev.converge.node.testing.Waits;
+import dev.converge.node.testkit.NodeGroup;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.Callable;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -38,35 +34,19 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("integration")
 @Tag("any-partitions")
 class SyncOverThreeNodesTest {
-  private static final Duration LIMIT = Duration.ofSeconds(60);
-
   @TempDir static Path folder;
-  private static final List<Peer> PEERS = new ArrayList<>();
+  private static final NodeGroup GROUP = new NodeGroup(3);
+  private static final List<Peer> PEERS = GROUP.peers();
   private static final List<ConvergeNode> NODES = new ArrayList<>();
 
   @BeforeAll
   static void start() throws Exception {
-    int port = FreePorts.row(6, new Random());
-    for (int i = 0; i < 3; i++) {
-      PEERS.add(
-          new Peer(
-              "node-" + (i + 1),
-              new Endpoint("127.0.0.1", port + 2 * i),
-              new Endpoint("127.0.0.1", port + 2 * i + 1)));
-    }
+
     for (Peer self : PEERS) {
-      List<Peer> others = PEERS.stream().filter(peer -> !peer.equals(self)).toList();
+
       NODES.add(
           ConvergeNode.start(
-              new NodeConfig(
-                  self.name(),
-                  folder.resolve(self.name()),
-                  self.http(),
-                  self.remote(),
-                  others,
-                  1 << 20,
-                  true,
-                  Map.of()),
+              GROUP.config(PEERS.indexOf(self)).dataDir(folder.resolve(self.name())).build(),
               FirstStart.of(self, PEERS)));
     }
     Phone phone = new Phone("first", Filter.of("cart", "first"));
@@ -116,12 +96,8 @@ class SyncOverThreeNodesTest {
     return "{'command':'add','item':'" + item + "'}";
   }
 
-  private static void await(Callable<Boolean> condition) throws Exception {
-    long end = System.nanoTime() + LIMIT.toNanos();
-    while (!condition.call()) {
-      assertThat(System.nanoTime()).as("within " + LIMIT).isLessThan(end);
-      LockSupport.parkNanos(Duration.ofMillis(50).toNanos());
-    }
+  private static void await(Callable<Boolean> condition) {
+    Waits.await("the condition").until(condition);
   }
 
   @Test
@@ -170,15 +146,14 @@ class SyncOverThreeNodesTest {
                   .peers()
                   .equals(List.of(new Frame.Peer("ben", "run", Json.text("at 2")))));
 
-      HttpClient http = HttpClient.newHttpClient();
       HttpRequest.Builder third =
           HttpRequest.newBuilder(URI.create("http://" + at(2) + "/v1/devices/ben"));
       await(
           () ->
-              http.send(third.build(), BodyHandlers.ofString())
+              HTTP.send(third.build(), BodyHandlers.ofString())
                   .body()
                   .contains("\"online\":true,\"node\":\"node-2\""));
-      assertThat(http.send(third.DELETE().build(), BodyHandlers.discarding()).statusCode())
+      assertThat(HTTP.send(third.DELETE().build(), BodyHandlers.discarding()).statusCode())
           .isEqualTo(204);
       assertThat(ben.next(Frame.Problem.class).code()).isEqualTo("revoked");
       await(() -> anna.next(Frame.Peers.class).peers().isEmpty());

@@ -4,11 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.typesafe.config.ConfigFactory;
-import dev.converge.node.cli.local.FreePorts;
 import dev.converge.node.cluster.ClusterView.MemberView;
-import dev.converge.node.config.NodeConfig;
-import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.config.NodeConfig.Peer;
+import dev.converge.node.testing.Requests;
+import dev.converge.node.testkit.NodeGroup;
 import io.opentelemetry.api.GlobalOpenTelemetry;
 import io.opentelemetry.api.common.AttributeKey;
 import io.opentelemetry.api.trace.propagation.W3CTraceContextPropagator;
@@ -18,18 +17,11 @@ import io.opentelemetry.sdk.testing.exporter.InMemorySpanExporter;
 import io.opentelemetry.sdk.trace.SdkTracerProvider;
 import io.opentelemetry.sdk.trace.data.SpanData;
 import io.opentelemetry.sdk.trace.export.SimpleSpanProcessor;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -44,7 +36,8 @@ class TracesTest {
 
   @TempDir static Path folder;
   private static final InMemorySpanExporter SPANS = InMemorySpanExporter.create();
-  private static final List<Peer> PEERS = new ArrayList<>();
+  private static final NodeGroup GROUP = new NodeGroup(3);
+  private static final List<Peer> PEERS = GROUP.peers();
   private static List<ConvergeNode> nodes = List.of();
 
   @BeforeAll
@@ -58,14 +51,7 @@ class TracesTest {
                     .build())
             .setPropagators(ContextPropagators.create(W3CTraceContextPropagator.getInstance()))
             .build());
-    int port = FreePorts.row(6, new Random());
-    for (int i = 0; i < 3; i++) {
-      PEERS.add(
-          new Peer(
-              "node-" + (i + 1),
-              new Endpoint("127.0.0.1", port + 2 * i),
-              new Endpoint("127.0.0.1", port + 2 * i + 1)));
-    }
+
     nodes =
         PEERS.stream()
             .map(self -> CompletableFuture.supplyAsync(() -> started(self)))
@@ -85,12 +71,7 @@ class TracesTest {
   private static ConvergeNode started(Peer self) {
     try {
       return ConvergeNode.start(
-          NodeConfig.builder(self.name())
-              .dataDir(folder.resolve(self.name()))
-              .http(self.http())
-              .remote(self.remote())
-              .peers(PEERS)
-              .build(),
+          GROUP.config(PEERS.indexOf(self)).dataDir(folder.resolve(self.name())).build(),
           ConfigFactory.empty());
     } catch (dev.converge.node.lifecycle.StartupException e) {
       throw new IllegalStateException(e);
@@ -104,15 +85,10 @@ class TracesTest {
   }
 
   private static String send(String path, String traceparent) throws Exception {
-    HttpRequest.Builder request =
-        HttpRequest.newBuilder(URI.create("http://" + PEERS.get(0).http() + path))
-            .timeout(LIMIT)
-            .header("Content-Type", "application/json")
-            .POST(BodyPublishers.ofString("{\"command\": \"increment\"}"));
-    if (!traceparent.isEmpty()) {
-      request.header("traceparent", traceparent);
-    }
-    return HttpClient.newHttpClient().send(request.build(), BodyHandlers.ofString()).body();
+    String[] headers =
+        traceparent.isEmpty() ? new String[0] : new String[] {"traceparent", traceparent};
+    return Requests.text(PEERS.get(0).http(), "POST", path, "{'command': 'increment'}", headers)
+        .body();
   }
 
   /** Names of spans from the outermost to this one, with who is spoken of. */
