@@ -14,11 +14,9 @@ import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.FrameCodec;
 import dev.converge.edge.protocol.Limits;
 import dev.converge.edge.protocol.WriteItem;
-import dev.converge.node.cli.local.FreePorts;
 import dev.converge.node.config.AccessConfig;
 import dev.converge.node.config.AccessConfig.Exposed;
 import dev.converge.node.config.AccessConfig.WithoutToken;
-import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.config.TlsConfig;
 import dev.converge.node.json.Json;
@@ -29,6 +27,7 @@ import dev.converge.node.security.access.Principal;
 import dev.converge.node.security.access.Role;
 import dev.converge.node.security.access.Scopes;
 import dev.converge.node.security.access.Token;
+import dev.converge.node.testkit.NodeGroup;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.net.URI;
@@ -48,7 +47,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -127,15 +125,13 @@ class AccessOverHttpTest {
             line("shop", Role.OPERATE, SCOPES, Optional.empty()),
             line("follower", Role.READ, SCOPES, Optional.empty()),
             "{ name = prometheus, role = read }"));
-    int port = FreePorts.row(2, new Random());
-    http = new Endpoint("127.0.0.1", port);
+    NodeGroup group = new NodeGroup(1);
+    http = group.peers().get(0).http();
     node =
         ConvergeNode.start(
-            NodeConfig.builder("node-1")
+            group
+                .config(0)
                 .dataDir(folder.resolve("data"))
-                .http(http)
-                .remote(new Endpoint("127.0.0.1", port + 1))
-                .faultsEnabled(true)
                 .tls(files("node-1"))
                 .access(new AccessConfig(Optional.of(tokens), WithoutToken.AUTO, Exposed.REFUSE))
                 .build(),

@@ -1,12 +1,12 @@
 package dev.converge.node;
 
+import static dev.converge.node.testing.Requests.HTTP;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import dev.converge.node.cli.local.FreePorts;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.DocumentTypeConfig;
 import dev.converge.node.config.NodeConfig.Endpoint;
@@ -14,11 +14,11 @@ import dev.converge.node.config.NodeConfig.OnCreateCreate;
 import dev.converge.node.config.NodeConfig.OnDeleteUpdate;
 import dev.converge.node.config.NodeConfig.Peer;
 import dev.converge.node.config.NodeConfig.Resolver;
+import dev.converge.node.testing.Requests;
+import dev.converge.node.testkit.NodeGroup;
 import java.io.ByteArrayOutputStream;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
@@ -28,7 +28,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Random;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
@@ -43,7 +42,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** The web console of one of three whole nodes; in a browser, where one is installed. */
 @Tag("integration")
 class ConsoleTest {
-  private static final HttpClient HTTP = HttpClient.newHttpClient();
   private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final String[] BROWSER = {"Accept", "text/html,application/xhtml+xml,*/*;q=0.8"};
   private static final Config INDEXES =
@@ -52,16 +50,14 @@ class ConsoleTest {
 
   @TempDir static Path folder;
   private static URI url;
-  private static final List<Peer> PEERS = new ArrayList<>();
+  private static final NodeGroup GROUP = new NodeGroup(3);
+  private static final List<Peer> PEERS = GROUP.peers();
   private static final List<ConvergeNode> NODES = new ArrayList<>();
   private static @Nullable ConsolePage opened;
 
   @BeforeAll
   static void start() throws Exception {
-    int port = FreePorts.row(6, new Random());
-    for (int i = 0; i < 3; i++) {
-      PEERS.add(peer("node-" + (i + 1), port + 2 * i));
-    }
+
     url = url(1);
     for (Peer peer : PEERS) {
       NODES.add(ConvergeNode.start(config(peer), INDEXES.withFallback(FirstStart.of(peer, PEERS))));
@@ -108,23 +104,16 @@ class ConsoleTest {
     return URI.create("http://" + PEERS.get(node - 1).http());
   }
 
-  private static Peer peer(String name, int port) {
-    return new Peer(name, new Endpoint("127.0.0.1", port), new Endpoint("127.0.0.1", port + 1));
-  }
-
   private static NodeConfig config(Peer self) {
-    return new NodeConfig(
-        self.name(),
-        folder.resolve(self.name()),
-        self.http(),
-        self.remote(),
-        PEERS.stream().filter(peer -> !peer.equals(self)).toList(),
-        1 << 20,
-        true,
-        Map.of(
-            "note",
-            new DocumentTypeConfig(
-                Resolver.LAST_WRITER_WINS, OnDeleteUpdate.DELETE_WINS, OnCreateCreate.MERGE)));
+    return GROUP
+        .config(PEERS.indexOf(self))
+        .dataDir(folder.resolve(self.name()))
+        .documents(
+            Map.of(
+                "note",
+                new DocumentTypeConfig(
+                    Resolver.LAST_WRITER_WINS, OnDeleteUpdate.DELETE_WINS, OnCreateCreate.MERGE)))
+        .build();
   }
 
   private static HttpResponse<String> get(String path, String... headers) throws Exception {
@@ -141,12 +130,7 @@ class ConsoleTest {
 
   private static void post(URI node, String path, String body) throws Exception {
     HttpResponse<String> response =
-        HTTP.send(
-            HttpRequest.newBuilder(node.resolve(path))
-                .header("Content-Type", "application/json")
-                .POST(BodyPublishers.ofString(body.replace('\'', '"')))
-                .build(),
-            BodyHandlers.ofString());
+        Requests.text(new Endpoint(node.getHost(), node.getPort()), "POST", path, body);
     assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
   }
 

@@ -12,12 +12,8 @@ import dev.converge.node.config.NodeConfig.Peer;
 import dev.converge.node.store.Consistency;
 import dev.converge.node.store.Key;
 import dev.converge.node.store.StoreType;
+import dev.converge.node.testing.Requests;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -35,7 +31,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("integration")
 class HttpDiscoveryTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);
-  private static final HttpClient HTTP = HttpClient.newHttpClient();
 
   @TempDir private Path folder;
   private final int port = FreePorts.row(5, new Random());
@@ -64,13 +59,7 @@ class HttpDiscoveryTest {
   }
 
   private String ask(int node, String path, String body) throws IOException, InterruptedException {
-    HttpRequest.Builder request =
-        HttpRequest.newBuilder(URI.create("http://" + at(node) + path))
-            .header("Content-Type", "application/json");
-    return HTTP.send(
-            (body.isEmpty() ? request : request.POST(BodyPublishers.ofString(body))).build(),
-            BodyHandlers.ofString())
-        .body();
+    return Requests.text(at(node), body.isEmpty() ? "GET" : "POST", path, body).body();
   }
 
   @Test

@@ -10,12 +10,8 @@ import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.config.NodeConfig.Peer;
 import dev.converge.node.lifecycle.StartupException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
+import dev.converge.node.testing.Requests;
 import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -33,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("integration")
 class LinkSecretTest {
   private static final Duration LIMIT = Duration.ofSeconds(90);
-  private static final HttpClient HTTP = HttpClient.newHttpClient();
+
   private static final String OLD = "secret = the-old-secret-of-all";
   private static final String NEW = "secret = the-new-secret-of-all";
 
@@ -87,13 +83,7 @@ class LinkSecretTest {
   }
 
   private HttpResponse<String> ask(int node, String path, String body) throws Exception {
-    HttpRequest.Builder request =
-        HttpRequest.newBuilder(URI.create("http://" + at(node) + path))
-            .header("Content-Type", "application/json");
-    if (!body.isEmpty()) {
-      request.POST(BodyPublishers.ofString(body.replace('\'', '"')));
-    }
-    return HTTP.send(request.build(), BodyHandlers.ofString());
+    return Requests.text(at(node), body.isEmpty() ? "GET" : "POST", path, body);
   }
 
   private void write(int node, String name) {

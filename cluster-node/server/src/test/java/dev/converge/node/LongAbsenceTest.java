@@ -12,13 +12,12 @@ import dev.converge.edge.client.core.EntityName;
 import dev.converge.edge.protocol.EntityState;
 import dev.converge.edge.protocol.Filter;
 import dev.converge.engine.frontier.Retention;
-import dev.converge.node.cli.local.FreePorts;
 import dev.converge.node.config.EntitiesConfig;
-import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.entity.CounterType;
 import dev.converge.node.json.Json;
 import dev.converge.node.recording.LiveRecording;
+import dev.converge.node.testkit.NodeGroup;
 import dev.converge.pekko.journal.JournalDatabase;
 import dev.converge.pekko.partition.PartitionId;
 import dev.converge.pekko.wire.LogEntry;
@@ -28,7 +27,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -48,8 +46,8 @@ class LongAbsenceTest {
   private static final CounterType COUNTER = new CounterType();
 
   @TempDir static Path folder;
-  private final int port = FreePorts.row(2, new Random());
-  private final Endpoint at = new Endpoint("127.0.0.1", port);
+  private final NodeGroup group = new NodeGroup(1);
+  private final Endpoint at = group.peers().get(0).http();
 
   private ConvergeNode start() throws Exception {
     EntitiesConfig usual = EntitiesConfig.DEFAULT;
@@ -64,12 +62,7 @@ class LongAbsenceTest {
             usual.plugins(),
             Map.of());
     return ConvergeNode.start(
-        NodeConfig.builder("node-1")
-            .dataDir(folder.resolve("node"))
-            .http(at)
-            .remote(new Endpoint("127.0.0.1", port + 1))
-            .entities(soonIdle)
-            .build(),
+        group.config(0).dataDir(folder.resolve("node")).entities(soonIdle).build(),
         ConfigFactory.empty());
   }
 

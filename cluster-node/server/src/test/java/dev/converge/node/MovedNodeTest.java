@@ -10,12 +10,8 @@ import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.config.NodeConfig.Peer;
 import dev.converge.node.lifecycle.StartupException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
+import dev.converge.node.testing.Requests;
 import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("integration")
 class MovedNodeTest {
   private static final Duration LIMIT = Duration.ofSeconds(90);
-  private static final HttpClient HTTP = HttpClient.newHttpClient();
+
   private static final String COUNTER = "/v1/entities/counter/c";
 
   @TempDir private Path folder;
@@ -63,13 +59,7 @@ class MovedNodeTest {
   }
 
   private static HttpResponse<String> ask(Peer node, String path, String body) throws Exception {
-    HttpRequest.Builder request =
-        HttpRequest.newBuilder(URI.create("http://" + node.http() + path))
-            .header("Content-Type", "application/json");
-    if (!body.isEmpty()) {
-      request.POST(BodyPublishers.ofString(body.replace('\'', '"')));
-    }
-    return HTTP.send(request.build(), BodyHandlers.ofString());
+    return Requests.text(node.http(), body.isEmpty() ? "GET" : "POST", path, body);
   }
 
   private static void increment(Peer node) throws Exception {

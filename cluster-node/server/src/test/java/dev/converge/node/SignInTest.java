@@ -1,20 +1,19 @@
 package dev.converge.node;
 
+import static dev.converge.node.testing.Requests.HTTP;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
-import dev.converge.node.cli.local.FreePorts;
 import dev.converge.node.config.AccessConfig;
 import dev.converge.node.config.AccessConfig.Exposed;
 import dev.converge.node.config.AccessConfig.WithoutToken;
-import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.security.access.Principal;
 import dev.converge.node.security.access.Role;
 import dev.converge.node.security.access.Scopes;
 import dev.converge.node.security.access.Token;
+import dev.converge.node.testkit.NodeGroup;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
@@ -24,7 +23,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.Random;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -34,8 +32,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Signing in with a browser, at a node that asks who one is. */
 @Tag("integration")
 class SignInTest {
-  private static final HttpClient HTTP = HttpClient.newHttpClient();
-
   @TempDir static Path folder;
   private static URI url;
   private static ConvergeNode node;
@@ -44,16 +40,14 @@ class SignInTest {
   static void start() throws Exception {
     Path tokens = folder.resolve("tokens.conf");
     Files.write(tokens, List.of(line("reader", Role.READ), line("operator", Role.OPERATE)));
-    int port = FreePorts.row(2, new Random());
-    Endpoint http = new Endpoint("127.0.0.1", port);
+    NodeGroup group = new NodeGroup(1);
+    Endpoint http = group.peers().get(0).http();
     url = URI.create("http://" + http);
     node =
         ConvergeNode.start(
-            NodeConfig.builder("node-1")
+            group
+                .config(0)
                 .dataDir(folder.resolve("data"))
-                .http(http)
-                .remote(new Endpoint("127.0.0.1", port + 1))
-                .faultsEnabled(true)
                 .access(new AccessConfig(Optional.of(tokens), WithoutToken.AUTO, Exposed.REFUSE))
                 .build(),
             ConfigFactory.empty());

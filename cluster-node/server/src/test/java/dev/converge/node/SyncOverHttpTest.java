@@ -1,5 +1,6 @@
 package dev.converge.node;
 
+import static dev.converge.node.testing.Requests.HTTP;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -13,17 +14,15 @@ import dev.converge.edge.protocol.Verdict;
 import dev.converge.edge.protocol.Verdict.Is;
 import dev.converge.edge.protocol.WriteItem;
 import dev.converge.edge.protocol.WriteName;
-import dev.converge.node.cli.local.FreePorts;
-import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.DocumentTypeConfig;
 import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.config.NodeConfig.OnCreateCreate;
 import dev.converge.node.config.NodeConfig.OnDeleteUpdate;
 import dev.converge.node.config.NodeConfig.Resolver;
 import dev.converge.node.entity.CounterType;
+import dev.converge.node.testkit.NodeGroup;
 import dev.converge.pekko.SessionToken;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
@@ -33,7 +32,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Random;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
@@ -51,25 +49,24 @@ class SyncOverHttpTest {
 
   @BeforeAll
   static void start() throws Exception {
-    int port = FreePorts.row(2, new Random());
-    at = new Endpoint("127.0.0.1", port);
+    NodeGroup group = new NodeGroup(1);
+    at = group.peers().get(0).http();
     node =
         ConvergeNode.start(
-            new NodeConfig(
-                "node-1",
-                folder,
-                at,
-                new Endpoint("127.0.0.1", port + 1),
-                List.of(),
-                1 << 20,
-                false,
-                Map.of(
-                    "note",
-                    new DocumentTypeConfig(
-                        Resolver.FIELD_MERGE, OnDeleteUpdate.UPDATE_WINS, OnCreateCreate.MERGE),
-                    "job",
-                    new DocumentTypeConfig(
-                        Resolver.FIELD_MERGE, OnDeleteUpdate.DELETE_WINS, OnCreateCreate.MERGE))),
+            group
+                .config(0)
+                .dataDir(folder)
+                .documents(
+                    Map.of(
+                        "note",
+                        new DocumentTypeConfig(
+                            Resolver.FIELD_MERGE, OnDeleteUpdate.UPDATE_WINS, OnCreateCreate.MERGE),
+                        "job",
+                        new DocumentTypeConfig(
+                            Resolver.FIELD_MERGE,
+                            OnDeleteUpdate.DELETE_WINS,
+                            OnCreateCreate.MERGE)))
+                .build(),
             ConfigFactory.empty());
   }
 
@@ -428,7 +425,7 @@ class SyncOverHttpTest {
             .header("Idempotency-Key", "~phone-j.run.1")
             .POST(BodyPublishers.ofString("{\"command\":\"increment\"}"))
             .build();
-    HttpResponse<String> answer = HttpClient.newHttpClient().send(request, BodyHandlers.ofString());
+    HttpResponse<String> answer = HTTP.send(request, BodyHandlers.ofString());
     assertThat(answer.statusCode()).isEqualTo(400);
     assertThat(answer.body()).contains("reserved for devices");
   }

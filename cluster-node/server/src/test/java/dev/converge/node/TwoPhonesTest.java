@@ -15,18 +15,16 @@ import dev.converge.edge.client.core.EntityName;
 import dev.converge.edge.client.core.News;
 import dev.converge.edge.client.core.Status;
 import dev.converge.edge.protocol.Decision;
-import dev.converge.node.cli.local.FreePorts;
-import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.DocumentTypeConfig;
 import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.config.NodeConfig.OnCreateCreate;
 import dev.converge.node.config.NodeConfig.OnDeleteUpdate;
 import dev.converge.node.config.NodeConfig.Resolver;
 import dev.converge.node.json.Json;
+import dev.converge.node.testkit.NodeGroup;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -48,25 +46,22 @@ class TwoPhonesTest {
 
   @BeforeAll
   static void start() throws Exception {
-    int port = FreePorts.row(2, new Random());
-    at = new Endpoint("127.0.0.1", port);
+    NodeGroup group = new NodeGroup(1);
+    at = group.peers().get(0).http();
     node =
         ConvergeNode.start(
-            new NodeConfig(
-                "node-1",
-                folder.resolve("node"),
-                at,
-                new Endpoint("127.0.0.1", port + 1),
-                List.of(),
-                1 << 20,
-                false,
-                Map.of(
-                    "note",
-                    new DocumentTypeConfig(
-                        Resolver.FIELD_MERGE, OnDeleteUpdate.UPDATE_WINS, OnCreateCreate.MERGE),
-                    "plan",
-                    new DocumentTypeConfig(
-                        Resolver.MANUAL, OnDeleteUpdate.UPDATE_WINS, OnCreateCreate.MERGE))),
+            group
+                .config(0)
+                .dataDir(folder.resolve("node"))
+                .documents(
+                    Map.of(
+                        "note",
+                        new DocumentTypeConfig(
+                            Resolver.FIELD_MERGE, OnDeleteUpdate.UPDATE_WINS, OnCreateCreate.MERGE),
+                        "plan",
+                        new DocumentTypeConfig(
+                            Resolver.MANUAL, OnDeleteUpdate.UPDATE_WINS, OnCreateCreate.MERGE)))
+                .build(),
             ConfigFactory.empty());
   }
 

@@ -1,5 +1,6 @@
 package dev.converge.node.backup;
 
+import static dev.converge.node.testing.Requests.HTTP;
 import static dev.converge.node.testing.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -18,7 +19,6 @@ import dev.converge.pekko.EntityKey;
 import dev.converge.pekko.journal.history.ExportedPage;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
@@ -32,9 +32,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** A backup of a node that lacks a file of its peer. */
 @Tag("integration")
 class CompleteBackupOfFilesTest {
-  private static final HttpClient HTTP =
-      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-
   @TempDir private Path folder;
 
   @Test

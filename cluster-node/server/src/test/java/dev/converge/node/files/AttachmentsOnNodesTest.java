@@ -1,6 +1,7 @@
 package dev.converge.node.files;
 
 import static dev.converge.node.lifecycle.ClockedCluster.json;
+import static dev.converge.node.testing.Requests.HTTP;
 import static dev.converge.node.testing.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -14,7 +15,6 @@ import dev.converge.node.lifecycle.ClockedCluster.Deployment;
 import dev.converge.node.lifecycle.TestClock;
 import dev.converge.pekko.EntityKey;
 import java.io.IOException;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
@@ -37,8 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("any-partitions")
 class AttachmentsOnNodesTest {
   private static final int PIECE = 500_000;
-  private static final HttpClient HTTP =
-      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+
   private static final Deployment WITH_FILES =
       new Deployment(
           Deployment.BUILT_IN.offers(),
