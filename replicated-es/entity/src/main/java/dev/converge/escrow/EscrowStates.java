@@ -6,6 +6,7 @@ import dev.converge.crdt.binary.DecodingException;
 import dev.converge.crdt.binary.DecodingLimits;
 import dev.converge.escrow.EscrowState.Lot;
 import dev.converge.pekko.StateCodec;
+import dev.converge.pekko.wire.ReplaceableStates;
 import dev.converge.pekko.wire.WireException;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,7 +14,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /** Version 1 of an escrow's states; see {@code replicated-es/FORMATS.md}. */
-final class EscrowStates implements StateCodec<EscrowState> {
+final class EscrowStates implements StateCodec<EscrowState>, ReplaceableStates {
   @Override
   public byte[] encode(EscrowState state) {
     BinaryWriter out = new BinaryWriter().writeZigZag(state.added()).writeZigZag(state.sold());
