@@ -55,7 +55,7 @@ public final class LifetimeReport implements AutoCloseable {
   private static final int STEP_DAYS = 2;
   private static final int RATE = 2_000;
   private static final int TICKS_A_SECOND = 20;
-  private static final int WARM_UP_SECONDS = 30;
+  private static final int WARM_UP_SECONDS = 120;
 
   /** The interval at which the offline horizon moves, which the clock skips every five seconds. */
   private static final Duration FLOOR_INTERVAL = Duration.ofMinutes(5);
@@ -257,11 +257,11 @@ public final class LifetimeReport implements AutoCloseable {
       }
       int perTick = RATE / TICKS_A_SECOND;
       long began = System.nanoTime();
-      long cpu = 0;
+      CpuByThread start = CpuByThread.now();
       double backlog = 0;
       for (int tick = 0; tick < (WARM_UP_SECONDS + SECONDS) * TICKS_A_SECOND; tick++) {
         if (tick == WARM_UP_SECONDS * TICKS_A_SECOND) {
-          cpu = cpuNanos();
+          start = CpuByThread.now();
         }
         if (tick % (5 * TICKS_A_SECOND) == 0) {
           skipped.addAndGet(FLOOR_INTERVAL.toMillis());
@@ -271,15 +271,17 @@ public final class LifetimeReport implements AutoCloseable {
           writes.add(patch(node, next + tick / EVENTS * perTick + i, tick % EVENTS));
         }
         writes.forEach(CompletableFuture::join);
-        if (cpu > 0 && tick % TICKS_A_SECOND == 0) {
+        if (tick >= WARM_UP_SECONDS * TICKS_A_SECOND && tick % TICKS_A_SECOND == 0) {
           backlog = Math.max(backlog, backlog(node));
         }
         LockSupport.parkNanos(
             began + (tick + 1) * 1_000_000_000L / TICKS_A_SECOND - System.nanoTime());
       }
+      CpuByThread end = CpuByThread.now();
       System.out.printf(
-          "%.0f µs of CPU time for an event, %.0f s behind the schedule, backlog at most %.0f rows, %d rows left%n",
-          (cpuNanos() - cpu) / 1e3 / RATE / SECONDS,
+          "%.0f µs of CPU time for an event (%s), %.0f s behind the schedule, backlog at most %.0f rows, %d rows left%n",
+          end.microsSince(start, RATE * SECONDS),
+          end.groupsSince(start, RATE * SECONDS),
           (System.nanoTime() - began) / 1e9 - WARM_UP_SECONDS - SECONDS,
           backlog,
           rows());

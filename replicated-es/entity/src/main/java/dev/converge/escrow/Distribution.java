@@ -45,7 +45,9 @@ public record Distribution(EscrowState state, String node, long finalTime, long 
    */
   private long refunded() {
     long units = state.spendable(node, finalTime);
-    return duplicates <= 0 ? 0 : (long) Math.min(units, (double) duplicates * state.largest());
+    return duplicates <= 0
+        ? 0
+        : (long) Math.min((double) units, (double) duplicates * (double) state.largest());
   }
 
   /**

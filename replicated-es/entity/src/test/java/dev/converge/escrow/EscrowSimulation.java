@@ -290,7 +290,7 @@ final class EscrowSimulation {
 
   /** Lets a device sell or ask from its view, which is its confirmed state and its later writes. */
   private void act(Device device) {
-    long amount = 1 + random.nextInt(4);
+    long amount = 1L + random.nextInt(4);
     EscrowCommand command =
         pick(
             List.of(

@@ -151,13 +151,14 @@ class EscrowTest {
     Waits.inParallel(
         9,
         buyer -> {
-          Response response;
-          while ((response = shop.run(1 + buyer % 3, id, "take", amount)).status() == 200) {
+          Response response = shop.run(1 + buyer % 3, id, "take", amount);
+          while (response.status() == 200) {
             sold.addAndGet(amount);
+            response = shop.run(1 + buyer % 3, id, "take", amount);
           }
           assertThat(refusal(response)).startsWith("sold-out: ");
         });
-    assertThat(sold).hasValue(100 / amount * amount);
+    assertThat(sold).hasValue(100L - 100 % amount);
   }
 
   @Test

@@ -120,8 +120,9 @@ final class Sale {
 
   /** Asks for all missing units; completes with whether another round could succeed. */
   private CompletionStage<Boolean> gather(Duration wait) {
-    Executor pause = pause(repeats);
-    repeats = repeats + 1;
+    int rounds = repeats; // the attempts of a sale never overlap
+    repeats = rounds + 1;
+    Executor pause = pause(rounds);
     List<String> ids = List.copyOf(needs.keySet());
     ids.forEach(id -> escrows.requests.join(id, this, needs.getOrDefault(id, 0L)));
     CompletableFuture<Boolean> mayHelp = new CompletableFuture<>();

@@ -46,9 +46,6 @@ final class IdleCompaction {
   private static final int BATCH_ROWS = 500;
   private static final long BATCH_BYTES = 4 << 20;
 
-  /** No event has a smaller payload, since it includes a hash, a dot and a time. */
-  private static final int LEAST_PAYLOAD = 50;
-
   /** What a row takes besides its key and payload, with its index entry. */
   private static final int ROW_OVERHEAD = 50;
 
@@ -193,8 +190,8 @@ final class IdleCompaction {
     }
 
     private boolean addIfIdle(String id, boolean hasSnapshot) throws SQLException {
-      List<Compactor.Key> rows =
-          Compactor.events(reader.keys(id, 1, Long.MAX_VALUE, Long.MAX_VALUE));
+      LogReader.Events events = reader.events(id);
+      List<Compactor.Key> rows = events.rows();
       // A single event is hardly ever larger than a snapshot, and is not worth a fold.
       if (rows.size() < (hasSnapshot ? 1 : 2)
           || rows.size() >= BATCH_ROWS
@@ -205,7 +202,7 @@ final class IdleCompaction {
       long last = rows.get(rows.size() - 1).position();
       StoredSnapshot snapshot =
           rule.snapshotOfAll(id).filter(it -> it.position() == last).orElse(null);
-      if (snapshot == null || !savesSpace(id, snapshot, rows)) {
+      if (snapshot == null || !savesSpace(id, snapshot, events)) {
         return false;
       }
       batch.add(new Replacement(id, snapshot, rows));
@@ -214,16 +211,11 @@ final class IdleCompaction {
       return true;
     }
 
-    private boolean savesSpace(String id, StoredSnapshot snapshot, List<Compactor.Key> rows)
+    private boolean savesSpace(String id, StoredSnapshot snapshot, LogReader.Events events)
         throws SQLException {
       long overhead = ROW_OVERHEAD + (long) id.length();
       long added = snapshot.bytes().length + overhead;
-      if (added <= rows.size() * (overhead + LEAST_PAYLOAD)) {
-        return true;
-      }
-      long freed =
-          rows.size() * overhead
-              + reader.payloadBytes(rows.stream().mapToLong(Compactor.Key::position).toArray());
+      long freed = events.rows().size() * overhead + events.payloadBytes();
       if (added > freed) {
         for (StoredSnapshot former : snapshots.readable(id)) {
           freed += former.bytes().length + overhead;

@@ -2,6 +2,7 @@ package dev.converge.pekko.journal;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.pekko.journal.database.Backend;
@@ -14,6 +15,7 @@ import dev.converge.pekko.journal.index.RecentRuns;
 import dev.converge.pekko.journal.row.Columns;
 import dev.converge.pekko.journal.row.DependencyCodec;
 import dev.converge.pekko.journal.row.ReplicaTable;
+import dev.converge.pekko.journal.row.RowKind;
 import dev.converge.pekko.sql.IdOrder;
 import dev.converge.pekko.wire.LogRow;
 import java.sql.Connection;
@@ -60,6 +62,10 @@ final class LogReader {
   // Ordered by all columns of the index, or H2 reads and sorts all that is left, for each page.
   static final String LOG_ROWS =
       "\"origin\" = ? AND \"lsn\" > ? ORDER BY \"origin\", \"lsn\" LIMIT ?";
+
+  private static final String EVENT_SIZES =
+      "SELECT \"position\", \"origin\", \"lsn\", \"hlc\", OCTET_LENGTH(\"event_payload\")"
+          + (" FROM \"event_log\" WHERE \"kind\" = " + RowKind.EVENT.code() + " AND ");
 
   private final Backend backend;
   private final DataSource source;
@@ -274,18 +280,30 @@ final class LogReader {
     }
   }
 
-  /** Returns the total size of the payloads at these positions. */
-  long payloadBytes(long[] positions) throws SQLException {
+  /** The first events of an entity, and the total size of their payloads. */
+  record Events(List<Compactor.Key> rows, long payloadBytes) {}
+
+  /** Works like {@link #keys} for the first page of an entity's events. */
+  Events events(String key) throws SQLException {
+    List<Compactor.Key> events = new ArrayList<>();
+    long bytes = 0;
     try (Connection connection = source.getConnection();
-        PreparedStatement query =
-            connection.prepareStatement(
-                "SELECT SUM(OCTET_LENGTH(\"event_payload\")) FROM \"event_log\" WHERE "
-                    + backend.among("\"position\""))) {
+        PreparedStatement query = connection.prepareStatement(EVENT_SIZES + at(backend))) {
+      long[] positions = entityPositions.between(connection, key, 1, Long.MAX_VALUE, PAGE);
       query.setObject(1, backend.array(connection, positions));
-      try (ResultSet sum = query.executeQuery()) {
-        return sum.next() ? sum.getLong(1) : 0;
+      try (ResultSet rows = query.executeQuery()) {
+        while (rows.next()) {
+          int number = rows.getInt(2);
+          ReplicaId origin = replicas.replicaOf(number);
+          if (origin != null) {
+            HybridTimestamp time = HybridTimestamp.ofPacked(rows.getLong(4));
+            events.add(new Compactor.Key(rows.getLong(1), origin, number, rows.getLong(3), time));
+            bytes += rows.getLong(5);
+          }
+        }
       }
     }
+    return new Events(events, bytes);
   }
 
   /** See {@link ReplicaLog#row}. */
