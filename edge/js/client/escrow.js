@@ -4,7 +4,7 @@
 /** @import { Change, Command, Model, Write } from './types.js' */
 /** @typedef {{ added: number, sold: number, available: number, oversold: number, shares: Record<string, number> }} EscrowState */
 import { demand, demandNoMore } from './errors.js';
-import { commandOf, isOnTop, keyOf } from './queue.js';
+import { commandOf, hasFailed, isOnTop, keyOf } from './queue.js';
 
 const MAX_AMOUNT = 1e12;
 
@@ -32,7 +32,7 @@ export const escrow = {
     const isAmount = Number.isInteger(amount) && amount >= 1 && amount <= MAX_AMOUNT;
     demand(isAmount, `'amount' must be an integer from 1 to ${MAX_AMOUNT}`, 'command');
     const share = shareOf(context, state);
-    const kind = amount > state.available ? 'sold-out' : 'held-elsewhere';
+    const kind = state.added && amount > state.available ? 'sold-out' : 'held-elsewhere';
     const why = `${kind}: this device holds ${share} units, not ${amount}; acquire more while it is online`;
     demand(!spends({ command }) || amount <= share, why, 'command', RangeError);
   },
@@ -74,7 +74,7 @@ function checkedAgain({ mirror }, writes) {
     states.get(write.id) ??
     mirror.queue
       .of(write)
-      .filter(isOnTop)
+      .filter((it) => isOnTop(it) || hasFailed(it))
       .reduce(after, mirror.confirmedView(write, mirror.states.get(keyOf(write))).value);
   for (let at = 0; at < writes.length; at += writes[at]?.batch?.size ?? 1) {
     const unit = writes.slice(at, at + (writes[at]?.batch?.size ?? 1));

@@ -318,8 +318,6 @@ export class EdgeClient {
     await Promise.allSettled([writer.saved]);
     const given = mirror.queue.get(seq);
     const parts = given ? mirror.queue.partsOf(given) : [];
-    for (const part of parts)
-      if (!isOnTop(part)) mirror.model(part.type).admit?.(mirror.view(part).value, commandOf(part), mirror);
     const isReplaced =
       parts.length === (given?.batch?.size ?? 1) &&
       parts.some(

@@ -6,7 +6,7 @@ import { demand } from './errors.js';
 import { frozen, isEqual } from './json.js';
 import { hasPrefixOf } from './ledger.js';
 import { incomplete, lacksDocument } from './models.js';
-import { commandOf, hasBase, isEmptied, isOnTop, keyOf, Queue } from './queue.js';
+import { commandOf, hasBase, hasFailed, isEmptied, isOnTop, keyOf, Queue } from './queue.js';
 import { Table } from './table.js';
 import { NOTHING } from './tokens.js';
 
@@ -114,7 +114,7 @@ export class Mirror {
       const old = this.queue.get(seq);
       if (!old) continue;
       write ? this.queue.put(write) : this.queue.remove(old);
-      const isViewStale = isOnTop(old) !== (!!write && isOnTop(write));
+      const isViewStale = isOnTop(old) !== (!!write && isOnTop(write)) || !!this.models.get(old.type)?.admit;
       if (isViewStale) this.#folds.delete(keyOf(old));
       this.#touch(old, isViewStale);
     }
@@ -218,6 +218,9 @@ export class Mirror {
             hasBase(write) && lacksDocument(this.model(view.type), view.value, commandOf(write))
               ? withPending(view)
               : this.#predict(view, commandOf(write));
+        // The goods of a failed sale may have left the shop, so an escrow keeps its units until the write is dropped.
+        else if (hasFailed(write) && this.model(view.type).admit)
+          view = { ...view, value: this.#predict(view, commandOf(write)).value };
       } catch {
         // It does not fit the new state; the gateway's verdict will tell.
         view = withPending(view);

@@ -80,7 +80,7 @@ export interface Model {
   empty: Json;
   /** Returns the state after a command. Must not modify its arguments. Throws to refuse the command. */
   predict(state: Json, command: Command, context?: { device: string }): Json;
-  /** Internal to the type `escrow`: throws to refuse a new command or a retry, but is not called for queued writes. */
+  /** Internal to the type `escrow`: throws to refuse a new command, but is not called for queued writes. */
   admit?(state: Json, command: Command, context: { device: string }): void;
   /** Internal to the type `escrow`: stores the writes of a tab. */
   commit?(tab: Json, change: Change): Promise<void>;

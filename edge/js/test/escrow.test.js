@@ -64,12 +64,14 @@ test('a queued sale counts even if the confirmed share no longer covers it', asy
   await assert.rejects(run(again, 'take', 1), /holds 0 units/);
 });
 
-test('a refused sale is not retried after its units were sold again', async (t) => {
+test('the units of a refused sale stay sold until the application drops it', async (t) => {
   const client = await open(t, { store: await confirm(new MemoryStore(), 3) });
   const write = await run(client, 'take', 3);
   await tabOf(client).commit({ writes: new Map([[write.seq, { ...write, status: 'refused' }]]) });
-  await run(client, 'take', 1);
-  await assert.rejects(client.retry(write), /holds 2 units/);
+  assert.equal(client.entity('escrow', 'tickets').view().pending, 0);
+  await assert.rejects(run(client, 'take', 1), /holds 0 units/);
+  await tabOf(client).commit({ writes: new Map([[write.seq, null]]) });
+  assert.equal(shareAt(client), 3);
 });
 
 /** Lets each seller try five orders at once, and returns how many were accepted. @param {EdgeClient[]} sellers */

@@ -159,7 +159,7 @@ public final class Escrow extends ReplicatedEntity<EscrowCommand, EscrowEvent, E
     long share = Math.max(0, state.share(device));
     if (local.isNew() && amount > share) {
       return Effect.refuse(
-          (amount > state.available() ? SOLD_OUT : HELD_ELSEWHERE)
+          (state.added() > 0 && amount > state.available() ? SOLD_OUT : HELD_ELSEWHERE)
               + ("this device holds " + share + " units, not " + amount)
               + "; acquire more while it is online");
     }
@@ -178,6 +178,9 @@ public final class Escrow extends ReplicatedEntity<EscrowCommand, EscrowEvent, E
       return Effect.persist(event);
     }
     EscrowState state = own.state();
+    if (state.added() == 0) {
+      return Effect.refuse(SOLD_OUT + "no stock was ever added to this escrow; check its id");
+    }
     String left = Math.max(0, state.available()) + " units are left";
     return Effect.refuse(
         amount > state.available()

@@ -14,10 +14,12 @@ import dev.converge.edge.client.RefusedException;
 import dev.converge.edge.client.core.Status;
 import dev.converge.escrow.Escrow;
 import dev.converge.escrow.EscrowCommand;
+import dev.converge.escrow.EscrowEvent;
 import dev.converge.node.entity.EscrowType;
 import dev.converge.node.testing.Requests.Response;
 import dev.converge.node.testing.Waits;
 import dev.converge.node.testkit.ClusterTestKit;
+import dev.converge.pekko.EntityType;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -244,7 +246,7 @@ class EscrowTest {
   }
 
   @Test
-  void aRefusedBatchIsNotRetriedAfterItsUnitsWereSoldAgain() {
+  void theUnitsOfARefusedBatchStaySoldUntilTheApplicationDropsIt() {
     shop.run(1, "till%2Fcake", "add", 3).expect(200);
     try (EdgeClient till = shop.open(shop.enrolled("till-1", directory), 1)) {
       EdgeEscrow cake = till.escrow("till/cake");
@@ -258,10 +260,11 @@ class EscrowTest {
                       })
                   .verdict());
       assertThat(refused.status()).isEqualTo(Status.REFUSED);
-      await("the units of the refused batch").until(() -> cake.share() == 3);
-      cake.take(1);
-      assertThatThrownBy(() -> till.queue().again(refused.number()))
-          .hasMessageContaining("this device holds 2 units");
+      done(till.sync());
+      assertThat(cake.view().pending()).isZero();
+      assertThatThrownBy(() -> cake.take(1)).hasMessageContaining("this device holds 0 units");
+      till.queue().drop(refused.number());
+      assertThat(done(cake.take(3).verdict()).rule()).isNull();
     }
   }
 
@@ -290,6 +293,21 @@ class EscrowTest {
     await("the end of the alarm").until(() -> oversold(2).isEmpty());
     shop.run(2, "lost", "take", 2).expect(200);
     assertThat(refusal(shop.run(3, "lost", "take", 1))).startsWith("sold-out: ");
+  }
+
+  @Test
+  void aNodeWithoutTheBuiltInTypeGetsNoShare() {
+    var custom = EntityType.of("escrow", EscrowEvent.class, Escrow.TYPE.factory());
+    try (ClusterTestKit mixed =
+        ClusterTestKit.builder(3).configure(3, node -> node.host(custom)).start()) {
+      Shop other = new Shop(mixed);
+      other.run(1, "tea", "add", 30).expect(200);
+      await("the shares")
+          .until(
+              () -> other.state(2, "tea").shares(),
+              Map.of("node:node-1", 15L, "node:node-2", 15L)::equals);
+      other.run(2, "tea", "take", 30).expect(200);
+    }
   }
 
   @Test

@@ -13,6 +13,7 @@ import dev.converge.node.entity.ClaimType;
 import dev.converge.node.entity.CounterType;
 import dev.converge.node.entity.DocumentPolicy;
 import dev.converge.node.entity.DocumentType;
+import dev.converge.node.entity.EscrowType;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.entity.TextType;
 import dev.converge.node.entity.ValueType;
@@ -71,6 +72,7 @@ class TravellingTypesTest {
     assertTravels(new TextType(), "{'command':'splice','index':0,'text':'hi','author':'bob'}");
     assertTravels(
         new YDocType(), "{'command':'add','id':'u','pieces':2,'bytes':'AAAA','replaces':['v']}");
+    assertTravels(new EscrowType(), "{'command':'take','amount':2}");
     assertTravels(new ClaimType(), "{'command':'take','owner':'ada'}");
     assertTravels(new ValueType(), "{'command':'do','type':'orset','op':'add','element':3}");
     Wire<TelemetryCommand> telemetry = TypeWire.of(TelemetryType.TYPE).commands();

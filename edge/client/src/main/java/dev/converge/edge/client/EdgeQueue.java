@@ -89,11 +89,8 @@ public final class EdgeQueue {
   public void again(long number) {
     Queued write = left(number);
     loop.state().queue().unit(write).forEach(part -> client.writes.requireNotErased(part.entity()));
-    synchronized (loop) {
-      loop.state().queue().unit(write).forEach(client.writes::requireShare);
-      if (!client.writes.moveBehindCreation(write)) {
-        loop.request(new Input.Again(number), null);
-      }
+    if (!client.writes.moveBehindCreation(write)) {
+      loop.request(new Input.Again(number), null);
     }
   }
 

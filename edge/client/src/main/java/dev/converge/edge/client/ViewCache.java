@@ -52,6 +52,7 @@ final class ViewCache {
     final @Nullable EntityState confirmed;
     final EngineView<?, ?, ?>.Stack stack;
     final List<Long> writes = new ArrayList<>();
+    final List<Long> failed = new ArrayList<>();
 
     /** The {@code PendingQueue.stamp} for which the writes were last compared with the queue. */
     @Nullable Object stamp;
@@ -92,6 +93,10 @@ final class ViewCache {
     private void add(long seq, JsonNode command) {
       writes.add(seq);
       creation = creates(command) ? seq : creation;
+      replay(seq, command);
+    }
+
+    private void replay(long seq, JsonNode command) {
       String problem;
       try {
         problem = stack.replay(command);
@@ -116,7 +121,10 @@ final class ViewCache {
     if (view != null && view.known != known && type.isSequence()) {
       view = echoed(name, view);
     }
-    if (view == null || view.known != known || !view.writes.equals(onTop(name))) {
+    if (view == null
+        || view.known != known
+        || !view.writes.equals(onTop(name))
+        || !view.failed.equals(failed(name, type))) {
       view = confirmed(name, type);
       for (long seq : onTop(name)) {
         JsonNode command = loop.command(seq);
@@ -125,6 +133,10 @@ final class ViewCache {
         } else {
           view.add(seq, command);
         }
+      }
+      for (long seq : failed(name, type)) {
+        view.failed.add(seq);
+        view.replay(seq, loop.command(seq));
       }
     }
     kept.put(name, view);
@@ -189,6 +201,20 @@ final class ViewCache {
   private boolean hasOtherBase(long seq) {
     Queued write = loop.state().queue().get(seq);
     return write != null && loop.state().hasOtherBase(write);
+  }
+
+  /**
+   * Returns the failed writes that still count. The goods of a sale may have left the shop although
+   * its batch was refused, so an escrow keeps its units until the application drops the write.
+   */
+  private List<Long> failed(EntityName name, EngineView<?, ?, ?> type) {
+    List<Long> writes = new ArrayList<>();
+    for (Queued write : type.isEscrow() ? loop.state().queue().of(name) : List.<Queued>of()) {
+      if (write.status().isLeft()) {
+        writes.add(write.seq());
+      }
+    }
+    return writes;
   }
 
   private List<Long> onTop(EntityName name) {

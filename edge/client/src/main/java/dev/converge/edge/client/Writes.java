@@ -255,17 +255,6 @@ final class Writes {
     }
   }
 
-  /** Refuses to retry a sale whose units the device has sold again since it failed. */
-  void requireShare(Queued failed) {
-    EngineView<?, ?, ?> type = types.find(failed.entity().type());
-    if (type != null && type.isEscrow()) {
-      String refusal = views.of(failed.entity(), type).stack.fork().add(loop.command(failed.seq()));
-      if (refusal != null) {
-        throw new RefusedException(RefusedException.COMMAND, failed.entity() + ": " + refusal);
-      }
-    }
-  }
-
   void requireNotErased(EntityName name) {
     SyncError error = reads.error(name);
     if (error != null && error.code().equals(SyncError.ERASED)) {

@@ -12,6 +12,7 @@ import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.partition.PartitionId;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -82,6 +83,13 @@ final class Escrows {
     return peers;
   }
 
+  /** Returns those of the {@link #peers} that could spend a gift; an older version could not. */
+  Set<String> sellers() {
+    Map<String, String> sellers = peers();
+    sellers.values().removeIf(peer -> !runtime.options().hostsBuiltIn(peer, type.name()));
+    return sellers.keySet();
+  }
+
   /** Returns whether all nodes that finality needs are reachable. */
   boolean canFinalize() {
     ReplicaSet active = runtime.parts().replicas().activeSet();
@@ -126,17 +134,20 @@ final class Escrows {
     long finalTime = finalTime();
     ReplicaId self = runtime.self();
     CompletableFuture<Distribution> view = new CompletableFuture<>();
-    runtime.give(
-        type.key(id),
-        new EntityMsg.Query<>(
-            live ->
-                Distribution.of(
-                    (EscrowState) live.state(),
-                    live.version(),
-                    holder(self),
-                    self.name(),
-                    finalTime),
-            view));
+    runtime
+        .coldReads()
+        .read(
+            type,
+            type.key(id),
+            new EntityMsg.Query<>(
+                live ->
+                    Distribution.of(
+                        (EscrowState) live.state(),
+                        live.version(),
+                        holder(self),
+                        self.name(),
+                        finalTime),
+                view));
     return view.orTimeout(runtime.settings().askTimeout().toMillis(), TimeUnit.MILLISECONDS);
   }
 

@@ -55,8 +55,10 @@ public final class LinearizableOptions {
    * One member's types.
    *
    * @param hosted null if only remembered from before the start
+   * @param builtIn those with {@link ReplaceableStates}
    */
-  private record Known(SortedSet<String> linearizable, @Nullable Set<String> hosted) {
+  private record Known(
+      SortedSet<String> linearizable, @Nullable Set<String> hosted, Set<String> builtIn) {
     boolean differsIn(EntityType<?, ?, ?> type) {
       return linearizable.contains(type.name())
           ? !type.isLinearizable()
@@ -91,7 +93,8 @@ public final class LinearizableOptions {
 
   private void recall(Stored last) {
     stored = last;
-    last.members().forEach((member, names) -> members.put(member, new Known(names, null)));
+    last.members()
+        .forEach((member, names) -> members.put(member, new Known(names, null, Set.of())));
     disputed = findDisputed();
   }
 
@@ -122,7 +125,9 @@ public final class LinearizableOptions {
     linearizable.removeIf(name -> isReplacedHere(name, descriptions.getOrDefault(name, "")));
     Set<String> hosted = Set.copyOf(linearizable);
     linearizable.removeIf(name -> !isSet(descriptions.getOrDefault(name, "")));
-    members.put(member, new Known(linearizable, hosted));
+    Set<String> builtIn = new TreeSet<>(descriptions.keySet());
+    builtIn.removeIf(name -> !descriptions.getOrDefault(name, "").contains(BUILT_IN));
+    members.put(member, new Known(linearizable, hosted, builtIn));
     disputed = findDisputed();
     store();
   }
@@ -163,6 +168,14 @@ public final class LinearizableOptions {
   public boolean hasHeard(String member) {
     Known known = members.get(member);
     return known != null && known.hosted() != null;
+  }
+
+  /**
+   * Returns whether a member is known to host a built-in type, and not a custom one of its name.
+   */
+  boolean hostsBuiltIn(String member, String type) {
+    Known known = members.get(member);
+    return known != null && known.builtIn().contains(type);
   }
 
   /** Returns whether the option of each active member is known, and asks the others. */

@@ -27,9 +27,6 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 final class Sale {
-  /** How long a command that seems sold out waits for stock that a peer may just have received. */
-  private static final Duration SOLD_OUT_WAIT = Duration.ofSeconds(1);
-
   private static final Duration LONGEST_PAUSE = Duration.ofMillis(200);
 
   private final Escrows escrows;
@@ -98,15 +95,13 @@ final class Sale {
     return Failures.attempt(() -> attempt.apply(this))
         .exceptionallyCompose(
             error -> {
-              String why = refusal(error);
-              boolean isSoldOut = why.startsWith(Escrow.SOLD_OUT);
-              if (!mayRepeat || !lacksUnits(why)) {
+              // Even if it seems sold out, a peer may just have received stock.
+              if (!mayRepeat || !lacksUnits(refusal(error))) {
                 return CompletableFuture.failedFuture(error);
               }
               // The last attempt needs time too, so that its caller gets a refusal, not a timeout.
-              Duration wait = limit.multipliedBy(3).dividedBy(4);
-              wait = isSoldOut && wait.compareTo(SOLD_OUT_WAIT) > 0 ? SOLD_OUT_WAIT : wait;
-              return gather(left(wait)).thenCompose(mayHelp -> attempt(attempt, mayHelp));
+              return gather(left(limit.multipliedBy(3).dividedBy(4)))
+                  .thenCompose(mayHelp -> attempt(attempt, mayHelp));
             });
   }
 

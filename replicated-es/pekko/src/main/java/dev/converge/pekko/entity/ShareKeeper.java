@@ -124,7 +124,7 @@ final class ShareKeeper {
     if (units == 0) {
       oversold.remove(prefix + id);
     } else if (oversold.put(prefix + id, units) == null) {
-      LOG.warn("the escrow '{}' is oversold by {} units; add stock or return sales", id, units);
+      LOG.warn("the escrow '{}' is oversold; the alarm 'oversold' has the amount", id);
     }
     long awaited = view.awaitedTime();
     if (awaited != 0 && awaitingFinality.add(id)) {
@@ -142,13 +142,12 @@ final class ShareKeeper {
   }
 
   private Distribute levelling(String id) {
-    return new Distribute(
-        escrows.peers().keySet(), escrows.requests.waiting(id, Long.MAX_VALUE), null, 0);
+    return new Distribute(escrows.sellers(), escrows.requests.waiting(id, Long.MAX_VALUE), null, 0);
   }
 
   /** Called every second. */
   void tick() {
-    Set<String> peers = escrows.peers().keySet();
+    Set<String> peers = escrows.sellers();
     String after;
     synchronized (this) {
       needsScan |= !reached.containsAll(peers);
