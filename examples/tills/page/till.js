@@ -54,8 +54,8 @@ function showCake() {
   const { value } = client.entity('escrow', CAKE.id).view();
   const left = shareOf(client, value);
   const button = find(`#menu [name="${CAKE.name}"]`);
-  const note = left ? `${left} here` : value.available > 0 ? 'none here' : 'sold out';
-  find('small', button).textContent = `${price(MENU['Carrot cake'])} · ${note}`;
+  const lack = value.available > 0 ? 'None here' : 'Sold out';
+  find('small', button).textContent = left ? `${price(MENU['Carrot cake'])} · ${left} left` : lack;
   button.disabled = slicesInBasket() >= left;
 }
 

@@ -32,7 +32,7 @@ test('two tills share their orders while the uplink is cut, and the head office 
   await sell(desktop, 'Espresso', 'Croissant');
   await eventually(() => badgesOf(phone), ['At head office']);
 
-  await desktop.getByText('3 here').waitFor();
+  await desktop.getByText('3 left').waitFor();
   await press(desktop, 'Cut the uplink');
   await phone.getByText('No uplink').waitFor();
   await press(phone, 'Serve');
@@ -42,7 +42,7 @@ test('two tills share their orders while the uplink is cut, and the head office 
   for (const [name, page] of Object.entries({ desktop, phone })) {
     await eventually(() => badgesOf(page), Array(3).fill('On the hub'));
     await page.getByRole('button', { name: 'Served' }).waitFor();
-    await page.getByRole('button', { name: 'none here', disabled: true }).waitFor();
+    await page.getByRole('button', { name: 'None here', disabled: true }).waitFor();
     await page.getByRole('button', { name: 'Lemonade' }).click();
     await page.screenshot({ path: join(SCREENSHOTS, `tills-${name}.png`) });
     await checkPage(page, 'main');
@@ -52,7 +52,7 @@ test('two tills share their orders while the uplink is cut, and the head office 
   await press(phone, 'Restore the uplink');
   for (const page of [desktop, phone]) await eventually(() => badgesOf(page), Array(3).fill('At head office'));
   assert.equal(await ordersAtNode(), 3);
-  await phone.getByText('3 here').waitFor();
+  await phone.getByText('3 left').waitFor();
   const { sold, available } = (await post('/v1/entities/escrow/harbour%2Fcarrot-cake')).state;
   assert.deepEqual({ sold, available }, { sold: 3, available: 9 });
 });

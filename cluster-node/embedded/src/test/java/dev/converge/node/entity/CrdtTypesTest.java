@@ -20,10 +20,12 @@ class CrdtTypesTest {
                     new DocumentType("list", policy),
                     new DocumentType("claim", policy),
                     new DocumentType("ydoc", policy),
-                    new DocumentType("lease", policy)),
+                    new DocumentType("lease", policy),
+                    new DocumentType("escrow", policy)),
                 List.of(new DocumentType("text", policy).type()),
                 EntitiesConfig.DEFAULT))
         .hasExactlyElementsOfTypes(
+            DocumentType.class,
             DocumentType.class,
             DocumentType.class,
             DocumentType.class,
