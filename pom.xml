@@ -617,7 +617,7 @@
         <tests.excluded>full</tests.excluded>
         <tests.skip-partitioned>false</tests.skip-partitioned>
         <tests.quick>false</tests.quick>
-        <errorprone.plugin>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepOpt:NullAway:OnlyNullMarked=true -Xep:StringSplitter:OFF -Xep:MissingSummary:OFF -Xep:NonApiType:OFF -Xep:ReferenceEquality:OFF -Xep:FutureReturnValueIgnored:OFF</errorprone.plugin>
+        <errorprone.plugin>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepOpt:NullAway:OnlyNullMarked=true -Xep:DefaultLocale:WARN -Xep:StringSplitter:OFF -Xep:MissingSummary:OFF -Xep:NonApiType:OFF -Xep:ReferenceEquality:OFF -Xep:FutureReturnValueIgnored:OFF</errorprone.plugin>
       </properties>
       <build>
         <plugins>

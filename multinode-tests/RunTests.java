@@ -17,7 +17,7 @@ public final class RunTests {
       try {
         TestExecutionSummary summary = run(name);
         report.printf(
-            "%s: %d of %d passed%n",
+            "%s: %s of %s passed%n",
             name, summary.getTestsSucceededCount(), summary.getTestsFoundCount());
         for (TestExecutionSummary.Failure failure : summary.getFailures()) {
           print(report, failure.getTestIdentifier().getDisplayName(), failure.getException());

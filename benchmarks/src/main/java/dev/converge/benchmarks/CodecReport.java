@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -135,7 +136,12 @@ public final class CodecReport {
         means[side % 2] += last[last.length / 2] / LOADERS;
       }
       System.out.printf(
-          "| %s | %.0f | %.0f | %.2f |%n", names.get(row), means[0], means[1], means[1] / means[0]);
+          Locale.ROOT,
+          "| %s | %.0f | %.0f | %.2f |%n",
+          names.get(row),
+          means[0],
+          means[1],
+          means[1] / means[0]);
     }
   }
 }

@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
@@ -42,7 +43,7 @@ public final class DiskReport {
   /** Prints a row for documents and one for counters. */
   public static void main(String[] args) throws IOException, StartupException {
     int days = args.length == 0 ? 70 : Integer.parseInt(args[0]);
-    System.out.printf("%d writes a day to %d entities%n", 24 * WRITES_AN_HOUR, ENTITIES);
+    System.out.printf("%s writes a day to %s entities%n", 24 * WRITES_AN_HOUR, ENTITIES);
     for (String type : List.of("note", "counter")) {
       Path folder = Files.createTempDirectory("converge-disk");
       try {
@@ -92,7 +93,12 @@ public final class DiskReport {
         } while (node.entities().status().notSettled() > 0);
       }
       if (day == 1 || day % 5 == 0) {
-        sizes.add("day %d: %.2f MB".formatted(day, Files.size(folder.resolve("journal.db")) / 1e6));
+        sizes.add(
+            String.format(
+                Locale.ROOT,
+                "day %d: %.2f MB",
+                day,
+                Files.size(folder.resolve("journal.db")) / 1e6));
       }
     }
     return sizes;

@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.Stream;
@@ -101,8 +102,13 @@ public final class FinalWriteReport {
     }
     Arrays.sort(millis);
     System.out.printf(
+        Locale.ROOT,
         "%d partitions, write=%s: median %.1f ms, p99 %.1f ms of %d writes%n",
-        partitions, level, millis[writes / 2], millis[writes * 99 / 100], writes);
+        partitions,
+        level,
+        millis[writes / 2],
+        millis[writes * 99 / 100],
+        writes);
     return millis[writes / 2];
   }
 
@@ -110,7 +116,7 @@ public final class FinalWriteReport {
       throws IOException, InterruptedException {
     URI uri =
         URI.create(
-            "http://127.0.0.1:%d/v1/entities/claim/%s%d?write=%s"
+            "http://127.0.0.1:%s/v1/entities/claim/%s%s?write=%s"
                 .formatted(firstPort + 2 * (number % NODES) + 1, prefix, number, level));
     return HTTP.send(
         HttpRequest.newBuilder(uri)

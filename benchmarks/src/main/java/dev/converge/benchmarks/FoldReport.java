@@ -10,6 +10,7 @@ import java.lang.management.ThreadMXBean;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 
 /**
  * The cost of a late event and a late batch in a tail of 10,000 events, beside the naive fold of
@@ -83,6 +84,7 @@ public final class FoldReport {
       Arrays.sort(figures);
     }
     System.out.printf(
+        Locale.ROOT,
         "| %s | %d | %.1f / %.1f | %.1f | %.2f | %.0f | %.1f |%n",
         resolver,
         keys,

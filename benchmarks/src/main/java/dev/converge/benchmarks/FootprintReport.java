@@ -120,10 +120,10 @@ public final class FootprintReport {
   }
 
   private void disk(int keys, int events) throws Exception {
-    String key = "{\"key\":\"key-%d\",\"type\":\"gcounter\",\"op\":\"increment\"}";
+    String key = "{\"key\":\"key-%s\",\"type\":\"gcounter\",\"op\":\"increment\"}";
     step(keys + " counters of the store", () -> batches(keys, "/v1/data", "operations", key));
     step("restart", this::restart);
-    String event = "{\"id\":\"c-%d\",\"body\":{\"command\":\"increment\"}}";
+    String event = "{\"id\":\"c-%s\",\"body\":{\"command\":\"increment\"}}";
     step(
         events + " events to " + BATCH + " entities",
         () -> batches(events, "/v1/entities/counter", "commands", event));
@@ -142,7 +142,7 @@ public final class FootprintReport {
   }
 
   private void values(int elements, int values) throws Exception {
-    String add = "{\"key\":\"set\",\"type\":\"orset\",\"op\":\"add\",\"element\":\"m-%d\"}";
+    String add = "{\"key\":\"set\",\"type\":\"orset\",\"op\":\"add\",\"element\":\"m-%s\"}";
     step(
         elements + " elements added to a set",
         () -> batches(elements, "/v1/data", "operations", add));
@@ -227,7 +227,7 @@ public final class FootprintReport {
     requests.send();
     System.out.printf(
         Locale.ROOT,
-        "| %s | %.1f | %.0f | %d | %d | %d |%n",
+        "| %s | %.1f | %.0f | %s | %s | %s |%n",
         name,
         (System.nanoTime() - begun) / 1e9,
         slowest,

@@ -35,6 +35,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
@@ -139,6 +140,7 @@ public final class LifetimeReport implements AutoCloseable {
         awaitUpkeep();
       }
       System.out.printf(
+          Locale.ROOT,
           "%d: %.2f, %.2f, %.2f%n",
           period * PERIOD_DAYS,
           megabytes(path -> path.startsWith("journal")),
@@ -200,7 +202,7 @@ public final class LifetimeReport implements AutoCloseable {
     run(node, order, "patch", Json.object().set("fields", fields)).join();
     URI file =
         URI.create(
-            "http://127.0.0.1:%d/v1/entities/order/o%d/files/%s".formatted(port, order, hash));
+            "http://127.0.0.1:%s/v1/entities/order/o%s/files/%s".formatted(port, order, hash));
     HttpResponse<String> response =
         HTTP.send(
             HttpRequest.newBuilder(file)
@@ -278,6 +280,7 @@ public final class LifetimeReport implements AutoCloseable {
             began + (tick + 1) * 1_000_000_000L / TICKS_A_SECOND - System.nanoTime());
       }
       System.out.printf(
+          Locale.ROOT,
           "%.0f µs of CPU time for an event, %.0f s behind the schedule, backlog at most %.0f rows, %d rows left%n",
           (cpuNanos() - cpu) / 1e3 / RATE / SECONDS,
           (System.nanoTime() - began) / 1e9 - WARM_UP_SECONDS - SECONDS,

@@ -6,6 +6,7 @@ import dev.converge.node.store.ReplicatedStore;
 import dev.converge.node.store.StoreType;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Locale;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.Address;
@@ -54,8 +55,12 @@ final class StoreNode {
     double seconds = (System.nanoTime() - start) / 1e9;
     long full = StoreRows.heap();
     System.out.printf(
+        Locale.ROOT,
         "RESULT %,d keys after %.1f s; heap %,d MB, %d bytes a key%n",
-        store.size(), seconds, full / 1_000_000, (full - empty) / keys);
+        store.size(),
+        seconds,
+        full / 1_000_000,
+        (full - empty) / keys);
     System.out.flush();
     while (System.in.read() >= 0) {
       // until the parent closes it

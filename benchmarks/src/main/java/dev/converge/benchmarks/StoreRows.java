@@ -3,6 +3,7 @@ package dev.converge.benchmarks;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
+import java.util.Locale;
 import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
@@ -46,7 +47,10 @@ public final class StoreRows {
       }
       Arrays.sort(micros);
       return String.format(
-          "%.1f / %.1f", micros[updates / 2] / 1_000.0, micros[updates * 99 / 100] / 1_000.0);
+          Locale.ROOT,
+          "%.1f / %.1f",
+          micros[updates / 2] / 1_000.0,
+          micros[updates * 99 / 100] / 1_000.0);
     }
   }
 
@@ -72,7 +76,7 @@ public final class StoreRows {
       }
       long start = System.nanoTime();
       run(updates, i -> update.apply(i + updates));
-      return String.format("%,.0f", updates * 1e9 / (System.nanoTime() - start));
+      return String.format(Locale.ROOT, "%,.0f", updates * 1e9 / (System.nanoTime() - start));
     }
   }
 
@@ -94,7 +98,7 @@ public final class StoreRows {
       long start = System.nanoTime();
       side.addNode();
       Waiting.until("all keys at the third", 2 * LIMIT_MILLIS, () -> side.keys(2) >= keys);
-      return String.format("%.1f", (System.nanoTime() - start) / 1e9);
+      return String.format(Locale.ROOT, "%.1f", (System.nanoTime() - start) / 1e9);
     }
   }
 
@@ -106,7 +110,7 @@ public final class StoreRows {
       long start = System.nanoTime();
       side.addNode();
       Waiting.until("the set at the third", LIMIT_MILLIS, () -> side.size(2, "set") == elements);
-      return String.format("%.1f", (System.nanoTime() - start) / 1e9);
+      return String.format(Locale.ROOT, "%.1f", (System.nanoTime() - start) / 1e9);
     }
   }
 
@@ -131,7 +135,7 @@ public final class StoreRows {
       }
       Waiting.until("deletions", LIMIT_MILLIS, () -> isEmpty(side));
       long last = heap();
-      return String.format("%.1f / %.1f MB", first / 1e6, last / 1e6);
+      return String.format(Locale.ROOT, "%.1f / %.1f MB", first / 1e6, last / 1e6);
     }
   }
 

@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
@@ -158,9 +159,11 @@ public final class TimerReport {
     for (ConvergeNode node : nodes) {
       node.entities().awaitSession(seen, "", LIMIT).toCompletableFuture().join();
     }
-    System.out.printf("Right after the load, overdue timers fired within %,d ms%n", drain());
+    System.out.printf(
+        Locale.ROOT, "Right after the load, overdue timers fired within %,d ms%n", drain());
     skipped.set(firstDue - LEAD_MILLIS - System.currentTimeMillis());
-    System.out.printf("%,d timers, %d due a second, %d partitions%n", timers, rate, partitions);
+    System.out.printf(
+        Locale.ROOT, "%,d timers, %d due a second, %d partitions%n", timers, rate, partitions);
   }
 
   /**
@@ -205,7 +208,7 @@ public final class TimerReport {
     while (now() < time) {
       LockSupport.parkNanos(Duration.ofMillis(time - now()).toNanos());
     }
-    System.out.printf("%4d s: %s%n", (now() - firstDue) / 1_000, what);
+    System.out.printf("%4s s: %s%n", (now() - firstDue) / 1_000, what);
   }
 
   private boolean check() {
@@ -230,8 +233,12 @@ public final class TimerReport {
             delays[i] = state.rings() == 0 ? Long.MAX_VALUE : state.rangAt() - state.at();
           });
       System.out.printf(
+          Locale.ROOT,
           "%s: %,d took effect once, %,d not at all, %,d more than once%n",
-          peers.get(node).name(), effects[1], effects[0], effects[2]);
+          peers.get(node).name(),
+          effects[1],
+          effects[0],
+          effects[2]);
       isCorrect &= effects[1] == timers;
     }
     print("before the faults", Arrays.copyOf(delays, Math.max(1, timers / 5)));
@@ -243,6 +250,7 @@ public final class TimerReport {
     long[] sorted = Arrays.stream(delays).sorted().toArray();
     long onTime = Arrays.stream(sorted).filter(delay -> delay <= ON_TIME_MILLIS).count();
     System.out.printf(
+        Locale.ROOT,
         "%s: %.2f%% within 2 s; delay min %,d ms, p50 %,d ms, p99 %,d ms, max %,d ms%n",
         what,
         100.0 * (double) onTime / sorted.length,

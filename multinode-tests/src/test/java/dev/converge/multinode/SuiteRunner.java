@@ -60,7 +60,7 @@ public final class SuiteRunner implements TestExecutionListener {
   static boolean run(LauncherDiscoveryRequestBuilder request, PrintStream report) {
     SuiteRunner runner = new SuiteRunner(report);
     LauncherFactory.create().execute(request.build(), runner);
-    report.printf("%n%d passed, %d failed.%n", runner.passed, runner.failed);
+    report.printf("%n%s passed, %s failed.%n", runner.passed, runner.failed);
     return runner.passed > 0 && runner.failed == 0;
   }
 

@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -51,7 +52,8 @@ class CoreClassPathTest {
     // Before the package phase, Maven represents our modules by their directories of classes.
     List<Path> jars = entries().stream().filter(Files::isRegularFile).toList();
     long bytes = jars.stream().mapToLong(jar -> jar.toFile().length()).sum();
-    System.out.printf("The core's class path has %d jars and %.1f MB.%n", jars.size(), bytes / 1e6);
+    System.out.printf(
+        Locale.ROOT, "The core's class path has %d jars and %.1f MB.%n", jars.size(), bytes / 1e6);
 
     assertThat(jars.stream().map(jar -> jar.getFileName().toString().replaceFirst("-\\d.*", "")))
         .filteredOn(name -> !name.startsWith("converge-"))

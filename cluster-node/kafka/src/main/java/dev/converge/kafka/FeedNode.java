@@ -90,7 +90,7 @@ final class FeedNode implements AutoCloseable {
       return body;
     }
     String problem =
-        "%s responded with %d (%s)"
+        "%s responded with %s (%s)"
             .formatted(url, status, body.path("detail").asText("not a node's response"));
     if (status >= 500 || status == 408 || status == 429 || !body.path("detail").isTextual()) {
       throw new IOException(problem);

@@ -96,7 +96,7 @@ final class FeedPosition {
     if (size > settings.maxRecordBytes()) {
       throw unpublishable(
           entry,
-          "its record has %d bytes, and the limit is %d".formatted(size, settings.maxRecordBytes()),
+          "its record has %s bytes, and the limit is %s".formatted(size, settings.maxRecordBytes()),
           "Raise "
               + Settings.MAX_RECORD
               + ", producer.override.max.request.size and the topic's max.message.bytes");

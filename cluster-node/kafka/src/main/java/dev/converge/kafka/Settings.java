@@ -180,7 +180,7 @@ final class Settings {
       String topic = topic(type);
       if (topic.length() > MAX_TOPIC_LENGTH) {
         prefix.addErrorMessage(
-            "the topic of type '%s' would be longer than %d characters; shorten %s"
+            "the topic of type '%s' would be longer than %s characters; shorten %s"
                 .formatted(type, MAX_TOPIC_LENGTH, TOPIC_PREFIX));
       } else if (topic.equals(heartbeatTopic())) {
         prefix.addErrorMessage(

@@ -45,9 +45,9 @@ final class Connect implements AutoCloseable {
         """
         process.roles=broker,controller
         node.id=1
-        listeners=PLAINTEXT://127.0.0.1:%d,CONTROLLER://127.0.0.1:%d
+        listeners=PLAINTEXT://127.0.0.1:%s,CONTROLLER://127.0.0.1:%s
         controller.listener.names=CONTROLLER
-        controller.quorum.voters=1@127.0.0.1:%2$d
+        controller.quorum.voters=1@127.0.0.1:%2$s
         log.dirs=broker-data
         num.partitions=3
         group.initial.rebalance.delay.ms=0
@@ -65,7 +65,7 @@ final class Connect implements AutoCloseable {
         String.join("", Manual.blocks("properties")).replace("/opt/kafka/", "")
             + """
         bootstrap.servers=%s
-        listeners=http://127.0.0.1:%d
+        listeners=http://127.0.0.1:%s
         group.id=connect
         plugin.discovery=service_load
         key.converter=org.apache.kafka.connect.json.JsonConverter

@@ -31,7 +31,7 @@ class FeedPositionTest {
 
   /** Returns entry {@code n}, which has the cursor {@code cN} and the id {@code oN}. */
   static String entry(int n, String fields) {
-    return "{'cursor':'c%d','type':'order','id':'o%1$d','dot':{'replica':'a','seq':1},'time':'5.0',%s}"
+    return "{'cursor':'c%s','type':'order','id':'o%1$s','dot':{'replica':'a','seq':1},'time':'5.0',%s}"
         .formatted(n, fields);
   }
 

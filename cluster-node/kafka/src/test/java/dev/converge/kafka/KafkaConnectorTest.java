@@ -82,7 +82,7 @@ class KafkaConnectorTest {
   private static void configure(String replicaSetting) throws IOException {
     nodes.configure(
         """
-        partitions.count = %d
+        partitions.count = %s
         replicas.%s = 10s
         faults.enabled = on
         documents { order.resolver = field-merge, job.resolver = field-merge, stock.resolver = field-merge }

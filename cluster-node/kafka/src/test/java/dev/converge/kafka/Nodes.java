@@ -63,13 +63,13 @@ final class Nodes implements AutoCloseable {
     for (int node : numbers().toArray()) {
       Files.writeString(
           directory.resolve(node + ".conf"),
-          "converge {\n node { name = node-%d, data-dir = data-%d }\n %s\n peers = [%s]\n %s\n}"
+          "converge {\n node { name = node-%s, data-dir = data-%s }\n %s\n peers = [%s]\n %s\n}"
               .formatted(node, node, addresses(node), peers, settings));
     }
   }
 
   private String addresses(int node) {
-    return "http { host = 127.0.0.1, port = %d }, remote { host = 127.0.0.1, port = %d }"
+    return "http { host = 127.0.0.1, port = %s }, remote { host = 127.0.0.1, port = %s }"
         .formatted(port + 2 * node - 2, port + 2 * node - 1);
   }
 

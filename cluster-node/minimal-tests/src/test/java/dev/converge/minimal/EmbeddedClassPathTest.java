@@ -29,6 +29,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -81,7 +82,8 @@ class EmbeddedClassPathTest {
             .map(File::new)
             .toList();
     long bytes = jars.stream().mapToLong(File::length).sum();
-    System.out.printf("The embedded node has %d jars and %.1f MB.%n", jars.size(), bytes / 1e6);
+    System.out.printf(
+        Locale.ROOT, "The embedded node has %d jars and %.1f MB.%n", jars.size(), bytes / 1e6);
     assertThat(jars)
         .hasSizeLessThanOrEqualTo(41)
         .noneMatch(jar -> jar.getName().matches("(lucene|commonmark|caffeine|netty-codec-http).*"));

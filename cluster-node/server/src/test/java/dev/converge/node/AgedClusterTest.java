@@ -34,6 +34,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -73,7 +74,7 @@ class AgedClusterTest {
     }
     var settings =
         ConfigFactory.parseString(
-            "converge { partitions.count = %d, replicas.suspend-after = 10s }"
+            "converge { partitions.count = %s, replicas.suspend-after = 10s }"
                 .formatted(partitions));
     deployment = new Deployment(Deployment.BUILT_IN.offers(), node -> node.settings(settings));
     cluster.start(deployment, 0, 1, 2);
@@ -112,7 +113,7 @@ class AgedClusterTest {
     // In turns, so that warming up and background work affect both alike.
     for (int round = 0; round < 3; round++) {
       System.out.printf(
-          "CPU time of a command: %d us for the oldest entity, %d us for a new one%n",
+          "CPU time of a command: %s us for the oldest entity, %s us for a new one%n",
           cpuMicrosOfACommand(ids.get(0)), cpuMicrosOfACommand("new" + round));
     }
   }
@@ -169,7 +170,7 @@ class AgedClusterTest {
     }
     Map<String, Integer> last = sizes();
     System.out.printf(
-        "first %s%nlast %s%nan event of the oldest entity: %d, then %d bytes%n",
+        "first %s%nlast %s%nan event of the oldest entity: %s, then %s bytes%n",
         first, last, firstEvent, ((LogEntry.Event) lastRow().entry()).encoded().length);
     first.forEach(
         (what, size) ->
@@ -360,7 +361,7 @@ class AgedClusterTest {
 
   /** Returns the bytes that a row adds to a message, once every node has written to its entity. */
   private int bytesOfARowOfANewEntity() {
-    String id = "%04d".formatted(increments);
+    String id = String.format(Locale.ROOT, "%04d", increments);
     for (int node : cluster.running()) {
       cluster.write(node, "cart/" + id, json("{'command':'add','item':'tea'}")).expect(200);
       cluster.replicate();

@@ -111,7 +111,7 @@ class BatchOverHttpTest {
     for (int i = 0; i < commands.length; i++) {
       String fields = i == 0 ? "'team':'other'" : "'team':'c','title':" + (i == 1 ? "7" : "'t'");
       commands[i] =
-          "{'id':'bulk/%d','key':'k%d','body':{'command':'patch','fields':{%s}}}"
+          "{'id':'bulk/%s','key':'k%s','body':{'command':'patch','fields':{%s}}}"
               .formatted(Math.min(i, 58), i, fields);
     }
 

@@ -72,7 +72,7 @@ class BrokenBatchOnDevicesTest {
   }
 
   private static Response send(String from, String to, int amount) {
-    String part = "{'type':'account','id':'%s','body':{'command':'add','amount':%d}}";
+    String part = "{'type':'account','id':'%s','body':{'command':'add','amount':%s}}";
     String parts = part.formatted(from, -amount) + "," + part.formatted(to, amount);
     return NODE.post("/v1/batch", json("{'commands':[" + parts + "]}"));
   }

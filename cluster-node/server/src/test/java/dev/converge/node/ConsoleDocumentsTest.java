@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -37,7 +38,7 @@ class ConsoleDocumentsTest {
     node = new RuledNode(folder, SharingTest.settings());
     List<String> jobs = new ArrayList<>();
     for (int i = 0; i < 30; i++) {
-      jobs.add(JOB.formatted(i, "w".repeat(300)));
+      jobs.add(String.format(Locale.ROOT, JOB, i, "w".repeat(300)));
     }
     node.post(OPERATOR, "/v1/entities/job", "{'commands':[" + String.join(",", jobs) + "]}");
   }

@@ -280,7 +280,7 @@ class ConsoleTest {
   @Test
   void theSearchFormFindsEntitiesByAnIndexAndShowsThemAsText() throws Exception {
     String note =
-        "{'id':'<i>%d','body':{'command':'patch','fields':{'author':'<b>ada','year':%d,'text':'%s'}}}";
+        "{'id':'<i>%s','body':{'command':'patch','fields':{'author':'<b>ada','year':%s,'text':'%s'}}}";
     List<String> notes = new ArrayList<>();
     for (int year = 1900; year < 2005; year++) {
       notes.add(note.formatted(year, year, "w".repeat(300)));

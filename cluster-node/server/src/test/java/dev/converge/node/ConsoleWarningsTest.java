@@ -29,8 +29,8 @@ class ConsoleWarningsTest {
           """
           converge {
             node { name = node-1, data-dir = "%s" }
-            http.port = %d
-            remote.port = %d
+            http.port = %s
+            remote.port = %s
             security.tokens-file = "%s"
             security.jwt { issuer = "%s", audience = converge }
           }

@@ -18,6 +18,7 @@ import dev.converge.pekko.EntityType;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -41,7 +42,9 @@ class DenseDocumentsTest {
 
   private static final String SMALL_PATCH = "{'command':'patch','fields':{'small':true}}";
   private static final List<String> IDS =
-      IntStream.range(0, DOCUMENTS).mapToObj("dense-%02d"::formatted).toList();
+      IntStream.range(0, DOCUMENTS)
+          .mapToObj(i -> String.format(Locale.ROOT, "dense-%02d", i))
+          .toList();
 
   @TempDir static Path folder;
 

@@ -85,7 +85,7 @@ class DeviceWritesTest {
         history.run();
       } catch (AssertionError | RuntimeException e) {
         throw new AssertionError(
-            "Replay with -Dconverge.seed=%d -Dconverge.seeds=1. %s%nSteps:%n%s"
+            "Replay with -Dconverge.seed=%s -Dconverge.seeds=1. %s%nSteps:%n%s"
                 .formatted(seed, e.getMessage(), String.join("\n", history.steps)),
             e);
       }
@@ -234,7 +234,7 @@ class DeviceWritesTest {
   @EnumSource
   void aCommandToAnotherUnloadedTypeHasItsEffect(Language language) throws Exception {
     String add = "{'command':'add','item':'tea','quantity':3}";
-    String set = "{'command':'do','type':'lwwregister','op':'set','value':%d}";
+    String set = "{'command':'do','type':'lwwregister','op':'set','value':%s}";
     // The type, its first command, the command of the device, and a part of the resulting state.
     String[][] table = {
       {"counter", "{'command':'increment'}", "{'command':'increment'}", "'value':2"},

@@ -52,7 +52,7 @@ class ErasedBytesTest {
             .write(
                 1,
                 "note/new",
-                json("{'command':'patch','fields':{'f%d':'%s'}}", i, ERASED.repeat(130)))
+                json("{'command':'patch','fields':{'f%s':'%s'}}", i, ERASED.repeat(130)))
             .expect(200);
       }
       cluster

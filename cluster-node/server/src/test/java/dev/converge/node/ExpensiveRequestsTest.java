@@ -69,7 +69,7 @@ class ExpensiveRequestsTest {
             .settings(ConfigFactory.parseString("converge.memory.budget = 64 MiB"))
             .start();
     for (int i = 0; i < VERSIONS; i++) {
-      write(NOTE, "{'command':'patch','fields':{'n':%d,'text':'%s'}}".formatted(i, text(i)));
+      write(NOTE, "{'command':'patch','fields':{'n':%s,'text':'%s'}}".formatted(i, text(i)));
     }
     write("/v1/entities/note/batched", "{'command':'patch','fields':{'text':'" + text(0) + "'}}");
   }
@@ -125,7 +125,7 @@ class ExpensiveRequestsTest {
   void aBatchOmitsTheStatesThatDoNotFitItsResponseAndRunsEveryCommand() throws Exception {
     List<String> commands =
         IntStream.range(0, 100)
-            .mapToObj("{'id':'batched','body':{'command':'patch','fields':{'n':%d}}}"::formatted)
+            .mapToObj("{'id':'batched','body':{'command':'patch','fields':{'n':%s}}}"::formatted)
             .toList();
     // The commands queue at their entity, so the last one's timeout must cover all of them.
     JsonNode results =

@@ -71,8 +71,8 @@ class FindOverHttpTest {
         """
         converge {
           node { name = node-1, data-dir = "DIR/node-1" }
-          http.port = %d
-          remote.port = %d
+          http.port = %s
+          remote.port = %s
           peers = []
           security.tokens-file = "DIR/tokens"
           documents { order { resolver = last-writer-wins }, scan { resolver = last-writer-wins } }

@@ -41,7 +41,7 @@ class HiddenDataUnderRulesTest {
   private static final String PHOTO = "the bytes of a photo";
   private static final String HASH = HexFormat.of().formatHex(Token.hash(PHOTO));
   private static final String REFERENCE =
-      "'photo':{'$file':'%s','size':%d}".formatted(HASH, PHOTO.getBytes(UTF_8).length);
+      "'photo':{'$file':'%s','size':%s}".formatted(HASH, PHOTO.getBytes(UTF_8).length);
 
   private static final String DELETE = "{'command':'delete'}";
   private static final String BOARDS =

@@ -101,14 +101,14 @@ class IndexHistoriesTest {
 
   private void write(ClockedCluster cluster, int node) {
     String tags =
-        "['t%d','t%d']".formatted(random.nextInt(4), random.nextInt(4)).replace('\'', '"');
+        "['t%s','t%s']".formatted(random.nextInt(4), random.nextInt(4)).replace('\'', '"');
     JsonNode command =
         switch (random.nextInt(8)) {
           case 0 -> json("{'command':'delete'}");
-          case 1, 2 -> json("{'command':'patch','fields':{'rank':%d}}", random.nextInt(9));
+          case 1, 2 -> json("{'command':'patch','fields':{'rank':%s}}", random.nextInt(9));
           case 3, 4 -> json("{'command':'patch','fields':{'tags':%s}}", tags);
           default ->
-              json("{'command':'replace','fields':{'tags':%s,'rank':%d}}", tags, random.nextInt(9));
+              json("{'command':'replace','fields':{'tags':%s,'rank':%s}}", tags, random.nextInt(9));
         };
     int status = cluster.write(node, "note/n" + random.nextInt(24), command).status();
     // A command on a deleted or absent document may be refused.

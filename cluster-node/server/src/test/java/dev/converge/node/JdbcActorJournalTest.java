@@ -37,7 +37,7 @@ class JdbcActorJournalTest {
     int port = FreePorts.row(2, new Random());
     return ConfigLoader.load(
         ConfigFactory.parseString(
-            "converge { node { name = %s, data-dir = \"%s\" }, http.port = %d, remote.port = %d, %s }"
+            "converge { node { name = %s, data-dir = \"%s\" }, http.port = %s, remote.port = %s, %s }"
                 .formatted(name, directory.resolve(name), port, port + 1, more)));
   }
 

@@ -64,7 +64,7 @@ class MemberOverHttpTest {
     String ann = node.member("ann", "lists", "read");
     for (int i = 0; i < 10; i++) {
       String team = i % 2 == 0 ? "lists" : "others";
-      node.put(OPERATOR, "job/list-" + i, "'team':'%s','rank':%d".formatted(team, 9 - i));
+      node.put(OPERATOR, "job/list-" + i, "'team':'%s','rank':%s".formatted(team, 9 - i));
     }
     node.put(OPERATOR, "job/list-4", "'team':'others'");
     node.put(OPERATOR, "job/list-5", "'team':'lists'");
@@ -93,7 +93,7 @@ class MemberOverHttpTest {
       node.put(
           OPERATOR,
           "job/sum-" + i,
-          "'team':'sums','title':'%s','rank':[%d.5,1,1]".formatted(title, i));
+          "'team':'sums','title':'%s','rank':[%s.5,1,1]".formatted(title, i));
     }
     node.post(OPERATOR, JOBS + "/sum-3", "{'command':'delete'}");
     List<String> queries =

@@ -76,7 +76,7 @@ class MetricsOverHttpTest {
 
   private static String answers(String method, String route, int status) {
     return String.format(
-        "%s{method=\"%s\",route=\"%s\",status=\"%d\"}", ANSWERS, method, route, status);
+        "%s{method=\"%s\",route=\"%s\",status=\"%s\"}", ANSWERS, method, route, status);
   }
 
   @Test

@@ -102,9 +102,9 @@ interface OfflineDevice {
     /** Makes the page's clocks skip what the test's clock has skipped. */
     private static final String CLOCKS =
         """
-        window.clocks ??= { wall: Date.now, steady: performance.now.bind(performance), first: %1$d };
-        Date.now = () => clocks.wall() + %1$d;
-        performance.now = () => clocks.steady() + %1$d - clocks.first;
+        window.clocks ??= { wall: Date.now, steady: performance.now.bind(performance), first: %1$s };
+        Date.now = () => clocks.wall() + %1$s;
+        performance.now = () => clocks.steady() + %1$s - clocks.first;
         """;
 
     @FormatMethod

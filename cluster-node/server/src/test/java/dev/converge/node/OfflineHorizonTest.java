@@ -300,10 +300,10 @@ class OfflineHorizonTest {
   }
 
   private static JsonNode add(String item, int quantity) {
-    return json("{'command':'add','item':'%s','quantity':%d}", item, quantity);
+    return json("{'command':'add','item':'%s','quantity':%s}", item, quantity);
   }
 
   private static JsonNode price(int price) {
-    return json("{'command':'patch','fields':{'price':%d}}", price);
+    return json("{'command':'patch','fields':{'price':%s}}", price);
   }
 }

@@ -88,7 +88,7 @@ class OutageGrowthTest {
           0,
           "note/n",
           IntStream.range(from, from + 100)
-              .mapToObj(n -> json("{'command':'patch','fields':{'n':%d}}", n))
+              .mapToObj(n -> json("{'command':'patch','fields':{'n':%s}}", n))
               .toList());
     }
     // An entity writes its snapshot when its node stops; otherwise that depends on real time.
@@ -157,7 +157,7 @@ class OutageGrowthTest {
       operator.eventually(
           () -> {
             assertThat(cluster.read(node, "note/n").body().at("/state/fields"))
-                .isEqualTo(json("{'n':%d}", PERIODS * WRITES - 1));
+                .isEqualTo(json("{'n':%s}", PERIODS * WRITES - 1));
             assertThat(cluster.read(node, "note/quiet").body().at("/state/fields"))
                 .isEqualTo(json("{'n':'newer','tail':true}"));
             assertThat(cluster.read(node, "cart/c").body().at("/state/items/tea").asInt()).isOne();
@@ -237,7 +237,7 @@ class OutageGrowthTest {
     }
 
     System.out.printf(
-        "longest of %d writes during 30 restarts: %d ms%n",
+        "longest of %s writes during 30 restarts: %s ms%n",
         writes.get(), longest.get() / 1_000_000);
     for (int node : cluster.running()) {
       operator.awaitCount(node, "c", writes.get());

@@ -268,7 +268,7 @@ class ParentsOnEveryRouteTest {
     RuledDevice device = device("dans", dan);
     String commands =
         IntStream.range(0, count)
-            .mapToObj("{'id':'l/%d','body':{'command':'patch','fields':{'job':'l/j'}}}"::formatted)
+            .mapToObj("{'id':'l/%s','body':{'command':'patch','fields':{'job':'l/j'}}}"::formatted)
             .collect(Collectors.joining(","));
     node.post(OPERATOR, ENTITIES + "task", "{'commands':[" + commands + "]}");
     assertThat(device.sync()).isEmpty();

@@ -76,10 +76,10 @@ class PublicCertificateTest {
     String settings =
         """
         converge {
-          node { name = node-%d, data-dir = "DIR/data-%1$d" }
-          http.port = %d
-          remote.port = %d
-          peers = [{ name = node-%d, http { host = localhost, port = %d }, remote { host = 127.0.0.1, port = %d } }]
+          node { name = node-%s, data-dir = "DIR/data-%1$s" }
+          http.port = %s
+          remote.port = %s
+          peers = [{ name = node-%s, http { host = localhost, port = %s }, remote { host = 127.0.0.1, port = %s } }]
           security.tls {
             certificate = "DIR/%s.crt", key = "DIR/%7$s.key", authorities = "DIR/ca.crt", reload = 100ms
             http-certificate = "DIR/public.crt", http-key = "DIR/public.key"

@@ -87,7 +87,7 @@ class RegionServicesTest {
     }
 
     Photo attach() {
-      String file = "{'$file':'%s','size':%d}".formatted(key().hash(), size);
+      String file = "{'$file':'%s','size':%s}".formatted(key().hash(), size);
       patch(eu.http(1), "job/" + job, "'team':'photos','photo':" + file);
       return this;
     }
@@ -125,7 +125,7 @@ class RegionServicesTest {
     for (int rank = 0; rank < count; rank++) {
       String id = eu.idIn(rank % PARTITIONS, prefix + (count - rank) + "-");
       String team = rank % 2 == 0 ? "red" : "blue";
-      patch(eu.http(1), "job/" + id, "'team':'%s','rank':%d".formatted(team, rank));
+      patch(eu.http(1), "job/" + id, "'team':'%s','rank':%s".formatted(team, rank));
       ids.add(id);
     }
     return ids;
@@ -192,7 +192,7 @@ class RegionServicesTest {
     List<String> ids = new ArrayList<>();
     for (int i = 0; i < 8; i++) {
       ids.add(eu.idIn(i % PARTITIONS, "add-" + i + "-"));
-      String fields = "'team':'%s','title':'Tëa%s','rank':[0.%d,2,2]";
+      String fields = "'team':'%s','title':'Tëa%s','rank':[0.%s,2,2]";
       patch(
           eu.http(1),
           "job/" + ids.get(i),

@@ -42,8 +42,8 @@ class RegionTrafficTest {
   void the_bytes_between_regions_do_not_grow_with_their_workers() throws Exception {
     try (TestRegion eu = new TestRegion(directory, "eu", PARTITIONS);
         TestRegion us = new TestRegion(directory, "us", PARTITIONS)) {
-      eu.settings("converge.regions.us.contact = [\"127.0.0.1:%d\"]".formatted(proxy(us, 1)));
-      us.settings("converge.regions.eu.contact = [\"127.0.0.1:%d\"]".formatted(proxy(eu, 1)));
+      eu.settings("converge.regions.us.contact = [\"127.0.0.1:%s\"]".formatted(proxy(us, 1)));
+      us.settings("converge.regions.eu.contact = [\"127.0.0.1:%s\"]".formatted(proxy(eu, 1)));
       TestRegion.found(eu, us);
       measure(eu, us); // warms up, which changes the size of batches
       long withOne = measure(eu, us);
@@ -56,7 +56,7 @@ class RegionTrafficTest {
       }
       long withFour = measure(eu, us);
 
-      System.out.printf("bytes between regions: %d with 1 worker, %d with 4%n", withOne, withFour);
+      System.out.printf("bytes between regions: %s with 1 worker, %s with 4%n", withOne, withFour);
       assertThat(withOne).isPositive();
       assertThat(withFour).isLessThan(withOne * 12 / 10);
     }
@@ -87,7 +87,7 @@ class RegionTrafficTest {
     proxies.add(proxy);
     int target = region.remotePort(worker);
     region.settings(
-        "converge.link { port = %d, bind-port = %d }".formatted(proxy.getLocalPort(), target));
+        "converge.link { port = %s, bind-port = %s }".formatted(proxy.getLocalPort(), target));
     inBackground(
         () -> {
           while (!proxy.isClosed()) {

@@ -81,6 +81,6 @@ class ReplacedNodesTest {
   }
 
   private static JsonNode price(int price) {
-    return json("{'command':'patch','fields':{'price':%d}}", price);
+    return json("{'command':'patch','fields':{'price':%s}}", price);
   }
 }

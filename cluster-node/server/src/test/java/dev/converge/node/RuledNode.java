@@ -87,8 +87,8 @@ final class RuledNode implements AutoCloseable {
         """
         converge {
           node { name = ruled, data-dir = "%s" }
-          http.port = %d
-          remote.port = %d
+          http.port = %s
+          remote.port = %s
           files.enabled = on
           security { tokens-file = "%s", jwt { issuer = "%s", audience = converge } }
         }
@@ -250,9 +250,9 @@ final class RuledNode implements AutoCloseable {
         """
         converge {
           node { name = %s, data-dir = "%s" }
-          http.port = %d
-          remote.port = %d
-          peers = [{ name = ruled, http { host = 127.0.0.1, port = %d }, remote { host = 127.0.0.1, port = %d } }]
+          http.port = %s
+          remote.port = %s
+          peers = [{ name = ruled, http { host = 127.0.0.1, port = %s }, remote { host = 127.0.0.1, port = %s } }]
         }
         """
             .formatted(name, folder.resolve(name), httpPort, httpPort + 1, port, port + 1);

@@ -93,14 +93,14 @@ final class SecuredCluster implements AutoCloseable {
 
   private LoadedConfig config(int node, int count, String more) throws Exception {
     String peer =
-        "{ name = node-%d, http { host = 127.0.0.1, port = %d }, remote { host = 127.0.0.1, port = %d } }"
+        "{ name = node-%s, http { host = 127.0.0.1, port = %s }, remote { host = 127.0.0.1, port = %s } }"
             .formatted(1 - node, port + 1 - node, port + 3 - node);
     String text =
         """
         converge {
           node { name = NAME, data-dir = "DIR/NAME" }
-          http.port = %d
-          remote.port = %d
+          http.port = %s
+          remote.port = %s
           peers = [%s]
           link.secret = %sall-the-nodes
           edge { enrollers = [fleet, "jwt:factory"], mqtt.url = "%s" }

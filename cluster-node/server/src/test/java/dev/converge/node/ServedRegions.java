@@ -107,7 +107,7 @@ final class ServedRegions implements AutoCloseable {
     String settings =
         """
         converge {
-          files { enabled = on, quota = %d }
+          files { enabled = on, quota = %s }
           edge.telemetry.hot = 0s
           timers.takeover-delay = 500ms
           entities { plugins = "%s", archive = archive }

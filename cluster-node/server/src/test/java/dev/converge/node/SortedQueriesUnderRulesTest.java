@@ -53,7 +53,7 @@ class SortedQueriesUnderRulesTest {
       node.put(OPERATOR, "job/j0", "'team':'north'");
       node.put(OPERATOR, "job/j1", "'team':'south'");
       for (int i = 0; i < 120; i++) {
-        node.put(OPERATOR, "task/t" + i, "'job':'j%d','due':%d".formatted(i % 2, 200 - i));
+        node.put(OPERATOR, "task/t" + i, "'job':'j%s','due':%s".formatted(i % 2, 200 - i));
       }
       node.get(node.member("ada", "north", "read"), "/v1/entities/task");
     }

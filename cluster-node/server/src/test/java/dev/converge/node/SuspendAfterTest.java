@@ -51,7 +51,7 @@ class SuspendAfterTest {
     cluster.restartEndedNodes();
     deployment =
         shop.deployment(
-            "converge { partitions.count = %d, replicas.suspend-after = 10s }"
+            "converge { partitions.count = %s, replicas.suspend-after = 10s }"
                 .formatted(partitions));
     cluster.start(deployment, 0, 1, 2);
     awaitActive(0, 1, 2);

@@ -34,8 +34,8 @@ class SyncAfterRulesChangeTest {
         """
         converge {
           node { name = ruled, data-dir = "%s" }
-          http.port = %d
-          remote.port = %d
+          http.port = %s
+          remote.port = %s
           security.jwt { issuer = "%s", audience = converge }
           documents.job.resolver = field-merge
         }

@@ -354,7 +354,7 @@ class SyncOverHttpTest {
   void theLastWriteOfARunStandsForTheEarlierOnesBesideAnotherWriter() throws Exception {
     Phone phone = new Phone("phone-q", Filter.of("text", "q1"));
     Phone other = new Phone("phone-r");
-    String splice = "{'command':'splice','index':%d,'delete':0,'text':'%s','author':'%s'}";
+    String splice = "{'command':'splice','index':%s,'delete':0,'text':'%s','author':'%s'}";
     StringBuilder typed = new StringBuilder();
     WriteItem[] last = {};
     for (int batch = 0; batch < 4; batch++) {

@@ -82,7 +82,7 @@ class SyncRoutingTest {
   }
 
   private void card(String team, int id, int lane) throws Exception {
-    put("card", team + "/" + id, "'board':'%s/b','lane':%d".formatted(team, lane));
+    put("card", team + "/" + id, "'board':'%s/b','lane':%s".formatted(team, lane));
   }
 
   private RuledDevice subscribed(String token, Filter filter) throws Exception {

@@ -36,7 +36,7 @@ public final class Wallets {
   /** Returns a {@link Save} in the format of the HTTP API. */
   public static JsonNode save(int amount, int credits, int debitAt) {
     return ClockedCluster.json(
-        "{'command':'save','amount':%d,'credits':%d,'debitAt':%d}", amount, credits, debitAt);
+        "{'command':'save','amount':%s,'credits':%s,'debitAt':%s}", amount, credits, debitAt);
   }
 
   public sealed interface Event {}

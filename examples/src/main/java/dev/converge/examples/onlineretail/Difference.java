@@ -27,6 +27,6 @@ record Difference(String cart, String node, String item, int expected, int actua
   @Override
   public String toString() {
     return String.format(
-        "%s on %s: %s has quantity %d, expected %d", cart, node, item, actual, expected);
+        "%s on %s: %s has quantity %s, expected %s", cart, node, item, actual, expected);
   }
 }

@@ -1,6 +1,7 @@
 package dev.converge.examples.onlineretail;
 
 import java.io.PrintWriter;
+import java.util.Locale;
 
 /**
  * Reports progress as a bar on a terminal, and otherwise as one line every 10 percent. Thread-safe.
@@ -39,9 +40,15 @@ final class ProgressBar {
       int full = (int) (WIDTH * percent / 100);
       String bar = "#".repeat(full) + ".".repeat(WIDTH - full);
       out.printf(
-          "\r%s [%s] %3d %% of %,d%s", title, bar, percent, total, done == total ? "\n" : "");
+          Locale.ROOT,
+          "\r%s [%s] %3d %% of %,d%s",
+          title,
+          bar,
+          percent,
+          total,
+          done == total ? "\n" : "");
     } else {
-      out.printf("%s: %d %% of %,d%n", title, percent, total);
+      out.printf(Locale.ROOT, "%s: %d %% of %,d%n", title, percent, total);
     }
     out.flush();
   }

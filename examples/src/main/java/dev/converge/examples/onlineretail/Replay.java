@@ -6,6 +6,7 @@ import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -53,8 +54,13 @@ final class Replay {
         writes.stream().flatMap(List::stream).mapToLong(write -> write.adds().size()).sum();
     long split = writes.stream().filter(w -> w.size() > 1).count();
     say(
-        "%,d baskets, %,d of them written on two nodes concurrently: %,d commands through %d nodes."
-            .formatted(baskets.size(), split, commands, shop.nodes()));
+        String.format(
+            Locale.ROOT,
+            "%,d baskets, %,d of them written on two nodes concurrently: %,d commands through %d nodes.",
+            baskets.size(),
+            split,
+            commands,
+            shop.nodes()));
 
     long start = System.nanoTime();
     ProgressBar progress = new ProgressBar(out, terminal, "writing", commands);
@@ -90,17 +96,21 @@ final class Replay {
     List<Difference> differences = differences(late, () -> {});
     differences.stream().limit(SHOWN).forEach(difference -> say("  %s".formatted(difference)));
     if (differences.size() > SHOWN) {
-      say("  and %,d more".formatted(differences.size() - SHOWN));
+      say(String.format(Locale.ROOT, "  and %,d more", differences.size() - SHOWN));
     }
     double seconds = writing / 1e9;
-    say("%,d differences".formatted(differences.size()));
+    say(String.format(Locale.ROOT, "%,d differences", differences.size()));
     say(
-        "throughput: %,.0f commands/s (%,d in %.1f s)"
-            .formatted(commands / seconds, commands, seconds));
+        String.format(
+            Locale.ROOT,
+            "throughput: %,.0f commands/s (%,d in %.1f s)",
+            commands / seconds,
+            commands,
+            seconds));
     if (differences.isEmpty()) {
-      say("convergence: %.2f s after the last write".formatted(converging / 1e9));
+      say(String.format(Locale.ROOT, "convergence: %.2f s after the last write", converging / 1e9));
     } else {
-      say("convergence: not reached within %d s after the last write".formatted(timeoutSeconds));
+      say("convergence: not reached within %s s after the last write".formatted(timeoutSeconds));
     }
     return differences.isEmpty();
   }

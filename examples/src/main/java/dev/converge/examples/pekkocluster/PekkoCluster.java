@@ -63,10 +63,10 @@ public final class PekkoCluster implements ExampleMain {
     String settings =
         """
         pekko { actor.provider = cluster, loglevel = ERROR, coordinated-shutdown.exit-jvm = off
-          remote.artery.canonical { hostname = "127.0.0.1", port = %d }
-          cluster.seed-nodes = [ "pekko://shop@127.0.0.1:%d" ] }
-        converge { first-nodes = 3, node { name = node-%d, data-dir = "%s" }
-          http { host = "127.0.0.1", port = %d }, remote { host = "127.0.0.1", port = %d } }
+          remote.artery.canonical { hostname = "127.0.0.1", port = %s }
+          cluster.seed-nodes = [ "pekko://shop@127.0.0.1:%s" ] }
+        converge { first-nodes = 3, node { name = node-%s, data-dir = "%s" }
+          http { host = "127.0.0.1", port = %s }, remote { host = "127.0.0.1", port = %s } }
         """
             .formatted(
                 port + number,

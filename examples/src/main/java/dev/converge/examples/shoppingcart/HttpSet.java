@@ -73,7 +73,7 @@ final class HttpSet implements SharedSet {
             response -> {
               if (response.statusCode() / 100 != 2) {
                 throw new IllegalStateException(
-                    "%s %s: %d %s"
+                    "%s %s: %s %s"
                         .formatted(method, response.uri(), response.statusCode(), response.body()));
               }
             })

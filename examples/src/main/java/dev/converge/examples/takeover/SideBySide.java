@@ -49,9 +49,9 @@ public final class SideBySide implements ExampleMain {
   private static final String SETTINGS =
       """
       pekko { actor.provider = cluster, loglevel = ERROR
-        remote.artery.canonical { hostname = "127.0.0.1", port = %d }
-        cluster { seed-nodes = [ "pekko://shop@127.0.0.1:%d" ], jmx.enabled = off } }
-      converge { first-nodes = 3, node { name = node-%d, data-dir = "%s" }, remote.port = %d }
+        remote.artery.canonical { hostname = "127.0.0.1", port = %s }
+        cluster { seed-nodes = [ "pekko://shop@127.0.0.1:%s" ], jmx.enabled = off } }
+      converge { first-nodes = 3, node { name = node-%s, data-dir = "%s" }, remote.port = %s }
       """;
 
   @Spec private CommandSpec spec = CommandSpec.create();

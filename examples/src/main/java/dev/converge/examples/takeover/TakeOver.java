@@ -99,8 +99,8 @@ public final class TakeOver implements ExampleMain {
         """
         converge {
           node { name = node-1, data-dir = "%s" }
-          http.port = %d
-          remote.port = %d
+          http.port = %s
+          remote.port = %s
         }
         """
             .formatted(folder.resolve("data"), port, port + 1));

@@ -70,7 +70,7 @@ public final class Scripted extends EventSourcedBehavior<Command, Scripted.Done,
     }
     run()
         .record(
-            "%s %d at %d, number %d".formatted(command.action(), command.id(), state, ++handled));
+            "%s %s at %s, number %s".formatted(command.action(), command.id(), state, ++handled));
     EffectBuilder<Done, Integer> effect =
         Effect()
             .persist(Collections.nCopies(command.events(), new Done(command.id())))

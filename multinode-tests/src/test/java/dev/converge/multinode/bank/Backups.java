@@ -67,8 +67,8 @@ final class Backups {
         pekko.fail-mixed-versions = off
         converge {
           node { name = %s, data-dir = "%s", drain-time = 0s }
-          http.port = %d
-          remote.port = %d
+          http.port = %s
+          remote.port = %s
         }
         """
             .formatted(name, folder.resolve(name), port, port + 1);

@@ -112,7 +112,7 @@ class BankTest {
     backups.verifyAll();
     assertThat(auditor.transfers()).isEqualTo(TRANSFERS);
     System.out.printf(
-        "%d transfers, %d retries, %d discarded executions, %d resubmitted, %d pages, %d views, %s%n",
+        "%s transfers, %s retries, %s discarded executions, %s resubmitted, %s pages, %s views, %s%n",
         auditor.transfers(),
         tellers.retries(),
         auditor.duplicates(),

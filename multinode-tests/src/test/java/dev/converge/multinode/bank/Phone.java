@@ -10,6 +10,7 @@ import dev.converge.edge.client.QueueStatistics;
 import dev.converge.edge.client.core.Settings;
 import dev.converge.multinode.suite.JsonHttp;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -119,7 +120,7 @@ final class Phone implements AutoCloseable {
       views.incrementAndGet();
       long surplus = Books.sum(balances) - Books.TOTAL;
       if (surplus != 0 && wrongViews.size() < 20) {
-        wrongViews.add("%+d in %d accounts".formatted(surplus, balances.size()));
+        wrongViews.add(String.format(Locale.ROOT, "%+d in %d accounts", surplus, balances.size()));
       }
     }
   }

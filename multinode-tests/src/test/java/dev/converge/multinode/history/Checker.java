@@ -9,6 +9,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -101,13 +102,14 @@ public final class Checker {
   }
 
   static String where(Operation operation) {
-    return "%s of %s by session %d at %s, %.3f s"
-        .formatted(
-            operation.action(),
-            operation.key(),
-            operation.session(),
-            operation.node(),
-            operation.from() / 1e6);
+    return String.format(
+        Locale.ROOT,
+        "%s of %s by session %d at %s, %.3f s",
+        operation.action(),
+        operation.key(),
+        operation.session(),
+        operation.node(),
+        operation.from() / 1e6);
   }
 
   /** Checks that no answer has a duplicate or an element that was never added. */

@@ -203,7 +203,7 @@ final class AccountLoad {
     }
     List<Operation<Integer, String>> all = histories.stream().flatMap(Queue::stream).toList();
     System.out.printf(
-        "%d operations are linearizable: %d reads, %d refusals, %d unknown, %d side effects%n",
+        "%s operations are linearizable: %s reads, %s refusals, %s unknown, %s side effects%n",
         all.size(),
         all.stream().filter(it -> it.input() == 0).count(),
         refused.size(),

@@ -179,7 +179,7 @@ final class Failovers implements Nemesis.Deck {
         run.anomalies().stream().filter(it -> it.kind() == Anomaly.Kind.LOST).count()
             / regions.workers.size();
     System.out.printf(
-        "%d of %d losses of commits were reported; %d acknowledged writes are missing%n",
+        "%s of %s losses of commits were reported; %s acknowledged writes are missing%n",
         reports.stream().filter(it -> it).count(), losses.size(), missing);
     reports.clear();
     return new NemesisRun.Result(run.seed(), run.file(), run.history(), anomalies);

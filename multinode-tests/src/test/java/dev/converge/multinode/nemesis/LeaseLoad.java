@@ -122,7 +122,7 @@ final class LeaseLoad {
     isStopping = true;
     contenders.forEach(it -> it.orTimeout(AccountLoad.LIMIT.toSeconds(), TimeUnit.SECONDS).join());
     System.out.printf(
-        "%d acquisitions, %d late renewals, %d commands of fenced holders%n",
+        "%s acquisitions, %s late renewals, %s commands of fenced holders%n",
         acquisitions.size(), renewals.size(), fenced.size());
     assertThat(acquisitions).extracting(Grant::token).doesNotHaveDuplicates();
     for (Grant earlier : acquisitions) {

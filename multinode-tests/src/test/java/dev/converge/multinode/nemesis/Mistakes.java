@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
@@ -70,7 +71,7 @@ final class Mistakes {
 
   void make(Kind kind) throws Exception {
     String node = group.names().get(random.nextInt(group.names().size()));
-    System.out.printf("%tT %s at %s%n", System.currentTimeMillis(), kind, node);
+    System.out.printf(Locale.ROOT, "%tT %s at %s%n", System.currentTimeMillis(), kind, node);
     write(group.names());
     switch (kind) {
       case STARTED_ALONE -> startAlone(node);

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.Random;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -158,12 +159,13 @@ final class Outages {
     recorder.add(waited);
     isStalled = !Progress.stalled(recorder.since(from), waited).isEmpty();
     log(
-        "%s %s %.1f s after %s"
-            .formatted(
-                nodes,
-                isStalled ? "are stalled" : "resumed",
-                (recorder.now() - from) / 1e6,
-                cause));
+        String.format(
+            Locale.ROOT,
+            "%s %s %.1f s after %s",
+            nodes,
+            isStalled ? "are stalled" : "resumed",
+            (recorder.now() - from) / 1e6,
+            cause));
     if (isStalled) {
       nodes.forEach(
           node ->
@@ -200,6 +202,10 @@ final class Outages {
   /** Prints the times of both the nodes' log and the history. */
   private void log(String message) {
     System.out.printf(
-        "%tT %7.1f s  %s%n", System.currentTimeMillis(), recorder.now() / 1e6, message);
+        Locale.ROOT,
+        "%tT %7.1f s  %s%n",
+        System.currentTimeMillis(),
+        recorder.now() / 1e6,
+        message);
   }
 }

@@ -53,10 +53,10 @@ final class Regions implements Nemesis.Deck, AutoCloseable {
           test.only.%s.converge {
             database { kind = postgresql, user = %s, password = secret, url = "%s" }
             region { name = %s, shared-dir = "%s" }
-            remote.port = %d
-            actors.port = %d
+            remote.port = %s
+            actors.port = %s
           }
-          converge.regions.%s.contact += "127.0.0.1:%d"
+          converge.regions.%s.contact += "127.0.0.1:%s"
           """
               .formatted(
                   worker,

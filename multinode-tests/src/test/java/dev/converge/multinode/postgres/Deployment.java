@@ -83,11 +83,11 @@ final class Deployment implements AutoCloseable {
   }
 
   private String asRegion() {
-    return "converge.regions.%s.contact = [\"127.0.0.1:%d\"]".formatted(name, linkPort(1));
+    return "converge.regions.%s.contact = [\"127.0.0.1:%s\"]".formatted(name, linkPort(1));
   }
 
   private String asPeer() {
-    return "converge.peers += { name = %s, remote { host = 127.0.0.1, port = %d }, http { host = 127.0.0.1, port = %d } }"
+    return "converge.peers += { name = %s, remote { host = 127.0.0.1, port = %s }, http { host = 127.0.0.1, port = %s } }"
         .formatted(name, linkPort(1), firstPort);
   }
 
@@ -116,7 +116,7 @@ final class Deployment implements AutoCloseable {
     String urls = databases.stream().map(ConfigUtil::quoteString).collect(Collectors.joining(", "));
     String storage =
         isRegion
-            ? "region { name = %s, databases = [%s], shared-dir = %s }, actors.port = %d"
+            ? "region { name = %s, databases = [%s], shared-dir = %s }, actors.port = %s"
                 .formatted(name, urls, quoted(shared), linkPort(worker) + MOST)
             : "database.url = " + urls;
     // This JVM has the test kit of another release of Pekko.
@@ -124,10 +124,10 @@ final class Deployment implements AutoCloseable {
         """
         converge {
           node { name = %s, data-dir = %s, drain-time = 0s }
-          http.port = %d
-          remote.port = %d
+          http.port = %s
+          remote.port = %s
           database { kind = postgresql, user = %s, password = %s }
-          partitions.count = %d
+          partitions.count = %s
           %s
         }
         converge-test.interval-factor = 4

@@ -8,6 +8,7 @@ import dev.converge.node.RestartingNode;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
@@ -159,7 +160,8 @@ class LostServerTest {
         () -> {
           write(to, "third");
           double seconds = (System.nanoTime() - promoted) / 1e9;
-          System.out.printf("The %s accepts writes %.1f s after the promotion%n", name, seconds);
+          System.out.printf(
+              Locale.ROOT, "The %s accepts writes %.1f s after the promotion%n", name, seconds);
         },
         task -> new Thread(task).start());
   }

@@ -31,10 +31,10 @@ final class PgBouncer implements AutoCloseable {
                 .replace("/etc/pgbouncer/userlist.txt", users.toString())
             + """
         listen_addr = 127.0.0.1
-        listen_port = %d
+        listen_port = %s
         unix_socket_dir =
         pool_mode = %s
-        default_pool_size = %d
+        default_pool_size = %s
         ; Consecutive transactions get different sessions, which exposes any state in them.
         server_round_robin = 1
         """

@@ -278,7 +278,7 @@ public final class Postgres implements AutoCloseable {
   }
 
   private List<String> query(String database, String sql) {
-    String url = "jdbc:postgresql://127.0.0.1:%d/%s?sslmode=disable&socketTimeout=90";
+    String url = "jdbc:postgresql://127.0.0.1:%s/%s?sslmode=disable&socketTimeout=90";
     try (Connection connection =
             DriverManager.getConnection(url.formatted(port, database), "postgres", "");
         Statement statement = connection.createStatement()) {

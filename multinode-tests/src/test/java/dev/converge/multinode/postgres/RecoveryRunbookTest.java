@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.UUID;
 import java.util.stream.Stream;
@@ -135,7 +136,8 @@ class RecoveryRunbookTest {
   }
 
   private static void print(String what, long since) {
-    System.out.printf("Writes resumed %.1f s after %s%n", (System.nanoTime() - since) / 1e9, what);
+    System.out.printf(
+        Locale.ROOT, "Writes resumed %.1f s after %s%n", (System.nanoTime() - since) / 1e9, what);
   }
 
   @Test

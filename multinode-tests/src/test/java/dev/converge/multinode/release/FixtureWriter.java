@@ -165,7 +165,7 @@ final class FixtureWriter {
         """
         converge.entities { idle-time = 1s, plugins = "%s" }
         converge.http.origins = ["%s"]
-        converge.partitions.count = %d
+        converge.partitions.count = %s
         %s
         """
             .formatted(members.plugins(), BrowserRelease.ORIGIN, isPartitioned ? 4 : 1, features);

@@ -161,7 +161,7 @@ final class FourthFeatures {
   /** Only the first of the two pieces names the chunk that they replace. */
   private JsonNode addPiece(int piece) {
     String add =
-        "{'command':'add','id':'new','bytes':'AQ==','piece':%d,'pieces':2,'replaces':[%s]}"
+        "{'command':'add','id':'new','bytes':'AQ==','piece':%s,'pieces':2,'replaces':[%s]}"
             .formatted(piece, piece == 0 ? "'old'" : "");
     return node.postText(path("ydoc", key + "page"), add.replace('\'', '"'))
         .expectSuccess()

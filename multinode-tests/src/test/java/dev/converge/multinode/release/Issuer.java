@@ -45,7 +45,7 @@ final class Issuer implements AutoCloseable {
   String settings() {
     return """
         converge.security.jwt {
-          issuer = "%s", audience = converge, jwks = "http://127.0.0.1:%d/keys"
+          issuer = "%s", audience = converge, jwks = "http://127.0.0.1:%s/keys"
           roles = roles, unrestricted = [operate]
         }
         """

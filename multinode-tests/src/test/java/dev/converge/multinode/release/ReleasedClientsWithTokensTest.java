@@ -48,8 +48,8 @@ class ReleasedClientsWithTokensTest {
         """
         converge {
           node { name = node-1, data-dir = "%s/node" }
-          http { port = %d, origins = ["%s"] }
-          remote.port = %d
+          http { port = %s, origins = ["%s"] }
+          remote.port = %s
           documents.profile.resolver = field-merge
           security.tokens-file = "%1$s/tokens"
         }

@@ -125,7 +125,7 @@ final class Workers implements AutoCloseable {
           region { name = %s, shared-dir = "%s" }
           database { kind = postgresql, user = postgres, url = "%s" }
           entities.plugins = "%s"
-          http.port = %d, remote.port = %d, actors.port = %d
+          http.port = %s, remote.port = %s, actors.port = %s
         }
         """
             .formatted(

@@ -72,8 +72,8 @@ class ClientUnderFaultsTest extends Scenario {
       }
       load.join();
       System.out.printf(
-          "seed %d: %d calls, %d succeeded, %d unknown, %d failed otherwise; longest silence"
-              + " %d ms and %d ms%n",
+          "seed %s: %s calls, %s succeeded, %s unknown, %s failed otherwise; longest silence"
+              + " %s ms and %s ms%n",
           SEED,
           load.calls.get(),
           load.succeeded.get(),

@@ -15,6 +15,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -301,6 +302,7 @@ public final class ConvergenceReport {
     List<Long> sorted = new ArrayList<>(nanos);
     Collections.sort(sorted);
     System.out.printf(
+        Locale.ROOT,
         "| %s (%d) | %.1f | %.1f | %.1f |%n",
         what,
         sorted.size(),

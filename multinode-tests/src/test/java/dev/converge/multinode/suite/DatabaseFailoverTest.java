@@ -105,8 +105,8 @@ class DatabaseFailoverTest {
   /** What a standby would show that had not got the last commits: each of one row here. */
   private static void loseCommits(String schema) throws SQLException {
     run(
-        ("SET search_path = %s; UPDATE log_head SET commits = commits - %d, next_position ="
-                + " next_position - %2$d, next_lsn = next_lsn - %2$d; DELETE FROM event_log WHERE"
+        ("SET search_path = %s; UPDATE log_head SET commits = commits - %s, next_position ="
+                + " next_position - %2$s, next_lsn = next_lsn - %2$s; DELETE FROM event_log WHERE"
                 + " position >= (SELECT next_position FROM log_head)")
             .formatted(schema, LOST));
   }

@@ -47,7 +47,7 @@ final class DistantCluster implements AutoCloseable {
             .getValue("converge.replicas")
             .render(ConfigRenderOptions.concise());
     String settings =
-        "replicas %s, partitions.count = %d, documents.order {}, files.enabled = on"
+        "replicas %s, partitions.count = %s, documents.order {}, files.enabled = on"
             + ", entities.ask-timeout = 60s";
     this.folder = folder;
     this.nodes = new NamespacedNodes(folder, ALL.size(), settings.formatted(replicas, partitions));

@@ -77,7 +77,7 @@ class DroppedPacketsTest {
   private void write(int node, String key) throws IOException {
     if (!isWritten(node, key)) {
       throw new AssertionError(
-          "node-%d did not accept %s: %s%nIts log:%n%s"
+          "node-%s did not accept %s: %s%nIts log:%n%s"
               .formatted(node, key, lastFailure, nodes.log(node)));
     }
   }
@@ -142,7 +142,7 @@ class DroppedPacketsTest {
         RESUMES,
         () -> isEverywhere(cut + "last-here") && isEverywhere(cut + "last-there"));
     System.out.printf(
-        "all is everywhere %d ms after a cut of %d s%n",
+        "all is everywhere %s ms after a cut of %s s%n",
         (System.nanoTime() - healed) / 1_000_000, CUT.toSeconds());
   }
 }

@@ -69,8 +69,8 @@ class HttpFuzzTest {
     assertThat(String.join("\n", cluster.node(1).output(100_000)))
         .doesNotContain("OutOfMemoryError", "unexpected error while handling a request");
     System.out.printf(
-        "%d requests in %d s; answers by status (0: the connection was closed): %s; heap after a"
-            + " fifth %d KiB, after all %d KiB%n",
+        "%s requests in %s s; answers by status (0: the connection was closed): %s; heap after a"
+            + " fifth %s KiB, after all %s KiB%n",
         count, (System.nanoTime() - start) / 1_000_000_000, statuses, before, after);
     assertThat(statuses).containsKeys(200, 400, 404, 405);
     assertThat(after).as("KiB of heap in use").isLessThan(before * 5 / 4 + 16_384);
@@ -78,7 +78,7 @@ class HttpFuzzTest {
 
   private static void attachFile(Http node) {
     String reference =
-        "{'command':'patch','fields':{'photo':{'$file':'%s','size':%d}}}"
+        "{'command':'patch','fields':{'photo':{'$file':'%s','size':%s}}}"
             .formatted(FuzzedRequests.FILE_HASH, FuzzedRequests.FILE.length());
     for (String entity : List.of(FuzzedRequests.WITH_FILE, FuzzedRequests.WITHOUT_FILE)) {
       assertThat(node.post(entity, reference).status()).isEqualTo(200);
@@ -119,7 +119,7 @@ class HttpFuzzTest {
     statuses.merge(status, 1, Integer::sum);
     if (status == 500 || !cluster.node(1).isRunning()) {
       throw new AssertionError(
-          "answered with %d, request %d of row %d, seed %d: %s"
+          "answered with %s, request %s of row %s, seed %s: %s"
               .formatted(
                   status,
                   i,

@@ -71,7 +71,7 @@ final class NamespacedNodes implements AutoCloseable {
             .mapToObj(i -> "{ name = node-" + i + ", " + endpoints(i) + " }")
             .collect(joining(", "));
     return String.format(
-        "converge { node { name = node-%d, data-dir = \"%s\" }, %s, peers = [ %s ]%n%s }%n"
+        "converge { node { name = node-%s, data-dir = \"%s\" }, %s, peers = [ %s ]%n%s }%n"
             + "pekko.fail-mixed-versions = off%n",
         node, data, endpoints(node), peers, settings);
   }

@@ -81,7 +81,7 @@ class NarrowLinkTest {
 
     @Override
     public String toString() {
-      return "p%d-%s-%dk-%s"
+      return "p%s-%s-%sk-%s"
           .formatted(partitions, work, kilobits, direction)
           .toLowerCase(Locale.ROOT);
     }

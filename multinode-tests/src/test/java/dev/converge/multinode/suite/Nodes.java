@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -23,7 +24,7 @@ final class Nodes {
   }
 
   private void note(double seconds, String what) {
-    timings.add(String.format("%6.2f s  %s", seconds, what));
+    timings.add(String.format(Locale.ROOT, "%6.2f s  %s", seconds, what));
   }
 
   long increment(int node, String key, long by) {

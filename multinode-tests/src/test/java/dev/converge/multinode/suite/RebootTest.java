@@ -12,6 +12,7 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.Locale;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -73,7 +74,8 @@ class RebootTest extends Scenario {
     nodes.await("node-2 is ready", () -> rebooted.http().get("/health/ready").status() == 200);
     countAtMajority(2, 10_000);
     data(2, "k?write=majority", Map.of("type", "gcounter", "op", "increment"));
-    System.out.printf("node-2 writes %.1f s after its start%n", (System.nanoTime() - start) / 1e9);
+    System.out.printf(
+        Locale.ROOT, "node-2 writes %.1f s after its start%n", (System.nanoTime() - start) / 1e9);
     nodes.awaitCounted("while node-3 is down", "c", 10_011, 1, 2);
 
     cluster.node(3).start();

@@ -31,7 +31,7 @@ public final class WorkerTestNode implements TestNode {
         """
         converge {
           node { name = %s, data-dir = "%s", drain-time = 0s }
-          http.port = %d
+          http.port = %s
           documents {
             note { resolver = last-writer-wins }
             profile { resolver = field-merge, on-delete-update = update-wins }

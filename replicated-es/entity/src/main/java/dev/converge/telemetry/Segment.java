@@ -14,6 +14,7 @@ import java.math.BigInteger;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
+import java.util.Locale;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
@@ -76,7 +77,7 @@ public final class Segment {
 
   /** Returns the SHA-256 of the bytes, in hexadecimal. */
   public String sha256() {
-    return String.format("%064x", new BigInteger(1, Sha256.of(bytes)));
+    return String.format(Locale.ROOT, "%064x", new BigInteger(1, Sha256.of(bytes)));
   }
 
   /** Returns the command that appends this segment to a {@link TelemetryType} entity. */

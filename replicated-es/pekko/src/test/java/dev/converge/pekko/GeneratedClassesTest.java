@@ -144,25 +144,25 @@ class GeneratedClassesTest {
     }
 
     String source() {
-      String parameters = each("%s f%d", ", ") + ", String trace";
+      String parameters = each("%s f%s", ", ") + ", String trace";
       if (style.equals("record")) {
         return "public record %s(%s) {}".formatted(name, parameters);
       }
       StringBuilder body = new StringBuilder();
       for (int i = 0; i < slots.size(); i++) {
         Slot slot = slots.get(i);
-        String getter = "private %1$s f%2$d; public %1$s getF%2$d() { return f%2$d; } ";
-        String field = slot.modifier.equals("getter") ? getter : slot.modifier + " %s f%d; ";
+        String getter = "private %1$s f%2$s; public %1$s getF%2$s() { return f%2$s; } ";
+        String field = slot.modifier.equals("getter") ? getter : slot.modifier + " %s f%s; ";
         body.append(field.formatted(slot.declaration(), i));
       }
       if (style.equals("bean")) {
-        String assigned = each("f%2$d = (%1$s) all[%2$d];", " ");
+        String assigned = each("f%2$s = (%1$s) all[%2$s];", " ");
         body.append(
             "public %1$s() { Object[] all = INITIAL.get(\"%1$s\").get(); %2$s }"
                 .formatted(name, assigned));
       }
       return "public static class %s { public String trace = \"\"; %s public %1$s(%s) { %s this.trace = trace; } }"
-          .formatted(name, body, parameters, each("this.f%2$d = f%2$d;", " "));
+          .formatted(name, body, parameters, each("this.f%2$s = f%2$s;", " "));
     }
 
     Object[] first() {
@@ -373,7 +373,7 @@ class GeneratedClassesTest {
     for (int i = 0; i < classes.size(); i++) {
       Generated it = classes.get(i);
       String name =
-          "-Dconverge.seed=%d, %s %s of %s"
+          "-Dconverge.seed=%s, %s %s of %s"
               .formatted(
                   SEED,
                   it.isEvent ? "event" : "state",

@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -95,7 +96,7 @@ class OrdinaryClassesTest {
 
   /** The number makes an event show in the state if it is applied twice or out of order. */
   private static String numbered(List<String> before, List<String> event) {
-    return "%02d %s".formatted(before.size(), event);
+    return String.format(Locale.ROOT, "%02d %s", before.size(), event);
   }
 
   @TestFactory

@@ -211,7 +211,7 @@ record EntityRules(RuleBook book, String type, String id, Function<String, Conte
     Chain chain = chain(next);
     return chain.isWhole() && chain.links().size() <= MAX_ANCESTORS + 1
         ? null
-        : "the entity would be its own ancestor, or have more than %d".formatted(MAX_ANCESTORS);
+        : "the entity would be its own ancestor, or have more than %s".formatted(MAX_ANCESTORS);
   }
 
   /** Names the rule that refused, if the user may know that the entity exists. */

@@ -98,7 +98,7 @@ final class RuleCompiler {
       return "is not a valid CEL expression: " + result.getErrorString();
     }
     CelIssue first = result.getErrors().get(0);
-    return "is not a valid CEL expression at %d:%d: %s; its variables are %s"
+    return "is not a valid CEL expression at %s:%s: %s; its variables are %s"
         .formatted(
             first.getSourceLocation().getLine(),
             first.getSourceLocation().getColumn() + 1,

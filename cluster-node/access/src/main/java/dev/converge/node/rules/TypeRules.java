@@ -143,7 +143,7 @@ final class TypeRules {
         failures.report(kind, id, e);
         throw new AccessDeniedException(
             ("the rule %s of '%s' would fail after this write; give the fields that it uses values of the right type, and"
-                    + " name at most %d groups")
+                    + " name at most %s groups")
                 .formatted(kind.key(), type, MAX_GROUPS));
       }
     }

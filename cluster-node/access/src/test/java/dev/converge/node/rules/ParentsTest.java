@@ -238,7 +238,7 @@ class ParentsTest {
   void foldersInheritAtAnyDepthButNotInACycle() {
     kit.given("folder", "f0", json("{'owner':'ann'}"));
     for (int i = 1; i <= 66; i++) {
-      String folder = json("{'up':'f%d','owner':'bob'}".formatted(i - 1));
+      String folder = json("{'up':'f%s','owner':'bob'}".formatted(i - 1));
       assertThat(ann.mayWrite("folder", "f" + i, folder)).isEqualTo(i <= 64);
       kit.given("folder", "f" + i, folder);
       assertThat(ann.mayRead("folder", "f" + i)).isTrue();

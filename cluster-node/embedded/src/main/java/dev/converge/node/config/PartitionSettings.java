@@ -68,7 +68,7 @@ public final class PartitionSettings {
     }
     if (node.database().kind() == DatabaseConfig.Kind.H2) {
       return Optional.of(
-          "must be 1 with converge.database.kind = h2, not %d; use sqlite or postgresql"
+          "must be 1 with converge.database.kind = h2, not %s; use sqlite or postgresql"
               .formatted(layout.count()));
     }
     PartitionId last = layout.id(layout.count() - 1);
@@ -78,7 +78,7 @@ public final class PartitionSettings {
         .findFirst()
         .map(
             replica ->
-                "is %d, so the replica name %s would exceed 64 characters; shorten the node's name"
+                "is %s, so the replica name %s would exceed 64 characters; shorten the node's name"
                     .formatted(layout.count(), replica));
   }
 }

@@ -20,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -90,8 +91,10 @@ public record Utf8Files(@Nullable ConfigIncluder parser, List<Problem> faults)
     if (StandardCharsets.UTF_8.newDecoder().decode(in, text, true).isError()) {
       long line = 1 + text.flip().chars().filter(c -> c == '\n').count();
       String what =
-          "contains the byte 0x%02X, which is not UTF-8; save the file as UTF-8"
-              .formatted(bytes[in.position()]);
+          String.format(
+              Locale.ROOT,
+              "contains the byte 0x%02X, which is not UTF-8; save the file as UTF-8",
+              bytes[in.position()]);
       faults.add(new Problem("a comment", file + ":" + line, what));
     }
     String decoded = new String(bytes, StandardCharsets.UTF_8);

@@ -35,7 +35,7 @@ final class WebhookSecrets {
       byte[] secret = decoded(line.startsWith(PREFIX) ? line.substring(PREFIX.length()) : line);
       if (secret.length < MIN_BYTES) {
         throw new IOException(
-            "names %s, in which each line must be a secret of at least %d bytes in Base64; %s"
+            "names %s, in which each line must be a secret of at least %s bytes in Base64; %s"
                 .formatted(file, MIN_BYTES, REMEDY));
       }
       secrets.add(new SecretKeySpec(secret, "HmacSHA256"));

@@ -44,7 +44,7 @@ public final class StoreMemory {
       return;
     }
     String detail =
-        ("the store takes about %d of %d MiB of heap; delete unused keys, or start the node with a"
+        ("the store takes about %s of %s MiB of heap; delete unused keys, or start the node with a"
                 + " larger heap (-Xmx), before writes are rejected")
             .formatted(bytes >> 20, heap >> 20);
     if (warning.isEmpty()) {

@@ -11,7 +11,7 @@ public final class IndexBuildingException extends EntityUnavailableException {
   /** Creates the exception for a build that has read {@code scanned} entities. */
   public IndexBuildingException(String type, String index, long scanned) {
     super(
-        ("index '%s' of entity type '%s' is being built, and has read %d entities so far; retry,"
+        ("index '%s' of entity type '%s' is being built, and has read %s entities so far; retry,"
                 + " or use another node")
             .formatted(index, type, scanned),
         null);

@@ -227,7 +227,7 @@ public final class IndexQuery {
     }
     if (needed > paths.size()) {
       throw new IllegalArgumentException(
-          ("the query needs %d columns, one for each equal value and one for a range, but index"
+          ("the query needs %s columns, one for each equal value and one for a range, but index"
                   + " '%s' has only %s")
               .formatted(needed, index, paths));
     }

@@ -77,7 +77,7 @@ final class IndexServer {
     }
     throw new EntityUnavailableException(
         ("index '%s' of entity type '%s' is missing or has other columns at the host of partition"
-                + " %d; give all workers the same converge.indexes")
+                + " %s; give all workers the same converge.indexes")
             .formatted(query.index(), target.type(), partition),
         null);
   }

@@ -54,7 +54,7 @@ record TextQuery(Match match, List<Words.Group> groups, List<List<Phrase>> terms
     if (groups == null
         || groups.stream().mapToInt(it -> it.isRun() ? 1 : it.words().size()).sum() > MAX_WORDS) {
       throw new IllegalArgumentException(
-          "a search is limited to %d words and %d characters; shorten it"
+          "a search is limited to %s words and %s characters; shorten it"
               .formatted(MAX_WORDS, MAX_CHARS));
     }
     return of(groups, match);

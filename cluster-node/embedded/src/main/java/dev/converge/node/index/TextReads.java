@@ -60,7 +60,7 @@ record TextReads(int index, int columns, TextQuery query, List<String> prefixes,
       return 0;
     }
     boolean needsIds = !prefixes.contains("");
-    String sql = needsIds ? matches("id") : "SELECT 1 FROM text_%d(?)".formatted(index);
+    String sql = needsIds ? matches("id") : "SELECT 1 FROM text_%s(?)".formatted(index);
     try (PreparedStatement select = connection.prepareStatement(sql)) {
       select.setString(1, query.upTo(columns - 1));
       long count = 0;
@@ -133,7 +133,7 @@ record TextReads(int index, int columns, TextQuery query, List<String> prefixes,
   }
 
   private String matches(String selected) {
-    return "SELECT place, %s FROM text_%d(?) AS hit CROSS JOIN words_%d AS entity ON place = hit.rowid"
+    return "SELECT place, %s FROM text_%s(?) AS hit CROSS JOIN words_%s AS entity ON place = hit.rowid"
         .formatted(selected, index, index);
   }
 

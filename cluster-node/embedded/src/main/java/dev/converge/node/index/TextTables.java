@@ -124,7 +124,7 @@ final class TextTables {
   /** FTS5 keeps tiny segments on one level, so a merge would not rid them of their markers. */
   private boolean refillIfSmall() throws SQLException {
     if (number(
-            "SELECT count(*) FROM (SELECT id FROM %s_data LIMIT %d)".formatted(text, SMALL_PAGES))
+            "SELECT count(*) FROM (SELECT id FROM %s_data LIMIT %s)".formatted(text, SMALL_PAGES))
         == SMALL_PAGES) {
       return false;
     }
@@ -156,7 +156,7 @@ final class TextTables {
   }
 
   private void command(String name, int value) throws SQLException {
-    execute("INSERT INTO %s (%s, rank) VALUES ('%s', %d)".formatted(text, text, name, value));
+    execute("INSERT INTO %s (%s, rank) VALUES ('%s', %s)".formatted(text, text, name, value));
   }
 
   private void execute(String sql) throws SQLException {

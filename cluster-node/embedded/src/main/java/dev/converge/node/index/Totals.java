@@ -102,7 +102,7 @@ final class Totals {
     }
     if (groupBy < 0 || groupBy > columns) {
       throw new IllegalArgumentException(
-          "index '%s' can be grouped by 0 to %d leading columns, not by %d"
+          "index '%s' can be grouped by 0 to %s leading columns, not by %s"
               .formatted(index.name(), columns, groupBy));
     }
   }

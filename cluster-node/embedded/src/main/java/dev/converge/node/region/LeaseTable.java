@@ -47,7 +47,7 @@ public final class LeaseTable {
   public static void createTable(Connection connection, String definition) throws SQLException {
     try (Statement statement = connection.createStatement()) {
       statement.execute(
-          "DO $$ BEGIN PERFORM pg_advisory_xact_lock(%d); CREATE TABLE IF NOT EXISTS %s; END $$"
+          "DO $$ BEGIN PERFORM pg_advisory_xact_lock(%s); CREATE TABLE IF NOT EXISTS %s; END $$"
               .formatted(SETUP_LOCK, definition));
     }
   }

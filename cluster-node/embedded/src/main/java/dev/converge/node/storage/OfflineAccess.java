@@ -57,7 +57,7 @@ final class OfflineAccess implements AutoCloseable {
           Sql.transaction(server, (connection, schema) -> LeaseTable.holder(connection, lease));
       if (holder.isPresent()) {
         throw new StartupException(
-            "The region is in use: %s holds the lease of partition %d. %s Nothing was changed."
+            "The region is in use: %s holds the lease of partition %s. %s Nothing was changed."
                 .formatted(
                     holder.get(),
                     number,

@@ -111,7 +111,7 @@ public final class PartitionMove {
         return Optional.of(move.aside());
       } catch (SQLException e) {
         throw new JournalException(
-            ("the move of partition %d is unfinished: %s. The partition may be unavailable until"
+            ("the move of partition %s is unfinished: %s. The partition may be unavailable until"
                     + " you repeat the command, or cancel the move with --cancel")
                 .formatted(number, e.getMessage()),
             e);

@@ -103,7 +103,7 @@ public final class Readdressing {
                           && ServerProbes.holds(connection, move.get().aside(), region, id)));
       if (!isThere) {
         throw refused(
-            ("%s does not have partition %d of the region %s; pass the copy of the old server, or"
+            ("%s does not have partition %s of the region %s; pass the copy of the old server, or"
                     + " use partition move to fill an empty one")
                 .formatted(shown, number, region));
       }

@@ -47,7 +47,7 @@ record ServerRules(
     if (!facts.isPooled() && limit.free() < needed) {
       findings.add(
           warning(
-              "%s is %d, which leaves %d connections free, but each %s opens up to %d; raise it",
+              "%s is %s, which leaves %s connections free, but each %s opens up to %s; raise it",
               limit.name(), limit.value(), limit.free(), isWorker ? "worker" : "node", needed));
     }
     return findings;

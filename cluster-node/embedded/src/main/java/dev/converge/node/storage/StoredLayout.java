@@ -114,9 +114,9 @@ public final class StoredLayout {
     int found = isCount ? stored.count() : stored.keySegments();
     return new StartupException(
         config.name()
-            + " cannot start: converge.partitions.%s is %d, but".formatted(key, wanted)
-            + " the data in %s was written with %d.".formatted(NodeStorage.shown(config), found)
-            + " Existing data cannot be repartitioned: set it to %d, or use".formatted(found)
+            + " cannot start: converge.partitions.%s is %s, but".formatted(key, wanted)
+            + " the data in %s was written with %s.".formatted(NodeStorage.shown(config), found)
+            + " Existing data cannot be repartitioned: set it to %s, or use".formatted(found)
             + " an empty directory or database. Nothing was changed."
             + (isCount && wanted > found
                 ? " To split the data, see converge restore-from --partitions."

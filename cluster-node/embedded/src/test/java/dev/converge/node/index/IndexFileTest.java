@@ -331,7 +331,7 @@ class IndexFileTest {
       assertThat(value(file, "SELECT format || ' ' || replica FROM progress")).isEqualTo("1 a~1");
       assertThat(value(file, "SELECT id FROM definition"))
           .isEqualTo(
-              "%s|single revision %d state %s [\"a\"] keys 3"
+              "%s|single revision %s state %s [\"a\"] keys 3"
                   .formatted(TYPE.name(), TYPE.revision(), StoredStates.stateFingerprint(TYPE)));
       assertThat(value(file, "SELECT hex(sort_key) || id FROM entry")).isEqualTo("0000000103x");
       assertThat(value(file, "SELECT hex(key_list) || CAST(state AS TEXT) FROM entity"))

@@ -18,6 +18,7 @@ import dev.converge.pekko.entity.StateReader.Reading;
 import dev.converge.pekko.journal.JournalGroup;
 import dev.converge.pekko.partition.PartitionLayout;
 import java.io.IOException;
+import java.io.InputStream;
 import java.math.BigDecimal;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,12 +29,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -100,6 +103,27 @@ class TextIndexTest {
 
   private List<String> find(String text, Match match) throws SQLException {
     return find(text, match, 1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"ar-EG", "tr-TR"})
+  void anIndexIsCreatedAndSearchedInAnyLocale(String tag) throws SQLException, IOException {
+    file.close();
+    // What the former code left in ar-EG: a file with another index, to which it could not add
+    // this.
+    try (InputStream former =
+        new GZIPInputStream(getClass().getResourceAsStream("indexes-ar-EG.db.gz"))) {
+      Files.write(folder.resolve("indexes.db"), former.readAllBytes());
+    }
+    Locale before = Locale.getDefault();
+    Locale.setDefault(Locale.forLanguageTag(tag));
+    try {
+      open();
+      put("1", "TITLE 42", "");
+      assertThat(find("title 42", Match.WORDS)).containsExactly("1");
+    } finally {
+      Locale.setDefault(before);
+    }
   }
 
   private List<String> values(String sql) throws SQLException {

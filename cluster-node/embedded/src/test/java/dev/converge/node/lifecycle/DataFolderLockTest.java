@@ -22,7 +22,7 @@ class DataFolderLockTest {
     assertThatThrownBy(() -> DataFolderLock.acquire(data))
         .isInstanceOf(StartupException.class)
         .hasMessage(
-            "The data directory %s is in use by process %d. Stop that process, or use another directory.",
+            "The data directory %s is in use by process %s. Stop that process, or use another directory.",
             data, ProcessHandle.current().pid());
 
     first.close();

@@ -81,7 +81,7 @@ final class EntityEvents implements Pager<EventEnvelope> {
   private List<EventEnvelope> envelopes(HistoryPage<?> page, CompletionStage<Void> moved) {
     if (page.from() > position && !skipsCompacted) {
       throw new FeedGoneException(
-          "compaction has removed the events of %s up to sequence number %d (converge.entities.retention); begin after it, or set skip-compacted = on"
+          "compaction has removed the events of %s up to sequence number %s (converge.entities.retention); begin after it, or set skip-compacted = on"
               .formatted(persistenceId, page.from()));
     }
     position = Math.max(position, page.from());

@@ -89,7 +89,7 @@ final class Queries {
       String type, int minSlice, int maxSlice, Offset offset, boolean isLive) {
     if (minSlice < 0 || minSlice > maxSlice || maxSlice >= persistence.numberOfSlices()) {
       throw new IllegalArgumentException(
-          "the slices must be a range within 0 to %d, but were %d to %d"
+          "the slices must be a range within 0 to %s, but were %s to %s"
               .formatted(persistence.numberOfSlices() - 1, minSlice, maxSlice));
     }
     return fromFeed(
@@ -167,7 +167,7 @@ final class Queries {
                   found.orElseThrow(
                       () ->
                           new NoSuchElementException(
-                              "%s has no final event with an effect at sequence number %d"
+                              "%s has no final event with an effect at sequence number %s"
                                   .formatted(persistenceId, sequence)));
               return EventEnvelope.create(
                   Offset.sequence(sequence),

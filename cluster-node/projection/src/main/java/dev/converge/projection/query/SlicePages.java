@@ -202,7 +202,7 @@ record SlicePages<E>(
   public String toString() {
     return tag != null
         ? "the tag '" + tag + "'"
-        : "slices %d to %d of entity type '%s'"
+        : "slices %s to %s of entity type '%s'"
             .formatted(minSlice, maxSlice, String.join(", ", types.keySet()));
   }
 }

@@ -68,7 +68,7 @@ final class DeviceShell {
     int unsent = queue.pending() + queue.sending();
     if (isPlugged && unsent > 0) {
       throw new CommandFailedException(
-          "%d writes did not reach the cluster (%s). They remain in the data directory; run the command again to send them."
+          "%s writes did not reach the cluster (%s). They remain in the data directory; run the command again to send them."
               .formatted(unsent, outcome.get(0)));
     }
     int failed = failedLines + Math.max(0, queue.failed() - refusedBefore);
@@ -212,7 +212,7 @@ final class DeviceShell {
     try {
       News.Synced came = device.sync().get(SYNC_SECONDS, TimeUnit.SECONDS);
       return came.error() == null
-          ? "synced: %d up, %d down, %d conflicts, %d rejected"
+          ? "synced: %s up, %s down, %s conflicts, %s rejected"
               .formatted(came.uploaded(), came.downloaded(), came.conflicts(), came.refused())
           : "sync failed: " + came.error() + afterFailure;
     } catch (ExecutionException | TimeoutException | IllegalStateException e) {

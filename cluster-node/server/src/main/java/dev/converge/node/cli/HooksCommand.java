@@ -143,7 +143,7 @@ final class HooksCommand implements Callable<Integer> {
     }
     long total = body.path("total").asLong();
     out.printf(
-        "%s failing entities: %d, waiting events: %d%n",
+        "%s failing entities: %s, waiting events: %s%n",
         node, total, body.path("waiting").asLong());
     if (body.has("heldBackBy")) {
       List<String> nodes = body.get("heldBackBy").valueStream().map(JsonNode::asText).toList();

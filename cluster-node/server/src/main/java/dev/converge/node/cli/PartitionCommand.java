@@ -101,7 +101,7 @@ final class PartitionCommand {
                   .unfinished()
                   .map(target -> "  (unfinished move to " + shown(target) + ")")
                   .orElse("");
-          say(spec, "%-9d  %s%s".formatted(number, shown(servers.get(number)), move));
+          say(spec, "%-9s  %s%s".formatted(number, shown(servers.get(number)), move));
         }
         PrintWriter err = spec.commandLine().getErr();
         RegionDatabases.compare(config, region(loaded))

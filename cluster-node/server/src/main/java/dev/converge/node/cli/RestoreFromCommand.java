@@ -146,7 +146,7 @@ final class RestoreFromCommand implements Callable<Integer> {
     if (!isDryRun) {
       throw new ParameterException(
           spec.commandLine(),
-          "--partitions is %d, but converge.partitions.count in %s is %d; make them equal"
+          "--partitions is %s, but converge.partitions.count in %s is %s; make them equal"
               .formatted(partitions, config, configured.count()));
     }
     return asked;

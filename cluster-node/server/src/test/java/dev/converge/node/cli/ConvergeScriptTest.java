@@ -38,7 +38,7 @@ class ConvergeScriptTest {
         java,
         """
         #!/bin/sh
-        if [ "$1" = -version ]; then echo 'openjdk version "%d.0.1"' >&2; else echo "$LC_ALL $*"; fi
+        if [ "$1" = -version ]; then echo 'openjdk version "%s.0.1"' >&2; else echo "$LC_ALL $*"; fi
         """
             .formatted(version));
     assertThat(java.toFile().setExecutable(true)).isTrue();

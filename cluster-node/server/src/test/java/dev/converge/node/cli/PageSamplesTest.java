@@ -52,7 +52,7 @@ class PageSamplesTest {
 
   private NodeBuilder nodeWith(String settings) throws Exception {
     String own =
-        "converge { node { name = a, data-dir = \"%s\" }, http.port = %d, remote.port = %d }\n"
+        "converge { node { name = a, data-dir = \"%s\" }, http.port = %s, remote.port = %s }\n"
             .formatted(folder.resolve("data"), port, port + 1);
     return ConvergeNode.builder(ConfigLoader.load(write(own + settings)));
   }

@@ -357,8 +357,8 @@ class PartitionedRestoreTest {
         """
         converge {
           node { name = %s, data-dir = "%s" }
-          http.port = %d
-          remote.port = %d
+          http.port = %s
+          remote.port = %s
           partitions.count = 4
           %s
         }
@@ -371,8 +371,8 @@ class PartitionedRestoreTest {
     return """
     peers = [{
       name = %s
-      http { host = 127.0.0.1, port = %d }
-      remote { host = 127.0.0.1, port = %d }
+      http { host = 127.0.0.1, port = %s }
+      remote { host = 127.0.0.1, port = %s }
     }]
     """
         .formatted(name, port + offset, port + offset + 1);

@@ -97,7 +97,7 @@ class ReplicatedMigrationTest {
     assertThat(migrate(arguments(config, urls))).as(output.toString()).isZero();
     assertThat(output.toString())
         .contains(
-            "%d entities, %d events read, %d new".formatted(CARTS, EVENTS, EVENTS - haltAt + 50));
+            "%s entities, %s events read, %s new".formatted(CARTS, EVENTS, EVENTS - haltAt + 50));
 
     try (ConvergeNode node =
         ConvergeNode.builder(ConfigLoader.load(config)).withoutHttp().start()) {
@@ -166,7 +166,7 @@ class ReplicatedMigrationTest {
     int port = FreePorts.row(2, new Random());
     return Files.writeString(
         directory.resolve(data + ".conf"),
-        "converge { node { name = node-1, data-dir = \"%s\" }, http.port = %d, remote.port = %d }"
+        "converge { node { name = node-1, data-dir = \"%s\" }, http.port = %s, remote.port = %s }"
             .formatted(directory.resolve(data), port, port + 1));
   }
 

@@ -79,7 +79,7 @@ class RestoredNodeTest {
     Path file = folder.resolve(folderName + ".conf");
     Files.writeString(
         file,
-        "converge { node { name = %s, data-dir = \"%s\" }, http.port = %d, remote.port = %d, %s }"
+        "converge { node { name = %s, data-dir = \"%s\" }, http.port = %s, remote.port = %s, %s }"
             .formatted(name, folder.resolve(folderName), port + offset, port + offset + 1, more));
     return file;
   }
@@ -282,7 +282,7 @@ class RestoredNodeTest {
   }
 
   private String peer(int offset) {
-    return "{ name = node-%d, http { host = 127.0.0.1, port = %d }, remote { host = 127.0.0.1, port = %d } }"
+    return "{ name = node-%s, http { host = 127.0.0.1, port = %s }, remote { host = 127.0.0.1, port = %s } }"
         .formatted(1 + offset / 2, port + offset, port + offset + 1);
   }
 

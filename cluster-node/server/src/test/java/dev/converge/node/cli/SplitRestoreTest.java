@@ -319,9 +319,9 @@ class SplitRestoreTest {
         """
         converge {
           node { name = %s, data-dir = "%s", drain-time = 0s }
-          http.port = %d
-          remote.port = %d
-          partitions.count = %d
+          http.port = %s
+          remote.port = %s
+          partitions.count = %s
           documents.contract.resolver = manual
           %s
         }
@@ -332,7 +332,7 @@ class SplitRestoreTest {
   }
 
   private String peer(String name, int offset) {
-    return "peers = [{ name = %s, http { host = 127.0.0.1, port = %d }, remote { host = 127.0.0.1, port = %d } }]"
+    return "peers = [{ name = %s, http { host = 127.0.0.1, port = %s }, remote { host = 127.0.0.1, port = %s } }]"
         .formatted(name, port + offset, port + offset + 1);
   }
 

@@ -91,12 +91,12 @@ final class BrokerCluster implements AutoCloseable {
         """
         converge {
           node { name = node-INDEX, data-dir = "DIR/node-INDEX" }
-          http.port = %d
-          remote.port = %d
-          peers = [{ name = node-%d, http { host = 127.0.0.1, port = %d }, remote { host = 127.0.0.1, port = %d } }]
+          http.port = %s
+          remote.port = %s
+          peers = [{ name = node-%s, http { host = 127.0.0.1, port = %s }, remote { host = 127.0.0.1, port = %s } }]
           documents.note {}
           security.tokens-file = "DIR/tokens"
-          edge.mqtt { url = "mqtts://127.0.0.1:%d", user = %s, password = secret, group = secret-group, authorities = "DIR/ca.crt" }
+          edge.mqtt { url = "mqtts://127.0.0.1:%s", user = %s, password = secret, group = secret-group, authorities = "DIR/ca.crt" }
         }
         """
             .formatted(

@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
@@ -77,7 +78,11 @@ class DeviceFiguresTest {
           .allMatch(row -> row.view().pending() == 0);
       long written = link.bytes();
       System.out.printf(
-          "%s: a write %.1f up, %.1f down%n", kind, link.up.bytes() / 1e3, link.down.bytes() / 1e3);
+          Locale.ROOT,
+          "%s: a write %.1f up, %.1f down%n",
+          kind,
+          link.up.bytes() / 1e3,
+          link.down.bytes() / 1e3);
       for (int i = 0; i < 10; i++) {
         writer.sync().join();
       }
@@ -95,8 +100,12 @@ class DeviceFiguresTest {
         writer.sync().join();
       }
       System.out.printf(
+          Locale.ROOT,
           "%s: nothing new %d, a document %.1f, a write that is synced alone %d%n",
-          kind, idle, loaded / 1e3, (link.bytes() - before - loaded) / 20);
+          kind,
+          idle,
+          loaded / 1e3,
+          (link.bytes() - before - loaded) / 20);
       if (kind.equals("websocket")) {
         assertThat(written).isLessThan(60_000);
         assertThat(idle).isLessThan(300);
@@ -188,16 +197,20 @@ class DeviceFiguresTest {
       long start = System.nanoTime();
       phone.resume();
       critical.forEach(write -> write.verdict().join());
-      System.out.printf("thin: critical after %.1f s%n", secondsSince(start));
+      System.out.printf(Locale.ROOT, "thin: critical after %.1f s%n", secondsSince(start));
       normal.get(4_000).verdict().join();
       long alarm = System.nanoTime();
       phone.document("note", "thin/1").priority(Priority.CRITICAL).patch(note(0)).verdict().join();
-      System.out.printf("thin: a critical one in between after %.1f s%n", secondsSince(alarm));
+      System.out.printf(
+          Locale.ROOT, "thin: a critical one in between after %.1f s%n", secondsSince(alarm));
       assertThat(normal).allMatch(write -> write.verdict().join().status() == Status.APPLIED);
-      System.out.printf("thin: all confirmed after %.1f s%n", secondsSince(start));
+      System.out.printf(Locale.ROOT, "thin: all confirmed after %.1f s%n", secondsSince(start));
       settle(phone);
       System.out.printf(
-          "thin: all states back after %.1f s, %d bytes%n", secondsSince(start), link.bytes());
+          Locale.ROOT,
+          "thin: all states back after %.1f s, %d bytes%n",
+          secondsSince(start),
+          link.bytes());
       assertThat(phone.query(Query.of("note")))
           .hasSize(5_000)
           .allMatch(row -> row.view().pending() == 0);
@@ -254,8 +267,12 @@ class DeviceFiguresTest {
         }
       }
       System.out.printf(
+          Locale.ROOT,
           "queue: %s, %d entities: open after %.1f s, done after %.1f s%n",
-          args[0], entities, opened, secondsSince(start));
+          args[0],
+          entities,
+          opened,
+          secondsSince(start));
     }
   }
 }

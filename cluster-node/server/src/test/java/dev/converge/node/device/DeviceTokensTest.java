@@ -74,8 +74,8 @@ class DeviceTokensTest {
         """
         converge {
           node { name = node-1, data-dir = "%s/node" }
-          http.port = %d
-          remote.port = %d
+          http.port = %s
+          remote.port = %s
           documents.job.resolver = field-merge
           security.tokens-file = "%1$s/tokens"
           security.jwt { issuer = "%4$s", audience = converge, roles = realm_access.roles, types = scopes }

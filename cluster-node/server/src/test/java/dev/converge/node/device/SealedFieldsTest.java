@@ -63,7 +63,7 @@ class SealedFieldsTest {
         ConfigFactory.parseString(
             """
         converge {
-          node.name = node-1, node.data-dir = "%s", http.port = %d, remote.port = %d
+          node.name = node-1, node.data-dir = "%s", http.port = %s, remote.port = %s
           documents.patient { resolver = field-merge, sealed = [%s] }
           documents.will { resolver = manual, sealed = "*" }
           documents.legacy { resolver = field-merge }

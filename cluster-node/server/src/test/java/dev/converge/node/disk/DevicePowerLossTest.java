@@ -127,6 +127,6 @@ class DevicePowerLossTest {
       }
     }
     assertThat(acknowledged).isEqualTo(2 * WRITES);
-    System.out.printf("power was cut after %d of %d system calls%n", cuts, calls.size());
+    System.out.printf("power was cut after %s of %s system calls%n", cuts, calls.size());
   }
 }

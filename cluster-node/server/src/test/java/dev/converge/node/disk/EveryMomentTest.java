@@ -122,7 +122,7 @@ class EveryMomentTest {
       }
     }
     System.out.printf(
-        "%d of %d calls: all is there after each, with and without power; %d s%n",
+        "%s of %s calls: all is there after each, with and without power; %s s%n",
         looked, calls.size(), TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - begun));
   }
 

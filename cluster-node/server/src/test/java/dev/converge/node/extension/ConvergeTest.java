@@ -35,11 +35,11 @@ class ConvergeTest {
     String settings =
         """
         pekko { actor.provider = cluster, loglevel = WARNING, coordinated-shutdown.exit-jvm = off
-          remote.artery { transport = tcp, canonical { hostname = "127.0.0.1", port = %d } }
-          cluster { seed-nodes = [ "pekko://app@127.0.0.1:%d" ], jmx.enabled = off
+          remote.artery { transport = tcp, canonical { hostname = "127.0.0.1", port = %s } }
+          cluster { seed-nodes = [ "pekko://app@127.0.0.1:%s" ], jmx.enabled = off
             gossip-interval = 200ms, leader-actions-interval = 200ms } }
-        converge { first-nodes = 2, node { name = node-%d, data-dir = "%s" }
-          http { host = "127.0.0.1", port = %d }, remote { host = "127.0.0.1", port = %d } }
+        converge { first-nodes = 2, node { name = node-%s, data-dir = "%s" }
+          http { host = "127.0.0.1", port = %s }, remote { host = "127.0.0.1", port = %s } }
         """
             .formatted(
                 port + number,

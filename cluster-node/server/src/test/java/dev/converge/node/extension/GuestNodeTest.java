@@ -50,7 +50,7 @@ class GuestNodeTest {
   private final List<ActorSystem<?>> systems = new ArrayList<>();
 
   private String nodeSettings() {
-    return "converge { node { name = a, data-dir = \"%s\" }, http.port = %d, remote.port = %d }\n"
+    return "converge { node { name = a, data-dir = \"%s\" }, http.port = %s, remote.port = %s }\n"
         .formatted(folder.resolve("data"), port, port + 1);
   }
 

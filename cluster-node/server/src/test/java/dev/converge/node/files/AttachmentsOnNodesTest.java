@@ -61,7 +61,7 @@ class AttachmentsOnNodesTest {
 
     JsonNode patch() {
       return json(
-          "{'command':'patch','fields':{'photo':{'$file':'%s','size':%d}}}", key().hash(), size);
+          "{'command':'patch','fields':{'photo':{'$file':'%s','size':%s}}}", key().hash(), size);
     }
 
     HttpRequest.Builder request(int node) {

@@ -71,7 +71,7 @@ final class ChildRoutes {
   /** Gives a remark an attachment, and waits until every node has it. */
   static void attach(ClockedCluster cluster, String key) {
     String path = ClockedCluster.path(key);
-    String patch = "{'command':'patch','fields':{'file':{'$file':'%s','size':%d}}}";
+    String patch = "{'command':'patch','fields':{'file':{'$file':'%s','size':%s}}}";
     cluster.write(0, path, json(patch, HASH, FILE.length())).expect(200);
     String file = ENTITIES + path + "/files/" + HASH;
     cluster.upload(0, file, FILE).expect(200);

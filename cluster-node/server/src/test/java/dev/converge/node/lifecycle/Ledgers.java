@@ -62,8 +62,8 @@ final class Ledgers {
     long tips = cardTips + (version >= WITH_CASH_TIPS ? cashTips : 0);
     long points = version >= WITH_FIXED_POINTS ? cents : 2 * cents;
     return version >= WITH_TIPS
-        ? json("{'cents':%d,'points':%d,'tips':%d}", cents, points, tips)
-        : json("{'cents':%d,'points':%d}", cents, points);
+        ? json("{'cents':%s,'points':%s,'tips':%s}", cents, points, tips)
+        : json("{'cents':%s,'points':%s}", cents, points);
   }
 
   /** The first version, which gives twice as many points as it should. */

@@ -126,7 +126,7 @@ final class Lifecycle implements AutoCloseable {
 
   /** Returns the numbers that show how much a run covered. */
   String summary() {
-    return "%d days, %d steps, %d acknowledged writes, %d held, %s"
+    return "%s days, %s steps, %s acknowledged writes, %s held, %s"
         .formatted(
             day(),
             log.size(),

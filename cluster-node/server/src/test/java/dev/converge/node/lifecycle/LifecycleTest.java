@@ -75,7 +75,7 @@ class LifecycleTest {
         lifecycle.run();
       } catch (AssertionError | RuntimeException e) {
         throw new AssertionError(
-            "Replay with -Dconverge.seed=%d -Dconverge.seeds=1. %s%nSteps:%n%s"
+            "Replay with -Dconverge.seed=%s -Dconverge.seeds=1. %s%nSteps:%n%s"
                 .formatted(seed, e.getMessage(), lifecycle.log()),
             e);
       }

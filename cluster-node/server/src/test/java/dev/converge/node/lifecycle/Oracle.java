@@ -103,7 +103,7 @@ final class Oracle {
     List<Write> all = of(entity);
     return switch (entity.substring(0, entity.indexOf('/'))) {
       case "cart" -> cart(all);
-      case "counter" -> json("{'value':%d}", sum(all, "increment", "by"));
+      case "counter" -> json("{'value':%s}", sum(all, "increment", "by"));
       case "ledger" ->
           Ledgers.expected(
               version,

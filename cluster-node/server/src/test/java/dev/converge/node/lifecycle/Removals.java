@@ -10,6 +10,7 @@ import com.typesafe.config.ConfigFactory;
 import dev.converge.node.json.Json;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 
 /**
@@ -68,7 +69,7 @@ final class Removals {
   }
 
   private static String id(String team, int note) {
-    return "%s-%03d".formatted(team, note);
+    return String.format(Locale.ROOT, "%s-%03d", team, note);
   }
 
   private static ObjectNode patch(Map<String, String> fields) {

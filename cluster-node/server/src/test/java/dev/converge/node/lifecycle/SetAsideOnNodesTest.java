@@ -372,7 +372,7 @@ class SetAsideOnNodesTest {
   }
 
   private static JsonNode change(long amount) {
-    return json("{'command':'change','amount':%d}", amount);
+    return json("{'command':'change','amount':%s}", amount);
   }
 
   private static List<String> alarms(ClockedCluster cluster, int node) {

@@ -51,7 +51,7 @@ final class StatesReader {
   /** Returns whether the reader has caught up. */
   private boolean readPage(int node, int limit) {
     String path =
-        "/v1/feed?states=true&type=%s&limit=%d&from=%s"
+        "/v1/feed?states=true&type=%s&limit=%s&from=%s"
             .formatted(type, limit, ClockedCluster.encoded(cursor));
     Response response = cluster.get(node, path);
     if (response.status() == 503) {

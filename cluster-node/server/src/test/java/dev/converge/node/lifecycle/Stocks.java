@@ -84,6 +84,6 @@ record Stocks(ClockedCluster cluster) {
 
   private Response change(int node, long amount) {
     return cluster.write(
-        node, ENTITY + PATIENTLY, ClockedCluster.json("{'command':'change','amount':%d}", amount));
+        node, ENTITY + PATIENTLY, ClockedCluster.json("{'command':'change','amount':%s}", amount));
   }
 }

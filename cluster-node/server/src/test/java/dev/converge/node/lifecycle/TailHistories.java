@@ -70,7 +70,7 @@ final class TailHistories implements AutoCloseable {
     String settings =
         """
         converge {
-          partitions.count = %d
+          partitions.count = %s
           replicas.suspend-after = 10s
           indexes { note.by-value = fields.title, cart.by-value = items.tea }
         }""";
@@ -188,15 +188,15 @@ final class TailHistories implements AutoCloseable {
   private JsonNode command(String type) {
     int number = 1 + random.nextInt(99);
     return switch (type) {
-      case "counter" -> json("{'command':'increment','by':%d}", number);
+      case "counter" -> json("{'command':'increment','by':%s}", number);
       case "cart" ->
           number < 30
               ? json("{'command':'remove','item':'tea'}")
-              : json("{'command':'add','item':'tea','quantity':%d}", number);
+              : json("{'command':'add','item':'tea','quantity':%s}", number);
       default ->
           number < 10
               ? json("{'command':'delete'}")
-              : json("{'command':'patch','fields':{'title':%d}}", number);
+              : json("{'command':'patch','fields':{'title':%s}}", number);
     };
   }
 
@@ -274,7 +274,7 @@ final class TailHistories implements AutoCloseable {
   /** Omits the times and the incarnations. */
   private static String inAnyCluster(LogRow row) {
     EventRecord event = ((LogEntry.Event) row.entry()).record();
-    return "%s:%d, version %d, after %d events, fields %s"
+    return "%s:%s, version %s, after %s events, fields %s"
         .formatted(
             row.origin().name(),
             event.dot().sequence(),

@@ -43,7 +43,7 @@ record TeamRules(String personField, int maxTitle) {
           documents.job.schema {
             type = object
             required = [team, assignee]
-            properties.title { type = string, maxLength = %d }
+            properties.title { type = string, maxLength = %s }
           }
           documents.task.on-parent-deleted = delete
           documents.remark.on-parent-deleted = delete

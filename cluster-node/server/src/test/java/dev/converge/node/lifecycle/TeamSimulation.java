@@ -94,7 +94,7 @@ final class TeamSimulation implements AutoCloseable {
 
   /** Returns the numbers that show how much a run covered. */
   String summary() {
-    return "%d steps, %d sent states, %d comparisons of routes, %d accepted and %d refused batches of devices, %d undone moves"
+    return "%s steps, %s sent states, %s comparisons of routes, %s accepted and %s refused batches of devices, %s undone moves"
         .formatted(
             log.size(),
             traffic.judged(),
@@ -250,7 +250,7 @@ final class TeamSimulation implements AutoCloseable {
               node,
               "text/j" + pair,
               json(
-                  "{'command':'splice','index':0,'delete':0,'text':'x','author':'a%d'}",
+                  "{'command':'splice','index':0,'delete':0,'text':'x','author':'a%s'}",
                   log.size()));
       default -> patch(node, "job/j" + random.nextInt(JOBS), assignment());
     }

@@ -31,7 +31,7 @@ class TeamSimulationTest {
         simulation.run();
       } catch (AssertionError | RuntimeException e) {
         throw new AssertionError(
-            "Replay with -Dconverge.seed=%d -Dconverge.seeds=1. %s%nSteps:%n%s"
+            "Replay with -Dconverge.seed=%s -Dconverge.seeds=1. %s%nSteps:%n%s"
                 .formatted(seed, e.getMessage(), simulation.log()),
             e);
       }

@@ -92,7 +92,7 @@ final class Tickets {
     cluster.replicate();
     for (int node : cluster.running()) {
       assertThat(state(node, "used"))
-          .isEqualTo(json("{'fields':{'title':'used','n':%d},'deleted':false}", uses));
+          .isEqualTo(json("{'fields':{'title':'used','n':%s},'deleted':false}", uses));
       assertThat(state(node, "pinned")).isEqualTo(PINNED);
       assertThat(state(node, "deleted")).isEqualTo(GONE);
       if (clock.wallMillis() < began + IDLE.minusHours(1).toMillis()) {

@@ -154,7 +154,7 @@ final class TroubledDevice implements AutoCloseable {
   }
 
   private void write() {
-    JsonNode command = json("{'command':'increment','by':%d}", 1 + random.nextInt(9));
+    JsonNode command = json("{'command':'increment','by':%s}", 1 + random.nextInt(9));
     entity(COUNTER).write(command);
     acknowledgements.add(cluster.running().get(0), COUNTER, command, oracle.everything());
   }

@@ -83,7 +83,7 @@ public final class WebhookReceiver implements AutoCloseable {
   public String settings(String name, String types, String when) {
     return """
         converge.webhooks.%s {
-          url = "http://127.0.0.1:%d/hook?token=private"
+          url = "http://127.0.0.1:%s/hook?token=private"
           types = [%s], secret-file = "%s", when = %s
         }
         """

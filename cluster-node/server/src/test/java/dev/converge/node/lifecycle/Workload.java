@@ -69,7 +69,7 @@ final class Workload {
       return json("{'command':'delete'}");
     }
     if (entity.startsWith("ledger/") && version >= Ledgers.WITH_REFUNDS && random.nextInt(4) == 0) {
-      return json("{'command':'refund','reference':%d,'cents':%d}", ++reference, amount());
+      return json("{'command':'refund','reference':%s,'cents':%s}", ++reference, amount());
     }
     return addition(entity, version);
   }
@@ -77,20 +77,20 @@ final class Workload {
   /** Returns a command that adds or changes data. */
   JsonNode addition(String entity, int version) {
     if (entity.startsWith("cart/")) {
-      return json("{'command':'add','item':'%s','quantity':%d}", pick(ITEMS), amount());
+      return json("{'command':'add','item':'%s','quantity':%s}", pick(ITEMS), amount());
     }
     if (entity.startsWith("counter/")) {
-      return json("{'command':'increment','by':%d}", amount());
+      return json("{'command':'increment','by':%s}", amount());
     }
     if (entity.startsWith("ledger/")) {
-      ObjectNode post = json("{'command':'post','reference':%d,'cents':%d}", ++reference, amount());
+      ObjectNode post = json("{'command':'post','reference':%s,'cents':%s}", ++reference, amount());
       if (version >= Ledgers.WITH_CASH_TIPS) {
         post.put("cashTip", amount());
       }
       return version >= Ledgers.WITH_TIPS ? post.put("tip", amount()) : post;
     }
     String field = entity.startsWith("note/") ? pick(List.of("title", "text")) : "price";
-    return json("{'command':'patch','fields':{'%s':%d}}", field, random.nextInt(1_000_000));
+    return json("{'command':'patch','fields':{'%s':%s}}", field, random.nextInt(1_000_000));
   }
 
   private int amount() {

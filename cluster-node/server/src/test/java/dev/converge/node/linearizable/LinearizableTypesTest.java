@@ -44,6 +44,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Random;
@@ -215,7 +216,7 @@ class LinearizableTypesTest {
   void theCommandsOfOneSenderKeepTheirOrderAlthoughSomeRunAgain(String type) {
     for (int i = 0; i < 20; i++) {
       for (int node = 1; node <= 3; node++) {
-        String name = "%s-order-%d-%02d".formatted(type, node, i);
+        String name = String.format(Locale.ROOT, "%s-order-%d-%02d", type, node, i);
         cluster.node(node).entityRefFor(TYPES.get(type), "order").tell(add(name, 1));
       }
     }
@@ -296,7 +297,7 @@ class LinearizableTypesTest {
 
   private static HttpResponse<String> setIfMatch(
       int node, String path, int count, HttpResponse<?> seen) {
-    String patch = "{\"command\": \"patch\", \"fields\": {\"count\": %d}}".formatted(count);
+    String patch = "{\"command\": \"patch\", \"fields\": {\"count\": %s}}".formatted(count);
     return http(node, path, patch, "If-Match", seen.headers().firstValue("ETag").orElseThrow());
   }
 
@@ -345,7 +346,7 @@ class LinearizableTypesTest {
     List<String> commands =
         IntStream.range(0, 40)
             .mapToObj(
-                "{\"id\": \"b%d\", \"body\": {\"command\": \"patch\", \"fields\": {\"a\": 1}}}"
+                "{\"id\": \"b%s\", \"body\": {\"command\": \"patch\", \"fields\": {\"a\": 1}}}"
                     ::formatted)
             .toList();
     JsonNode results = json(http(1, "/v1/entities/stock", "{\"commands\": " + commands + "}"));
@@ -381,7 +382,7 @@ class LinearizableTypesTest {
   @Test
   void aDevicesLinearizableReadNeverShowsAnUndecidedAttempt(@TempDir File folder) {
     String path = "/v1/entities/stock/cocoa";
-    String patch = "{\"command\": \"patch\", \"fields\": {\"count\": %d}}";
+    String patch = "{\"command\": \"patch\", \"fields\": {\"count\": %s}}";
     var level = dev.converge.edge.client.ReadLevel.linearizable();
     EdgeConfig config = EdgeConfig.in(folder).documents("stock").gateway(cluster.uri(3).toString());
     try (EdgeClient phone = EdgeClient.open(config)) {

@@ -83,7 +83,7 @@ public final class TestRegion implements AutoCloseable {
     for (TestRegion region : regions) {
       for (TestRegion other : regions) {
         region.settings(
-            "converge.regions.%s.contact = [\"127.0.0.1:%d\", \"127.0.0.1:%d\"]"
+            "converge.regions.%s.contact = [\"127.0.0.1:%s\", \"127.0.0.1:%s\"]"
                 .formatted(other.name, other.remotePort(1), other.remotePort(2)));
       }
     }
@@ -136,12 +136,12 @@ public final class TestRegion implements AutoCloseable {
     String text =
         """
         converge {
-          node { name = %s-%d, data-dir = %s, drain-time = 0s }
-          http.port = %d
-          remote.port = %d
-          actors.port = %d
+          node { name = %s-%s, data-dir = %s, drain-time = 0s }
+          http.port = %s
+          remote.port = %s
+          actors.port = %s
           database { kind = postgresql, user = postgres }
-          partitions.count = %d
+          partitions.count = %s
           region { name = %s, databases = [%s], shared-dir = %s }
         }
         converge-test.interval-factor = 4

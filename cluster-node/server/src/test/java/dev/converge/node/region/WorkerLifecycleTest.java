@@ -114,7 +114,7 @@ class WorkerLifecycleTest {
 
     TestPostgres.execute(
         region.databases().get(0),
-        "UPDATE public_p%d.%s SET owner = owner + 1".formatted(number, table));
+        "UPDATE public_p%s.%s SET owner = owner + 1".formatted(number, table));
 
     CompletableFuture<Void> ended = node.terminated().toCompletableFuture();
     await()

@@ -111,7 +111,7 @@ class RegionDatabasesTest {
     assertThat(RegionDatabases.placement(node))
         .hasSize(4)
         .containsOnly(RegionDatabases.first(node));
-    String buckets = "SELECT bucket FROM public_p%d.store_part ORDER BY 1";
+    String buckets = "SELECT bucket FROM public_p%s.store_part ORDER BY 1";
     assertThat(query(first, buckets.formatted(0))).containsExactly("0", "1023");
     assertThat(query(first, buckets.formatted(1))).containsExactly("1024");
     assertThat(query(first, buckets.formatted(2))).isEmpty();

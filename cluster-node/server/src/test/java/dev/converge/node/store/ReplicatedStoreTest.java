@@ -148,7 +148,7 @@ class ReplicatedStoreTest {
     }
     Arrays.sort(micros);
     System.out.printf(
-        "an update is seen at both other nodes after: p50 %d µs, p99 %d µs, max %d µs%n",
+        "an update is seen at both other nodes after: p50 %s µs, p99 %s µs, max %s µs%n",
         micros[150], micros[297], micros[299]);
   }
 
@@ -242,14 +242,14 @@ class ReplicatedStoreTest {
       increment(one, "key-" + i, 1, Consistency.LOCAL);
     }
     long start = System.nanoTime();
-    System.out.printf("10,000 keys are created in %d ms%n", (start - begin) / 1_000_000);
+    System.out.printf("10,000 keys are created in %s ms%n", (start - begin) / 1_000_000);
     Node two = node("n2", 2).join(one);
     await()
         .atMost(LIMIT)
         .pollInterval(Duration.ofMillis(50))
         .until(() -> two.store.keys("", "", 20_000).size() == 10_000);
     System.out.printf(
-        "10,000 keys reach a joining node after %d ms%n", (System.nanoTime() - start) / 1_000_000);
+        "10,000 keys reach a joining node after %s ms%n", (System.nanoTime() - start) / 1_000_000);
   }
 
   @Test

@@ -326,7 +326,7 @@ class TelemetryOverHttpTest {
     }
     assertThat(sensor.runUntil(Integer.MAX_VALUE)).isZero();
     System.out.printf(
-        "%d readings, %d kills, %d ms, at most %d KiB resident%n",
+        "%s readings, %s kills, %s ms, at most %s KiB resident%n",
         total, kills, System.currentTimeMillis() - start, sensor.peakKiB());
 
     List<Reading> stored = query(device).map(Reading::of).toList();

@@ -77,8 +77,8 @@ public final class NodeFixture implements AfterAllCallback {
         """
         converge {
           node { name = node-1, data-dir = %s }
-          http.port = %d
-          remote.port = %d
+          http.port = %s
+          remote.port = %s
           entities.ask-timeout = 60s
         }
         """

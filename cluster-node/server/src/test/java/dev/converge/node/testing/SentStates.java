@@ -84,7 +84,7 @@ public final class SentStates implements AutoCloseable {
           long from = Math.max(state.time(), line.path("at").asLong());
           long until = line.path("answeredAt").asLong();
           if (!isPermitted(users.get(device), state.groups(), from, until, memberships)) {
-            leaks.add("%s got %s between %d and %d".formatted(device, state, from, until));
+            leaks.add("%s got %s between %s and %s".formatted(device, state, from, until));
           }
         }
       }

@@ -70,7 +70,7 @@ class TemporaryNodesTest {
   }
 
   private String webhook(String name) {
-    return "converge.webhooks.%s { url = \"http://127.0.0.1:%d/%1$s\", types = [claim], secret-file = \"%s\" }\n"
+    return "converge.webhooks.%s { url = \"http://127.0.0.1:%s/%1$s\", types = [claim], secret-file = \"%s\" }\n"
         .formatted(name, receiver.getAddress().getPort(), folder.resolve("secret"));
   }
 

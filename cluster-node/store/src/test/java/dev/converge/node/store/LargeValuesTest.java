@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
@@ -111,19 +112,22 @@ class LargeValuesTest {
     List<String> operations = List.copyOf(type.operations().keySet());
     try (ReplicatedStore store = open(StoreLimits.DEFAULT)) {
       for (int i = 0; i < 1_000; i++) {
-        write(store, type, operations.get(0), add.formatted(i)).join();
+        write(store, type, operations.get(0), String.format(Locale.ROOT, add, i)).join();
       }
     }
     try (ReplicatedStore store = open(new StoreLimits(1_000, 1_000, 10))) {
       for (int i = 0; i < 3; i++) {
-        assertThatThrownBy(() -> write(store, type, operations.get(0), add.formatted(1_000)).join())
+        assertThatThrownBy(
+                () ->
+                    write(store, type, operations.get(0), String.format(Locale.ROOT, add, 1_000))
+                        .join())
             .hasMessageContaining("converge.store.max-value");
         if (remove != null) {
           write(store, type, operations.get(1), remove).join();
         }
       }
       assertThat(store.delete("large", Consistency.LOCAL).toCompletableFuture().join()).isTrue();
-      write(store, type, operations.get(0), add.formatted(0)).join();
+      write(store, type, operations.get(0), String.format(Locale.ROOT, add, 0)).join();
     }
   }
 

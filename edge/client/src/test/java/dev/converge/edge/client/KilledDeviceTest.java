@@ -84,7 +84,7 @@ class KilledDeviceTest {
     List<Long> micros = kill(50, survivesPowerLoss);
     Collections.sort(micros);
     System.out.printf(
-        "%s: %d writes acknowledged and there; one takes %d us, of a hundred the slowest %d us%n",
+        "%s: %s writes acknowledged and there; one takes %s us, of a hundred the slowest %s us%n",
         survivesPowerLoss ? "surviving loss of power" : "surviving the process",
         micros.size(),
         micros.get(micros.size() / 2),
@@ -106,7 +106,7 @@ class KilledDeviceTest {
     }
     Arrays.sort(micros);
     System.out.printf(
-        "survivesPowerLoss=%s: p50 %d us, p99 %d us%n",
+        "survivesPowerLoss=%s: p50 %s us, p99 %s us%n",
         survivesPowerLoss, micros[micros.length / 2], micros[micros.length * 99 / 100]);
   }
 

@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Tag;
@@ -33,7 +34,7 @@ class SimulationTest {
     if (only == null) {
       runs.run(Settings.SUSPENDING + 1, Settings.SUSPENDING + last / 3);
     }
-    System.out.printf("%s; %.1f s%n", runs, (System.nanoTime() - start) / 1e9);
+    System.out.printf(Locale.ROOT, "%s; %.1f s%n", runs, (System.nanoTime() - start) / 1e9);
     if (last - first >= ENOUGH) {
       assertThat(runs.missing()).as("what never happened").isEmpty();
     }

@@ -2,6 +2,7 @@ package dev.converge.engine.walk;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,8 +22,12 @@ final class Walk {
     @Override
     public String toString() {
       return String.format(
+          Locale.ROOT,
           "%,d states by %,d steps, depth %d; something is final in %,d",
-          states, steps, depth, finals);
+          states,
+          steps,
+          depth,
+          finals);
     }
   }
 

@@ -3,6 +3,7 @@ package dev.converge.engine.walk;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.engine.walk.Scope.Event;
+import java.util.Locale;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
@@ -50,8 +51,10 @@ class WalkTest {
   @AfterAll
   static void printTheTotal() {
     System.out.printf(
+        Locale.ROOT,
         "All scopes: %,d states by %,d steps; every invariant held in each.%n",
-        STATES.get(), STEPS.get());
+        STATES.get(),
+        STEPS.get());
   }
 
   @Test

@@ -21,7 +21,7 @@ class CrdtEntitiesTest {
       new JsonRig<>("b", new TextType());
 
   private static String splice(String author, int index, Object text) {
-    return "{'command':'splice','author':'%s','index':%d,'text':'%s'}"
+    return "{'command':'splice','author':'%s','index':%s,'text':'%s'}"
         .formatted(author, index, text);
   }
 

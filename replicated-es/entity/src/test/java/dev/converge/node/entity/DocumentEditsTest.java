@@ -21,7 +21,7 @@ class DocumentEditsTest {
       new JsonRig<>("b", documents(Resolver.LAST_EDIT_WINS));
 
   private static String edit(String op, String path, int value) {
-    return "{'command':'edit','edits':[{'op':'%s','path':'%s','value':%d}]}"
+    return "{'command':'edit','edits':[{'op':'%s','path':'%s','value':%s}]}"
         .formatted(op, path, value);
   }
 

@@ -88,11 +88,11 @@ class RecoveredEventsTest {
   void mergedFieldsEndAsInTheOriginalOrder() {
     List<List<String>> edits =
         List.of(
-            List.of("set", "a", "{'x':%d,'y':0}"),
-            List.of("set", "a.x", "%d"),
-            List.of("increment", "a.x", "%d"),
-            List.of("increment", "a.y", "%d"),
-            List.of("set", "b", "%d"));
+            List.of("set", "a", "{'x':%s,'y':0}"),
+            List.of("set", "a.x", "%s"),
+            List.of("increment", "a.x", "%s"),
+            List.of("increment", "a.y", "%s"),
+            List.of("set", "b", "%s"));
     for (int seed = 0; seed < 300; seed++) {
       Random random = new Random(seed);
       List<String> steps = new ArrayList<>(List.of("both 'patch','fields':{'a':{'x':0,'y':0}}"));
@@ -147,7 +147,7 @@ class RecoveredEventsTest {
         .isEqualTo("2");
     assertThat(outcome(new ValueType(), "value", "rest" + set + 1, "lost" + set + 2))
         .isEqualTo("2");
-    String put = "%s 'do','type':'lwwmap','op':'put','field':'%s','value':%d";
+    String put = "%s 'do','type':'lwwmap','op':'put','field':'%s','value':%s";
     assertThat(
             outcome(
                 new ValueType(),

@@ -19,7 +19,7 @@ public final class BatchRefusedException extends CommandRefusedException {
    */
   public BatchRefusedException(int part, String entity, RuntimeException failure) {
     super(
-        "part %d of the batch (%s) failed, so nothing was written: %s"
+        "part %s of the batch (%s) failed, so nothing was written: %s"
             .formatted(part, entity, failure.getMessage()));
     this.part = part;
     this.failure = failure;

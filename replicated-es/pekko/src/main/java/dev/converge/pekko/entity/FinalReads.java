@@ -58,7 +58,7 @@ final class FinalReads {
               String why =
                   last == null || last.getMessage() == null ? "" : " (" + last.getMessage() + ")";
               throw new EntityUnavailableException(
-                  "the linearizable read did not complete within %d ms; %s%s"
+                  "the linearizable read did not complete within %s ms; %s%s"
                       .formatted(limit.toMillis(), NEEDS_ALL, why),
                   error);
             });

@@ -49,7 +49,7 @@ record IssuedRetry(
                 CompletableFuture.failedFuture(
                     Failures.cause(error) instanceof TimeoutException
                         ? new EntityUnavailableException(
-                            "its first attempt did not become final within %d ms; %s"
+                            "its first attempt did not become final within %s ms; %s"
                                 .formatted(limit.toMillis(), FinalReads.NEEDS_ALL),
                             null)
                         : error));

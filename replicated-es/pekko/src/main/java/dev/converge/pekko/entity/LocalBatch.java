@@ -118,7 +118,7 @@ public final class LocalBatch {
   public static void check(List<String> keys, PartitionLayout layout) {
     if (keys.isEmpty() || keys.size() > Batch.MAX_PARTS) {
       throw new IllegalArgumentException(
-          "a batch must have 1 to %d commands, but has %d".formatted(Batch.MAX_PARTS, keys.size()));
+          "a batch must have 1 to %s commands, but has %s".formatted(Batch.MAX_PARTS, keys.size()));
     }
     Set<String> seen = new HashSet<>();
     String first = layout.keyOf(Keys.idOf(keys.get(0)));

@@ -712,7 +712,7 @@ public final class LocalRef<C, E, S>
             (value, error) -> {
               if (error instanceof TimeoutException) {
                 throw new EntityUnavailableException(
-                    "the linearizable command was not decided within %d ms; %s"
+                    "the linearizable command was not decided within %s ms; %s"
                         .formatted(deadline.limit.toMillis(), FinalReads.NEEDS_ALL),
                     error);
               }

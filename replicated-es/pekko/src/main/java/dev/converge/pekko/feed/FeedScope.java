@@ -34,7 +34,7 @@ public record FeedScope(long partitions, long partition) {
         new FeedScope(Math.max(1, entries.get(PARTITIONS)), entries.get(PARTITION) - 1);
     if (cursor.last() != null && issuer.partitions < partitions) {
       throw new FeedGoneException(
-          "the cursor belongs to %s, but the data is now split into %d partitions; rebuild the read model from 'states'"
+          "the cursor belongs to %s, but the data is now split into %s partitions; rebuild the read model from 'states'"
               .formatted(issuer, partitions));
     }
     if (cursor.last() != null && !issuer.equals(this)) {

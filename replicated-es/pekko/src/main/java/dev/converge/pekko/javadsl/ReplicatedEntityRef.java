@@ -134,7 +134,7 @@ public final class ReplicatedEntityRef<C> implements RecipientRef<C>, InternalRe
 
   private TimeoutException timedOut(Duration timeout) {
     return new TimeoutException(
-        "%s did not reply within %d ms; ".formatted(persistenceId.id(), timeout.toMillis())
+        "%s did not reply within %s ms; ".formatted(persistenceId.id(), timeout.toMillis())
             + (isLinearizable
                 ? "the outcome is unknown, and the command may still be applied. A linearizable command waits for every member,"
                     + " so check that all are reachable. Repeat it only if it is idempotent; for safe retries, send commands"

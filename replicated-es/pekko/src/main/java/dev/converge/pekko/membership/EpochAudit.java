@@ -78,7 +78,7 @@ final class EpochAudit {
   List<String> notes(boolean takesPart) {
     if (takesPart && epochs.roster().hasTail(context.log.held())) {
       return List.of(
-          "epoch %d%sthis node from its journal, which has rows that the members have cut off: a member has run on an older copy of its data. Run %s"
+          "epoch %s%sthis node from its journal, which has rows that the members have cut off: a member has run on an older copy of its data. Run %s"
               .formatted(
                   epochs.set().epoch(), ReplicasStatus.DIVERGED, ReplicasStatus.REJOIN_HERE));
     }
@@ -89,7 +89,7 @@ final class EpochAudit {
     return differing.entrySet().stream()
         .map(
             it ->
-                "epoch %d%s%s: a member has run on an older copy of its data, or a retirement was forced on both sides of a network partition. Give up one side, such as the smaller: run %s"
+                "epoch %s%s%s: a member has run on an older copy of its data, or a retirement was forced on both sides of a network partition. Give up one side, such as the smaller: run %s"
                     .formatted(
                         it.getValue(),
                         ReplicasStatus.DIVERGED,

@@ -141,7 +141,7 @@ final class FormatVersionTracker {
     }
     return behind.isEmpty()
         ? "this node is not a member of a cluster yet; retry later"
-        : "it needs cluster format version %d, which %s cannot read yet; upgrade every node, and remove converge.upgrade.hold"
+        : "it needs cluster format version %s, which %s cannot read yet; upgrade every node, and remove converge.upgrade.hold"
             .formatted(version, String.join(", ", behind));
   }
 

@@ -45,7 +45,7 @@ record FormerJournal(long after, long givenUpUntilMillis, List<String> doubts) {
         after = Math.min(after, divergence(former, present, fork.sequence(), doubts));
       } else if (differs) {
         doubts.add(
-            "another version of the rows of %s around row %d"
+            "another version of the rows of %s around row %s"
                 .formatted(fork.replica(), fork.sequence()));
       }
     }
@@ -68,7 +68,7 @@ record FormerJournal(long after, long givenUpUntilMillis, List<String> doubts) {
               long held = cutOffs.getOrDefault(origin, present.held().get(origin));
               boolean isRecovered = origin.equals(former.self()) || others.contains(origin);
               if (isOrphan && !isRecovered && mayHaveEvent(former, origin, held)) {
-                doubts.add("rows %d to %d of %s".formatted(held + 1, end, origin));
+                doubts.add("rows %s to %s of %s".formatted(held + 1, end, origin));
               }
             });
     return new FormerJournal(after, -1, doubts);
@@ -119,7 +119,7 @@ record FormerJournal(long after, long givenUpUntilMillis, List<String> doubts) {
     }
     if (undecided > 0) {
       doubts.add(
-          "%d rows of %s up to row %d, which cannot be compared with the members' copies"
+          "%s rows of %s up to row %s, which cannot be compared with the members' copies"
               .formatted(undecided, origin, after));
     }
     return after;

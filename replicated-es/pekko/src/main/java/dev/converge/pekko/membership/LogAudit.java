@@ -187,7 +187,7 @@ final class LogAudit {
     for (String peer : others) {
       Dot row = differing.getOrDefault(peer, Set.of()).iterator().next();
       notes.add(
-          "%s%s%d of %s, which has run on an older copy of its data. Each side has writes that the other lacks. Run %s; that node keeps its old journal in the attic"
+          "%s%s%s of %s, which has run on an older copy of its data. Each side has writes that the other lacks. Run %s; that node keeps its old journal in the attic"
               .formatted(
                   peer,
                   ReplicasStatus.FORKED,

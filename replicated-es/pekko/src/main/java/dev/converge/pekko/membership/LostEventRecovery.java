@@ -174,7 +174,7 @@ final class LostEventRecovery {
           if (entities.size() > MAX_ALARMS) {
             alarms.add(
                 ReplicasStatus.UNRECOVERED
-                    + "%d more entities that only %s has"
+                    + "%s more entities that only %s has"
                         .formatted(entities.size() - MAX_ALARMS, former.self()));
           }
         });
@@ -259,7 +259,7 @@ final class LostEventRecovery {
     ReplicaLog former = pass.former;
     List<String> found = new ArrayList<>(pass.journal.doubts());
     if (pass.reader.compacted() > 0) {
-      found.add("%d compacted rows of %s".formatted(pass.reader.compacted(), former.self()));
+      found.add("%s compacted rows of %s".formatted(pass.reader.compacted(), former.self()));
     }
     if (found.isEmpty() || !pending.contains(former) || doubts.containsKey(former.self())) {
       store(former, pass.writer.blocked());

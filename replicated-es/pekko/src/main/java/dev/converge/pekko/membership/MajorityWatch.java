@@ -79,7 +79,7 @@ final class MajorityWatch {
       return Optional.empty();
     }
     return Optional.of(
-        "%sno member can vote, because epoch %d includes rows that only a lost journal had. Put that journal back, or run 'converge retire --force %s' on this node"
+        "%sno member can vote, because epoch %s includes rows that only a lost journal had. Put that journal back, or run 'converge retire --force %s' on this node"
             .formatted(ReplicasStatus.NO_MAJORITY, epochs.set().epoch(), names(others, " ")));
   }
 

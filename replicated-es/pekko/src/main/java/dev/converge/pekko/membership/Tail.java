@@ -81,7 +81,7 @@ public final class Tail {
   private void requireIndependent(ReplicaId origin, long last) {
     require(
         log.row(origin, last).stream().allMatch(row -> kept.covers(row.after())),
-        "row %d of %s depends on rows that the members lack".formatted(last, origin));
+        "row %s of %s depends on rows that the members lack".formatted(last, origin));
   }
 
   private void read(ReplicaId origin, long end) {

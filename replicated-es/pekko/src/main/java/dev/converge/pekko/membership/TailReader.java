@@ -105,7 +105,7 @@ final class TailReader {
   private void damaged(String key, RuntimeException error, List<Unit> units) {
     if (!key.isEmpty()) {
       eventsOf(key);
-      damage = "row %d of its log is damaged (%s)".formatted(position, error.getMessage());
+      damage = "row %s of its log is damaged (%s)".formatted(position, error.getMessage());
     }
     if (position == batchEnd) {
       finish(units);

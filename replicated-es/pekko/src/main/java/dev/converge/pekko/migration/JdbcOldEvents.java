@@ -127,7 +127,7 @@ public final class JdbcOldEvents implements OldEvents {
     byte[] bytes = row.getBytes(8);
     if (bytes == null || !ReplicatedRow.Metadata.isAt(row.getInt(6), row.getString(7))) {
       throw new MigrationException(
-          "event %d of %s has no metadata of Replicated Event Sourcing; migrate it as an ordinary entity"
+          "event %s of %s has no metadata of Replicated Event Sourcing; migrate it as an ordinary entity"
               .formatted(row.getLong(1), persistenceId),
           null);
     }
@@ -135,7 +135,7 @@ public final class JdbcOldEvents implements OldEvents {
       return ReplicatedRow.Metadata.parse(bytes);
     } catch (IOException e) {
       throw new MigrationException(
-          "the metadata of event %d of %s is damaged: %s; restore the old journal"
+          "the metadata of event %s of %s is damaged: %s; restore the old journal"
               .formatted(row.getLong(1), persistenceId, e.getMessage()),
           e);
     }

@@ -150,7 +150,7 @@ public final class JournalTarget<E, S> implements MigrationTarget<E> {
       CausalContext context = seen == null || !code.usesContext() ? CausalContext.of(all()) : seen;
       if (context.size() - context.vector().get(database.self()) > MAX_CLOUD) {
         throw new MigrationException(
-            "%s follows over %d events that were written without having seen an earlier one; skip events in an adapter, or migrate the journal of one replica as an ordinary one"
+            "%s follows over %s events that were written without having seen an earlier one; skip events in an adapter, or migrate the journal of one replica as an ordinary one"
                 .formatted(migrated.request(), MAX_CLOUD),
             null);
       }

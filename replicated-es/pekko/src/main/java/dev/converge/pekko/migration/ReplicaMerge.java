@@ -84,7 +84,7 @@ final class ReplicaMerge {
         for (ReplicatedRow row : page) {
           if (row.sequence() != ++read) {
             throw new MigrationException(
-                "event %d of %s|%s was deleted, so the entity's state cannot be rebuilt; restore the old journal, or skip the entity in an adapter"
+                "event %s of %s|%s was deleted, so the entity's state cannot be rebuilt; restore the old journal, or skip the entity in an adapter"
                     .formatted(read, entity, name),
                 null);
           }
@@ -175,7 +175,7 @@ final class ReplicaMerge {
           Replica replica = replicas.get(origin);
           if (!isTaken(origin, sequence) && (replica == null || replica.head() == null)) {
             throw new MigrationException(
-                "no journal has event %d of %s|%s, which other replicas have seen; stop the old application, and pass the complete journal of every replica"
+                "no journal has event %s of %s|%s, which other replicas have seen; stop the old application, and pass the complete journal of every replica"
                     .formatted(sequence, entity, origin),
                 null);
           }

@@ -27,7 +27,7 @@ class ForwarderTest {
     forwarder.serve(
         (peer, address, message) ->
             received.add(
-                "%s %s %d %d".formatted(peer, address, message.channel(), message.bytes().length)));
+                "%s %s %s %s".formatted(peer, address, message.channel(), message.bytes().length)));
     region.hosts.put(1, worker);
 
     forward(0, 100, MIB);

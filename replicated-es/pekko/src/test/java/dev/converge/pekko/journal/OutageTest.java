@@ -25,6 +25,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Random;
 import java.util.TreeSet;
 import java.util.concurrent.CompletionException;
@@ -55,7 +56,7 @@ public class OutageTest {
   }
 
   private boolean write(JournalDatabase database, int bytes) {
-    String id = "entity-%06d".formatted(next++);
+    String id = String.format(Locale.ROOT, "entity-%06d", next++);
     Row row = own(1, 1_000 + next);
     Write write =
         Samples.write(id, bytes == 0 ? row : new Row(1, null, 1, "", random(bytes), "", "w", 0));

@@ -102,9 +102,9 @@ public final class TestDatabase {
   /** Takes the last commits away, each of one own row, as a failover to a standby does. */
   void loseCommits(int count) throws SQLException {
     run(
-        "UPDATE \"log_head\" SET \"commits\" = \"commits\" - %1$d, \"next_position\" ="
+        "UPDATE \"log_head\" SET \"commits\" = \"commits\" - %1$s, \"next_position\" ="
                 .formatted(count)
-            + " \"next_position\" - %1$d, \"next_lsn\" = \"next_lsn\" - %1$d;".formatted(count)
+            + " \"next_position\" - %1$s, \"next_lsn\" = \"next_lsn\" - %1$s;".formatted(count)
             + " DELETE FROM \"event_log\" WHERE \"position\" >= (SELECT \"next_position\" FROM"
             + " \"log_head\")");
   }

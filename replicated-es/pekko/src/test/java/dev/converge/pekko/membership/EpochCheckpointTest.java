@@ -91,7 +91,7 @@ class EpochCheckpointTest extends SimScript {
     Membership.Durable last = nodes.get("node-0").durable();
     byte[] bytes = MembershipCodec.durable(last);
     System.out.printf(
-        "membership state of %d nodes after ten years: %d bytes%n", size, bytes.length);
+        "membership state of %s nodes after ten years: %s bytes%n", size, bytes.length);
     assertThat(bytes.length).isLessThan(20_000);
     assertThat(MembershipCodec.durable(bytes)).isEqualTo(last);
     Roster roster = Membership.of(last).roster();

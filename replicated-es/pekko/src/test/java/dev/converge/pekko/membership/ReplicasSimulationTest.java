@@ -73,8 +73,8 @@ class ReplicasSimulationTest {
       powerLosses += books.powerLosses;
     }
     System.out.printf(
-        "%d retired, %d joined, %d came back, %d events carried over, %d acknowledged,"
-            + " %d times power was lost%n",
+        "%s retired, %s joined, %s came back, %s events carried over, %s acknowledged,"
+            + " %s times power was lost%n",
         retirements, joins, comebacks, carried, acknowledged, powerLosses);
     if (one == null && seeds >= 25) {
       assertThat(retirements).isPositive();

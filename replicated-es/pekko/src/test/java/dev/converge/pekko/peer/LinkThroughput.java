@@ -12,6 +12,7 @@ import dev.converge.pekko.wire.PeerMessage;
 import dev.converge.pekko.wire.PeerMessageCodec;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 
@@ -98,6 +99,7 @@ public final class LinkThroughput {
     }
     long nanos = System.nanoTime() - began;
     System.out.printf(
+        Locale.ROOT,
         "%,d rows/s; ns a row: %d in all, %d to encode, %d to decode; %d bytes a row, %d rows a"
             + " message%n",
         ROWS * 1_000_000_000L / nanos,

@@ -84,7 +84,7 @@ public final class RequestRates {
     // The JavaScript client, including released versions, matches on "wrong tokens". Keep both
     // words.
     String detail =
-        "more than %d wrong tokens were sent from your address within a minute: %s"
+        "more than %s wrong tokens were sent from your address within a minute: %s"
             .formatted(WRONG_TOKENS, refusal.getMessage());
     return tooOften(detail, wait)
         .withHeader(new HttpHeader("WWW-Authenticate", "Bearer error=\"invalid_token\""));

@@ -160,7 +160,7 @@ final class BatchRoute {
 
   private static Problem ofPart(int index, String what, Problem problem) {
     return problem
-        .prefixed("part %d of the batch (%s) failed: ".formatted(index, what))
+        .prefixed("part %s of the batch (%s) failed: ".formatted(index, what))
         .with("part", IntNode.valueOf(index));
   }
 

@@ -76,7 +76,7 @@ final class EntityLevels {
   private static OriginId ofCaller(OriginId key, String author) {
     if (key.isPart() || key.value().length() > CallerKeys.MAX_KEY) {
       throw Problem.badRequest(
-          ("an idempotency key must have at most %d characters and no U+001F when %s is on, or"
+          ("an idempotency key must have at most %s characters and no U+001F when %s is on, or"
                   + " for a user under access rules")
               .formatted(CallerKeys.MAX_KEY, IdempotencyKey.PER_CALLER));
     }

@@ -57,7 +57,7 @@ final class FindParameters {
     if (equal.size() > index.paths().size()) {
       throw invalid(
           "equal",
-          "has %d values, but the index '%s' has only the columns %s"
+          "has %s values, but the index '%s' has only the columns %s"
               .formatted(equal.size(), index.name(), index.paths()));
     }
     checkBounds(call, "from", "above", index, equal.size());

@@ -72,7 +72,7 @@ public final class ForwardedRequests implements Service.Handler<RequestEnvelope,
     Router.Route route = routes.get(name);
     if (route == null) {
       throw Problem.unavailable(
-          "the host of partition %d does not serve %s; upgrade all workers"
+          "the host of partition %s does not serve %s; upgrade all workers"
               .formatted(partition, name));
     }
     HttpRequest request = envelope.request();

@@ -28,7 +28,7 @@ public record RequestTarget(String path, String query) {
       char c = text.charAt(i);
       if (c == '%' ? !isEscape(text, i) : !isPlain(c)) {
         throw new IllegalArgumentException(
-            "the URI has an invalid character at position %d; percent-encode it".formatted(i + 1));
+            "the URI has an invalid character at position %s; percent-encode it".formatted(i + 1));
       }
     }
     int mark = text.indexOf('?');

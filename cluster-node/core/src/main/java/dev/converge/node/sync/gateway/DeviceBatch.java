@@ -158,7 +158,7 @@ final class DeviceBatch {
   private CompletionStage<List<Verdict>> refuse(int culprit, Verdict refusal) {
     WriteItem item = parts.get(culprit).item();
     String why =
-        "part %d of the batch (%s) failed, so nothing was written: %s"
+        "part %s of the batch (%s) failed, so nothing was written: %s"
             .formatted(culprit, Keys.shown(Keys.key(item.type(), item.id())), refusal.why());
     List<CompletableFuture<Optional<Verdict>>> lookups =
         commands.inOrder(() -> parts.stream().map(part -> lookUp(part, why)).toList());

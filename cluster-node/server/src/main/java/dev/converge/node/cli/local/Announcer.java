@@ -33,7 +33,7 @@ final class Announcer {
 
   String starting() {
     return String.format(
-        "Starting %d %s%s with data in %s; each %s logs to node.log in its subdirectory.",
+        "Starting %s %s%s with data in %s; each %s logs to node.log in its subdirectory.",
         layout.nodes(), noun(), layout.nodes() == 1 ? "" : "s", layout.data(), noun());
   }
 
@@ -72,7 +72,7 @@ final class Announcer {
     } else if (said instanceof Effect.SayGaveUp g) {
       String line =
           String.format(
-              "%s %s before it was ready, %d times in a row; giving up",
+              "%s %s before it was ready, %s times in a row; giving up",
               layout.name(g.node()), ended(g.exit()), g.attempts());
       return withTail(line, g.node(), tail);
     } else if (said instanceof Effect.SayKilled k) {

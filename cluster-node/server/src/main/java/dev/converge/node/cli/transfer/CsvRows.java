@@ -73,7 +73,7 @@ final class CsvRows implements RowSource {
       }
       if (header.line() > 1 && options.headerLine == null) {
         notices.accept(
-            "Using %s %d as the header, and ignoring earlier %ss."
+            "Using %s %s as the header, and ignoring earlier %ss."
                 .formatted(unit, header.line(), unit));
       }
       CsvRows rows =

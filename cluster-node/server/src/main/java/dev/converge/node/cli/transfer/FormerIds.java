@@ -39,7 +39,7 @@ record FormerIds(Endpoint endpoint, TargetType type, long rows) {
       }
       if (finding == null && exists(formerId)) {
         finding =
-            "Row %d would create %s, but version 0.4.0 gave it the id %s, which exists."
+            "Row %s would create %s, but version 0.4.0 gave it the id %s, which exists."
                 .formatted(row.getKey(), quoted(id), quoted(formerId));
       }
     }

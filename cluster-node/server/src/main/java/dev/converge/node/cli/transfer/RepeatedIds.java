@@ -12,6 +12,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 
 /**
  * Finds the rows that overwrite an earlier row of the same file. The ids need not fit the heap,
@@ -66,14 +67,15 @@ final class RepeatedIds implements Closeable {
         ResultSet rows = query.executeQuery(REPEATED)) {
       while (rows.next()) {
         examples.add(
-            "%S%s %s overwrites %s %s: both have the id %s."
-                .formatted(
-                    unit.charAt(0),
-                    unit.substring(1),
-                    rows.getLong(3),
-                    unit,
-                    rows.getLong(2),
-                    quoted(rows.getString(1))));
+            String.format(
+                Locale.ROOT,
+                "%S%s %s overwrites %s %s: both have the id %s.",
+                unit.charAt(0),
+                unit.substring(1),
+                rows.getLong(3),
+                unit,
+                rows.getLong(2),
+                quoted(rows.getString(1))));
         count = rows.getLong(4);
       }
     } catch (SQLException e) {

@@ -16,6 +16,7 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
+import java.util.Locale;
 import picocli.CommandLine;
 
 /** A node as clients, load balancers, Prometheus and operators see it. */
@@ -91,7 +92,8 @@ public record WatchedNode(URI url) {
         .ignoreExceptions()
         .untilAsserted(
             () -> assertThat(json("/health/ready").at(field).asText()).isEqualTo(expected));
-    System.out.printf("%s after %.1f s%n", expected, (System.nanoTime() - start) / 1e9);
+    System.out.printf(
+        Locale.ROOT, "%s after %.1f s%n", expected, (System.nanoTime() - start) / 1e9);
   }
 
   /** Runs {@code converge status}, and returns its output. */

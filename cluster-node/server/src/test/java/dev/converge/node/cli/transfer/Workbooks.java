@@ -26,7 +26,7 @@ public final class Workbooks {
             .mapToObj(
                 i -> i == 0 ? List.of("id", "name") : List.of(prefix + i, "Customer number " + i))
             .flatMap(List::stream);
-    String row = "<row><c t='s'><v>%d</v></c><c t='s'><v>%d</v></c></row>";
+    String row = "<row><c t='s'><v>%s</v></c><c t='s'><v>%s</v></c></row>";
     return write(
         file,
         IntStream.rangeClosed(0, rows).mapToObj(i -> row.formatted(2 * i, 2 * i + 1)),

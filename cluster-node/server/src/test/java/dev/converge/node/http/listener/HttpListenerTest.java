@@ -38,6 +38,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
@@ -552,7 +553,7 @@ class HttpListenerTest {
         CHUNKED
             + "2  \r\nab\r\n"
             + "001 ;a=b\r\nc\r\n"
-            + "%-8x\r\n%s\r\n".formatted(likeSizes.length(), likeSizes)
+            + String.format(Locale.ROOT, "%-8x\r\n%s\r\n", likeSizes.length(), likeSizes)
             + "0\t\r\nTrailer-Name: 1\r\n\r\n";
     try (Server server = new Server(system, PLAIN);
         Socket socket = isByteByByte ? server.over(byteByByte(server.port)) : server.connect()) {

@@ -20,6 +20,7 @@ import dev.converge.pekko.NodeClock;
 import java.lang.management.ManagementFactory;
 import java.lang.reflect.Proxy;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -58,7 +59,7 @@ class ShownValuesTest {
     for (int from = 0; from < size; from += 5_000) {
       List<Element> some =
           IntStream.range(from, Math.min(size, from + 5_000))
-              .mapToObj(i -> Element.of("member-%06d".formatted(i)))
+              .mapToObj(i -> Element.of(String.format(Locale.ROOT, "member-%06d", i)))
               .toList();
       store
           .update(

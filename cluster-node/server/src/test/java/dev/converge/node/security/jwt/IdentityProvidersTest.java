@@ -195,8 +195,8 @@ class IdentityProvidersTest {
         """
         converge {
           node { name = node-1, data-dir = "%s" }
-          http.port = %d
-          remote.port = %d
+          http.port = %s
+          remote.port = %s
           documents.note {}
           security.idempotency-per-caller = on
         }

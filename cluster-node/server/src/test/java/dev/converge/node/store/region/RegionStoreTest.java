@@ -34,6 +34,7 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -137,7 +138,8 @@ class RegionStoreTest {
 
   @Test
   void eachWorkerHoldsOnlyItsKeysAndListsAllInOrder() throws Exception {
-    List<String> keys = IntStream.range(0, 900).mapToObj("list/%03d"::formatted).toList();
+    List<String> keys =
+        IntStream.range(0, 900).mapToObj(i -> String.format(Locale.ROOT, "list/%03d", i)).toList();
     HttpResponse<String> written =
         http(1).send("POST", "/v1/data", batch(keys.stream().map(RegionStoreTest::increment)));
 
@@ -522,7 +524,7 @@ class RegionStoreTest {
   private static boolean haveAllPartitionsMetTheOtherRegion() throws SQLException {
     String sql =
         IntStream.range(0, PARTITIONS)
-            .mapToObj("(SELECT sealed FROM public_p%d.store_run)"::formatted)
+            .mapToObj("(SELECT sealed FROM public_p%s.store_run)"::formatted)
             .collect(Collectors.joining(" AND ", "SELECT ", ""));
     try (Connection connection = database(eu);
         Statement statement = connection.createStatement();

@@ -602,7 +602,7 @@ class GatewayHistoriesTest {
             });
         if (isShown.size() > 1) {
           throw new AssertionError(
-              "%s has part of %s at %d: %s".formatted(where, batch, now, states));
+              "%s has part of %s at %s: %s".formatted(where, batch, now, states));
         }
       }
     }

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.zip.CRC32;
 
@@ -41,6 +42,6 @@ final class CheckedLine {
   private static String prefix(String text) {
     CRC32 crc = new CRC32();
     crc.update(text.getBytes(StandardCharsets.UTF_8));
-    return String.format("%08x ", crc.getValue());
+    return String.format(Locale.ROOT, "%08x ", crc.getValue());
   }
 }

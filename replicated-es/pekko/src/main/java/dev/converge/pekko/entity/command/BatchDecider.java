@@ -99,7 +99,7 @@ public final class BatchDecider {
     }
     if (!parts.get(current).isRecovered && (events > BatchMark.MAX_EVENTS || bytes > MAX_BYTES)) {
       throw new CommandRefusedException(
-          "the batch would write more than %d events or %d MiB; split it into smaller batches"
+          "the batch would write more than %s events or %s MiB; split it into smaller batches"
               .formatted(BatchMark.MAX_EVENTS, MAX_BYTES >> 20));
     }
     return command;

@@ -194,7 +194,7 @@ public final class CommandDecider<C, E, S> {
       PreparedEvents<E> copies = events.together(live);
       if (!copies.isTogether()) {
         throw new CommandRefusedException(
-            "the events of %s cannot be copied as one command; they are too large, or a member cannot read cluster format version %d"
+            "the events of %s cannot be copied as one command; they are too large, or a member cannot read cluster format version %s"
                 .formatted(ruling.event(), Forms.WHOLE_COMMANDS));
       }
       return copies;

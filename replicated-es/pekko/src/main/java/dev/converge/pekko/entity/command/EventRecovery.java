@@ -87,7 +87,7 @@ public final class EventRecovery {
     PreparedEvents<E> together = prepared.together(live);
     if (!together.isTogether()) {
       throw new EntityUnavailableException(
-          "event %s and the others of its command need cluster format version %d; upgrade every node, and remove converge.upgrade.hold"
+          "event %s and the others of its command need cluster format version %s; upgrade every node, and remove converge.upgrade.hold"
               .formatted(former.get(0).dot(), Forms.WHOLE_COMMANDS),
           null);
     }

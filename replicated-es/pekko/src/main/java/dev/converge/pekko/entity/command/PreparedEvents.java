@@ -139,7 +139,7 @@ record PreparedEvents<E>(
     }
     if (!fitsBatch()) {
       throw new CommandRefusedException(
-          "a linearizable command can write at most %d events or %d MiB; split it into several"
+          "a linearizable command can write at most %s events or %s MiB; split it into several"
               .formatted(BatchMark.MAX_EVENTS, BatchDecider.MAX_BYTES >> 20));
     }
     return inBatch(time, new BatchMark(last, 0, ticksTo(last)), null);
@@ -164,7 +164,7 @@ record PreparedEvents<E>(
       live.kind()
           .warnings()
           .accept(
-              "a command wrote more than %d events or %d MiB. If one of these events is set aside, the others still take effect; split such commands"
+              "a command wrote more than %s events or %s MiB. If one of these events is set aside, the others still take effect; split such commands"
                   .formatted(BatchMark.MAX_EVENTS, BatchDecider.MAX_BYTES >> 20));
       return this;
     }

@@ -227,7 +227,7 @@ final class HookCalls {
               shared.hookThreads.remove(task);
               return failedFuture(
                   new TimeoutException(
-                      "%s did not complete within %d ms (%s)"
+                      "%s did not complete within %s ms (%s)"
                           .formatted(group.shown(), timeout.toMillis(), TIMEOUT_SETTING)));
             });
   }

@@ -194,7 +194,7 @@ public final class JournalFold<S, E> {
         pasts.stream().mapToLong(AuthorPast::kept).sum() * memory.trimmer().eventBytes();
     if (memory.trimmer().bytes() + ofAuthors > limits.maxBytes()) {
       throw new TooLargeException(
-          ("%s cannot be folded within %d MB: it has too many concurrent events for a"
+          ("%s cannot be folded within %s MB: it has too many concurrent events for a"
                   + " resolver that lists all conflicting events or has many conflict keys, or"
                   + " its handler fails. Increase the node's heap")
               .formatted(Keys.shown(key), limits.maxBytes() >> 20));

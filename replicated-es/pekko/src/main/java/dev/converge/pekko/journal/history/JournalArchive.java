@@ -1,5 +1,7 @@
 package dev.converge.pekko.journal.history;
 
+import static java.util.stream.Collectors.toSet;
+
 import dev.converge.crdt.binary.BinaryReader;
 import dev.converge.crdt.binary.BinaryWriter;
 import dev.converge.crdt.binary.DecodingException;
@@ -30,7 +32,9 @@ import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.locks.Lock;
@@ -124,9 +128,11 @@ public final class JournalArchive implements AutoCloseable {
     close();
     Files.createDirectories(folder);
     day = today;
+    Set<String> taken = files(folder).stream().map(JournalArchive::name).collect(toSet());
     for (int number = 1; ; number++) {
-      Path path = folder.resolve("journal-%s-%04d.archive".formatted(today, number));
-      if (!Files.exists(path)) {
+      String name = String.format(Locale.ROOT, "journal-%s-%04d.archive", today, number);
+      if (!taken.contains(name)) {
+        Path path = folder.resolve(name);
         open = FileChannel.open(path, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
         file = open;
         flushDirectoryOf(folder);
@@ -279,11 +285,20 @@ public final class JournalArchive implements AutoCloseable {
     try (Stream<Path> files = Files.list(folder)) {
       return files
           .filter(file -> file.getFileName().toString().matches("journal-.*\\.archive"))
-          .sorted()
+          .sorted(Comparator.comparing(JournalArchive::name))
           .toList();
     } catch (IOException e) {
       throw new UncheckedIOException("cannot list the archive in " + folder, e);
     }
+  }
+
+  /** Returns a file's name in ASCII. Up to 0.6.0, its number had the default locale's digits. */
+  private static String name(Path file) {
+    StringBuilder name = new StringBuilder();
+    for (char c : file.getFileName().toString().toCharArray()) {
+      name.append(Character.isDigit(c) ? Character.forDigit(Character.digit(c, 10), 10) : c);
+    }
+    return name.toString();
   }
 
   /**

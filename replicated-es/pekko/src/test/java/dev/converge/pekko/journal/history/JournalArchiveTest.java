@@ -5,6 +5,7 @@ import static dev.converge.pekko.journal.Samples.THREE;
 import static dev.converge.pekko.journal.Samples.TWO;
 import static dev.converge.pekko.journal.Samples.row;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.pekko.wire.Erased;
@@ -13,6 +14,7 @@ import dev.converge.pekko.wire.LogRow;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -87,6 +89,25 @@ class JournalArchiveTest {
     List<Long> lsns = new ArrayList<>();
     JournalArchive.files(folder).forEach(f -> read(f, true).forEach(row -> lsns.add(row.lsn())));
     assertThat(lsns).containsExactly(1L, 2L, 3L, 4L);
+  }
+
+  @Test
+  void files_that_0_6_0_numbered_in_arabic_keep_their_order() throws IOException {
+    String arabic = "journal-1970-01-01-٠٠٠١.archive";
+    assumeTrue(canName(arabic), "needs file names in Unicode; set LC_ALL=C.UTF-8");
+    Files.createFile(folder.resolve(arabic));
+    try (JournalArchive archive = open(1)) {
+      archive.append(List.of(row(TWO, 2, "a")));
+    }
+    assertThat(names()).containsExactly(arabic, "journal-1970-01-01-0002.archive");
+  }
+
+  private boolean canName(String file) {
+    try {
+      return folder.resolve(file).endsWith(file);
+    } catch (InvalidPathException e) {
+      return false;
+    }
   }
 
   @Test

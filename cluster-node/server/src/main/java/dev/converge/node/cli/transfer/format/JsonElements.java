@@ -111,7 +111,7 @@ public final class JsonElements {
         }
       } catch (JsonProcessingException e) {
         String place =
-            "line %d, column %d"
+            "line %s, column %s"
                 .formatted(
                     parser.currentLocation().getLineNr(), parser.currentLocation().getColumnNr());
         String cause = String.valueOf(e.getOriginalMessage());
