@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
  * driver unpacks it at each start into the temporary folder, which is often mounted {@code noexec},
  * and where a killed process leaves it. Here that folder is only the fallback. Thread-safe.
  *
+ * <p>On Windows the order is reversed, because a loaded library cannot be deleted there, and so its
+ * data folder could not be either.
+ *
  * @param source the library in the driver's jar; null if it has none for this system
  * @param name the file name for it, which includes the version
  * @param initialize makes the driver load its library
@@ -49,7 +52,7 @@ public record SqliteLoader(@Nullable Source source, String name, Callable<?> ini
       try {
         if (source == null || System.getProperty(PATH) != null) {
           initialize.call();
-        } else {
+        } else if (File.separatorChar != '\\' || !isLoadedByDriver()) {
           loadFrom(dataFolder.toAbsolutePath().resolve("native"));
         }
         IS_LOADED.set(true);
@@ -61,6 +64,15 @@ public record SqliteLoader(@Nullable Source source, String name, Callable<?> ini
                 + " -Dorg.sqlite.lib.path to a directory that contains the library",
             e);
       }
+    }
+  }
+
+  private boolean isLoadedByDriver() {
+    try {
+      initialize.call();
+      return true;
+    } catch (Exception | LinkageError e) {
+      return false; // the driver has logged the cause
     }
   }
 
