@@ -15,6 +15,10 @@
       <fileMode>0755</fileMode>
     </file>
     <file>
+      <source>../../converge.cmd</source>
+      <outputDirectory>bin</outputDirectory>
+    </file>
+    <file>
       <source>src/conf/node.conf</source>
       <outputDirectory>conf</outputDirectory>
     </file>

@@ -3,6 +3,7 @@ package dev.converge.node.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.converge.node.cli.launch.LauncherOfVersion;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,14 +14,22 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The script {@code converge}, with a {@code java} that only says how it was called. */
+/** The script {@code converge}, with a {@code java} that only says how it would run a command. */
+@DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs sh; .ci/windows tests converge.cmd")
 class ConvergeScriptTest {
+  private static final String CHECKOUT =
+      "cluster-node/server/src/main/java/dev/converge/node/cli/launch/Checkout.java";
+
   @TempDir Path home;
 
   @BeforeEach
   void install() throws IOException {
+    Files.createDirectories(home.resolve(CHECKOUT).getParent());
+    Files.copy(Path.of("../..", CHECKOUT), home.resolve(CHECKOUT));
     Path target = Files.createDirectories(home.resolve("cluster-node/server/target"));
     Files.createFile(target.resolve("converge.built"));
     Files.createFile(target.resolve("converge-cluster-node-1.jar"));
@@ -38,10 +47,22 @@ class ConvergeScriptTest {
         java,
         """
         #!/bin/sh
-        if [ "$1" = -version ]; then echo 'openjdk version "%s.0.1"' >&2; else echo "$LC_ALL $*"; fi
+        case $* in
+          -version) echo 'openjdk version "%1$s.0.1"' >&2 ;;
+          *launch.Launcher*) [ %1$s -ge 17 ] && shift 4 && exec '%2$s/bin/java' -cp '%3$s' %4$s %1$s "$@" ;;
+          *Checkout.java*) exec '%2$s/bin/java' "$@" ;;
+          *) echo "$LC_ALL $*" ;;
+        esac
         """
-            .formatted(version));
+            .formatted(
+                version,
+                System.getProperty("java.home"),
+                Path.of("target/classes").toAbsolutePath()
+                    + ":"
+                    + Path.of("target/test-classes").toAbsolutePath(),
+                LauncherOfVersion.class.getName()));
     assertThat(java.toFile().setExecutable(true)).isTrue();
+    Files.copy(java, java.resolveSibling("javac"), StandardCopyOption.REPLACE_EXISTING);
     ProcessBuilder script =
         new ProcessBuilder(home.resolve("converge").toString()).redirectErrorStream(true);
     script.command().addAll(List.of(arguments));
@@ -164,8 +185,54 @@ class ConvergeScriptTest {
     assertThat(target.resolve("converge-build.log")).content().contains("ArchiveClassesAtExit");
     assertThat(run(17, building, "node")).doesNotContain(preparing);
 
-    Files.setLastModifiedTime(target.resolve("converge.prepared-17"), FileTime.fromMillis(0));
+    Path prepared = target.resolve("converge.prepared-" + Runtime.version().feature());
+    Files.setLastModifiedTime(prepared, FileTime.fromMillis(0));
     assertThat(run(17, building, "node")).as("newer jars").contains(preparing);
+  }
+
+  @Test
+  void aCheckoutIsRebuiltWhenASourceChangesAndAFailureIsShown() throws Exception {
+    Path maven = Files.createDirectory(home.resolve("maven")).resolve("mvn");
+    Files.writeString(
+        maven,
+        """
+        #!/bin/sh
+        [ ! -e broken ] || { echo '[ERROR] A.java is broken'; exit 1; }
+        mkdir examples/target/lib
+        touch cluster-node/server/target/converge-cluster-node-2.jar examples/target/converge-examples-2.jar
+        """);
+    assertThat(maven.toFile().setExecutable(true)).isTrue();
+    Map<String, String> building =
+        Map.of("CONVERGE_BUILD", "", "PATH", maven.getParent() + ":" + System.getenv("PATH"));
+    Path built = home.resolve("cluster-node/server/target/converge.built");
+
+    Files.createDirectories(home.resolve("crdt/src/test"));
+    assertThat(run(17, building, "classpath")).doesNotContain("uilding").contains("node-1.jar");
+    Files.setLastModifiedTime(built, FileTime.fromMillis(0));
+    assertThat(run(17, Map.of(), "classpath")).as("never").contains("node-1.jar");
+    assertThat(run(17, building, "classpath")).contains("Rebuilding", "node-2.jar");
+    assertThat(built.resolveSibling("converge-cluster-node-1.jar")).doesNotExist();
+
+    Files.createFile(home.resolve("broken"));
+    Files.delete(built);
+    assertThat(run(17, building, "status"))
+        .contains("for first use", "A.java is broken", "The build failed")
+        .doesNotContain("Main");
+    assertThat(run(17, Map.of(), "status")).startsWith("Converge is not built.");
+  }
+
+  @Test
+  void anOldJavaIsNamed() throws Exception {
+    assertThat(run(11, Map.of(), "status")).contains("needs Java 17 or newer", "is Java 11");
+  }
+
+  @Test
+  void theArchiveIsOmittedIfTheUserConfiguresClassSharing() throws Exception {
+    Files.createFile(home.resolve("cluster-node/server/target/classes-25.jsa"));
+    assertThat(run(25, options("-Xshare:off"), "node")).doesNotContain("AOTCache");
+    assertThat(run(25, Map.of("JAVA_TOOL_OPTIONS", "-Xshare:auto"), "status"))
+        .doesNotContain("AOTCache");
+    assertThat(run(25, options("-Xshare:off"), "status")).as("not for it").contains("AOTCache");
   }
 
   @Test

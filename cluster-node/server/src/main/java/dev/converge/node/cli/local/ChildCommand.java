@@ -1,12 +1,11 @@
 package dev.converge.node.cli.local;
 
+import dev.converge.node.cli.launch.JvmOptions;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * The command that starts a node's process: this JVM's own {@code java} and class path, and a main
@@ -16,20 +15,6 @@ import java.util.stream.Stream;
  * @param jvmOptions options of the JVM, after the defaults
  */
 public record ChildCommand(String mainClass, List<String> jvmOptions) {
-  /** The first Java that warns of what Pekko's mailboxes and SQLite need; later ones refuse it. */
-  private static final int GUARDS_MEMORY = 24;
-
-  /** From this Java version on, setting a final field by reflection needs a flag. */
-  private static final int GUARDS_FINAL_FIELDS = 26;
-
-  /** From this Java version on, native code no longer blocks G1. */
-  private static final int PINS_REGIONS = 22;
-
-  /** From this Java version on, the class data archive is an ahead-of-time cache. */
-  private static final int HAS_AOT_CACHE = 25;
-
-  private static final Pattern COLLECTOR = Pattern.compile("-XX:\\+Use\\w*GC\\b");
-
   private static final Pattern HEAP_SIZE =
       Pattern.compile("-Xm[xsn]|-XX:\\w*(HeapSize|NewSize|RAMPercentage|Ratio)=");
 
@@ -75,9 +60,11 @@ public record ChildCommand(String mainClass, List<String> jvmOptions) {
   }
 
   private static String inherited() {
-    return Stream.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS")
-        .map(name -> System.getenv().getOrDefault(name, ""))
-        .collect(Collectors.joining(" "));
+    return JvmOptions.inherited(System.getenv());
+  }
+
+  private JvmOptions jvm(int javaVersion, String inherited) {
+    return new JvmOptions(javaVersion, String.join(" ", jvmOptions) + " " + inherited);
   }
 
   /**
@@ -100,32 +87,34 @@ public record ChildCommand(String mainClass, List<String> jvmOptions) {
             "-XX:Tier3CompileThreshold=6000"));
     // But optimize sooner, even while the compiler is behind: code that still profiles is slow.
     options.addAll(List.of("-XX:Tier4InvocationThreshold=3000", "-XX:Tier4LoadFeedback=20"));
-    String chosen = String.join(" ", jvmOptions) + " " + inherited;
-    if (!COLLECTOR.matcher(chosen).find()) {
+    JvmOptions jvm = jvm(javaVersion, inherited);
+    if (!jvm.choosesCollector()) {
       // The serial collector stops a node for as long as it takes to trace the whole heap.
       options.add("-XX:+UseG1GC");
       // With the smaller default, each large request or response would waste most of a region.
       options.add("-XX:G1HeapRegionSize=4m");
-      if (!HEAP_SIZE.matcher(chosen).find()) {
+      if (!HEAP_SIZE.matcher(jvm.chosen()).find()) {
         options.addAll(SMALL_HEAP);
       }
-    } else if (chosen.contains("-XX:+UseSerialGC")) {
+    } else if (jvm.chosen().contains("-XX:+UseSerialGC")) {
       // The store lives in the old generation, which this collector keeps at two thirds by default.
       options.add("-XX:NewRatio=7");
     }
-    if (javaVersion < PINS_REGIONS) {
-      // Compression blocks collections for a moment. After two tries the JVM would report that it
-      // is out of memory, although the heap is full of garbage.
-      options.add("-XX:+UnlockDiagnosticVMOptions");
-      options.add("-XX:GCLockerRetryAllocationCount=100");
+    options.addAll(jvm.allocationRetries());
+    options.addAll(jvm.access());
+    return options;
+  }
+
+  /** Returns the options that use a class data archive, unless the user's options rule that out. */
+  List<String> sharing(int javaVersion, String inherited, String archive) {
+    JvmOptions jvm = jvm(javaVersion, inherited);
+    if (jvm.choosesSharing()) {
+      return List.of();
     }
-    if (javaVersion >= GUARDS_MEMORY) {
-      options.add("--sun-misc-unsafe-memory-access=allow");
-      options.add("--enable-native-access=ALL-UNNAMED");
-    }
-    if (javaVersion >= GUARDS_FINAL_FIELDS) {
-      options.add("--enable-final-field-mutation=ALL-UNNAMED");
-    }
+    List<String> options = new ArrayList<>(List.of(jvm.readArchive() + archive));
+    // Relocating the archive would give each node a private copy of all its pages.
+    options.addAll(List.of("-XX:+UnlockDiagnosticVMOptions", "-XX:ArchiveRelocationMode=0"));
+    options.addAll(jvm.quietArchive());
     return options;
   }
 
@@ -136,13 +125,10 @@ public record ChildCommand(String mainClass, List<String> jvmOptions) {
     command.addAll(defaults(Runtime.version().feature(), inherited()));
     String classes = System.getenv("CONVERGE_CLASS_ARCHIVE");
     if (classes != null) {
-      boolean isCache = Runtime.version().feature() >= HAS_AOT_CACHE;
-      command.add((isCache ? "-XX:AOTCache=" : "-XX:SharedArchiveFile=") + classes);
-      // Relocating the archive would give each node a private copy of all its pages.
-      command.addAll(List.of("-XX:+UnlockDiagnosticVMOptions", "-XX:ArchiveRelocationMode=0"));
-      command.add("-Xlog:cds=off");
-      command.add(isCache ? "-Xlog:aot*=off" : "-Xlog:cds+dynamic=off");
+      command.addAll(sharing(Runtime.version().feature(), inherited(), classes));
     }
+    // As ChildProcess reads them.
+    command.addAll(List.of("-Dsun.stdout.encoding=UTF-8", "-Dsun.stderr.encoding=UTF-8"));
     command.add("-XX:ErrorFile=" + folder.resolve("jvm-crash.log"));
     command.add("-Dlogback.configurationFile=logback-file.xml");
     command.add("-Dlog.file=" + log);

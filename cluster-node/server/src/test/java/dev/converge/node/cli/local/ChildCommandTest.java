@@ -53,6 +53,14 @@ class ChildCommandTest {
   }
 
   @Test
+  void theArchiveIsOmittedIfTheUserConfiguresClassSharing() {
+    ChildCommand plain = new ChildCommand("Main", List.of("-Xmx1g"));
+    assertThat(plain.sharing(25, "", "a.jsa")).contains("-XX:AOTCache=a.jsa");
+    assertThat(plain.sharing(25, "-XX:SharedArchiveFile=own.jsa", "a.jsa")).isEmpty();
+    assertThat(new ChildCommand("Main", List.of("-Xshare:off")).sharing(25, "", "a.jsa")).isEmpty();
+  }
+
+  @Test
   void memoryThatPekkoNeedsIsAllowedWhereJavaGuardsIt() {
     String flag = "--sun-misc-unsafe-memory-access=allow";
     assertThat(defaults(17)).doesNotContain(flag);
