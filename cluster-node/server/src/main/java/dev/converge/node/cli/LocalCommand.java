@@ -147,6 +147,13 @@ final class LocalCommand implements Callable<Integer> {
               + " after about a minute. Default: full if each node has two cores, otherwise quick.")
   private @Nullable String compiler;
 
+  // On Windows, a program cannot ask another to stop by a signal.
+  @Option(
+      names = "--supervised",
+      hidden = true,
+      description = "Stop when standard input closes, for a program that starts the cluster.")
+  private boolean supervised;
+
   LocalCommand(Class<?> mainClass) {
     this.mainClass = mainClass;
   }
@@ -170,6 +177,9 @@ final class LocalCommand implements Callable<Integer> {
               out.flush();
             });
     Runtime.getRuntime().addShutdownHook(new Thread(cluster::close, "stop"));
+    if (supervised) {
+      NodeCommand.exitWithSupervisor();
+    }
     if (cluster.awaitFailure()) {
       throw new StartupException(
           ("All " + layout.topology().noun() + "s failed to start;")

@@ -54,7 +54,7 @@ final class NodeCommand implements Callable<Integer> {
     Runtime.getRuntime().addShutdownHook(new Thread(stop, "stop"));
     if (supervised) {
       // Before the start, which may take long: a supervisor can end at any time.
-      Daemon.thread("supervisor watch", () -> exitAtEndOf(System.in)).start();
+      exitWithSupervisor();
     }
     RunningNode node = runner.start(loaded.node(), loaded.raw());
     stop.willStop(node);
@@ -70,6 +70,11 @@ final class NodeCommand implements Callable<Integer> {
       Throwable cause = e.getCause() == null ? e : e.getCause();
       throw new StartupException("The node failed: " + cause.getMessage(), cause);
     }
+  }
+
+  /** Makes this JVM exit when its standard input closes. */
+  static void exitWithSupervisor() {
+    Daemon.thread("supervisor watch", () -> exitAtEndOf(System.in)).start();
   }
 
   private static void exitAtEndOf(InputStream input) {

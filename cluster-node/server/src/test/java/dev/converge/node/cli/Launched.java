@@ -94,6 +94,10 @@ final class Launched implements AutoCloseable {
         .toList();
   }
 
+  void closeInput() throws IOException {
+    process.getOutputStream().close();
+  }
+
   void signal(String signal) throws IOException, InterruptedException {
     isSignalled = true;
     kill(signal, Long.toString(process.pid()));

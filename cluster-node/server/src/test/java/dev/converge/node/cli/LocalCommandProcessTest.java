@@ -62,6 +62,18 @@ class LocalCommandProcessTest {
   }
 
   @Test
+  void aSupervisedLauncherStopsAllNodesWhenItsInputCloses() throws Exception {
+    Launched local = local("--supervised").awaitLine("The cluster is up");
+    List<ProcessHandle> children = local.children();
+
+    local.closeInput();
+
+    assertThat(local.awaitExit()).isZero();
+    Launched.awaitGone(children);
+    assertEndsWithoutDeaths(local);
+  }
+
+  @Test
   void aSignalToTheWholeGroupRestartsNobodyAndReportsNoDeath() throws Exception {
     Launched local = local().awaitLine("The cluster is up");
     List<ProcessHandle> children = local.children();

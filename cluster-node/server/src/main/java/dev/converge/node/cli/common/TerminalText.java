@@ -2,6 +2,7 @@ package dev.converge.node.cli.common;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.node.json.Json;
+import java.io.File;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.HexFormat;
@@ -67,6 +68,9 @@ public final class TerminalText {
   /** Quotes a path for a shell if necessary. */
   public static String quoted(Path path) {
     String text = path.toString();
+    if (File.separatorChar == '\\') {
+      return text.matches("[A-Za-z0-9\\\\:._~+-]+") ? text : '"' + text + '"';
+    }
     return text.matches("[A-Za-z0-9/._~+-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
   }
 }

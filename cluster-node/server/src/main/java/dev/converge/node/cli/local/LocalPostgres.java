@@ -3,33 +3,32 @@ package dev.converge.node.cli.local;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.typesafe.config.ConfigUtil;
+import dev.converge.node.cli.launch.JvmOptions;
 import dev.converge.node.lifecycle.DataFolderLock;
 import dev.converge.node.lifecycle.StartupException;
 import dev.converge.node.security.AtomicFiles;
 import dev.converge.pekko.journal.DatabaseAddress;
 import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 
 /**
  * The PostgreSQL server of local regions that were given no database. It listens on loopback,
- * requires a generated password, and keeps its files below the cluster's data directory. A shell
- * script runs it, and also stops it if this JVM is killed. Thread-safe.
+ * requires a generated password, and keeps its files below the cluster's data directory. A {@link
+ * PostgresKeeper} runs it, and also stops it if this JVM is killed. Thread-safe.
  */
 final class LocalPostgres implements AutoCloseable {
   /** Its directory in the cluster's data directory. */
   static final String FOLDER = "local-postgresql";
 
-  private static final String USER = "converge";
+  static final String USER = "converge";
   private static final String SETTINGS = "connection.conf";
   private static final long STOP_SECONDS = 20;
 
@@ -38,12 +37,12 @@ final class LocalPostgres implements AutoCloseable {
 
   private static final int SPARE_CONNECTIONS = 50;
 
-  private final Process script;
+  private final Process keeper;
   private final DataFolderLock lock;
   private final DatabaseAddress address;
 
-  private LocalPostgres(Process script, DataFolderLock lock, DatabaseAddress address) {
-    this.script = script;
+  private LocalPostgres(Process keeper, DataFolderLock lock, DatabaseAddress address) {
+    this.keeper = keeper;
     this.lock = lock;
     this.address = address;
   }
@@ -71,8 +70,8 @@ final class LocalPostgres implements AutoCloseable {
       String password = password(folder.resolve("password"));
       writeSettings(folder, url, password);
       int connections = SPARE_CONNECTIONS + CONNECTIONS_PER_WORKER * layout.nodes();
-      Process script = run(folder, programs, port, connections);
-      return new LocalPostgres(script, lock, DatabaseAddress.postgresql(url, USER, password));
+      Process keeper = run(folder, programs, port, connections);
+      return new LocalPostgres(keeper, lock, DatabaseAddress.postgresql(url, USER, password));
     } catch (IOException e) {
       lock.close();
       throw new StartupException(
@@ -112,26 +111,26 @@ final class LocalPostgres implements AutoCloseable {
 
   private static Process run(Path folder, Path programs, int port, int connections)
       throws IOException {
-    Path file = folder.resolve("postgresql.sh").toAbsolutePath();
-    try (InputStream source =
-        Objects.requireNonNull(LocalPostgres.class.getResourceAsStream("postgresql.sh"))) {
-      AtomicFiles.write(file, source.readAllBytes(), false);
-    }
-    Process script =
+    ProcessBuilder builder =
         new ProcessBuilder(
-                "sh",
-                file.toString(),
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-Xmx16m",
+                "-XX:+UseSerialGC",
+                "-XX:TieredStopAtLevel=1",
+                PostgresKeeper.class.getName(),
                 programs.toString(),
+                folder.toAbsolutePath().toString(),
                 Integer.toString(port),
                 Integer.toString(connections))
-            .directory(folder.toFile())
-            .redirectErrorStream(true)
-            .start();
+            .redirectErrorStream(true);
+    builder.environment().put("CLASSPATH", System.getProperty("java.class.path"));
+    builder.environment().keySet().removeAll(JvmOptions.VARIABLES); // they are meant for nodes
+    Process keeper = builder.start();
     List<String> lines = new ArrayList<>();
-    try (BufferedReader output = script.inputReader(UTF_8)) {
+    try (BufferedReader output = keeper.inputReader(UTF_8)) {
       for (String line = output.readLine(); line != null; line = output.readLine()) {
-        if (line.equals("started")) {
-          return script;
+        if (line.equals(PostgresKeeper.STARTED)) {
+          return keeper;
         }
         lines.add(line.strip());
       }
@@ -146,13 +145,13 @@ final class LocalPostgres implements AutoCloseable {
   /** Stops the server and waits for its end. Idempotent. */
   @Override
   public synchronized void close() {
-    try (OutputStream input = script.getOutputStream()) {
+    try (OutputStream input = keeper.getOutputStream()) {
       input.write('\n');
     } catch (IOException e) {
-      // The script has already ended.
+      // The keeper has already ended.
     }
     try {
-      script.waitFor(STOP_SECONDS, TimeUnit.SECONDS);
+      keeper.waitFor(STOP_SECONDS, TimeUnit.SECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

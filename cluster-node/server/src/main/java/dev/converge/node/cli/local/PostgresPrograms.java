@@ -21,7 +21,9 @@ import java.util.stream.Stream;
 final class PostgresPrograms {
   private static final List<String> NEEDED = List.of("initdb", "pg_ctl", "postgres");
 
-  /** Where Debian, Red Hat, Homebrew and Postgres.app keep a directory for each version. */
+  /**
+   * Where Debian, Red Hat, Homebrew, Postgres.app and Windows keep a directory for each version.
+   */
   private static final List<String> PARENTS =
       List.of(
           "/usr/lib/postgresql",
@@ -29,7 +31,8 @@ final class PostgresPrograms {
           "/opt/homebrew/opt",
           "/usr/local/opt",
           "/home/linuxbrew/.linuxbrew/opt",
-          "/Applications/Postgres.app/Contents/Versions");
+          "/Applications/Postgres.app/Contents/Versions",
+          System.getenv().getOrDefault("ProgramFiles", "") + "/PostgreSQL");
 
   private static final Pattern VERSION = Pattern.compile("(?:postgresql@|pgsql-)?([0-9]{1,3})");
 
@@ -43,17 +46,22 @@ final class PostgresPrograms {
   static Path find() throws StartupException {
     List<Path> candidates = new ArrayList<>();
     Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator, -1))
-        .filter(entry -> !entry.isEmpty())
+        .filter(entry -> new File(entry).isDirectory()) // on Windows, others may be no valid path
         .forEach(entry -> candidates.add(Path.of(entry)));
     fromPgConfig().ifPresent(candidates::add);
     PARENTS.forEach(parent -> candidates.addAll(versionsIn(Path.of(parent))));
     return firstComplete(candidates);
   }
 
+  /** Returns the file of a program. */
+  static Path in(Path directory, String program) {
+    return directory.resolve(File.separatorChar == '\\' ? program + ".exe" : program);
+  }
+
   /** Skips directories that have only the client programs. */
   static Path firstComplete(List<Path> candidates) throws StartupException {
     for (Path directory : candidates) {
-      if (NEEDED.stream().map(directory::resolve).allMatch(Files::isExecutable)) {
+      if (NEEDED.stream().map(name -> in(directory, name)).allMatch(Files::isExecutable)) {
         return directory.toAbsolutePath();
       }
     }

@@ -35,7 +35,8 @@ class PostgresProgramsTest {
   private Path install(String version, String... programs) throws IOException {
     Path bin = Files.createDirectories(folder.resolve(version).resolve("bin"));
     for (String program : programs) {
-      assertThat(Files.createFile(bin.resolve(program)).toFile().setExecutable(true)).isTrue();
+      assertThat(Files.createFile(PostgresPrograms.in(bin, program)).toFile().setExecutable(true))
+          .isTrue();
     }
     return bin;
   }
