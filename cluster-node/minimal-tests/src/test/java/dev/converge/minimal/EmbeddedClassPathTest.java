@@ -3,6 +3,7 @@ package dev.converge.minimal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.typesafe.config.ConfigUtil;
 import dev.converge.node.ConvergeNode;
 import dev.converge.node.NodeBuilder;
 import dev.converge.node.config.ConfigLoader;
@@ -92,7 +93,8 @@ class EmbeddedClassPathTest {
 
   private NodeBuilder alone(String settings) throws Exception {
     String node =
-        "converge.node { name = a, data-dir = \"%s\" }\n".formatted(directory.resolve("a"));
+        "converge.node { name = a, data-dir = %s }\n"
+            .formatted(ConfigUtil.quoteString(directory.resolve("a").toString()));
     return ConvergeNode.builder(
         ConfigLoader.load(Files.writeString(directory.resolve("a.conf"), node + settings)));
   }

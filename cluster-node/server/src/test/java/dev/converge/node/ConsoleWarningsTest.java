@@ -1,5 +1,6 @@
 package dev.converge.node;
 
+import com.typesafe.config.ConfigUtil;
 import dev.converge.node.cli.local.FreePorts;
 import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.security.access.Principal;
@@ -28,15 +29,19 @@ class ConsoleWarningsTest {
       String settings =
           """
           converge {
-            node { name = node-1, data-dir = "%s" }
+            node { name = node-1, data-dir = %s }
             http.port = %s
             remote.port = %s
-            security.tokens-file = "%s"
+            security.tokens-file = %s
             security.jwt { issuer = "%s", audience = converge }
           }
           """
               .formatted(
-                  folder.resolve("data"), port, port + 1, folder.resolve("tokens"), issuer.url());
+                  ConfigUtil.quoteString(folder.resolve("data").toString()),
+                  port,
+                  port + 1,
+                  ConfigUtil.quoteString(folder.resolve("tokens").toString()),
+                  issuer.url());
       Path file = Files.writeString(folder.resolve("node.conf"), settings);
       try (ConvergeNode node = ConvergeNode.builder(ConfigLoader.load(file)).start();
           ConsolePage page = ConsolePage.open(folder, URI.create("http://127.0.0.1:" + port))) {

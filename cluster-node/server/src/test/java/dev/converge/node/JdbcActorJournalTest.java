@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigUtil;
 import dev.converge.node.LocalPartitionsTest.Notes;
 import dev.converge.node.cli.local.FreePorts;
 import dev.converge.node.config.ConfigLoader;
@@ -37,8 +38,13 @@ class JdbcActorJournalTest {
     int port = FreePorts.row(2, new Random());
     return ConfigLoader.load(
         ConfigFactory.parseString(
-            "converge { node { name = %s, data-dir = \"%s\" }, http.port = %s, remote.port = %s, %s }"
-                .formatted(name, directory.resolve(name), port, port + 1, more)));
+            "converge { node { name = %s, data-dir = %s }, http.port = %s, remote.port = %s, %s }"
+                .formatted(
+                    name,
+                    ConfigUtil.quoteString(directory.resolve(name).toString()),
+                    port,
+                    port + 1,
+                    more)));
   }
 
   private static ActorRef notes(ActorSystem<Void> system, List<String> seen) {

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.typesafe.config.ConfigUtil;
 import dev.converge.client.ConvergeClient;
 import dev.converge.node.region.RegionMember;
 import dev.converge.node.region.TestRegion;
@@ -72,7 +73,7 @@ class RegionOverHttpTest {
             .settings(
                 """
                 converge {
-                  security { tokens-file = "%s", jwt { issuer = "%s", audience = converge } }
+                  security { tokens-file = %s, jwt { issuer = "%s", audience = converge } }
                   documents { note.resolver = field-merge, report.resolver = manual }
                   access.max-lag = 1m
                   access.note {
@@ -82,7 +83,9 @@ class RegionOverHttpTest {
                   }
                 }
                 """
-                    .formatted(directory.resolve("tokens"), issuer.url()));
+                    .formatted(
+                        ConfigUtil.quoteString(directory.resolve("tokens").toString()),
+                        issuer.url()));
     region.start(1, 2);
   }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.typesafe.config.ConfigUtil;
 import dev.converge.node.cli.local.FreePorts;
 import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.config.LoadedConfig;
@@ -86,15 +87,19 @@ final class RuledNode implements AutoCloseable {
     String settings =
         """
         converge {
-          node { name = ruled, data-dir = "%s" }
+          node { name = ruled, data-dir = %s }
           http.port = %s
           remote.port = %s
           files.enabled = on
-          security { tokens-file = "%s", jwt { issuer = "%s", audience = converge } }
+          security { tokens-file = %s, jwt { issuer = "%s", audience = converge } }
         }
         """
             .formatted(
-                folder.resolve("data"), port, port + 1, folder.resolve("tokens"), issuer.url());
+                ConfigUtil.quoteString(folder.resolve("data").toString()),
+                port,
+                port + 1,
+                ConfigUtil.quoteString(folder.resolve("tokens").toString()),
+                issuer.url());
     config =
         ConfigLoader.load(Files.writeString(folder.resolve("node.conf"), settings + RULES + more));
     node = ConvergeNode.start(config.node(), config.raw());
@@ -249,13 +254,19 @@ final class RuledNode implements AutoCloseable {
     String settings =
         """
         converge {
-          node { name = %s, data-dir = "%s" }
+          node { name = %s, data-dir = %s }
           http.port = %s
           remote.port = %s
           peers = [{ name = ruled, http { host = 127.0.0.1, port = %s }, remote { host = 127.0.0.1, port = %s } }]
         }
         """
-            .formatted(name, folder.resolve(name), httpPort, httpPort + 1, port, port + 1);
+            .formatted(
+                name,
+                ConfigUtil.quoteString(folder.resolve(name).toString()),
+                httpPort,
+                httpPort + 1,
+                port,
+                port + 1);
     LoadedConfig peer =
         ConfigLoader.load(
             Files.writeString(

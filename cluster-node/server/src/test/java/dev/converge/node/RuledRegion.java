@@ -5,6 +5,7 @@ import static dev.converge.node.RuledNode.OPERATOR;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.typesafe.config.ConfigUtil;
 import dev.converge.edge.client.EdgeClient;
 import dev.converge.edge.client.EdgeConfig;
 import dev.converge.edge.client.QueueStatistics;
@@ -56,8 +57,8 @@ final class RuledRegion implements AutoCloseable {
             .settings(RuledNode.RULES)
             .settings(TASKS)
             .settings(
-                "converge.security { tokens-file = \"%s\", jwt { issuer = \"%s\", audience = converge } }"
-                    .formatted(tokens, issuer.url()));
+                "converge.security { tokens-file = %s, jwt { issuer = \"%s\", audience = converge } }"
+                    .formatted(ConfigUtil.quoteString(tokens.toString()), issuer.url()));
   }
 
   String tokenOf(String user) throws Exception {

@@ -7,6 +7,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import ch.qos.logback.core.read.ListAppender;
+import com.typesafe.config.ConfigUtil;
 import dev.converge.node.cli.local.FreePorts;
 import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.config.InvalidConfigException;
@@ -93,7 +94,9 @@ class SecretsTest {
     for (String server : List.of("127.0.0.1:" + port, "127.0.0.1:port")) {
       LoadedConfig config =
           load(
-              "converge.node { name = a, data-dir = \"" + folder.resolve("data") + "\" }",
+              "converge.node { name = a, data-dir = "
+                  + ConfigUtil.quoteString(folder.resolve("data").toString())
+                  + " }",
               "converge.http.port = " + (port + 1),
               "converge.remote.port = " + (port + 2),
               "converge.link.secret = " + MARK + MARK + MARK,

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.Config;
+import com.typesafe.config.ConfigUtil;
 import dev.converge.node.entity.CounterType;
 import dev.converge.node.region.TestPostgres;
 import dev.converge.node.region.TestRegion;
@@ -110,11 +111,15 @@ final class ServedRegions implements AutoCloseable {
           files { enabled = on, quota = %s }
           edge.telemetry.hot = 0s
           timers.takeover-delay = 500ms
-          entities { plugins = "%s", archive = archive }
-          security { tokens-file = "%s", jwt { issuer = "%s", audience = converge } }
+          entities { plugins = %s, archive = archive }
+          security { tokens-file = %s, jwt { issuer = "%s", audience = converge } }
         }
         """
-            .formatted(QUOTA, plugins, folder.resolve("tokens"), issuer.url());
+            .formatted(
+                QUOTA,
+                ConfigUtil.quoteString(plugins.toString()),
+                ConfigUtil.quoteString(folder.resolve("tokens").toString()),
+                issuer.url());
     eu = new TestRegion(folder, "eu", PARTITIONS).settings(settings + RuledNode.RULES);
     us = new TestRegion(folder, "us", PARTITIONS).settings(settings + RuledNode.RULES);
     eu.building(node -> node.serve(ALARM).withActorPlugins());

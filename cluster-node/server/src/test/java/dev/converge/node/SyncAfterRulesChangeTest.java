@@ -4,6 +4,7 @@ import static dev.converge.node.SecuredCluster.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.typesafe.config.ConfigUtil;
 import dev.converge.node.cli.local.FreePorts;
 import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.config.LoadedConfig;
@@ -33,14 +34,18 @@ class SyncAfterRulesChangeTest {
     String settings =
         """
         converge {
-          node { name = ruled, data-dir = "%s" }
+          node { name = ruled, data-dir = %s }
           http.port = %s
           remote.port = %s
           security.jwt { issuer = "%s", audience = converge }
           documents.job.resolver = field-merge
         }
         """
-            .formatted(folder.resolve("data"), port, port + 1, issuer.url());
+            .formatted(
+                ConfigUtil.quoteString(folder.resolve("data").toString()),
+                port,
+                port + 1,
+                issuer.url());
     LoadedConfig config =
         ConfigLoader.load(Files.writeString(folder.resolve("node.conf"), settings + rules));
     return ConvergeNode.start(config.node(), config.raw());

@@ -2,6 +2,7 @@ package dev.converge.examples.pekkocluster;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigUtil;
 import dev.converge.examples.Await;
 import dev.converge.node.ConvergeNode;
 import dev.converge.node.cli.ExampleMain;
@@ -65,14 +66,14 @@ public final class PekkoCluster implements ExampleMain {
         pekko { actor.provider = cluster, loglevel = ERROR, coordinated-shutdown.exit-jvm = off
           remote.artery.canonical { hostname = "127.0.0.1", port = %s }
           cluster.seed-nodes = [ "pekko://shop@127.0.0.1:%s" ] }
-        converge { first-nodes = 3, node { name = node-%s, data-dir = "%s" }
+        converge { first-nodes = 3, node { name = node-%s, data-dir = %s }
           http { host = "127.0.0.1", port = %s }, remote { host = "127.0.0.1", port = %s } }
         """
             .formatted(
                 port + number,
                 port,
                 number,
-                data.resolve("" + number),
+                ConfigUtil.quoteString(data.resolve("" + number).toString()),
                 port + 3 + number,
                 port + 6 + number);
     Config config = ConfigFactory.parseString(settings).withFallback(ConfigFactory.load());

@@ -2,6 +2,7 @@ package dev.converge.examples.takeover;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigUtil;
 import dev.converge.engine.event.OriginId;
 import dev.converge.examples.Await;
 import dev.converge.examples.JsonEvents;
@@ -51,7 +52,7 @@ public final class SideBySide implements ExampleMain {
       pekko { actor.provider = cluster, loglevel = ERROR
         remote.artery.canonical { hostname = "127.0.0.1", port = %s }
         cluster { seed-nodes = [ "pekko://shop@127.0.0.1:%s" ], jmx.enabled = off } }
-      converge { first-nodes = 3, node { name = node-%s, data-dir = "%s" }, remote.port = %s }
+      converge { first-nodes = 3, node { name = node-%s, data-dir = %s }, remote.port = %s }
       """;
 
   @Spec private CommandSpec spec = CommandSpec.create();
@@ -84,7 +85,11 @@ public final class SideBySide implements ExampleMain {
     for (int i = 0; i < MEMBERS; i++) {
       String own =
           SETTINGS.formatted(
-              port + i, port, i + 1, folder.resolve("node-" + (i + 1)), port + MEMBERS + i);
+              port + i,
+              port,
+              i + 1,
+              ConfigUtil.quoteString(folder.resolve("node-" + (i + 1)).toString()),
+              port + MEMBERS + i);
       Config config = ConfigFactory.parseString(own).withFallback(OldShop.settings(url));
       ActorSystem<Void> member = ActorSystem.create(Behaviors.empty(), "shop", config);
       members.add(member);

@@ -2,6 +2,7 @@ package dev.converge.examples.takeover;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigUtil;
 import dev.converge.client.ConvergeClient;
 import dev.converge.examples.JsonEvents;
 import dev.converge.examples.NodesInJvm;
@@ -98,12 +99,12 @@ public final class TakeOver implements ExampleMain {
         folder.resolve("node-1.conf"),
         """
         converge {
-          node { name = node-1, data-dir = "%s" }
+          node { name = node-1, data-dir = %s }
           http.port = %s
           remote.port = %s
         }
         """
-            .formatted(folder.resolve("data"), port, port + 1));
+            .formatted(ConfigUtil.quoteString(folder.resolve("data").toString()), port, port + 1));
   }
 
   private static boolean goOn(NodeConfig config, PrintWriter out) throws StartupException {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigUtil;
 import dev.converge.node.config.NodeConfig.DocumentTypeConfig;
 import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.config.NodeConfig.OnCreateCreate;
@@ -488,7 +489,8 @@ class ConfigLoaderTest {
     assertThatThrownBy(() -> ConfigLoader.load(file)).hasMessageEndingWith(problem);
     assertThat(rejected("include \"other\"")).endsWith(problem);
     assertThat(rejected("include \"other.conf\"")).endsWith(problem);
-    assertThat(rejected("include required(file(\"" + file + "\"))")).endsWith(problem);
+    assertThat(rejected("include required(file(" + ConfigUtil.quoteString(file.toString()) + "))"))
+        .endsWith(problem);
     for (Charset wide : List.of(StandardCharsets.UTF_16, StandardCharsets.UTF_16LE)) {
       Files.write(file, text.getBytes(wide));
       assertThatThrownBy(() -> ConfigLoader.load(file))

@@ -3,6 +3,7 @@ package dev.converge.node.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.typesafe.config.ConfigUtil;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,10 +30,13 @@ class WebhookSettingsTest {
     String text =
         """
         converge.node.name = node-1
-        converge.webhooks.billing { url = "https://billing.example/private", types = order, secret-file = "%s" }
+        converge.webhooks.billing { url = "https://billing.example/private", types = order, secret-file = %s }
         %s
         """;
-    Path file = Files.writeString(folder.resolve("node.conf"), text.formatted(key, more));
+    Path file =
+        Files.writeString(
+            folder.resolve("node.conf"),
+            text.formatted(ConfigUtil.quoteString(key.toString()), more));
     return WebhookSettings.from(ConfigLoader.load(file, warnings::add).raw()).get(0);
   }
 

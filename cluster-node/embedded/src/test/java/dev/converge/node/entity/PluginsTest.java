@@ -7,6 +7,7 @@ import dev.converge.node.config.NodeConfig.OnCreateCreate;
 import dev.converge.node.config.NodeConfig.OnDeleteUpdate;
 import dev.converge.node.config.NodeConfig.Resolver;
 import java.io.IOException;
+import java.net.URLClassLoader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,6 +18,7 @@ import java.util.Objects;
 import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -61,6 +63,7 @@ class PluginsTest {
       """;
 
   @TempDir Path folder;
+  private final List<URLClassLoader> loaders = new ArrayList<>();
 
   /** As a user builds it: compiled against what the node has, and packed. */
   private void jar(String service) throws IOException {
@@ -95,8 +98,24 @@ class PluginsTest {
     }
   }
 
+  private ClassLoader plugins() {
+    ClassLoader loader = Plugins.in(folder.resolve("plugins"));
+    if (loader != Plugins.class.getClassLoader()) {
+      loaders.add((URLClassLoader) loader);
+    }
+    return loader;
+  }
+
+  /** Windows deletes no open jar. */
+  @AfterEach
+  void closeLoaders() throws IOException {
+    for (URLClassLoader loader : loaders) {
+      loader.close();
+    }
+  }
+
   private List<String> types() {
-    return ReadyMadeTypes.with(Map.of(), Plugins.in(folder.resolve("plugins"))).stream()
+    return ReadyMadeTypes.with(Map.of(), plugins()).stream()
         .map(hosted -> hosted.type().name())
         .toList();
   }
@@ -110,8 +129,7 @@ class PluginsTest {
 
   private List<String> problems() {
     List<String> problems = new ArrayList<>();
-    List<HostedType<?, ?, ?>> types =
-        ReadyMadeTypes.with(Map.of(), Plugins.in(folder.resolve("plugins")), problems::add);
+    List<HostedType<?, ?, ?>> types = ReadyMadeTypes.with(Map.of(), plugins(), problems::add);
     assertThat(types).as("the others are served").hasSizeGreaterThanOrEqualTo(2);
     return problems;
   }
@@ -139,7 +157,7 @@ class PluginsTest {
                     "seats",
                     new DocumentTypeConfig(
                         Resolver.MANUAL, OnDeleteUpdate.DELETE_WINS, OnCreateCreate.MERGE)),
-                Plugins.in(folder.resolve("plugins")),
+                plugins(),
                 problem -> assertThat(problem).contains("duplicate entity type name 'seats'")))
         .extracting(type -> type.getClass().getSimpleName())
         .containsExactly("CounterType", "CartType", "DocumentType");
@@ -149,8 +167,7 @@ class PluginsTest {
   void aPluginLeavesTheBuiltInCartInPlace() throws IOException {
     jar("seats.Seats", SOURCE.replace("of(\"seats\"", "of(\"cart\""));
     assertThat(problems()).singleElement().asString().contains("cannot replace this built-in");
-    assertThat(ReadyMadeTypes.with(Map.of(), Plugins.in(folder.resolve("plugins"))))
-        .isEqualTo(ReadyMadeTypes.BUILT_IN);
+    assertThat(ReadyMadeTypes.with(Map.of(), plugins())).isEqualTo(ReadyMadeTypes.BUILT_IN);
   }
 
   @Test

@@ -2,6 +2,7 @@ package dev.converge.node.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.typesafe.config.ConfigUtil;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.config.NodeConfig;
@@ -29,7 +30,10 @@ class NodeStorageTest {
   private ReplicaId run(String... settings) throws Exception {
     Path file = folder.resolve("node.conf");
     Path data = folder.resolve("data");
-    String own = "converge.node { name = node-1, data-dir = \"" + data + "\" }\n";
+    String own =
+        "converge.node { name = node-1, data-dir = "
+            + ConfigUtil.quoteString(data.toString())
+            + " }\n";
     Files.writeString(file, own + String.join("\n", settings));
     NodeConfig config = ConfigLoader.load(file).node();
     try (JournalGroup group = new JournalGroup(PartitionLayout.SINGLE);

@@ -3,6 +3,7 @@ package dev.converge.node.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigUtil;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.engine.fold.Folded;
 import dev.converge.node.ConvergeNode;
@@ -234,7 +235,10 @@ class MigrateCommandTest {
       jar.write(provider.getName().getBytes(StandardCharsets.UTF_8));
     }
     Files.writeString(
-        config, Files.readString(config) + "\nconverge.entities.plugins = \"" + plugins + '"');
+        config,
+        Files.readString(config)
+            + "\nconverge.entities.plugins = "
+            + ConfigUtil.quoteString(plugins.toString()));
   }
 
   @Test

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.typesafe.config.ConfigUtil;
 import dev.converge.client.ConvergeClient;
 import dev.converge.client.EntityPage;
 import dev.converge.client.Find;
@@ -52,8 +53,8 @@ class PageSamplesTest {
 
   private NodeBuilder nodeWith(String settings) throws Exception {
     String own =
-        "converge { node { name = a, data-dir = \"%s\" }, http.port = %s, remote.port = %s }\n"
-            .formatted(folder.resolve("data"), port, port + 1);
+        "converge { node { name = a, data-dir = %s }, http.port = %s, remote.port = %s }\n"
+            .formatted(ConfigUtil.quoteString(folder.resolve("data").toString()), port, port + 1);
     return ConvergeNode.builder(ConfigLoader.load(write(own + settings)));
   }
 

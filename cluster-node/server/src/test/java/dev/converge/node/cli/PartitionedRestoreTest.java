@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigUtil;
 import dev.converge.node.ConvergeNode;
 import dev.converge.node.backup.BackupContents;
 import dev.converge.node.backup.BackupException;
@@ -356,14 +357,19 @@ class PartitionedRestoreTest {
     String text =
         """
         converge {
-          node { name = %s, data-dir = "%s" }
+          node { name = %s, data-dir = %s }
           http.port = %s
           remote.port = %s
           partitions.count = 4
           %s
         }
         """
-            .formatted(name, folder.resolve(name), port + offset, port + offset + 1, more);
+            .formatted(
+                name,
+                ConfigUtil.quoteString(folder.resolve(name).toString()),
+                port + offset,
+                port + offset + 1,
+                more);
     return Files.writeString(folder.resolve(name + ".conf"), text);
   }
 

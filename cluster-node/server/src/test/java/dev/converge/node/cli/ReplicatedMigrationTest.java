@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.typesafe.config.ConfigUtil;
 import dev.converge.node.ConvergeNode;
 import dev.converge.node.cli.local.FreePorts;
 import dev.converge.node.config.ConfigLoader;
@@ -166,8 +167,8 @@ class ReplicatedMigrationTest {
     int port = FreePorts.row(2, new Random());
     return Files.writeString(
         directory.resolve(data + ".conf"),
-        "converge { node { name = node-1, data-dir = \"%s\" }, http.port = %s, remote.port = %s }"
-            .formatted(directory.resolve(data), port, port + 1));
+        "converge { node { name = node-1, data-dir = %s }, http.port = %s, remote.port = %s }"
+            .formatted(ConfigUtil.quoteString(directory.resolve(data).toString()), port, port + 1));
   }
 
   private static List<String> arguments(Path config, List<String> urls) {

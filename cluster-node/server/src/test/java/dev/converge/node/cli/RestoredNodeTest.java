@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigUtil;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.node.ConvergeNode;
 import dev.converge.node.cli.local.FreePorts;
@@ -79,8 +80,13 @@ class RestoredNodeTest {
     Path file = folder.resolve(folderName + ".conf");
     Files.writeString(
         file,
-        "converge { node { name = %s, data-dir = \"%s\" }, http.port = %s, remote.port = %s, %s }"
-            .formatted(name, folder.resolve(folderName), port + offset, port + offset + 1, more));
+        "converge { node { name = %s, data-dir = %s }, http.port = %s, remote.port = %s, %s }"
+            .formatted(
+                name,
+                ConfigUtil.quoteString(folder.resolve(folderName).toString()),
+                port + offset,
+                port + offset + 1,
+                more));
     return file;
   }
 

@@ -10,6 +10,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.typesafe.config.ConfigUtil;
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
@@ -221,7 +222,8 @@ class SplitRestoreTest {
         }
       }
     }
-    Path config = config("north", 0, 8, "entities.archive = \"" + archive + "\"");
+    Path config =
+        config("north", 0, 8, "entities.archive = " + ConfigUtil.quoteString(archive.toString()));
     run(0, "restore-from", backup, "--config", config, "--partitions", 8);
     TestApi api = start(config, 0);
     await("the restored data").untilAsserted(() -> assertRestored(api));
@@ -318,7 +320,7 @@ class SplitRestoreTest {
     String text =
         """
         converge {
-          node { name = %s, data-dir = "%s", drain-time = 0s }
+          node { name = %s, data-dir = %s, drain-time = 0s }
           http.port = %s
           remote.port = %s
           partitions.count = %s
@@ -327,7 +329,12 @@ class SplitRestoreTest {
         }
         """
             .formatted(
-                name, folder.resolve(name), port + offset, port + offset + 1, partitions, more);
+                name,
+                ConfigUtil.quoteString(folder.resolve(name).toString()),
+                port + offset,
+                port + offset + 1,
+                partitions,
+                more);
     return Files.writeString(folder.resolve(name + ".conf"), text);
   }
 

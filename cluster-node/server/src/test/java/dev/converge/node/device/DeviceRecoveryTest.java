@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.typesafe.config.ConfigUtil;
 import dev.converge.edge.client.EdgeClient;
 import dev.converge.edge.client.EdgeConfig;
 import dev.converge.edge.client.EdgeDocument;
@@ -121,7 +122,9 @@ class DeviceRecoveryTest {
             .map(name -> new Principal(name, Role.OPERATE, Scopes.ALL, Optional.empty()))
             .map(who -> Token.of(who, "token-of-" + who.name()).line())
             .toList());
-    NODE.settings("converge.security.tokens-file = \"%s\"".formatted(folder.resolve("tokens")));
+    NODE.settings(
+        "converge.security.tokens-file = %s"
+            .formatted(ConfigUtil.quoteString(folder.resolve("tokens").toString())));
     NODE.start(folder.resolve("first"));
   }
 

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigUtil;
 import dev.converge.edge.client.EdgeClient;
 import dev.converge.edge.client.EdgeConfig;
 import dev.converge.edge.client.EdgeDocument;
@@ -63,13 +64,17 @@ class SealedFieldsTest {
         ConfigFactory.parseString(
             """
         converge {
-          node.name = node-1, node.data-dir = "%s", http.port = %s, remote.port = %s
+          node.name = node-1, node.data-dir = %s, http.port = %s, remote.port = %s
           documents.patient { resolver = field-merge, sealed = [%s] }
           documents.will { resolver = manual, sealed = "*" }
           documents.legacy { resolver = field-merge }
         }
         """
-                .formatted(folder.resolve("node"), PORT, PORT + 1, sealedFields)));
+                .formatted(
+                    ConfigUtil.quoteString(folder.resolve("node").toString()),
+                    PORT,
+                    PORT + 1,
+                    sealedFields)));
   }
 
   @BeforeAll

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigUtil;
 import dev.converge.node.ConvergeNode;
 import dev.converge.node.cli.local.FreePorts;
 import dev.converge.node.store.Consistency;
@@ -38,14 +39,14 @@ class ConvergeTest {
           remote.artery { transport = tcp, canonical { hostname = "127.0.0.1", port = %s } }
           cluster { seed-nodes = [ "pekko://app@127.0.0.1:%s" ], jmx.enabled = off
             gossip-interval = 200ms, leader-actions-interval = 200ms } }
-        converge { first-nodes = 2, node { name = node-%s, data-dir = "%s" }
+        converge { first-nodes = 2, node { name = node-%s, data-dir = %s }
           http { host = "127.0.0.1", port = %s }, remote { host = "127.0.0.1", port = %s } }
         """
             .formatted(
                 port + number,
                 port + 1,
                 number,
-                folder.resolve("node-" + number),
+                ConfigUtil.quoteString(folder.resolve("node-" + number).toString()),
                 port + 4 + number,
                 port + 8 + number);
     ActorSystem system =

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigUtil;
 import dev.converge.node.ConvergeNode;
 import dev.converge.node.Stock;
 import dev.converge.node.cli.local.FreePorts;
@@ -50,8 +51,8 @@ class GuestNodeTest {
   private final List<ActorSystem<?>> systems = new ArrayList<>();
 
   private String nodeSettings() {
-    return "converge { node { name = a, data-dir = \"%s\" }, http.port = %s, remote.port = %s }\n"
-        .formatted(folder.resolve("data"), port, port + 1);
+    return "converge { node { name = a, data-dir = %s }, http.port = %s, remote.port = %s }\n"
+        .formatted(ConfigUtil.quoteString(folder.resolve("data").toString()), port, port + 1);
   }
 
   private ActorSystem<Void> system(String settings) {

@@ -8,6 +8,7 @@ import com.standardwebhooks.Webhook;
 import com.standardwebhooks.exceptions.WebhookVerificationException;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import com.typesafe.config.ConfigUtil;
 import dev.converge.node.json.Json;
 import io.cloudevents.jackson.JsonFormat;
 import java.io.IOException;
@@ -84,10 +85,15 @@ public final class WebhookReceiver implements AutoCloseable {
     return """
         converge.webhooks.%s {
           url = "http://127.0.0.1:%s/hook?token=private"
-          types = [%s], secret-file = "%s", when = %s
+          types = [%s], secret-file = %s, when = %s
         }
         """
-        .formatted(name, server.getAddress().getPort(), types, secretFile, when);
+        .formatted(
+            name,
+            server.getAddress().getPort(),
+            types,
+            ConfigUtil.quoteString(secretFile.toString()),
+            when);
   }
 
   public void respondWith(int code) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.net.httpserver.HttpServer;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigUtil;
 import dev.converge.node.ConvergeNode;
 import dev.converge.node.cli.local.TrainingCluster;
 import dev.converge.node.entity.ClaimType;
@@ -70,8 +71,11 @@ class TemporaryNodesTest {
   }
 
   private String webhook(String name) {
-    return "converge.webhooks.%s { url = \"http://127.0.0.1:%s/%1$s\", types = [claim], secret-file = \"%s\" }\n"
-        .formatted(name, receiver.getAddress().getPort(), folder.resolve("secret"));
+    return "converge.webhooks.%s { url = \"http://127.0.0.1:%s/%1$s\", types = [claim], secret-file = %s }\n"
+        .formatted(
+            name,
+            receiver.getAddress().getPort(),
+            ConfigUtil.quoteString(folder.resolve("secret").toString()));
   }
 
   private void writeAndAwait(ConvergeNode node, String path) {

@@ -3,6 +3,7 @@ package dev.converge.node.cli.local;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.typesafe.config.ConfigUtil;
 import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.config.RegionSettings;
 import java.nio.charset.StandardCharsets;
@@ -103,7 +104,7 @@ class LocalRegionsTest {
     Path included = Path.of("included-" + settings);
     try {
       Files.writeString(included, "converge.region.name = mars");
-      Files.writeString(settings, "include \"" + included + "\"");
+      Files.writeString(settings, "include " + ConfigUtil.quoteString(included.toString()));
 
       assertThatThrownBy(() -> Preflight.run(layout(1, 1, GIVEN, Optional.of(settings)), false))
           .hasMessageContaining("sets converge.region, which the local cluster manages");

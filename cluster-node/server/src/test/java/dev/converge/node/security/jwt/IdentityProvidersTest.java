@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.nimbusds.jose.JWSAlgorithm;
 import com.nimbusds.jose.util.JSONObjectUtils;
 import com.nimbusds.jwt.JWTClaimsSet;
+import com.typesafe.config.ConfigUtil;
 import dev.converge.node.ConvergeNode;
 import dev.converge.node.cli.local.FreePorts;
 import dev.converge.node.config.ConfigLoader;
@@ -194,14 +195,14 @@ class IdentityProvidersTest {
     String rest =
         """
         converge {
-          node { name = node-1, data-dir = "%s" }
+          node { name = node-1, data-dir = %s }
           http.port = %s
           remote.port = %s
           documents.note {}
           security.idempotency-per-caller = on
         }
         """
-            .formatted(folder.resolve("data"), port, port + 1);
+            .formatted(ConfigUtil.quoteString(folder.resolve("data").toString()), port, port + 1);
     String local = block.replaceAll("(issuer|jwks) = \"https://[^/]+", "$1 = \"" + issuer.origin());
     List<Problem> warnings = new ArrayList<>();
     LoadedConfig config =
