@@ -63,13 +63,15 @@
     <longest.run>4500</longest.run>
     <!-- Options for test JVMs that depend on the machine; .ci/stage sets them. -->
     <machine.jvm/>
+    <!-- The default locale, charset and time zone of test JVMs; see the profiles ar-EG and tr-TR. -->
+    <locale.jvm/>
     <!-- For test JVMs that start nodes and wait for them: the second compiler costs them more than it gives. On a busy
          machine, a full collection outlasts the nodes' failure detection, so the old generation starts large enough to
          need none. Its memory is used only as it fills. -->
-    <waiting.jvm>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=160m -XX:+UseSerialGC -XX:InitialRAMPercentage=15 -XX:NewRatio=14 -XX:MetaspaceSize=256m ${machine.jvm}</waiting.jvm>
+    <waiting.jvm>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=160m -XX:+UseSerialGC -XX:InitialRAMPercentage=15 -XX:NewRatio=14 -XX:MetaspaceSize=256m ${machine.jvm} ${locale.jvm}</waiting.jvm>
     <argLine>${waiting.jvm}</argLine>
     <!-- For those that compute for long: the default collector's barriers and threads slow them down. -->
-    <computing.jvm>-XX:+UseParallelGC ${machine.jvm}</computing.jvm>
+    <computing.jvm>-XX:+UseParallelGC ${machine.jvm} ${locale.jvm}</computing.jvm>
 
     <!-- What the product runs on -->
     <scala.binary>2.13</scala.binary>
@@ -677,6 +679,20 @@
         <waiting.jvm/>
         <tests.full>true</tests.full>
         <longest.run>7200</longest.run>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Its digits and decimal separator are not ASCII. -->
+      <id>ar-EG</id>
+      <properties>
+        <locale.jvm>-Duser.language=ar -Duser.country=EG -Dfile.encoding=windows-1256 -Duser.timezone=Africa/Cairo</locale.jvm>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Its I is not the capital of i. The time zone has a different date than UTC for most of the day. -->
+      <id>tr-TR</id>
+      <properties>
+        <locale.jvm>-Duser.language=tr -Duser.country=TR -Dfile.encoding=windows-1254 -Duser.timezone=Pacific/Kiritimati</locale.jvm>
       </properties>
     </profile>
     <profile>

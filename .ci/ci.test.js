@@ -10,7 +10,8 @@ const INTEGRATION = '@Tag("integration")';
 
 function planOf(classes, table = {}) {
   const files = Object.entries(classes).map(([name, text]) => [`m/src/test/java/p/${name}.java`, text]);
-  const { runs, problems } = plan(Object.fromEntries(files), { GATE: '', ALONE: '', SHARDS: {}, SOAKS: {}, ...table });
+  const empty = { GATE: '', ALONE: '', SHARDS: {}, LOCALES: [], SOAKS: {} };
+  const { runs, problems } = plan(Object.fromEntries(files), { ...empty, ...table });
   return { stages: runs.map((run) => run.split(' ')[1]), problems: problems.join('\n') };
 }
 
@@ -27,6 +28,12 @@ test('a shard repeats a class of the gate only if the gate shortens it, also thr
   const helpers = { Laws: 'Seeds.all()', Seeds: '"tests.quick"' };
   assert.deepEqual(planOf({ ATest: INTEGRATION, ...helpers }, table), { stages: ['gate.shared'], problems: '' });
   assert.deepEqual(planOf({ ATest: `${INTEGRATION} Laws`, ...helpers }, table).stages, ['gate.shared', 'first.shared']);
+});
+
+test('each locale repeats the fast tests alone', () => {
+  const table = { LOCALES: ['ar-EG'], SHARDS: { first: 'BTest' } };
+  const { stages } = planOf({ ATest: '', BTest: INTEGRATION }, table);
+  assert.deepEqual(stages, ['verify', 'locale-ar-EG.shared', 'first.shared']);
 });
 
 /** Returns the exit code for a report with these test cases, and the classes to rerun. */

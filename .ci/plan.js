@@ -56,7 +56,7 @@ function analyze(files) {
 }
 
 /** @param {Record<string, string>} files @param {typeof table} assignments */
-export function plan(files, { GATE, ALONE, SHARDS, SOAKS }) {
+export function plan(files, { GATE, ALONE, SHARDS, LOCALES, SOAKS }) {
   const sources = analyze(files);
   const tests = sources.filter(isTest);
   /** @type {string[]} */
@@ -82,7 +82,9 @@ export function plan(files, { GATE, ALONE, SHARDS, SOAKS }) {
     if (!isSoakOnly) {
       if (!/^@Tag\("integration"\)/m.test(test.text)) {
         // The options make a rerun, which names its class, as short as the first run.
-        runs.push(`gate verify ${module} ${file} -Dtests.excluded=integration,full -Dtests.quick=true`);
+        const fast = `${module} ${file} -Dtests.excluded=integration,full -Dtests.quick=true`;
+        runs.push(`gate verify ${fast}`);
+        for (const locale of LOCALES) runs.push(`locale-${locale} locale-${locale}.shared ${fast} -P${locale}`);
       }
       const isInGate = matches(test, GATE);
       if (isInGate) add('gate', '', ' -Pci -Dtests.quick=true');

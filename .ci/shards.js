@@ -31,6 +31,9 @@ export const SHARDS = {
   services: 'cluster-node/*',
 };
 
+/** The profiles in which the shards `locale-…` repeat the tests of `mvn verify`. */
+export const LOCALES = ['ar-EG', 'tr-TR'];
+
 /**
  * @typedef {object} Soak
  * @property {string} tests the patterns; the first matching entry gets a class, unless the entry has `method` or `repeats`

@@ -59,7 +59,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <!-- Nodes live for seconds here: the second compiler costs them more than it gives. -->
-          <argLine>-XX:TieredStopAtLevel=1</argLine>
+          <argLine>-XX:TieredStopAtLevel=1 ${locale.jvm}</argLine>
         </configuration>
       </plugin>
     </plugins>
