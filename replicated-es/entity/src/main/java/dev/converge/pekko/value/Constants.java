@@ -41,6 +41,11 @@ final class Constants {
     return KNOWN.get(value);
   }
 
+  static boolean isTemplate(Object value) {
+    Constant constant = of(value);
+    return constant != null && constant.isTemplate;
+  }
+
   /** Records the objects that two evaluations share; returns whether there are new ones. */
   static boolean learn(Set<Object> shared) {
     boolean hasNew = false;

@@ -117,7 +117,9 @@ final class Copy<T> {
   boolean learnConstants(Object twin) {
     Set<Object> seen = Parts.reachable(twin, null, view -> !copies.containsKey(view));
     seen.retainAll(copies.keySet());
-    return Constants.learn(seen);
+    // Another entity may have found a constant since this copy was made.
+    return Constants.learn(seen)
+        || seen.stream().anyMatch(it -> copies.get(it) != it && !Constants.isTemplate(it));
   }
 
   private @Nullable Object copy(@Nullable Object part) {
