@@ -10,9 +10,12 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 /** The histories of linearizable accounts and of a lease on real processes, under faults. */
 @Tag("integration")
+@EnabledOnOs(value = OS.LINUX, disabledReason = "needs a loopback address for each node")
 class LinearizableNemesisTest {
   static final long SEED = Long.getLong("converge.seed", 1);
   static final Duration TIME = Duration.ofSeconds(Integer.getInteger("converge.nemesis", 30));

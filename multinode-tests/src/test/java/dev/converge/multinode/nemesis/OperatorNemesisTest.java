@@ -12,6 +12,8 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 /**
  * Three processes with the replica settings of the production template, through each of an
@@ -20,6 +22,7 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("integration")
 @Tag("full")
+@EnabledOnOs(value = OS.LINUX, disabledReason = "needs a loopback address for each node")
 class OperatorNemesisTest {
   @Test
   void noMistakeLosesAWriteOrSplitsTheClusterInSilence() throws Exception {

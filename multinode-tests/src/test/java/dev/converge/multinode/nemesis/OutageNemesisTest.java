@@ -24,12 +24,15 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 /**
  * Nodes with the replica settings of the production template, through outages that outlast them.
  * The module's README lists the properties.
  */
 @Tag("integration")
+@EnabledOnOs(value = OS.LINUX, disabledReason = "needs a loopback address for each node")
 class OutageNemesisTest {
   private static final int NODES = Integer.getInteger("converge.nodes", 3);
   private static final long SECONDS =

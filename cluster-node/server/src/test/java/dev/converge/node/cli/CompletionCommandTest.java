@@ -10,10 +10,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** The completion script, run by a real Bash. */
+@DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs Bash")
 class CompletionCommandTest {
   /** Calls the function registered for {@code converge} as Bash does when Tab is pressed. */
   private static final String PRESS_TAB =

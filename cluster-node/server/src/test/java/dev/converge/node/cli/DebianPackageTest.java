@@ -7,6 +7,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The files of the Debian package; {@code .ci/packages} installs the package itself. */
@@ -36,6 +38,7 @@ class DebianPackageTest {
   }
 
   @Test
+  @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs sh")
   void onlyTheFirstInstallationGivesTheConfigurationToTheServiceUser() throws Exception {
     assertThat(configure("")).contains("chown -R converge:converge /etc/converge");
     assertThat(configure("0.1.0")).doesNotContain("chown", "chmod");

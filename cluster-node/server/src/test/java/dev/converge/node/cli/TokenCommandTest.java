@@ -15,6 +15,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
@@ -61,8 +63,6 @@ class TokenCommandTest {
         .matches(
             "\\{ name = \"shop\", role = write, types = \\[\"cart\"], keys = \\[\"cart/\"],"
                 + " hash = \"sha256:[0-9a-f]{64}\" }\n");
-    assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
-        .isEqualTo("rw-------");
     Principal shop = known(token);
     assertThat(shop.role()).isEqualTo(Role.WRITE);
     assertThat(shop.scopes().hasKey("cart/1")).isTrue();
@@ -73,10 +73,24 @@ class TokenCommandTest {
   }
 
   @Test
+  @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs POSIX permissions")
+  void a_new_file_is_private_and_an_existing_one_keeps_its_permissions() throws Exception {
+    String at = "--file=" + file;
+    assertThat(run("create", "shop", "--role", "write", at)).isZero();
+    assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
+        .isEqualTo("rw-------");
+    Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r-----"));
+    assertThat(run("create", "ops", "--role", "operate", at)).isZero();
+    assertThat(run("remove", "ops", at)).isZero();
+    assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
+        .as("who could read it still can")
+        .isEqualTo("rw-r-----");
+  }
+
+  @Test
   void tokens_are_listed_and_removed_and_comments_stay() throws Exception {
     String at = "--file=" + file;
     Files.writeString(file, "# Ours.\n");
-    Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r-----"));
     run("create", "ops", "--role", "operate", "--until", "2020-12-31", at);
     run("create", "prometheus", "--role", "read", "--certificate", at);
     assertThat(out.toString()).isEmpty();
@@ -91,9 +105,6 @@ class TokenCommandTest {
     assertThat(run("remove", "ops", at)).isZero();
     assertThat(Files.readAllLines(file))
         .containsExactly("# Ours.", "{ name = \"prometheus\", role = read }");
-    assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
-        .as("who could read it still can")
-        .isEqualTo("rw-r-----");
     assertThat(run("remove", "ops", at)).isEqualTo(1);
     assertThat(err.toString()).contains("Token 'ops' not found");
   }

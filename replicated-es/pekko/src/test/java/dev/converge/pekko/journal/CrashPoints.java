@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param <A> what was acknowledged
  */
 final class CrashPoints<A> implements AutoCloseable {
-  private static final Map<String, CrashPoints<?>> WATCHED = new ConcurrentHashMap<>();
+  private static final Map<Path, CrashPoints<?>> WATCHED = new ConcurrentHashMap<>();
   private static final int PAGE = 4_096;
 
   static {
@@ -56,7 +56,7 @@ final class CrashPoints<A> implements AutoCloseable {
   CrashPoints(Path database, long seed) {
     this.file = database.toAbsolutePath() + ".mv.db";
     this.random = new Random(seed);
-    WATCHED.put(file, this);
+    WATCHED.put(Path.of(file), this);
   }
 
   /** Starts taking copies, querying {@code acknowledged} before each. */
@@ -82,7 +82,7 @@ final class CrashPoints<A> implements AutoCloseable {
 
   @Override
   public void close() {
-    WATCHED.remove(file);
+    WATCHED.remove(Path.of(file));
   }
 
   private synchronized void write(FileChannel to, ByteBuffer from, long position)
@@ -138,7 +138,7 @@ final class CrashPoints<A> implements AutoCloseable {
     @Override
     public FileChannel open(String mode) throws IOException {
       FileChannel opened = super.open(mode);
-      CrashPoints<?> points = WATCHED.get(getBase().toString());
+      CrashPoints<?> points = WATCHED.get(Path.of(getBase().toString()));
       return points == null ? opened : new Watched(opened, points);
     }
   }
