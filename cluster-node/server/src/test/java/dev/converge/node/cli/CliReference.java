@@ -69,7 +69,7 @@ final class CliReference {
       | `CONVERGE_TOKEN` | The bearer token. Ignored if `--token-file` is given. |
       | `CONVERGE_CA` | A PEM file with CA certificates. Ignored if `--ca` is given. |
       | `CONVERGE_JAVA_OPTS` | JVM options, such as `-Xmx8g`, for nodes and for `example`, `migrate`, `prepare` and `replay`. |
-      | `CONVERGE_CLASSPATH` | Colon-separated jars with custom entity types. |
+      | `CONVERGE_CLASSPATH` | Jars with custom entity types, separated by colons, or on Windows by semicolons. |
       | `CONVERGE_LOG` | The log format: `text` (default) or `json`. |
       | `CONVERGE_BUILD` | `never` runs the existing build of a checkout, even if sources have changed. |
       | `JAVA_HOME` | The Java installation to use. By default, `java` on the `PATH`. |

@@ -62,25 +62,27 @@ class ConfigFileTest {
 
   @Test
   void everything_has_its_field() throws Exception {
+    String root = new File("/").getAbsolutePath().replace('\\', '/'); // on Windows, with a drive
     EdgeConfig config =
         read(
             """
             {'device': 'till-7',
-             'storage': {'folder': '/var/till', 'survivesPowerLoss': true, 'keepSynced': '2d'},
+             'storage': {'folder': '%1$svar/till', 'survivesPowerLoss': true, 'keepSynced': '2d'},
              'transport': {'gateways': ['http://a', 'http://b'], 'credential': 'secret',
-               'authorities': '/etc/ca.crt',
+               'authorities': '%1$setc/ca.crt',
                'backoff': {'initial': '250ms', 'max': '5m', 'jitter': 0.5}, 'every': '2m',
                'debounce': '0s', 'poll': '10s', 'answer': '3s', 'batch': 7, 'batchSize': 9000,
                'maxTries': 3, 'kind': 'http'},
              'types': {'note': {}, 'price': {'read': 'eventual', 'maxStaleness': '1h'},
                'text': {'readyMade': true, 'write': 'majority', 'priority': 'high'},
                'counter': {'read': 'strong', 'coalesce': true}}}
-            """);
+            """
+                .formatted(root));
     assertThat(config.device()).isEqualTo("till-7");
-    assertThat(config.folder()).isEqualTo(new File("/var/till"));
+    assertThat(config.folder()).isEqualTo(new File(root, "var/till"));
     assertThat(config.survivesPowerLoss()).isTrue();
     assertThat(config.credential()).isEqualTo("secret");
-    assertThat(config.authorities()).isEqualTo(new File("/etc/ca.crt"));
+    assertThat(config.authorities()).isEqualTo(new File(root, "etc/ca.crt"));
     assertThat(config.toString()).contains("till-7").doesNotContain("secret");
     assertThat(config.settings())
         .isEqualTo(
