@@ -557,6 +557,8 @@
             <tests.full>${tests.full}</tests.full>
             <!-- The directory of a failed test has its nodes' logs and data. -->
             <junit.jupiter.tempdir.cleanup.mode.default>ON_SUCCESS</junit.jupiter.tempdir.cleanup.mode.default>
+            <!-- On Windows, picocli would colour its output whenever TERM is set. -->
+            <picocli.ansi>false</picocli.ansi>
             <!-- Our rules compare names only, so ArchUnit need not import the JDK and the libraries. -->
             <archunit.resolveMissingDependenciesFromClassPath>false</archunit.resolveMissingDependenciesFromClassPath>
           </systemPropertyVariables>
