@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What {@code converge new} writes; {@code .ci/guides} builds and runs each template. */
@@ -22,7 +23,9 @@ class NewProjectTest {
   void aProjectInANewRepositoryHasItsClientAndACommandToCopy() throws IOException {
     Path project = Files.createDirectories(parent.resolve("my notes/.git")).getParent();
 
-    assertThat(create(project).lines()).contains("  cd '" + project + "' && npm start");
+    String quote = OS.WINDOWS.isCurrentOs() ? "\"" : "'";
+    assertThat(create(project).lines())
+        .contains("  cd " + quote + project + quote + " && npm start");
     assertThat(project.resolve("src/App.tsx")).exists();
     assertThat(project.resolve("vendor/edge/react/index.js")).exists();
     assertThat(project.resolve("vendor/edge/test")).doesNotExist();
