@@ -137,7 +137,9 @@ final class Checkout {
 
   /** Returns whether the command starts nodes from jars for which no archive was attempted. */
   private boolean isUnprepared() {
-    return (command.equals("local") || command.equals("node"))
+    // With a JDK for Windows, recording the classes took minutes.
+    return !IS_WINDOWS
+        && (command.equals("local") || command.equals("node"))
         && target.resolve(serverJar()).toFile().lastModified() > prepared.toFile().lastModified();
   }
 
@@ -259,8 +261,8 @@ final class Checkout {
   /** Nodes also start without the archive, so a failure is ignored, and not repeated. */
   private void prepare() throws IOException, InterruptedException {
     System.err.println("Creating a class data archive for faster startup.");
-    Path script = root.resolve(IS_WINDOWS ? "converge.cmd" : "converge");
-    ProcessBuilder builder = new ProcessBuilder(script.toString(), "prepare", "--training", "0");
+    ProcessBuilder builder =
+        new ProcessBuilder(root.resolve("converge").toString(), "prepare", "--training", "0");
     builder.environment().put("CONVERGE_BUILD", "never");
     builder.environment().put("CONVERGE_JAVA_OPTS", "-XX:TieredStopAtLevel=1");
     start(builder, Redirect.appendTo(log.toFile())).waitFor();
