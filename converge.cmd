@@ -30,13 +30,14 @@ rem Older versions reject this option.
 if not %ERRORLEVEL%==0 goto no_java
 if %_kind%==checkout "%_java%" -XX:TieredStopAtLevel=1 -cp none --source 17 "%_root%\cluster-node\server\src\main\java\dev\converge\node\cli\launch\Checkout.java" "%_root%" "%_command%" >&2
 if not %ERRORLEVEL%==0 exit /b 1
+if %_kind%==checkout set "_kind=built"
 set "_errors="
 call :choose
 if not defined _chosen exit /b 1
 
 :run
 set "CLASSPATH=%_jars%\*"
-if %_kind%==checkout set "CLASSPATH=%_jars%\%_server%;%_root%\examples\target\%_examples%;%_root%\examples\target\lib\*"
+if not %_kind%==package set "CLASSPATH=%_jars%\%_server%;%_root%\examples\target\%_examples%;%_root%\examples\target\lib\*"
 if defined CONVERGE_CLASSPATH set "CLASSPATH=%CLASSPATH%;%CONVERGE_CLASSPATH%"
 if defined _prepared set "CONVERGE_CLASS_ARCHIVE=%_jars%\%_archive%"
 if "%_command%"=="classpath" goto classpath

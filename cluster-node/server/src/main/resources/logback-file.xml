@@ -16,6 +16,7 @@
       <checkIncrement>1 second</checkIncrement>
     </triggeringPolicy>
     <encoder class="${encoder.${CONVERGE_LOG:-text}}">
+      <charset>UTF-8</charset>
       <pattern>%date{yyyy-MM-dd'T'HH:mm:ss.SSSXXX, UTC} %-5level %logger{24} - %message%n</pattern>
       <withFormattedMessage>true</withFormattedMessage>
       <withMessage>false</withMessage>

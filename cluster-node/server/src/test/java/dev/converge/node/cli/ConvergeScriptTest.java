@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileTime;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -212,6 +213,10 @@ class ConvergeScriptTest {
     assertThat(run(17, Map.of(), "classpath")).as("never").contains("node-1.jar");
     assertThat(run(17, building, "classpath")).contains("Rebuilding", "node-2.jar");
     assertThat(built.resolveSibling("converge-cluster-node-1.jar")).doesNotExist();
+
+    Path future = Files.createFile(home.resolve("crdt/pom.xml"));
+    Files.setLastModifiedTime(future, FileTime.from(Instant.now().plusSeconds(86_400)));
+    assertThat(run(17, building, "status")).contains("Rebuilding").endsWith("Main status");
 
     Files.createFile(home.resolve("broken"));
     Files.delete(built);

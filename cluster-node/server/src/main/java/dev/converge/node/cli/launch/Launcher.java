@@ -22,8 +22,8 @@ final class Launcher {
   /**
    * Prints nothing and fails if a checkout has to be built first.
    *
-   * @param args {@code package} and its {@code lib}, or {@code checkout} and its root; then the
-   *     command, if there is one
+   * @param args {@code package} and its {@code lib}, or {@code checkout} or, after a build, {@code
+   *     built}, and its root; then the command, if there is one
    */
   public static void main(String[] args) throws IOException {
     run(Runtime.version().feature(), args);
@@ -37,10 +37,11 @@ final class Launcher {
     }
     String command = args.length > 2 ? args[2] : "";
     Path archives = Path.of(args[1]);
-    if (args[0].equals("checkout")) {
+    if (!args[0].equals("package")) {
       Checkout checkout = new Checkout(Path.of(args[1]), command);
-      if (!checkout.isReady()) {
-        Checkout.fail("The sources changed during the build. Run the command again.");
+      // A source that is dated in the future is newer than the build even right after that.
+      if (args[0].equals("checkout") && !checkout.isReady()) {
+        System.exit(1);
       }
       print("server", checkout.serverJar());
       print("examples", checkout.examplesJar());
