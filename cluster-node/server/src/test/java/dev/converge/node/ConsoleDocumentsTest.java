@@ -21,10 +21,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** The console with an application's documents and users, in a browser. */
 @Tag("integration")
 class ConsoleDocumentsTest {
-  private static final String JOB =
-      "{'id':'job-%1$02d','body':{'command':'patch','fields':{'assignee':'u%1$02d','city':'Oslo',"
-          + "'due':'soon','price':100,'rank':%1$d,'site':'%2$s','state':'open','team':'a',"
-          + "'title':'<b>Pump %1$02d'}}}";
   private static final String HELLO =
       "[{'frame':'hello','protocol':[1,1],'device':'%s','run':'r1','now':0,'can':['groups'],"
           + "'want':[{'type':'job','prefix':''}]}]";
@@ -38,7 +34,14 @@ class ConsoleDocumentsTest {
     node = new RuledNode(folder, SharingTest.settings());
     List<String> jobs = new ArrayList<>();
     for (int i = 0; i < 30; i++) {
-      jobs.add(String.format(Locale.ROOT, JOB, i, "w".repeat(300)));
+      jobs.add(
+          String.format(
+              Locale.ROOT,
+              "{'id':'job-%1$02d','body':{'command':'patch','fields':{'assignee':'u%1$02d','city':'Oslo',"
+                  + "'due':'soon','price':100,'rank':%1$d,'site':'%2$s','state':'open','team':'a',"
+                  + "'title':'<b>Pump %1$02d'}}}",
+              i,
+              "w".repeat(300)));
     }
     node.post(OPERATOR, "/v1/entities/job", "{'commands':[" + String.join(",", jobs) + "]}");
   }

@@ -12,6 +12,7 @@ import dev.converge.pekko.TypeFixture;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.text.DecimalFormat;
+import java.text.DecimalFormatSymbols;
 import java.text.NumberFormat;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
@@ -23,6 +24,7 @@ import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Optional;
@@ -87,11 +89,13 @@ public final class LossyValues {
   public record Sorted(Map<String, Integer> counts) {}
 
   public static final class Formats extends Bean {
-    private final NumberFormat format = new DecimalFormat("0.00");
+    private final NumberFormat format =
+        new DecimalFormat("0.00", DecimalFormatSymbols.getInstance(Locale.ROOT));
   }
 
   public static final class FormatsAndUntyped extends Bean {
-    private final NumberFormat format = new DecimalFormat("0.00");
+    private final NumberFormat format =
+        new DecimalFormat("0.00", DecimalFormatSymbols.getInstance(Locale.ROOT));
     public Object value;
   }
 
@@ -247,7 +251,11 @@ public final class LossyValues {
     use("null", () -> new NullInList(Collections.singletonList(null)));
     use("null", () -> new NullReference(null));
     use("null", () -> new NullToEmpty(null, null));
-    use("new", () -> new Formatted(new DecimalFormat("0.00")));
+    use(
+        "new",
+        () ->
+            new Formatted(
+                new DecimalFormat("0.00", DecimalFormatSymbols.getInstance(Locale.ROOT))));
     use("a record", () -> new Untyped(new Paid(1)));
     use("a UUID", () -> new Untyped(new UUID(1, 2)));
     use("a builder", () -> new Untyped(new StringBuilder("a")));

@@ -19,10 +19,12 @@ import dev.converge.pekko.TestCluster.Node;
 import dev.converge.pekko.codec.LoggedWarnings;
 import java.nio.file.Path;
 import java.text.DecimalFormat;
+import java.text.DecimalFormatSymbols;
 import java.text.NumberFormat;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Optional;
@@ -215,7 +217,8 @@ class SafePathTest {
 
   static final class Price {
     public long cents;
-    private final NumberFormat format = new DecimalFormat("0.00");
+    private final NumberFormat format =
+        new DecimalFormat("0.00", DecimalFormatSymbols.getInstance(Locale.ROOT));
 
     Price add(Paid paid) {
       cents += paid.cents();
