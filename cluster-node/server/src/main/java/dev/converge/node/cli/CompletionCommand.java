@@ -40,7 +40,14 @@ final class CompletionCommand implements Runnable {
   public void run() {
     CommandSpec root = spec.root();
     PrintWriter out = spec.commandLine().getOut();
-    out.print(AutoComplete.bash(root.name(), root.commandLine()));
+    // picocli numbers the script's variables with the default locale's digits.
+    Locale before = Locale.getDefault(Locale.Category.FORMAT);
+    Locale.setDefault(Locale.Category.FORMAT, Locale.ROOT);
+    try {
+      out.print(AutoComplete.bash(root.name(), root.commandLine()));
+    } finally {
+      Locale.setDefault(Locale.Category.FORMAT, before);
+    }
     out.print("\n# Add to ~/." + shell + "rc: source <(converge completion " + shell + ")\n");
     out.flush();
   }

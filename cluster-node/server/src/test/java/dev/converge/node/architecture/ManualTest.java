@@ -77,7 +77,15 @@ class ManualTest {
         });
     List<Extension> extensions = List.of(TablesExtension.create(), HeadingAnchorExtension.create());
     Parser parser = Parser.builder().extensions(extensions).build();
-    HtmlRenderer renderer = HtmlRenderer.builder().extensions(extensions).build();
+    HtmlRenderer renderer =
+        HtmlRenderer.builder()
+            .extensions(extensions)
+            // CommonMark lowers the case of anchors in the default locale, where I may become ı.
+            .attributeProviderFactory(
+                context ->
+                    (node, tag, attributes) ->
+                        attributes.computeIfPresent("id", (name, id) -> id.replace('ı', 'i')))
+            .build();
     for (Path file : FILES) {
       if (file.toString().endsWith(".md")) {
         HTML.put(file, renderer.render(parser.parse(Files.readString(file))));

@@ -87,7 +87,16 @@ final class Manual {
   private byte[] render(String name, String markdown, String head) {
     Node document = Parser.builder().extensions(EXTENSIONS).build().parse(markdown);
     document.accept(new ManualDiagrams());
-    String body = HtmlRenderer.builder().extensions(EXTENSIONS).build().render(document);
+    String body =
+        HtmlRenderer.builder()
+            .extensions(EXTENSIONS)
+            // CommonMark lowers the case of anchors in the default locale, where I may become ı.
+            .attributeProviderFactory(
+                context ->
+                    (node, tag, attributes) ->
+                        attributes.computeIfPresent("id", (key, id) -> id.replace('ı', 'i')))
+            .build()
+            .render(document);
     return new String(StaticFiles.resource("web/manual.html").orElseThrow(), UTF_8)
         .replace("{title}", name)
         .replace("<!--head-->", head)
