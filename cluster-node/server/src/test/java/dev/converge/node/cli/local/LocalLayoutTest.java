@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 class LocalLayoutTest {
@@ -37,7 +38,8 @@ class LocalLayoutTest {
   void settingsOfTheUserWinOverTheBuiltInOnesAndReachEveryNode() throws Exception {
     Path settings =
         Files.writeString(
-            folder.resolve("my \"own\" settings.conf"),
+            folder.resolve(
+                OS.WINDOWS.isCurrentOs() ? "my settings.conf" : "my \"own\" settings.conf"),
             "converge { faults.enabled = off, documents.memo {} }, pekko.loglevel = DEBUG");
     LocalLayout layout = new LocalLayout(1, folder, 8551, 25551, Optional.of(settings));
     Path file = Files.writeString(folder.resolve("x.conf"), layout.configText(1));
