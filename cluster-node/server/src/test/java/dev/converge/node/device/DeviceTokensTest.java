@@ -81,7 +81,7 @@ class DeviceTokensTest {
           security.jwt { issuer = "%4$s", audience = converge, roles = realm_access.roles, types = scopes }
         }
         """
-            .formatted(home, PORT, PORT + 1, issuer.url());
+            .formatted(home.toString().replace('\\', '/'), PORT, PORT + 1, issuer.url());
     Path file = Files.writeString(home.resolve("node.conf"), settings);
     node = ConvergeNode.builder(ConfigLoader.load(file)).start();
   }
