@@ -1,6 +1,7 @@
 package dev.converge.pekko.journal.database;
 
 import dev.converge.pekko.journal.database.Backend.Schema;
+import java.io.File;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -213,7 +214,13 @@ final class H2Migration {
 
   /** Flushes a file's contents or a folder's entries to disk. */
   private static void sync(Path path) throws IOException {
-    try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
+    // Windows cannot flush a folder, and flushes a file only if it is open for writing.
+    boolean isWindows = File.separatorChar == '\\';
+    if (isWindows && Files.isDirectory(path)) {
+      return;
+    }
+    try (FileChannel channel =
+        FileChannel.open(path, isWindows ? StandardOpenOption.WRITE : StandardOpenOption.READ)) {
       channel.force(true);
     }
   }
