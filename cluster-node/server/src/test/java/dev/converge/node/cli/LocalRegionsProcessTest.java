@@ -79,9 +79,14 @@ class LocalRegionsProcessTest {
     Launched.awaitGone(workers);
     await().atMost(LIMIT).until(() -> !isPostgresRunning());
 
-    up("--workers=1", "--fresh");
+    Launched third = up("--workers=1", "--fresh");
     awaitValue(counterAt(1), 0);
     assertThat(folder.resolve("us-shared")).doesNotExist();
+
+    // After a kill, the server would still be stopping while the directory is deleted.
+    third.signal("TERM");
+    third.awaitExit();
+    assertThat(isPostgresRunning()).isFalse();
   }
 
   private Launched up(String... options) throws IOException {
