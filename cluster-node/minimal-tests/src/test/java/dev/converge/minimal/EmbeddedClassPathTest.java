@@ -3,6 +3,7 @@ package dev.converge.minimal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.typesafe.config.ConfigUtil;
 import dev.converge.node.ConvergeNode;
 import dev.converge.node.NodeBuilder;
 import dev.converge.node.config.ConfigLoader;
@@ -29,6 +30,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -81,7 +83,8 @@ class EmbeddedClassPathTest {
             .map(File::new)
             .toList();
     long bytes = jars.stream().mapToLong(File::length).sum();
-    System.out.printf("The embedded node has %d jars and %.1f MB.%n", jars.size(), bytes / 1e6);
+    System.out.printf(
+        Locale.ROOT, "The embedded node has %d jars and %.1f MB.%n", jars.size(), bytes / 1e6);
     assertThat(jars)
         .hasSizeLessThanOrEqualTo(41)
         .noneMatch(jar -> jar.getName().matches("(lucene|commonmark|caffeine|netty-codec-http).*"));
@@ -90,7 +93,8 @@ class EmbeddedClassPathTest {
 
   private NodeBuilder alone(String settings) throws Exception {
     String node =
-        "converge.node { name = a, data-dir = \"%s\" }\n".formatted(directory.resolve("a"));
+        "converge.node { name = a, data-dir = %s }\n"
+            .formatted(ConfigUtil.quoteString(directory.resolve("a").toString()));
     return ConvergeNode.builder(
         ConfigLoader.load(Files.writeString(directory.resolve("a.conf"), node + settings)));
   }

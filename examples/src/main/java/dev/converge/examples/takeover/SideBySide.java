@@ -2,6 +2,7 @@ package dev.converge.examples.takeover;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigUtil;
 import dev.converge.engine.event.OriginId;
 import dev.converge.examples.Await;
 import dev.converge.examples.JdbcJournal;
@@ -50,9 +51,9 @@ public final class SideBySide implements ExampleMain {
   private static final String SETTINGS =
       """
       pekko { actor.provider = cluster, loglevel = ERROR
-        remote.artery.canonical { hostname = "127.0.0.1", port = %d }
-        cluster { seed-nodes = [ "pekko://shop@127.0.0.1:%d" ], jmx.enabled = off } }
-      converge { first-nodes = 3, node { name = node-%d, data-dir = "%s" }, remote.port = %d }
+        remote.artery.canonical { hostname = "127.0.0.1", port = %s }
+        cluster { seed-nodes = [ "pekko://shop@127.0.0.1:%s" ], jmx.enabled = off } }
+      converge { first-nodes = 3, node { name = node-%s, data-dir = %s }, remote.port = %s }
       """;
 
   @Spec private CommandSpec spec = CommandSpec.create();
@@ -85,7 +86,11 @@ public final class SideBySide implements ExampleMain {
     for (int i = 0; i < MEMBERS; i++) {
       String own =
           SETTINGS.formatted(
-              port + i, port, i + 1, folder.resolve("node-" + (i + 1)), port + MEMBERS + i);
+              port + i,
+              port,
+              i + 1,
+              ConfigUtil.quoteString(folder.resolve("node-" + (i + 1)).toString()),
+              port + MEMBERS + i);
       Config config = ConfigFactory.parseString(own).withFallback(OldShop.settings(url));
       ActorSystem<Void> member = ActorSystem.create(Behaviors.empty(), "shop", config);
       members.add(member);

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.typesafe.config.ConfigUtil;
 import dev.converge.node.ConvergeNode;
 import dev.converge.node.cli.local.FreePorts;
 import dev.converge.node.config.ConfigLoader;
@@ -97,7 +98,7 @@ class ReplicatedMigrationTest {
     assertThat(migrate(arguments(config, urls))).as(output.toString()).isZero();
     assertThat(output.toString())
         .contains(
-            "%d entities, %d events read, %d new".formatted(CARTS, EVENTS, EVENTS - haltAt + 50));
+            "%s entities, %s events read, %s new".formatted(CARTS, EVENTS, EVENTS - haltAt + 50));
 
     try (ConvergeNode node =
         ConvergeNode.builder(ConfigLoader.load(config)).withoutHttp().start()) {
@@ -166,8 +167,8 @@ class ReplicatedMigrationTest {
     int port = FreePorts.row(2, new Random());
     return Files.writeString(
         directory.resolve(data + ".conf"),
-        "converge { node { name = node-1, data-dir = \"%s\" }, http.port = %d, remote.port = %d }"
-            .formatted(directory.resolve(data), port, port + 1));
+        "converge { node { name = node-1, data-dir = %s }, http.port = %s, remote.port = %s }"
+            .formatted(ConfigUtil.quoteString(directory.resolve(data).toString()), port, port + 1));
   }
 
   private static List<String> arguments(Path config, List<String> urls) {

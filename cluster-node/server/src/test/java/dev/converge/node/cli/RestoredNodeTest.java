@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigUtil;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.node.ConvergeNode;
 import dev.converge.node.cli.local.FreePorts;
@@ -79,8 +80,13 @@ class RestoredNodeTest {
     Path file = folder.resolve(folderName + ".conf");
     Files.writeString(
         file,
-        "converge { node { name = %s, data-dir = \"%s\" }, http.port = %d, remote.port = %d, %s }"
-            .formatted(name, folder.resolve(folderName), port + offset, port + offset + 1, more));
+        "converge { node { name = %s, data-dir = %s }, http.port = %s, remote.port = %s, %s }"
+            .formatted(
+                name,
+                ConfigUtil.quoteString(folder.resolve(folderName).toString()),
+                port + offset,
+                port + offset + 1,
+                more));
     return file;
   }
 
@@ -282,7 +288,7 @@ class RestoredNodeTest {
   }
 
   private String peer(int offset) {
-    return "{ name = node-%d, http { host = 127.0.0.1, port = %d }, remote { host = 127.0.0.1, port = %d } }"
+    return "{ name = node-%s, http { host = 127.0.0.1, port = %s }, remote { host = 127.0.0.1, port = %s } }"
         .formatted(1 + offset / 2, port + offset, port + offset + 1);
   }
 

@@ -74,14 +74,14 @@ class DeviceTokensTest {
         """
         converge {
           node { name = node-1, data-dir = "%s/node" }
-          http.port = %d
-          remote.port = %d
+          http.port = %s
+          remote.port = %s
           documents.job.resolver = field-merge
           security.tokens-file = "%1$s/tokens"
           security.jwt { issuer = "%4$s", audience = converge, roles = realm_access.roles, types = scopes }
         }
         """
-            .formatted(home, PORT, PORT + 1, issuer.url());
+            .formatted(home.toString().replace('\\', '/'), PORT, PORT + 1, issuer.url());
     Path file = Files.writeString(home.resolve("node.conf"), settings);
     node = ConvergeNode.builder(ConfigLoader.load(file)).start();
   }
