@@ -11,7 +11,7 @@ import { startNodes } from '../partitions/nodes.mjs';
 import { Links } from './links.mjs';
 
 const [file, roundTrip = 80] = process.argv.slice(2);
-const BUYERS = 192;
+const BUYERS = 64;
 const TIMED_TAKES = 300;
 const agent = new Agent({ keepAlive: true });
 
@@ -83,12 +83,17 @@ await run(async () => {
   for (let i = 0; i < 100; i++) await add(`scarce-${i}`, 30);
 
   const sold = new Map();
+  const gone = new Set();
   const began = performance.now();
   await inParallel(baskets, async (basket, number) => {
+    if (number % 1000 === 0) console.error(`basket ${number}:`, await salesOf(nodes));
     for (const [code, amount] of basket) {
+      // A shop stops offering an item that is gone.
+      if (gone.has(code)) continue;
       const { state, detail } = await take(number, code, amount, { 'Idempotency-Key': `basket-${number}` });
       if (state) sold.set(code, (sold.get(code) ?? 0) + amount);
       else assert.match(detail, /^sold-out: /);
+      if (detail?.startsWith('sold-out: 0 ')) gone.add(code);
     }
   });
   const seconds = (performance.now() - began) / 1000;

@@ -12,7 +12,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -23,8 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A command or a batch that concerns escrows. If it lacks units, it asks the reachable nodes and
- * runs again. It is refused once they have all responded and cannot help, or at its timeout.
- * Thread-safe.
+ * runs again. It is refused once they turn out not to have enough, or at its timeout. Thread-safe.
  */
 final class Sale {
   private static final Duration LONGEST_PAUSE = Duration.ofMillis(200);
@@ -158,13 +156,8 @@ final class Sale {
 
   /** Completes as soon as the node has enough, so that a silent peer does not delay the sale. */
   private CompletionStage<Boolean> ask(String id, long amount, Distribution before) {
-    Set<String> responded = ConcurrentHashMap.newKeySet();
     List<CompletionStage<?>> sources = new ArrayList<>();
-    escrows
-        .peers()
-        .forEach(
-            (holder, peer) ->
-                sources.add(escrows.requests.ask(id, peer).thenRun(() -> responded.add(holder))));
+    escrows.peers().values().forEach(peer -> sources.add(escrows.requests.ask(id, peer)));
     sources.add(escrows.requests.settle(id, before));
     CompletableFuture<Boolean> mayHelp = new CompletableFuture<>();
     CompletableFuture<?>[] checks =
@@ -177,12 +170,13 @@ final class Sale {
                         .toCompletableFuture())
             .toArray(CompletableFuture<?>[]::new);
     CompletableFuture.allOf(checks)
-        .exceptionally(unreachable -> null)
+        .exceptionally(failed -> null) // a peer that is only slow is asked again
         .thenCompose(done -> escrows.view(id))
         .whenComplete(
             (now, error) ->
                 mayHelp.complete(
-                    error == null && now.mayGet(amount, responded, escrows.canFinalize())));
+                    error == null
+                        && now.mayGet(amount, escrows.peers().keySet(), escrows.canFinalize())));
     return mayHelp;
   }
 }
