@@ -189,6 +189,8 @@ public final class ScriptRun {
     ping();
     do {
       before = trace.size();
+      // A command is recorded before it sends itself the next, so one ping can overtake that.
+      ping();
       ping();
     } while (trace.size() > before);
   }
