@@ -19,6 +19,9 @@ const TRAITS = {
 /** These have builds of their own, which the stages "guides", "android" and "languages" and `PlugInTest` run. */
 const SEPARATE = /^(examples\/(plugin|spring-boot|template|template-pekko)|edge\/android|language-tests)\//;
 
+/** The first need the packaged jar. Pekko's own TestKit, on which the others build, fails with Arabic digits. */
+const NOT_IN_LOCALES = '*IT *TckTest';
+
 /** @param {Source} source */
 const isTest = (source) => /(Test|IT)$/.test(source.name);
 
@@ -84,7 +87,9 @@ export function plan(files, { GATE, ALONE, SHARDS, LOCALES, SOAKS }) {
         // The options make a rerun, which names its class, as short as the first run.
         const fast = `${module} ${file} -Dtests.excluded=integration,full -Dtests.quick=true`;
         runs.push(`gate verify ${fast}`);
-        for (const locale of LOCALES) runs.push(`locale-${locale} locale-${locale}.shared ${fast} -P${locale}`);
+        for (const locale of matches(test, NOT_IN_LOCALES) ? [] : LOCALES) {
+          runs.push(`locale-${locale} locale-${locale}.shared ${fast} -P${locale}`);
+        }
       }
       const isInGate = matches(test, GATE);
       if (isInGate) add('gate', '', ' -Pci -Dtests.quick=true');
