@@ -121,10 +121,11 @@ final class ViewCache {
     if (view != null && view.known != known && type.isSequence()) {
       view = echoed(name, view);
     }
+    List<Long> failed = failed(name, type);
     if (view == null
         || view.known != known
         || !view.writes.equals(onTop(name))
-        || !view.failed.equals(failed(name, type))) {
+        || !view.failed.equals(failed)) {
       view = confirmed(name, type);
       for (long seq : onTop(name)) {
         JsonNode command = loop.command(seq);
@@ -134,7 +135,7 @@ final class ViewCache {
           view.add(seq, command);
         }
       }
-      for (long seq : failed(name, type)) {
+      for (long seq : failed) {
         view.failed.add(seq);
         view.replay(seq, loop.command(seq));
       }

@@ -6,6 +6,7 @@ import dev.converge.escrow.EscrowCommand;
 import dev.converge.pekko.CommandRefusedException;
 import dev.converge.pekko.RunOptions;
 import dev.converge.pekko.batch.BatchRefusedException;
+import dev.converge.pekko.threads.Backoff;
 import dev.converge.pekko.threads.Failures;
 import dev.converge.pekko.threads.Scheduler;
 import java.time.Duration;
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * runs again. It is refused once they turn out not to have enough, or at its timeout. Thread-safe.
  */
 final class Sale {
-  private static final Duration LONGEST_PAUSE = Duration.ofMillis(200);
+  private static final Backoff PAUSE_MILLIS = new Backoff(5, 200);
 
   private final Escrows escrows;
   private final long started;
@@ -135,11 +136,10 @@ final class Sale {
 
   /** Peers give nothing while an older sale waits there, so later rounds slow down. */
   private Executor pause(int rounds) {
-    Duration pause = Duration.ofMillis(5L * rounds * rounds);
     return rounds == 0
         ? Runnable::run
         : Scheduler.on(escrows.runtime.executor())
-            .delayed(pause.compareTo(LONGEST_PAUSE) < 0 ? pause : LONGEST_PAUSE);
+            .delayed(Duration.ofMillis(PAUSE_MILLIS.pause(rounds - 1)));
   }
 
   private CompletableFuture<Boolean> gather(String id) {
