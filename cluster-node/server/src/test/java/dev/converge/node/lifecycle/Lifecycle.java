@@ -81,6 +81,7 @@ final class Lifecycle implements AutoCloseable {
   private final OfflineAuthors authors;
   private final Site site;
   private final Optional<Stocks> stocks;
+  private final Shares shares;
   private final int[] versions = new int[3];
   private final List<String> log = new ArrayList<>();
   private @Nullable TroubledDevice troubled;
@@ -110,6 +111,7 @@ final class Lifecycle implements AutoCloseable {
     this.site = new Site(cluster, clock, folder);
     // Some runs have none, and so stay below the cluster format version that it needs.
     this.stocks = hasBusyPartition ? Optional.empty() : Optional.of(new Stocks(cluster));
+    this.shares = new Shares(cluster);
     this.actors = Optional.of(new LastingActors(cluster));
   }
 
@@ -173,6 +175,7 @@ final class Lifecycle implements AutoCloseable {
     }
     take(new Step("tickets are purged", tickets::afterPurge));
     take(new Step("users return after ninety days", jobs::devicesReturn));
+    take(new Step("a till returns after ninety days", shares::tillReturns));
     if (hasSite) {
       take(new Step("the site's uplink returns", site::comeBack));
     }
@@ -184,6 +187,8 @@ final class Lifecycle implements AutoCloseable {
     take(new Step("end", this::end));
     take(new Step("a read model begins during writes", this::newReadModel));
     take(new Step("export and import", this::exportAndImport));
+    log.add("day " + day() + ": the stock is sold out");
+    shares.sellOut();
   }
 
   /** Returns the steps of ordinary operation. */
@@ -223,6 +228,7 @@ final class Lifecycle implements AutoCloseable {
     step.action().run();
     actors.ifPresent(LastingActors::verify);
     stocks.ifPresent(Stocks::race);
+    shares.sell();
     verify();
     tickets.verify();
     consumers.follow(anyNode());
@@ -261,6 +267,7 @@ final class Lifecycle implements AutoCloseable {
     jobs.begin(BURST);
     tickets.begin();
     stocks.ifPresent(it -> it.begin(BURST));
+    shares.begin(BURST);
     deliverEverything();
     // Checkpoints cover only what has left memory, and the first ones are needed for compaction.
     for (int node : cluster.running()) {
@@ -475,6 +482,7 @@ final class Lifecycle implements AutoCloseable {
   private void compaction(boolean withLedger) {
     cluster.awaitCompaction("cart/a");
     stocks.ifPresent(it -> cluster.awaitCompaction(Stocks.ENTITY));
+    cluster.awaitCompaction(Shares.ENTITY);
     if (withLedger) {
       cluster.awaitCompaction("ledger/a");
     }
