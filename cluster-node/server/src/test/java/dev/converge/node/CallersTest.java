@@ -21,6 +21,7 @@ import dev.converge.edge.protocol.WriteName;
 import dev.converge.node.config.TlsConfig;
 import dev.converge.node.json.Json;
 import dev.converge.node.security.NodeTls;
+import dev.converge.node.testing.Requests;
 import java.io.InputStream;
 import java.net.http.HttpClient;
 import java.net.http.HttpResponse;
@@ -118,7 +119,7 @@ class CallersTest {
     assertThat(cluster.ask(NEW, OPERATOR, "/v1/sync", hello).body())
         .contains("authenticate with its own token");
     HttpResponse<InputStream> events =
-        SecuredCluster.client(cluster.trust)
+        Requests.client(cluster.trust)
             .send(
                 cluster.request(NEW, OPERATOR, "/v1/sync?type=counter", ""),
                 BodyHandlers.ofInputStream());
@@ -166,7 +167,7 @@ class CallersTest {
     Date expiry = Date.from(end.minusSeconds(60)); // clock tolerance
     String token = cluster.issuer.sign(cluster.issuer.claims().expirationTime(expiry).build());
     HttpResponse<Void> events =
-        SecuredCluster.client(cluster.trust)
+        Requests.client(cluster.trust)
             .send(
                 cluster.request(NEW, token, "/v1/sync?type=counter", ""),
                 BodyHandlers.discarding());
@@ -322,7 +323,7 @@ class CallersTest {
             cluster.authority,
             Duration.ofMinutes(1),
             Set.of());
-    HttpClient client = SecuredCluster.client(NodeTls.of(files).clientContext());
+    HttpClient client = Requests.client(NodeTls.of(files).clientContext());
     return client.send(cluster.request(NEW, "", path, ""), BodyHandlers.ofString());
   }
 

@@ -9,7 +9,6 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.DocumentTypeConfig;
-import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.config.NodeConfig.OnCreateCreate;
 import dev.converge.node.config.NodeConfig.OnDeleteUpdate;
 import dev.converge.node.config.NodeConfig.Peer;
@@ -129,8 +128,7 @@ class ConsoleTest {
   }
 
   private static void post(URI node, String path, String body) throws Exception {
-    HttpResponse<String> response =
-        Requests.text(new Endpoint(node.getHost(), node.getPort()), "POST", path, body);
+    HttpResponse<String> response = Requests.text(node, "POST", path, body);
     assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
   }
 

@@ -1,5 +1,7 @@
 package dev.converge.node;
 
+import static dev.converge.node.testing.Requests.HTTP;
+import static dev.converge.node.testing.Requests.client;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -7,9 +9,6 @@ import static org.awaitility.Awaitility.await;
 
 import com.typesafe.config.ConfigFactory;
 import dev.converge.node.cli.Main;
-import dev.converge.node.cli.local.FreePorts;
-import dev.converge.node.config.NodeConfig;
-import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.config.NodeConfig.Peer;
 import dev.converge.node.config.TlsConfig;
 import dev.converge.node.json.Json;
@@ -19,6 +18,8 @@ import dev.converge.node.metrics.SyncMetrics;
 import dev.converge.node.security.CaCertificates;
 import dev.converge.node.security.CertificateAuthority;
 import dev.converge.node.security.NodeTls;
+import dev.converge.node.testing.Loopback;
+import dev.converge.node.testkit.NodeGroup;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot;
 import java.io.IOException;
@@ -37,7 +38,6 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -65,28 +65,16 @@ class EncryptedNodesTest {
   static void start() throws Exception {
     CertificateAuthority authority = CertificateAuthority.in(folder);
     authority.issueClient("shop");
-    int port = FreePorts.row(6, new Random());
-    peers =
-        List.of(
-            new Peer("node-1", at(port), at(port + 1)),
-            new Peer("node-2", at(port + 2), at(port + 3)));
+    NodeGroup group = new NodeGroup(2);
+    peers = group.peers();
     for (int i = 0; i < 2; i++) {
       Peer self = peers.get(i);
       authority.issueNode(self.name(), List.of("127.0.0.1"));
-      LINK_PORTS.add(port + 4 + i);
-      NodeConfig plain =
-          new NodeConfig(
-              self.name(),
-              folder.resolve("data-" + self.name()),
-              self.http(),
-              self.remote(),
-              List.of(peers.get(1 - i)),
-              1 << 20,
-              true,
-              Map.of());
+      LINK_PORTS.add(Loopback.port());
+      Path data = folder.resolve("data-" + self.name());
       NODES.add(
           ConvergeNode.start(
-              plain.toBuilder().tls(files(folder, self.name())).build(),
+              group.config(i).dataDir(data).tls(files(folder, self.name())).build(),
               ConfigFactory.parseMap(Map.of("converge.link.port", LINK_PORTS.get(i)))
                   .withFallback(FirstStart.of(self, peers))));
     }
@@ -97,10 +85,6 @@ class EncryptedNodesTest {
     NODES.forEach(ConvergeNode::stop);
   }
 
-  private static Endpoint at(int port) {
-    return new Endpoint("127.0.0.1", port);
-  }
-
   private static TlsConfig files(Path certificates, String name) {
     return new TlsConfig(
         certificates.resolve(name + ".crt"),
@@ -108,10 +92,6 @@ class EncryptedNodesTest {
         certificates.resolve("ca.crt"),
         Duration.ofMillis(100),
         Set.of());
-  }
-
-  private static HttpClient client(SSLContext tls) {
-    return HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).sslContext(tls).build();
   }
 
   private static HttpResponse<String> ask(HttpClient client, int node, String path, String body)
@@ -144,7 +124,7 @@ class EncryptedNodesTest {
   void programsAskByHttpsAndNodesReplicate() throws Exception {
     replicates(client(CaCertificates.trusting(folder.resolve("ca.crt"))), "first");
     HttpRequest plain = HttpRequest.newBuilder(URI.create("http://" + peers.get(0).http())).build();
-    assertThatThrownBy(() -> HttpClient.newHttpClient().send(plain, BodyHandlers.ofString()))
+    assertThatThrownBy(() -> HTTP.send(plain, BodyHandlers.ofString()))
         .isInstanceOf(IOException.class);
   }
 

@@ -4,9 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.typesafe.config.ConfigFactory;
-import dev.converge.node.cli.local.FreePorts;
 import dev.converge.node.config.NodeConfig;
-import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.config.NodeConfig.Peer;
 import dev.converge.node.config.TlsConfig;
 import dev.converge.node.lifecycle.StartupException;
@@ -14,12 +12,12 @@ import dev.converge.node.security.CertificateAuthority;
 import dev.converge.node.store.Consistency;
 import dev.converge.node.store.Key;
 import dev.converge.node.store.StoreType;
+import dev.converge.node.testing.Loopback;
+import dev.converge.node.testkit.NodeGroup;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -43,29 +41,12 @@ class FromPlainToTlsTest {
   }
 
   private static List<NodeConfig> configs(Path folder) {
-    int port = FreePorts.row(4, new Random());
-    List<Peer> peers = new ArrayList<>();
-    for (int i = 0; i < 2; i++) {
-      peers.add(
-          new Peer(
-              "node-" + (i + 1),
-              new Endpoint("127.0.0.1", port + 2 * i),
-              new Endpoint("127.0.0.1", port + 2 * i + 1)));
-    }
-    List<NodeConfig> configs = new ArrayList<>();
-    for (Peer self : peers) {
-      configs.add(
-          new NodeConfig(
-              self.name(),
-              folder.resolve("data-" + self.name()),
-              self.http(),
-              self.remote(),
-              peers.stream().filter(peer -> !peer.equals(self)).toList(),
-              1 << 20,
-              false,
-              Map.of()));
-    }
-    return configs;
+    List<Peer> peers = new NodeGroup(2).peers();
+    return peers.stream()
+        .map(
+            self ->
+                Loopback.config(self, folder.resolve("data-" + self.name())).peers(peers).build())
+        .toList();
   }
 
   private void writeAtBoth() {

@@ -6,15 +6,16 @@ import static org.awaitility.Awaitility.await;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
-import dev.converge.node.cli.local.FreePorts;
 import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.config.LoadedConfig;
+import dev.converge.node.config.NodeConfig.Peer;
 import dev.converge.node.security.CaCertificates;
 import dev.converge.node.security.CertificateAuthority;
 import dev.converge.node.security.NodeTls;
+import dev.converge.node.testing.Requests;
+import dev.converge.node.testkit.NodeGroup;
 import java.math.BigInteger;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
@@ -28,7 +29,6 @@ import java.util.ArrayList;
 import java.util.Date;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x509.ExtendedKeyUsage;
 import org.bouncycastle.asn1.x509.Extension;
@@ -49,7 +49,7 @@ import org.slf4j.LoggerFactory;
 @Tag("integration")
 class PublicCertificateTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);
-  private static final int PORT = FreePorts.row(6, new Random());
+  private static final List<Peer> PEERS = new NodeGroup(3).peers();
 
   @TempDir static Path folder;
   private static final List<ConvergeNode> NODES = new ArrayList<>();
@@ -88,11 +88,11 @@ class PublicCertificateTest {
         """
             .formatted(
                 node,
-                PORT + node,
-                PORT + 3 + node,
+                PEERS.get(node).http().port(),
+                PEERS.get(node).remote().port(),
                 other,
-                PORT + other,
-                PORT + 3 + other,
+                PEERS.get(other).http().port(),
+                PEERS.get(other).remote().port(),
                 certificate);
     return ConfigLoader.load(
         Files.writeString(folder.resolve("node.conf"), settings.replace("DIR", folder.toString())));
@@ -130,14 +130,10 @@ class PublicCertificateTest {
 
   private static HttpResponse<String> get(String trusted, String host, String path)
       throws Exception {
-    return HttpClient.newBuilder()
-        .version(HttpClient.Version.HTTP_1_1)
-        .sslContext(CaCertificates.trusting(folder.resolve(trusted)))
-        .build()
+    URI url = URI.create("https://" + host + ":" + PEERS.get(0).http().port() + path);
+    return Requests.client(CaCertificates.trusting(folder.resolve(trusted)))
         .send(
-            HttpRequest.newBuilder(URI.create("https://" + host + ":" + PORT + path))
-                .timeout(LIMIT)
-                .build(),
+            HttpRequest.newBuilder(url).timeout(LIMIT).build(),
             HttpResponse.BodyHandlers.ofString());
   }
 

@@ -7,18 +7,16 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import ch.qos.logback.core.read.ListAppender;
-import com.typesafe.config.ConfigUtil;
-import dev.converge.node.cli.local.FreePorts;
 import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.config.InvalidConfigException;
 import dev.converge.node.config.LoadedConfig;
 import dev.converge.node.lifecycle.StartupException;
+import dev.converge.node.testing.Loopback;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Random;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -90,15 +88,12 @@ class SecretsTest {
 
   @Test
   void a_node_that_cannot_reach_its_database_does_not_tell_how_it_signs_in() throws Exception {
-    int port = FreePorts.row(3, new Random());
+    int port = Loopback.port();
+    String own = Loopback.settings(Loopback.peer("a"), folder.resolve("data"));
     for (String server : List.of("127.0.0.1:" + port, "127.0.0.1:port")) {
       LoadedConfig config =
           load(
-              "converge.node { name = a, data-dir = "
-                  + ConfigUtil.quoteString(folder.resolve("data").toString())
-                  + " }",
-              "converge.http.port = " + (port + 1),
-              "converge.remote.port = " + (port + 2),
+              own,
               "converge.link.secret = " + MARK + MARK + MARK,
               "converge.database { kind = postgresql, user = a, password = " + MARK,
               "  url = \"jdbc:postgresql://" + server + "/x?ssl=false&password=" + MARK + "\" }");

@@ -6,10 +6,10 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.nimbusds.jose.JOSEException;
 import dev.converge.edge.client.EdgeConfig;
-import dev.converge.node.cli.local.FreePorts;
 import dev.converge.node.cli.local.LocalBroker;
 import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.config.LoadedConfig;
+import dev.converge.node.config.NodeConfig.Peer;
 import dev.converge.node.json.Json;
 import dev.converge.node.lifecycle.StartupException;
 import dev.converge.node.security.CaCertificates;
@@ -19,6 +19,8 @@ import dev.converge.node.security.access.Role;
 import dev.converge.node.security.access.Scopes;
 import dev.converge.node.security.access.Token;
 import dev.converge.node.security.jwt.Issuer;
+import dev.converge.node.testing.Loopback;
+import dev.converge.node.testing.Requests;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -34,7 +36,6 @@ import java.util.ArrayList;
 import java.util.Date;
 import java.util.List;
 import java.util.Optional;
-import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import javax.net.ssl.SSLContext;
 
@@ -50,7 +51,8 @@ final class SecuredCluster implements AutoCloseable {
   final Issuer issuer = new Issuer();
   final SSLContext trust;
   final Path authority;
-  private final int port = FreePorts.row(5, new Random());
+  private final List<Peer> peers = List.of(Loopback.peer("node-0"), Loopback.peer("node-1"));
+  private final int brokerPort = Loopback.port();
   private final Path folder;
   private final HttpClient http;
   private final LocalBroker broker;
@@ -72,8 +74,8 @@ final class SecuredCluster implements AutoCloseable {
             line("ended", Role.WRITE, Optional.of(Instant.EPOCH)),
             "{ name = program, role = read }"));
     trust = CaCertificates.trusting(authority);
-    http = client(trust);
-    broker = LocalBroker.start(port + 4);
+    http = Requests.client(trust);
+    broker = LocalBroker.start(brokerPort);
     List<CompletableFuture<ConvergeNode>> starting = new ArrayList<>();
     for (int node = 0; node < settings.length; node++) {
       certificates.issueNode("node-" + node, List.of("127.0.0.1"));
@@ -92,34 +94,27 @@ final class SecuredCluster implements AutoCloseable {
   }
 
   private LoadedConfig config(int node, int count, String more) throws Exception {
-    String peer =
-        "{ name = node-%s, http { host = 127.0.0.1, port = %s }, remote { host = 127.0.0.1, port = %s } }"
-            .formatted(1 - node, port + 1 - node, port + 3 - node);
     String text =
-        """
-        converge {
-          node { name = NAME, data-dir = "DIR/NAME" }
-          http.port = %s
-          remote.port = %s
-          peers = [%s]
-          link.secret = %sall-the-nodes
-          edge { enrollers = [fleet, "jwt:factory"], mqtt.url = "%s" }
-          security {
-            tokens-file = "DIR/tokens"
-            jwt { issuer = "%s", audience = converge }
-            tls { certificate = "DIR/NAME.crt", key = "DIR/NAME.key", authorities = "DIR/ca.crt" }
-          }
-        }
-        """
-            .formatted(
-                port + node,
-                port + 2 + node,
-                count == 1 ? "" : peer,
-                SECRET,
-                brokerUrl(),
-                issuer.url())
-            .replace("NAME", "node-" + node)
-            .replace("DIR", folder.toString());
+        Loopback.settings(peers.get(node), folder.resolve("node-" + node))
+            + """
+              converge {
+                peers = [%s]
+                link.secret = %sall-the-nodes
+                edge { enrollers = [fleet, "jwt:factory"], mqtt.url = "%s" }
+                security {
+                  tokens-file = "DIR/tokens"
+                  jwt { issuer = "%s", audience = converge }
+                  tls { certificate = "DIR/NAME.crt", key = "DIR/NAME.key", authorities = "DIR/ca.crt" }
+                }
+              }
+              """
+                .formatted(
+                    count == 1 ? "" : Loopback.entry(peers.get(1 - node)),
+                    SECRET,
+                    brokerUrl(),
+                    issuer.url())
+                .replace("NAME", "node-" + node)
+                .replace("DIR", folder.toString());
     return ConfigLoader.load(Files.writeString(folder.resolve(node + ".conf"), text + more));
   }
 
@@ -131,20 +126,16 @@ final class SecuredCluster implements AutoCloseable {
     }
   }
 
-  static HttpClient client(SSLContext tls) {
-    return HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).sslContext(tls).build();
-  }
-
   ConvergeNode node(int node) {
     return nodes.get(node);
   }
 
   URI url(int node) {
-    return URI.create("https://127.0.0.1:" + (port + node));
+    return URI.create("https://" + peers.get(node).http());
   }
 
   private String brokerUrl() {
-    return "mqtt://user:" + SECRET + "broker@127.0.0.1:" + (port + 4);
+    return "mqtt://user:" + SECRET + "broker@127.0.0.1:" + brokerPort;
   }
 
   /** Returns a validly signed token that has expired. */

@@ -18,6 +18,7 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.util.Objects;
+import javax.net.ssl.SSLContext;
 
 /** HTTP requests to the nodes of tests, with the timeout of {@link Waits}. */
 public final class Requests {
@@ -25,6 +26,11 @@ public final class Requests {
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
   private Requests() {}
+
+  /** Returns a new HTTP/1.1 client for TLS, with connections of its own. */
+  public static HttpClient client(SSLContext tls) {
+    return HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).sslContext(tls).build();
+  }
 
   /** An HTTP response and its context token. */
   public record Response(int status, JsonNode body, String context) {
@@ -77,7 +83,14 @@ public final class Requests {
     return HTTP.send(request(to, method, path, body, headers), BodyHandlers.ofString());
   }
 
-  /** Works like {@link #text}, but does not decode the response. */
+  /** Sends a {@link #request} to the host and port of a URL. */
+  public static HttpResponse<String> text(
+      URI to, String method, String path, String body, String... headers)
+      throws IOException, InterruptedException {
+    return text(new Endpoint(to.getHost(), to.getPort()), method, path, body, headers);
+  }
+
+  /** Sends a {@link #request}, and does not decode the response. */
   public static HttpResponse<byte[]> bytes(
       Endpoint to, String method, String path, String body, String... headers)
       throws IOException, InterruptedException {
