@@ -8,7 +8,6 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import dev.converge.node.cli.local.FreePorts;
 import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.config.EntitiesConfig;
 import dev.converge.node.config.LoadedConfig;
@@ -17,20 +16,18 @@ import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.config.NodeConfig.Peer;
 import dev.converge.node.lifecycle.StartupException;
+import dev.converge.node.testing.Loopback;
+import dev.converge.node.testing.Requests;
+import dev.converge.node.testkit.NodeGroup;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.jar.JarEntry;
@@ -53,10 +50,9 @@ class ActorPluginTest {
   private static final List<String> SINGLETONS = new CopyOnWriteArrayList<>();
 
   @TempDir private Path folder;
-  private final int port = FreePorts.row(6, new Random());
+  private final NodeGroup group = new NodeGroup(3);
   private final List<ConvergeNode> nodes = new ArrayList<>();
   private final LogCapture log = new LogCapture();
-  private final HttpClient http = HttpClient.newHttpClient();
 
   /** Runs a cluster singleton that records its node. */
   public static final class Clerk implements ActorPlugin {
@@ -89,18 +85,12 @@ class ActorPluginTest {
   }
 
   private Peer peer(int node) {
-    return new Peer(
-        "node-" + node,
-        new Endpoint("127.0.0.1", port + 2 * node - 2),
-        new Endpoint("127.0.0.1", port + 2 * node - 1));
+    return group.peers().get(node - 1);
   }
 
   private void start(Peer self, List<Peer> peers, String settings) throws StartupException {
     NodeConfig config =
-        NodeConfig.builder(self.name())
-            .dataDir(folder.resolve(self.name()))
-            .http(self.http())
-            .remote(self.remote())
+        Loopback.config(self, folder.resolve(self.name()))
             .peers(peers)
             .entities(EntitiesConfig.DEFAULT.withPlugins(folder))
             .build();
@@ -117,9 +107,7 @@ class ActorPluginTest {
   }
 
   private List<String> actors(Peer node) throws Exception {
-    URI cluster = URI.create("http://" + node.http() + "/v1/cluster");
-    String body =
-        http.send(HttpRequest.newBuilder(cluster).build(), BodyHandlers.ofString()).body();
+    String body = Requests.text(node.http(), "GET", "/v1/cluster", "").body();
     List<String> members = new ArrayList<>();
     new ObjectMapper()
         .readTree(body)
@@ -131,7 +119,7 @@ class ActorPluginTest {
   @Test
   void threeNodesFormOnePekkoClusterWithOneSingleton() throws Exception {
     installPlugins();
-    List<Peer> peers = List.of(peer(1), peer(2), peer(3));
+    List<Peer> peers = group.peers();
     for (Peer peer : peers) {
       start(peer, peers, FirstStart.of(peer, peers).root().render());
     }

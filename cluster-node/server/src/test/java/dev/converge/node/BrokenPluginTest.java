@@ -6,18 +6,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.typesafe.config.ConfigUtil;
-import dev.converge.node.cli.local.FreePorts;
 import dev.converge.node.config.EntitiesConfig;
 import dev.converge.node.config.NodeConfig;
-import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.lifecycle.StartupException;
 import dev.converge.node.region.TestRegion;
+import dev.converge.node.testing.Loopback;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
-import java.util.Random;
 import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
 import org.junit.jupiter.api.AfterEach;
@@ -95,12 +93,8 @@ class BrokenPluginTest {
   @Test
   void aNodeWarnsAndServesWithoutAPekkoCluster() throws Exception {
     install(MISSING_CLASS);
-    int port = FreePorts.row(2, new Random());
     NodeConfig config =
-        NodeConfig.builder("a")
-            .dataDir(directory)
-            .http(new Endpoint("127.0.0.1", port))
-            .remote(new Endpoint("127.0.0.1", port + 1))
+        Loopback.config(Loopback.peer("a"), directory)
             .entities(EntitiesConfig.DEFAULT.withPlugins(plugins))
             .build();
     try (ConvergeNode node = ConvergeNode.builder(config).withActorPlugins().start()) {

@@ -1,11 +1,12 @@
 package dev.converge.node;
 
+import static dev.converge.node.testing.Requests.HTTP;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.node.json.Json;
 import java.io.File;
 import java.io.IOException;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.net.http.WebSocket;
@@ -29,7 +30,6 @@ import java.util.stream.Stream;
 /** A Chromium without a window that has one page open, told what to do by the DevTools protocol. */
 final class Browser implements AutoCloseable {
   private static final Duration LIMIT = Duration.ofSeconds(90);
-  private static final HttpClient HTTP = HttpClient.newHttpClient();
 
   private final Process process;
   private final WebSocket socket;

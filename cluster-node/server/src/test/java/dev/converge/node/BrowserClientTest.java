@@ -5,14 +5,12 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.nimbusds.jwt.JWTClaimsSet;
 import com.typesafe.config.ConfigFactory;
-import dev.converge.node.cli.local.FreePorts;
 import dev.converge.node.config.AccessConfig;
 import dev.converge.node.config.AccessConfig.Exposed;
 import dev.converge.node.config.AccessConfig.WithoutToken;
 import dev.converge.node.config.DatabaseConfig;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.DocumentTypeConfig;
-import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.config.NodeConfig.OnCreateCreate;
 import dev.converge.node.config.NodeConfig.OnDeleteUpdate;
 import dev.converge.node.config.NodeConfig.Resolver;
@@ -23,6 +21,7 @@ import dev.converge.node.security.access.Role;
 import dev.converge.node.security.access.Scopes;
 import dev.converge.node.security.access.Token;
 import dev.converge.node.security.jwt.Issuer;
+import dev.converge.node.testing.Loopback;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,7 +29,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -136,14 +134,10 @@ class BrowserClientTest {
                 token("bob", Role.WRITE, Scopes.ALL),
                 token("reader", Role.READ, Scopes.ALL),
                 token("north", Role.WRITE, new Scopes(List.of(), List.of("profile:north/")))));
-    int port = FreePorts.row(2, new Random());
     DocumentTypeConfig firstWins =
         new DocumentTypeConfig(
             Resolver.FIELD_MERGE, OnDeleteUpdate.DELETE_WINS, OnCreateCreate.FIRST_WINS);
-    return NodeConfig.builder("node-1")
-        .dataDir(folder.resolve("node"))
-        .http(new Endpoint("127.0.0.1", port))
-        .remote(new Endpoint("127.0.0.1", port + 1))
+    return Loopback.config(Loopback.peer("node-1"), folder.resolve("node"))
         .documents(Map.of("profile", rules(Resolver.FIELD_MERGE), "bill", firstWins))
         .access(new AccessConfig(Optional.of(tokens), WithoutToken.OPERATE, Exposed.REFUSE))
         .build();
@@ -157,17 +151,11 @@ class BrowserClientTest {
   void the_client_and_the_notes_work_in_chromium() throws Exception {
     assumeNpmPackages();
     assumeTrue(Browser.installed().isPresent(), "needs Chromium on the PATH");
-    int port = FreePorts.row(2, new Random());
     NodeConfig config =
-        new NodeConfig(
-            "node-1",
-            folder.resolve("node"),
-            new Endpoint("127.0.0.1", port),
-            new Endpoint("127.0.0.1", port + 1),
-            List.of(),
-            1 << 20,
-            false,
-            Map.of("profile", rules(Resolver.FIELD_MERGE), "memo", rules(Resolver.MANUAL)));
+        Loopback.config(Loopback.peer("node-1"), folder.resolve("node"))
+            .documents(
+                Map.of("profile", rules(Resolver.FIELD_MERGE), "memo", rules(Resolver.MANUAL)))
+            .build();
     ConvergeNode node = ConvergeNode.start(config, ConfigFactory.empty());
     try {
       run(

@@ -1,5 +1,6 @@
 package dev.converge.node;
 
+import static dev.converge.node.testing.Requests.HTTP;
 import static org.awaitility.Awaitility.await;
 
 import com.typesafe.config.ConfigFactory;
@@ -9,7 +10,6 @@ import dev.converge.node.lifecycle.StartupException;
 import dev.converge.pekko.EntityRef;
 import java.math.BigInteger;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
@@ -19,7 +19,6 @@ import java.util.stream.IntStream;
 /** A node with one counter in each of its partitions. */
 record CountingNode(NodeConfig config, ConvergeNode node) implements AutoCloseable {
   static final Duration LIMIT = Duration.ofSeconds(60);
-  private static final HttpClient HTTP = HttpClient.newHttpClient();
 
   static CountingNode start(NodeConfig config, int partitions) throws StartupException {
     return new CountingNode(

@@ -1,12 +1,12 @@
 package dev.converge.node;
 
+import static dev.converge.node.testing.Requests.HTTP;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.node.json.Json;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
@@ -24,7 +24,6 @@ import java.util.stream.IntStream;
 
 /** A counter that all nodes write at once, and the comparison of its diagram with the API. */
 record DrawnHistory(List<URI> nodes, String id) {
-  private static final HttpClient HTTP = HttpClient.newHttpClient();
   private static final int WRITERS = 20;
   private static final int BATCH = 20;
 

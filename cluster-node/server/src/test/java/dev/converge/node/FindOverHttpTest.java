@@ -14,13 +14,14 @@ import dev.converge.client.Find;
 import dev.converge.client.GroupPage;
 import dev.converge.client.IndexInfo;
 import dev.converge.client.ProblemException;
-import dev.converge.node.cli.local.FreePorts;
 import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.config.LoadedConfig;
+import dev.converge.node.config.NodeConfig.Peer;
 import dev.converge.node.security.access.Principal;
 import dev.converge.node.security.access.Role;
 import dev.converge.node.security.access.Scopes;
 import dev.converge.node.security.access.Token;
+import dev.converge.node.testing.Loopback;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.math.BigDecimal;
@@ -34,7 +35,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Random;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -61,35 +61,32 @@ class FindOverHttpTest {
 
   @BeforeAll
   static void start() throws Exception {
-    int port = FreePorts.row(2, new Random());
+    Peer self = Loopback.peer("node-1");
     Files.write(
         folder.resolve("tokens"),
         List.of(
             token("ops", Role.OPERATE, Scopes.ALL),
             token("eu", Role.READ, new Scopes(List.of(), List.of("order:eu/", "sale:eu/")))));
     String settings =
-        """
-        converge {
-          node { name = node-1, data-dir = "DIR/node-1" }
-          http.port = %s
-          remote.port = %s
-          peers = []
-          security.tokens-file = "DIR/tokens"
-          documents { order { resolver = last-writer-wins }, scan { resolver = last-writer-wins } }
-          indexes.order { by-customer = [fields.customer, fields.placedAt], by-zip = [fields.zip] }
-          indexes.scan { by-n = [fields.n] }
-          documents.letter.resolver = last-writer-wins
-          indexes.letter.words = [text(fields.text)]
-          documents.sale.resolver = last-writer-wins
-          indexes.sale { words = [text(fields.item)], by-shop = [lower(fields.shop), fields.price] }
-        }
-        """
-            .formatted(port, port + 1)
-            .replace("DIR", folder.toString());
+        Loopback.settings(self, folder.resolve("node-1"))
+            + """
+              converge {
+                peers = []
+                security.tokens-file = "DIR/tokens"
+                documents { order { resolver = last-writer-wins }, scan { resolver = last-writer-wins } }
+                indexes.order { by-customer = [fields.customer, fields.placedAt], by-zip = [fields.zip] }
+                indexes.scan { by-n = [fields.n] }
+                documents.letter.resolver = last-writer-wins
+                indexes.letter.words = [text(fields.text)]
+                documents.sale.resolver = last-writer-wins
+                indexes.sale { words = [text(fields.item)], by-shop = [lower(fields.shop), fields.price] }
+              }
+              """
+                .replace("DIR", folder.toString());
     LoadedConfig config = ConfigLoader.load(Files.writeString(folder.resolve("a.conf"), settings));
     node = ConvergeNode.start(config.node(), config.raw());
-    operator = client(port, "ops");
-    narrow = client(port, "eu");
+    operator = client(self, "ops");
+    narrow = client(self, "eu");
     orders = operator.entities("order");
     for (int i = 0; i < 6; i++) {
       // Half of the times have a fraction, so their strings do not sort like the times.
@@ -117,9 +114,9 @@ class FindOverHttpTest {
     return Token.of(new Principal(name, role, scopes, Optional.empty()), SECRET + name).line();
   }
 
-  private static ConvergeClient client(int port, String name) {
+  private static ConvergeClient client(Peer self, String name) {
     return ConvergeClient.builder()
-        .nodes(List.of(URI.create("http://127.0.0.1:" + port)))
+        .nodes(List.of(URI.create("http://" + self.http())))
         .token(() -> SECRET + name)
         .build();
   }

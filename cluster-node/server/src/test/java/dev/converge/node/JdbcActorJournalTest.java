@@ -6,20 +6,18 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.typesafe.config.ConfigFactory;
-import com.typesafe.config.ConfigUtil;
 import dev.converge.node.LocalPartitionsTest.Notes;
-import dev.converge.node.cli.local.FreePorts;
 import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.config.InvalidConfigException;
 import dev.converge.node.config.LoadedConfig;
 import dev.converge.node.region.TestPostgres;
+import dev.converge.node.testing.Loopback;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.Statement;
 import java.util.List;
-import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ExtendedActorSystem;
@@ -35,16 +33,8 @@ class JdbcActorJournalTest {
   @TempDir Path directory;
 
   private LoadedConfig config(String name, String more) throws InvalidConfigException {
-    int port = FreePorts.row(2, new Random());
-    return ConfigLoader.load(
-        ConfigFactory.parseString(
-            "converge { node { name = %s, data-dir = %s }, http.port = %s, remote.port = %s, %s }"
-                .formatted(
-                    name,
-                    ConfigUtil.quoteString(directory.resolve(name).toString()),
-                    port,
-                    port + 1,
-                    more)));
+    String own = Loopback.settings(Loopback.peer(name), directory.resolve(name));
+    return ConfigLoader.load(ConfigFactory.parseString(own + "converge { " + more + " }"));
   }
 
   private static ActorRef notes(ActorSystem<Void> system, List<String> seen) {

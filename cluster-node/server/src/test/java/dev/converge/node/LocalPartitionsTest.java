@@ -7,12 +7,11 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.converge.crdt.clock.ReplicaId;
-import dev.converge.node.cli.local.FreePorts;
 import dev.converge.node.config.NodeConfig;
-import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.config.NodeConfig.Peer;
 import dev.converge.node.lifecycle.Reboot;
 import dev.converge.node.lifecycle.StartupException;
+import dev.converge.node.testkit.NodeGroup;
 import dev.converge.pekko.Partition;
 import dev.converge.pekko.membership.BootId;
 import java.io.IOException;
@@ -22,7 +21,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -42,7 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Nodes whose partitions fail and restart one by one. */
 @Tag("integration")
 class LocalPartitionsTest {
-  private final int port = FreePorts.row(8, new Random());
+  private final NodeGroup group = new NodeGroup(4);
   private final List<CountingNode> nodes = new ArrayList<>();
 
   @TempDir Path folder;
@@ -52,20 +50,15 @@ class LocalPartitionsTest {
     nodes.forEach(CountingNode::close);
   }
 
-  private Endpoint remote(int number) {
-    return new Endpoint("127.0.0.1", port + 2 * number - 1);
-  }
-
   private NodeConfig config(int number, int clusterSize) {
-    return NodeConfig.builder("node-" + number)
+    return group
+        .config(number - 1)
         .dataDir(folder.resolve("node-" + number))
-        .ports(remote(number).port() - 1, remote(number).port())
         .peers(
-            IntStream.rangeClosed(1, clusterSize)
-                .filter(peer -> peer != number)
-                .mapToObj(peer -> new Peer("node-" + peer, remote(peer)))
+            group.peers().stream()
+                .limit(clusterSize)
+                .map(peer -> new Peer(peer.name(), peer.remote()))
                 .toList())
-        .faultsEnabled(true)
         .build();
   }
 

@@ -3,20 +3,16 @@ package dev.converge.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.engine.fold.EventContext;
-import dev.converge.node.cli.local.FreePorts;
 import dev.converge.node.config.NodeConfig;
+import dev.converge.node.config.NodeConfig.Peer;
+import dev.converge.node.testing.Loopback;
+import dev.converge.node.testing.Requests;
 import dev.converge.pekko.Effect;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.ReplicatedEntity;
 import dev.converge.pekko.RunOptions;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
-import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -40,25 +36,18 @@ class NodeBuilderTest {
     }
   }
 
-  private final int port = FreePorts.row(2, new Random());
-  private final HttpClient http = HttpClient.newHttpClient();
+  private final Peer self = Loopback.peer("a");
 
   private String ask(String path, String body) throws Exception {
-    HttpRequest.Builder request =
-        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/v1/" + path));
-    if (!body.isEmpty()) {
-      request
-          .header("content-type", "application/json")
-          .POST(BodyPublishers.ofString(body.replace('\'', '"')));
-    }
-    HttpResponse<String> answer = http.send(request.build(), BodyHandlers.ofString());
+    HttpResponse<String> answer =
+        Requests.text(self.http(), body.isEmpty() ? "GET" : "POST", "/v1/" + path, body);
     return answer.statusCode() + " " + answer.body();
   }
 
   @Test
   void theFirstWriteAfterTheFirstStartRecordsItsAuthor(@TempDir Path data) throws Exception {
     var sum = EntityType.of("sum", Sum::new);
-    NodeConfig config = NodeConfig.builder("a").dataDir(data).ports(port, port + 1).build();
+    NodeConfig config = Loopback.config(self, data).build();
     try (ConvergeNode node = ConvergeNode.builder(config).serve(sum).start()) {
       RunOptions byAda = RunOptions.DEFAULT.by("ada");
       node.entities().get(sum, "x").run(new Add(1), byAda).toCompletableFuture().join();
@@ -73,7 +62,7 @@ class NodeBuilderTest {
     var open = EntityType.of("open", Sum::new).withStates();
     var inner = EntityType.of("inner", Sum::new);
     NodeBuilder builder =
-        ConvergeNode.builder(NodeConfig.builder("a").dataDir(data).ports(port, port + 1).build())
+        ConvergeNode.builder(Loopback.config(self, data).build())
             .host(inner)
             .host(open)
             .serve(open);

@@ -6,20 +6,17 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.sun.net.httpserver.HttpServer;
 import com.typesafe.config.ConfigFactory;
-import dev.converge.node.cli.local.FreePorts;
 import dev.converge.node.config.HttpAccess;
-import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.Endpoint;
+import dev.converge.node.config.NodeConfig.Peer;
+import dev.converge.node.testing.Loopback;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -58,10 +55,10 @@ class OriginsInBrowserTest {
 
   @TempDir private Path folder;
 
-  private static HttpServer site(int node) throws IOException {
+  private static HttpServer site(Endpoint node) throws IOException {
     HttpServer site =
         HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-    byte[] page = PAGE.replace("NODE", "127.0.0.1:" + node).getBytes(UTF_8);
+    byte[] page = PAGE.replace("NODE", node.toString()).getBytes(UTF_8);
     site.createContext(
         "/",
         exchange -> {
@@ -90,20 +87,13 @@ class OriginsInBrowserTest {
   void aPageOfAConfiguredOriginUsesAllDoorsAndAnotherNone() throws Exception {
     Optional<Path> program = Browser.installed();
     assumeTrue(program.isPresent(), "there is no chromium on the PATH, so no page is tried");
-    int port = FreePorts.row(2, new Random());
-    HttpServer own = site(port);
-    HttpServer foreign = site(port);
+    Peer self = Loopback.peer("node-1");
+    HttpServer own = site(self.http());
+    HttpServer foreign = site(self.http());
     ConvergeNode node =
         ConvergeNode.start(
-            new NodeConfig(
-                    "node-1",
-                    folder.resolve("data"),
-                    new Endpoint("127.0.0.1", port),
-                    new Endpoint("127.0.0.1", port + 1),
-                    List.of(),
-                    1 << 20,
-                    false,
-                    Map.of())
+            Loopback.config(self, folder.resolve("data"))
+                .build()
                 .withHttpAccess(new HttpAccess(100, Set.of(origin(own)), Set.of())),
             ConfigFactory.empty());
     try {

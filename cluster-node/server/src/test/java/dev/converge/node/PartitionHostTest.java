@@ -6,12 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.converge.node.cli.local.FreePorts;
 import dev.converge.node.config.DatabaseConfig;
 import dev.converge.node.config.NodeConfig;
+import dev.converge.node.config.NodeConfig.Peer;
 import dev.converge.node.config.NodeConfigBuilder;
 import dev.converge.node.lifecycle.StartupException;
 import dev.converge.node.region.TestPostgres;
+import dev.converge.node.testing.Loopback;
 import dev.converge.pekko.Partition;
 import java.io.IOException;
 import java.lang.ref.WeakReference;
@@ -26,7 +27,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -40,14 +40,14 @@ class PartitionHostTest {
   /** More than a shared pool grows on demand, and fewer than the openings of a test. */
   private static final int POOL_GROWTH = 10;
 
-  private final int port = FreePorts.row(2, new Random());
+  private final Peer self = Loopback.peer("node-1");
 
   @TempDir Path folder;
 
   private String database = "";
 
   private NodeConfigBuilder config() {
-    return NodeConfig.builder("node-1").dataDir(folder).ports(port, port + 1);
+    return Loopback.config(self, folder);
   }
 
   private void sql(String command) {

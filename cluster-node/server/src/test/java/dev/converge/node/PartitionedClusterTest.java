@@ -6,13 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.typesafe.config.ConfigFactory;
-import dev.converge.node.cli.local.FreePorts;
 import dev.converge.node.config.NodeConfig;
-import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.config.NodeConfig.Peer;
 import dev.converge.node.http.Described;
 import dev.converge.node.http.server.OpenApi;
 import dev.converge.node.lifecycle.StartupException;
+import dev.converge.node.testing.Loopback;
 import dev.converge.node.testing.Requests;
 import dev.converge.node.testing.Waits;
 import java.net.http.HttpResponse;
@@ -22,7 +21,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Random;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.FutureTask;
 import org.awaitility.core.ThrowingRunnable;
@@ -38,22 +36,14 @@ class PartitionedClusterTest {
   private static final int COUNT = 4;
 
   @TempDir private Path folder;
-  private final int port = FreePorts.row(12, new Random());
   private final Map<String, ConvergeNode> nodes = new ConcurrentHashMap<>();
-  private final Peer a = at("a", 0);
-  private final Peer b = at("b", 2);
-  private final List<Peer> founders = List.of(a, b, at("c", 4));
+  private final Peer a = Loopback.peer("a");
+  private final Peer b = Loopback.peer("b");
+  private final List<Peer> founders = List.of(a, b, Loopback.peer("c"));
 
   @AfterEach
   void stopAll() {
     nodes.values().forEach(ConvergeNode::stop);
-  }
-
-  private Peer at(String name, int offset) {
-    return new Peer(
-        name,
-        new Endpoint("127.0.0.1", port + offset),
-        new Endpoint("127.0.0.1", port + offset + 1));
   }
 
   private Path dataOf(Peer node) {
@@ -62,13 +52,7 @@ class PartitionedClusterTest {
 
   private ConvergeNode start(Peer self, int count) throws StartupException {
     NodeConfig config =
-        NodeConfig.builder(self.name())
-            .dataDir(dataOf(self))
-            .http(self.http())
-            .remote(self.remote())
-            .peers(founders)
-            .faultsEnabled(true)
-            .build();
+        Loopback.config(self, dataOf(self)).peers(founders).faultsEnabled(true).build();
     ConvergeNode node =
         ConvergeNode.start(
             config, ConfigFactory.parseString("converge.partitions.count = " + count));
@@ -149,7 +133,7 @@ class PartitionedClusterTest {
   }
 
   private void aNodeWithAnotherCountIsRefused() throws Exception {
-    assertThatThrownBy(() -> start(at("e", 6), 2))
+    assertThatThrownBy(() -> start(Loopback.peer("e"), 2))
         .isInstanceOf(StartupException.class)
         .hasMessageContainingAll("e has count = 2", "has count = 4", "converge.partitions");
     eventually(
@@ -161,13 +145,13 @@ class PartitionedClusterTest {
   }
 
   private void aFourthNodeJoinsAndIsReplacedAtAnotherAddress() throws Exception {
-    Peer first = at("d", 8);
+    Peer first = Loopback.peer("d");
     start(first, COUNT);
     awaitMembers(first, "a", "b", "c", "d");
     awaitMembers(a, "a", "b", "c", "d");
 
     stop("d");
-    Peer moved = at("d", 10);
+    Peer moved = Loopback.peer("d");
     start(moved, COUNT);
     awaitMembers(moved, "a", "b", "c", "d");
     awaitMembers(a, "a", "b", "c", "d");

@@ -6,11 +6,11 @@ import static org.awaitility.Awaitility.await;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import dev.converge.node.cli.local.FreePorts;
 import dev.converge.node.config.EntitiesConfig;
 import dev.converge.node.config.NodeConfig;
-import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.config.NodeConfig.Peer;
+import dev.converge.node.testing.Loopback;
+import dev.converge.node.testkit.NodeGroup;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,7 +19,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.jar.JarEntry;
@@ -62,14 +61,10 @@ public class ShardingPluginTest {
   @Test
   void bothNodesReachOneShardedActor() throws Exception {
     Path plugins = installPlugin();
-    int port = FreePorts.row(4, new Random());
-    List<Peer> peers = List.of(peer("node-1", port), peer("node-2", port + 2));
+    List<Peer> peers = new NodeGroup(2).peers();
     for (Peer self : peers) {
       NodeConfig config =
-          NodeConfig.builder(self.name())
-              .dataDir(folder.resolve(self.name()))
-              .http(self.http())
-              .remote(self.remote())
+          Loopback.config(self, folder.resolve(self.name()))
               .peers(peers)
               .entities(EntitiesConfig.DEFAULT.withPlugins(plugins))
               .build();
@@ -80,10 +75,6 @@ public class ShardingPluginTest {
         .atMost(Duration.ofSeconds(90))
         .untilAsserted(() -> assertThat(SENDERS_BY_HOST).containsValue(Set.of("node-1", "node-2")));
     assertThat(SENDERS_BY_HOST).hasSize(1);
-  }
-
-  private static Peer peer(String name, int port) {
-    return new Peer(name, new Endpoint("127.0.0.1", port), new Endpoint("127.0.0.1", port + 1));
   }
 
   private Path installPlugin() throws IOException {
