@@ -1,6 +1,7 @@
 package dev.converge.node;
 
 import static dev.converge.node.TestDevice.patch;
+import static dev.converge.node.testing.Requests.HTTP;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -15,7 +16,6 @@ import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.device.ThinLink;
 import dev.converge.pekko.wire.Forms;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
@@ -34,9 +34,6 @@ class DevicesAcrossFailoverTest {
   private static final String SETTINGS =
       RuledRegion.TASKS
           + "converge { replicas.suspend-after = 10s, database.durability = power, partitions.count = 2 }\n";
-
-  private static final HttpClient HTTP =
-      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
   @TempDir Path folder;
   private String token;

@@ -1,6 +1,7 @@
 package dev.converge.node;
 
 import static dev.converge.node.TestDevice.patch;
+import static dev.converge.node.testing.Requests.HTTP;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -13,7 +14,6 @@ import dev.converge.node.region.TestRegion;
 import dev.converge.pekko.Partition;
 import dev.converge.pekko.wire.Forms;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
@@ -149,7 +149,6 @@ class DevicesWithNodeDownTest {
   }
 
   private static RuledDevice.Route route(Path config) throws Exception {
-    HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     URI sync =
         URI.create(
             "http://127.0.0.1:" + ConfigLoader.load(config).node().http().port() + "/v1/sync");
@@ -162,7 +161,7 @@ class DevicesWithNodeDownTest {
                   "Content-Type",
                   "application/json")
               .POST(BodyPublishers.ofString(body));
-      return http.send(
+      return HTTP.send(
           (headers.length == 0 ? request : request.headers(headers)).build(),
           BodyHandlers.ofString());
     };

@@ -1,5 +1,6 @@
 package dev.converge.node;
 
+import static dev.converge.node.testing.Requests.HTTP;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -13,8 +14,8 @@ import dev.converge.edge.protocol.WriteItem;
 import dev.converge.edge.protocol.WriteName;
 import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.json.Json;
+import dev.converge.node.testing.Requests;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
@@ -29,8 +30,6 @@ import org.jspecify.annotations.Nullable;
 
 /** A device that says what a test has it say, over HTTP. */
 final class Phone {
-  private static final HttpClient HTTP = HttpClient.newHttpClient();
-
   final String name;
   private final List<Filter> want;
 
@@ -145,9 +144,7 @@ final class Phone {
 
   /** Fetches the node's metrics. */
   static String metrics(Endpoint at) throws Exception {
-    HttpRequest request =
-        HttpRequest.newBuilder(URI.create("http://" + at + "/metrics")).GET().build();
-    return HTTP.send(request, BodyHandlers.ofString()).body();
+    return Requests.text(at, "GET", "/metrics", "").body();
   }
 
   /** Fetches the changes since a checkpoint. */

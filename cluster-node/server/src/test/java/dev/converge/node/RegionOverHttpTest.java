@@ -3,6 +3,7 @@ package dev.converge.node;
 import static dev.converge.node.RuledNode.LIMIT;
 import static dev.converge.node.RuledNode.OPERATOR;
 import static dev.converge.node.RuledNode.json;
+import static dev.converge.node.testing.Requests.HTTP;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -19,7 +20,6 @@ import dev.converge.node.security.jwt.Issuer;
 import dev.converge.node.store.bucket.Buckets;
 import dev.converge.pekko.SessionToken;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
@@ -49,9 +49,6 @@ import org.junit.jupiter.api.io.TempDir;
 class RegionOverHttpTest {
   private static final String SCOPED = "token-of-scoped";
   private static final String ADD = "{'command':'increment','by':1}";
-
-  private static final HttpClient HTTP =
-      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
   @TempDir static Path directory;
   private static Issuer issuer;

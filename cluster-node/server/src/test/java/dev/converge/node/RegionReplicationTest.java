@@ -7,16 +7,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 import com.typesafe.config.ConfigFactory;
-import dev.converge.node.cli.local.FreePorts;
 import dev.converge.node.cluster.ClusterView;
 import dev.converge.node.cluster.ClusterView.MemberView;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.entity.CounterType;
 import dev.converge.node.region.TestRegion;
+import dev.converge.node.testing.Loopback;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -72,12 +71,8 @@ class RegionReplicationTest {
       int host = eu.hostOf(0);
       int idle = 3 - host;
       addEverywhere(eu);
-      int port = FreePorts.row(2, new Random());
       NodeConfig config =
-          NodeConfig.builder("plain")
-              .dataDir(directory.resolve("plain"))
-              .http(new Endpoint("127.0.0.1", port))
-              .remote(new Endpoint("127.0.0.1", port + 1))
+          Loopback.config(Loopback.peer("plain"), directory.resolve("plain"))
               .peers(
                   List.of(
                       new NodeConfig.Peer("eu", new Endpoint("127.0.0.1", eu.remotePort(idle)))))

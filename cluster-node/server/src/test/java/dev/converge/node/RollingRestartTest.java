@@ -3,10 +3,10 @@ package dev.converge.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
-import dev.converge.node.cli.local.FreePorts;
 import dev.converge.node.config.NodeConfig;
-import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.config.NodeConfig.Peer;
+import dev.converge.node.testing.Loopback;
+import dev.converge.node.testkit.NodeGroup;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -19,13 +19,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
-import java.util.Random;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -54,25 +52,14 @@ class RollingRestartTest {
   @TempDir private Path folder;
 
   private void configure() {
-    int port = FreePorts.row(6, new Random());
-    List<Peer> all =
-        IntStream.range(0, 3)
-            .mapToObj(i -> new Peer("node-" + (i + 1), at(port + 2 * i), at(port + 2 * i + 1)))
-            .toList();
+    List<Peer> all = new NodeGroup(3).peers();
     for (Peer self : all) {
       configs.add(
-          NodeConfig.builder(self.name())
-              .dataDir(folder.resolve(self.name()))
-              .http(self.http())
-              .remote(self.remote())
-              .peers(all.stream().filter(peer -> !peer.equals(self)).toList())
+          Loopback.config(self, folder.resolve(self.name()))
+              .peers(all)
               .drainTime(Duration.ofMillis(800))
               .build());
     }
-  }
-
-  private static Endpoint at(int port) {
-    return new Endpoint("127.0.0.1", port);
   }
 
   @AfterEach

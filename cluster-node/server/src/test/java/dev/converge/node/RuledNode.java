@@ -1,22 +1,24 @@
 package dev.converge.node;
 
+import static dev.converge.node.testing.Requests.HTTP;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.typesafe.config.ConfigUtil;
-import dev.converge.node.cli.local.FreePorts;
 import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.config.LoadedConfig;
+import dev.converge.node.config.NodeConfig.Peer;
 import dev.converge.node.json.Json;
 import dev.converge.node.security.access.Principal;
 import dev.converge.node.security.access.Role;
 import dev.converge.node.security.access.Scopes;
 import dev.converge.node.security.access.Token;
 import dev.converge.node.security.jwt.Issuer;
+import dev.converge.node.testing.Loopback;
+import dev.converge.node.testing.Requests;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpHeaders;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
@@ -29,7 +31,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Random;
 
 /** One node with access rules for teams, an identity provider and an operator's token. */
 final class RuledNode implements AutoCloseable {
@@ -68,11 +69,8 @@ final class RuledNode implements AutoCloseable {
       }
       """;
 
-  private static final HttpClient HTTP =
-      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-
   private final Issuer issuer = new Issuer();
-  private final int port = FreePorts.row(2, new Random());
+  private final Peer self = Loopback.peer("ruled");
   private final LoadedConfig config;
   private ConvergeNode node;
 
@@ -85,21 +83,15 @@ final class RuledNode implements AutoCloseable {
     Principal operator = new Principal("ops", Role.OPERATE, Scopes.ALL, Optional.empty());
     Files.write(folder.resolve("tokens"), List.of(Token.of(operator, OPERATOR).line()));
     String settings =
-        """
-        converge {
-          node { name = ruled, data-dir = %s }
-          http.port = %s
-          remote.port = %s
-          files.enabled = on
-          security { tokens-file = %s, jwt { issuer = "%s", audience = converge } }
-        }
-        """
-            .formatted(
-                ConfigUtil.quoteString(folder.resolve("data").toString()),
-                port,
-                port + 1,
-                ConfigUtil.quoteString(folder.resolve("tokens").toString()),
-                issuer.url());
+        Loopback.settings(self, folder.resolve("data"))
+            + """
+              converge {
+                files.enabled = on
+                security { tokens-file = %s, jwt { issuer = "%s", audience = converge } }
+              }
+              """
+                .formatted(
+                    ConfigUtil.quoteString(folder.resolve("tokens").toString()), issuer.url());
     config =
         ConfigLoader.load(Files.writeString(folder.resolve("node.conf"), settings + RULES + more));
     node = ConvergeNode.start(config.node(), config.raw());
@@ -129,7 +121,7 @@ final class RuledNode implements AutoCloseable {
   }
 
   String address() {
-    return "http://127.0.0.1:" + port;
+    return "http://" + self.http();
   }
 
   int partitionOf(String id) {
@@ -137,7 +129,7 @@ final class RuledNode implements AutoCloseable {
   }
 
   String url() {
-    return "http://127.0.0.1:" + port;
+    return "http://" + self.http();
   }
 
   /** Returns the token of a user who may write. */
@@ -228,8 +220,7 @@ final class RuledNode implements AutoCloseable {
     if (subprotocol.length > 0) {
       builder.subprotocols(subprotocol[0]);
     }
-    messages.opened(
-        builder.buildAsync(URI.create("ws://127.0.0.1:" + port + path), messages).join());
+    messages.opened(builder.buildAsync(URI.create("ws://" + self.http() + path), messages).join());
     return messages;
   }
 
@@ -250,35 +241,21 @@ final class RuledNode implements AutoCloseable {
 
   /** Starts another node, with the same rules, which joins this one. */
   ConvergeNode startPeer(Path folder, String name) throws Exception {
-    int httpPort = FreePorts.row(2, new Random());
+    Peer joiner = Loopback.peer(name);
     String settings =
-        """
-        converge {
-          node { name = %s, data-dir = %s }
-          http.port = %s
-          remote.port = %s
-          peers = [{ name = ruled, http { host = 127.0.0.1, port = %s }, remote { host = 127.0.0.1, port = %s } }]
-        }
-        """
-            .formatted(
-                name,
-                ConfigUtil.quoteString(folder.resolve(name).toString()),
-                httpPort,
-                httpPort + 1,
-                port,
-                port + 1);
+        Loopback.settings(joiner, folder.resolve(name))
+            + "converge.peers = ["
+            + Loopback.entry(self)
+            + "]\n";
     LoadedConfig peer =
         ConfigLoader.load(
             Files.writeString(
                 folder.resolve(name + ".conf"),
                 Files.readString(folder.resolve("node.conf")) + settings));
     ConvergeNode started = ConvergeNode.start(peer.node(), peer.raw());
-    HttpRequest ready =
-        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + httpPort + "/health/ready"))
-            .build();
     await()
         .atMost(LIMIT)
-        .until(() -> HTTP.send(ready, BodyHandlers.discarding()).statusCode() == 200);
+        .until(() -> Requests.text(joiner.http(), "GET", "/health/ready", "").statusCode() == 200);
     return started;
   }
 }

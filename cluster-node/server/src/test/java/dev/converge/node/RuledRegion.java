@@ -2,6 +2,7 @@ package dev.converge.node;
 
 import static dev.converge.node.RuledNode.LIMIT;
 import static dev.converge.node.RuledNode.OPERATOR;
+import static dev.converge.node.testing.Requests.HTTP;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -17,7 +18,6 @@ import dev.converge.node.security.access.Role;
 import dev.converge.node.security.access.Scopes;
 import dev.converge.node.security.access.Token;
 import dev.converge.node.security.jwt.Issuer;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
@@ -31,9 +31,6 @@ import java.util.Optional;
 
 /** A region of four partitions with the rules of {@link RuledNode}, for devices. */
 final class RuledRegion implements AutoCloseable {
-  private static final HttpClient HTTP =
-      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-
   /** What a {@link RuledNode} lacks to have the same rules. Under other rules, devices reload. */
   static final String TASKS =
       """

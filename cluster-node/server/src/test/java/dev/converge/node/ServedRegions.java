@@ -1,5 +1,6 @@
 package dev.converge.node;
 
+import static dev.converge.node.testing.Requests.HTTP;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -19,7 +20,6 @@ import dev.converge.projection.ConvergeSource;
 import dev.converge.projection.JdbcProjections;
 import java.math.BigInteger;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
@@ -53,9 +53,6 @@ final class ServedRegions implements AutoCloseable {
           "count",
           Alarms.Ring.class,
           (ring, at) -> at.run(COUNTER, RINGS, new CounterType.Add(BigInteger.ONE)));
-
-  private static final HttpClient HTTP =
-      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
   /** A plugin has no constructor parameters. */
   private static volatile String readModel = "";

@@ -2,6 +2,7 @@ package dev.converge.node;
 
 import static dev.converge.node.RuledNode.LIMIT;
 import static dev.converge.node.RuledNode.OPERATOR;
+import static dev.converge.node.testing.Requests.HTTP;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -12,7 +13,6 @@ import dev.converge.edge.client.query.Ranks;
 import dev.converge.node.security.access.Token;
 import java.io.IOException;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
@@ -39,9 +39,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("integration")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class SharingTest {
-  private static final HttpClient HTTP =
-      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-
   /** Lets users grant themselves any group, as a careless rule might. */
   private static final String BADGES =
       """

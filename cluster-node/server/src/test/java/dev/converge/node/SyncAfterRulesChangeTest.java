@@ -1,23 +1,22 @@
 package dev.converge.node;
 
 import static dev.converge.node.SecuredCluster.LIMIT;
+import static dev.converge.node.testing.Requests.HTTP;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.typesafe.config.ConfigUtil;
-import dev.converge.node.cli.local.FreePorts;
 import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.config.LoadedConfig;
+import dev.converge.node.config.NodeConfig.Peer;
 import dev.converge.node.security.jwt.Issuer;
+import dev.converge.node.testing.Loopback;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,26 +25,18 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("integration")
 @Tag("any-partitions")
 class SyncAfterRulesChangeTest {
-  private final HttpClient http =
-      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-  private final int port = FreePorts.row(2, new Random());
+  private final Peer self = Loopback.peer("ruled");
 
   private ConvergeNode start(Path folder, Issuer issuer, String rules) throws Exception {
     String settings =
-        """
-        converge {
-          node { name = ruled, data-dir = %s }
-          http.port = %s
-          remote.port = %s
-          security.jwt { issuer = "%s", audience = converge }
-          documents.job.resolver = field-merge
-        }
-        """
-            .formatted(
-                ConfigUtil.quoteString(folder.resolve("data").toString()),
-                port,
-                port + 1,
-                issuer.url());
+        Loopback.settings(self, folder.resolve("data"))
+            + """
+              converge {
+                security.jwt { issuer = "%s", audience = converge }
+                documents.job.resolver = field-merge
+              }
+              """
+                .formatted(issuer.url());
     LoadedConfig config =
         ConfigLoader.load(Files.writeString(folder.resolve("node.conf"), settings + rules));
     return ConvergeNode.start(config.node(), config.raw());
@@ -53,7 +44,7 @@ class SyncAfterRulesChangeTest {
 
   private HttpResponse<String> post(String token, String body, String... headers) throws Exception {
     HttpRequest.Builder request =
-        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/v1/sync"))
+        HttpRequest.newBuilder(URI.create("http://" + self.http() + "/v1/sync"))
             .timeout(LIMIT)
             .header("Authorization", "Bearer " + token)
             .header("Content-Type", "application/json")
@@ -61,7 +52,7 @@ class SyncAfterRulesChangeTest {
     if (headers.length > 0) {
       request.headers(headers);
     }
-    return http.send(request.build(), BodyHandlers.ofString());
+    return HTTP.send(request.build(), BodyHandlers.ofString());
   }
 
   private void connect(RuledDevice device, String token) throws Exception {

@@ -1,5 +1,6 @@
 package dev.converge.node;
 
+import static dev.converge.node.testing.Requests.HTTP;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -12,7 +13,6 @@ import dev.converge.edge.protocol.Limits;
 import dev.converge.node.config.NodeConfig.Endpoint;
 import java.io.ByteArrayOutputStream;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.WebSocket;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -29,8 +29,6 @@ import org.jspecify.annotations.Nullable;
 
 /** A device's WebSocket that says what a test has it say. */
 final class SyncSocketClient implements WebSocket.Listener, AutoCloseable {
-  private static final HttpClient HTTP = HttpClient.newHttpClient();
-
   /** The most bytes that a WebSocket frame of these tests adds to its message. */
   private static final int HEADER = 8;
 
