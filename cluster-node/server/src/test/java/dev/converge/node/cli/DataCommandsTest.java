@@ -9,12 +9,13 @@ import dev.converge.client.Command;
 import dev.converge.client.ConvergeClient;
 import dev.converge.client.Queued;
 import dev.converge.node.ConvergeNode;
-import dev.converge.node.cli.local.FreePorts;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.DocumentTypeConfig;
 import dev.converge.node.config.NodeConfig.OnCreateCreate;
 import dev.converge.node.config.NodeConfig.OnDeleteUpdate;
+import dev.converge.node.config.NodeConfig.Peer;
 import dev.converge.node.config.NodeConfig.Resolver;
+import dev.converge.node.testing.Loopback;
 import java.io.BufferedReader;
 import java.io.File;
 import java.net.URI;
@@ -24,7 +25,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.awaitility.core.ThrowingRunnable;
@@ -49,18 +49,16 @@ class DataCommandsTest {
 
   @TempDir static Path folder;
   private static ConvergeNode node;
-  private static int port;
+  private static Peer self;
 
   @BeforeAll
   static void start() throws Exception {
-    port = FreePorts.row(2, new Random());
+    self = Loopback.peer("node-1");
     DocumentTypeConfig document =
         new DocumentTypeConfig(
             Resolver.LAST_WRITER_WINS, OnDeleteUpdate.DELETE_WINS, OnCreateCreate.MERGE);
     NodeConfig config =
-        NodeConfig.builder("node-1")
-            .dataDir(folder.resolve("data"))
-            .ports(port, port + 1)
+        Loopback.config(self, folder.resolve("data"))
             .documents(
                 Map.of("note", document, "order", document, "log", document, "tail", document))
             .build();
@@ -73,7 +71,7 @@ class DataCommandsTest {
   }
 
   private static String url() {
-    return "http://127.0.0.1:" + port;
+    return "http://" + self.http();
   }
 
   private static DataRun converge(String... arguments) {

@@ -8,11 +8,11 @@ import dev.converge.engine.event.OriginId;
 import dev.converge.engine.fold.EventContext;
 import dev.converge.engine.fold.Folded;
 import dev.converge.node.ConvergeNode;
-import dev.converge.node.cli.local.FreePorts;
 import dev.converge.node.config.NodeConfig;
-import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.config.NodeConfig.Peer;
 import dev.converge.node.lifecycle.StartupException;
+import dev.converge.node.testing.Loopback;
+import dev.converge.node.testkit.NodeGroup;
 import dev.converge.pekko.Effect;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.ReplicatedEntity;
@@ -27,7 +27,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Random;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
@@ -69,7 +68,7 @@ class DeployTest {
   }
 
   @TempDir Path folder;
-  private final int port = FreePorts.row(4, new Random());
+  private final List<Peer> peers = new NodeGroup(2).peers();
   private final AtomicLong ahead = new AtomicLong();
   private final List<ConvergeNode> started = new ArrayList<>();
 
@@ -78,21 +77,15 @@ class DeployTest {
   }
 
   private Peer peer(int n) {
-    return new Peer(
-        "node-" + n,
-        new Endpoint("127.0.0.1", port + 2 * n - 2),
-        new Endpoint("127.0.0.1", port + 2 * n - 1));
+    return peers.get(n - 1);
   }
 
   private ConvergeNode start(int n, EntityType<?, ?, ?> type, EntityType<?, ?, ?> other)
       throws StartupException {
     Peer self = peer(n);
     NodeConfig config =
-        NodeConfig.builder(self.name())
-            .dataDir(folder.resolve(self.name()))
-            .http(self.http())
-            .remote(self.remote())
-            .peers(List.of(peer(3 - n)))
+        Loopback.config(self, folder.resolve(self.name()))
+            .peers(peers)
             .drainTime(Duration.ZERO)
             .build();
     ConvergeNode node =

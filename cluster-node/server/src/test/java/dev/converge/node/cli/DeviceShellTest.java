@@ -6,9 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.converge.edge.client.EdgeClient;
 import dev.converge.edge.client.EdgeConfig;
 import dev.converge.node.cli.common.CommandFailedException;
-import dev.converge.node.cli.local.FreePorts;
+import dev.converge.node.testing.Loopback;
 import java.nio.file.Path;
-import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -21,7 +20,7 @@ class DeviceShellTest {
         EdgeClient.open(
             EdgeConfig.in(folder.toFile())
                 .documents("note")
-                .gateway("http://127.0.0.1:" + FreePorts.row(1, new Random())));
+                .gateway("http://127.0.0.1:" + Loopback.port()));
     device.pause();
     return device;
   }

@@ -14,14 +14,14 @@ import ch.qos.logback.core.read.ListAppender;
 import dev.converge.node.ConvergeNode;
 import dev.converge.node.FirstStart;
 import dev.converge.node.RestartingNode;
-import dev.converge.node.cli.local.FreePorts;
 import dev.converge.node.cli.status.WatchedNode;
 import dev.converge.node.config.DatabaseConfig;
 import dev.converge.node.config.NodeConfig;
-import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.config.NodeConfig.Peer;
 import dev.converge.node.config.NodeConfigBuilder;
 import dev.converge.node.lifecycle.Reboot;
+import dev.converge.node.testing.Loopback;
+import dev.converge.node.testkit.NodeGroup;
 import dev.converge.pekko.membership.BootId;
 import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
 import java.io.IOException;
@@ -31,7 +31,6 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
-import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -46,7 +45,8 @@ import org.slf4j.LoggerFactory;
 class HealthTest {
   private static final int MIB = 1 << 20;
 
-  private final int port = FreePorts.row(7, new Random());
+  private final List<Peer> peers = new NodeGroup(3).peers();
+  private final int databasePort = Loopback.port();
   private final Logger root = (Logger) LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME);
   private final ListAppender<ILoggingEvent> log = new ListAppender<>();
   private final Deque<AutoCloseable> opened = new ArrayDeque<>();
@@ -80,22 +80,13 @@ class HealthTest {
         .toList();
   }
 
-  private Peer peer(int number) {
-    int http = port + 2 * (number - 1);
-    return new Peer(
-        "node-" + number, new Endpoint("127.0.0.1", http + 1), new Endpoint("127.0.0.1", http));
-  }
-
   private NodeConfigBuilder config(int number) {
-    Peer self = peer(number);
-    return NodeConfig.builder(self.name())
-        .dataDir(folder.resolve(self.name()))
-        .http(self.http())
-        .remote(self.remote());
+    Peer self = peers.get(number - 1);
+    return Loopback.config(self, folder.resolve(self.name()));
   }
 
   private NodeConfig oneOfThree(int number) {
-    return config(number).peers(IntStream.of(1, 2, 3).mapToObj(this::peer).toList()).build();
+    return config(number).peers(peers).build();
   }
 
   private ConvergeNode start(NodeConfig config) throws Exception {
@@ -172,7 +163,7 @@ class HealthTest {
     try {
       return open(
           EmbeddedPostgres.builder()
-              .setPort(port + 6)
+              .setPort(databasePort)
               .setDataDirectory(folder.resolve("postgres"))
               .setCleanDataDirectory(false)
               .start());
@@ -207,9 +198,7 @@ class HealthTest {
     assertThat(node.json("/v1/data/k").path("value").asInt()).isEqualTo(2);
 
     NodeConfig second =
-        config(1)
-            .dataDir(folder.resolve("second"))
-            .ports(port + 2, port + 3)
+        Loopback.config(Loopback.peer("node-1"), folder.resolve("second"))
             .database(database)
             .build();
     start(second);

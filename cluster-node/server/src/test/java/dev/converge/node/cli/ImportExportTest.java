@@ -10,7 +10,6 @@ import dev.converge.client.ConvergeClient;
 import dev.converge.engine.fold.EventContext;
 import dev.converge.node.ConvergeNode;
 import dev.converge.node.Stock;
-import dev.converge.node.cli.local.FreePorts;
 import dev.converge.node.cli.transfer.Workbooks;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.DocumentTypeConfig;
@@ -18,6 +17,7 @@ import dev.converge.node.config.NodeConfig.OnCreateCreate;
 import dev.converge.node.config.NodeConfig.OnDeleteUpdate;
 import dev.converge.node.config.NodeConfig.Resolver;
 import dev.converge.node.json.Json;
+import dev.converge.node.testing.Loopback;
 import dev.converge.pekko.Effect;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.ReplicatedEntity;
@@ -98,22 +98,17 @@ class ImportExportTest {
 
   @BeforeAll
   static void start() throws Exception {
-    int port = FreePorts.row(2, new Random());
     DocumentTypeConfig note =
         new DocumentTypeConfig(
             Resolver.FIELD_MERGE, OnDeleteUpdate.DELETE_WINS, OnCreateCreate.MERGE);
     NodeConfig config =
-        NodeConfig.builder("node-1")
-            .dataDir(data)
-            .ports(port, port + 1)
-            .documents(Map.of("note", note))
-            .build();
+        Loopback.config(Loopback.peer("node-1"), data).documents(Map.of("note", note)).build();
     node =
         ConvergeNode.builder(config)
             .serve(ACCOUNT.withFinalHook(event -> CompletableFuture.completedFuture("done")))
             .serve(Stock.TYPE)
             .start();
-    url = "http://127.0.0.1:" + port;
+    url = "http://" + config.http();
     client = ConvergeClient.of(URI.create(url));
   }
 

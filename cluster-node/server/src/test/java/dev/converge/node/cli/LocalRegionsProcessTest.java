@@ -1,5 +1,6 @@
 package dev.converge.node.cli;
 
+import static dev.converge.node.testing.Requests.HTTP;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
@@ -7,7 +8,6 @@ import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import dev.converge.node.cli.local.FreePorts;
 import java.io.IOException;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
@@ -33,8 +33,6 @@ class LocalRegionsProcessTest {
   @TempDir Path folder;
 
   private final int port = FreePorts.row(12, new Random());
-  private final HttpClient http =
-      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
   private final List<Launched> launched = new ArrayList<>();
 
   @AfterEach
@@ -117,7 +115,7 @@ class LocalRegionsProcessTest {
         .ignoreExceptionsInstanceOf(IOException.class)
         .untilAsserted(
             () ->
-                assertThat(http.send(request.build(), BodyHandlers.ofString()).body())
+                assertThat(HTTP.send(request.build(), BodyHandlers.ofString()).body())
                     .contains("\"state\":{\"value\":" + value + "}"));
   }
 

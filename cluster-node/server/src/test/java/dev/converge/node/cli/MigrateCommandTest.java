@@ -8,7 +8,6 @@ import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.engine.fold.Folded;
 import dev.converge.node.ConvergeNode;
 import dev.converge.node.Stock;
-import dev.converge.node.cli.local.FreePorts;
 import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.entity.Cart;
@@ -18,6 +17,7 @@ import dev.converge.node.entity.HostedType;
 import dev.converge.node.entity.ReadyMadeTypes;
 import dev.converge.node.lifecycle.DataFolderLock;
 import dev.converge.node.lifecycle.StartupException;
+import dev.converge.node.testing.Loopback;
 import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityRef;
 import dev.converge.pekko.EntityType;
@@ -35,7 +35,6 @@ import java.sql.PreparedStatement;
 import java.sql.Statement;
 import java.util.List;
 import java.util.Optional;
-import java.util.Random;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.jar.JarEntry;
@@ -69,17 +68,9 @@ class MigrateCommandTest {
               + " \"event_payload\" BLOB NOT NULL,"
               + " PRIMARY KEY (\"persistence_id\", \"sequence_number\"))");
     }
-    int port = FreePorts.row(2, new Random());
+    String own = Loopback.settings(Loopback.peer("node-1"), folder.resolve("data"));
     config = folder.resolve("node.conf");
-    Files.writeString(
-        config,
-        "converge { node { name = node-1, data-dir = \""
-            + folder.resolve("data")
-            + "\" }, http.port = "
-            + port
-            + ", remote.port = "
-            + (port + 1)
-            + ", documents.note {} }");
+    Files.writeString(config, own + "converge.documents.note {}");
   }
 
   private void old(String id, long sequence, String event) throws Exception {

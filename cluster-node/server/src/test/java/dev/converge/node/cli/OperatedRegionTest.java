@@ -10,14 +10,11 @@ import dev.converge.node.json.Json;
 import dev.converge.node.metrics.MonitoringFiles;
 import dev.converge.node.metrics.PrometheusText;
 import dev.converge.node.region.TestRegion;
+import dev.converge.node.testing.Requests;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -37,7 +34,6 @@ import picocli.CommandLine;
 @Tag("integration")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class OperatedRegionTest {
-  private static final HttpClient HTTP = HttpClient.newHttpClient();
   private static final Duration LIMIT = Duration.ofSeconds(90);
   private static final int COUNT = 4;
 
@@ -69,18 +65,7 @@ class OperatedRegionTest {
 
   private static HttpResponse<String> send(int worker, String method, String path, String body)
       throws Exception {
-    return send(eu.http(worker), method, path, body);
-  }
-
-  private static HttpResponse<String> send(URI worker, String method, String path, String body)
-      throws Exception {
-    return HTTP.send(
-        HttpRequest.newBuilder(worker.resolve(path))
-            .timeout(LIMIT)
-            .header("Content-Type", "application/json")
-            .method(method, BodyPublishers.ofString(body.replace('\'', '"')))
-            .build(),
-        BodyHandlers.ofString());
+    return Requests.text(eu.http(worker), method, path, body);
   }
 
   private static JsonNode get(int worker, String path) throws Exception {
@@ -200,7 +185,8 @@ class OperatedRegionTest {
                 .containsOnly("joining"));
     // One region of two is no majority, so it does not retire the former incarnations by itself.
     assertThat(
-            send(us.http(1), "POST", "/v1/replicas/retire", "{'replicas':['eu'],'force':true}")
+            Requests.text(
+                    us.http(1), "POST", "/v1/replicas/retire", "{'replicas':['eu'],'force':true}")
                 .statusCode())
         .isEqualTo(200);
 

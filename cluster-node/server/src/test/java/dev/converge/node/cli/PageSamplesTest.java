@@ -5,19 +5,19 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.typesafe.config.ConfigUtil;
 import dev.converge.client.ConvergeClient;
 import dev.converge.client.EntityPage;
 import dev.converge.client.Find;
 import dev.converge.client.GroupPage;
 import dev.converge.node.ConvergeNode;
 import dev.converge.node.NodeBuilder;
-import dev.converge.node.cli.local.FreePorts;
 import dev.converge.node.config.ConfigLoader;
+import dev.converge.node.config.NodeConfig.Peer;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.index.IndexGroups;
 import dev.converge.node.index.IndexPage;
 import dev.converge.node.index.IndexQuery;
+import dev.converge.node.testing.Loopback;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.net.URI;
@@ -26,7 +26,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Random;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -39,8 +38,8 @@ class PageSamplesTest {
       Path.of("src/test/java/dev/converge/node/cli/PageSamplesTest.java");
 
   @TempDir Path folder;
-  private final int port = FreePorts.row(2, new Random());
-  private final String url = "http://127.0.0.1:" + port;
+  private final Peer self = Loopback.peer("a");
+  private final String url = "http://" + self.http();
   private final List<String> shown = new ArrayList<>();
 
   private Path write(String settings) throws IOException {
@@ -52,9 +51,7 @@ class PageSamplesTest {
   }
 
   private NodeBuilder nodeWith(String settings) throws Exception {
-    String own =
-        "converge { node { name = a, data-dir = %s }, http.port = %s, remote.port = %s }\n"
-            .formatted(ConfigUtil.quoteString(folder.resolve("data").toString()), port, port + 1);
+    String own = Loopback.settings(self, folder.resolve("data"));
     return ConvergeNode.builder(ConfigLoader.load(write(own + settings)));
   }
 

@@ -1,6 +1,7 @@
 package dev.converge.node.cli;
 
 import static dev.converge.node.lifecycle.ClockedCluster.json;
+import static dev.converge.node.testing.Requests.HTTP;
 import static dev.converge.node.testing.Waits.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -8,15 +9,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.typesafe.config.ConfigFactory;
-import com.typesafe.config.ConfigUtil;
 import dev.converge.node.ConvergeNode;
 import dev.converge.node.backup.BackupContents;
 import dev.converge.node.backup.BackupException;
-import dev.converge.node.cli.local.FreePorts;
 import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.config.DatabaseConfig;
 import dev.converge.node.config.LoadedConfig;
 import dev.converge.node.config.NodeConfig;
+import dev.converge.node.config.NodeConfig.Peer;
 import dev.converge.node.features.OfflineRestore;
 import dev.converge.node.json.Json;
 import dev.converge.node.lifecycle.ClockedCluster;
@@ -25,6 +25,8 @@ import dev.converge.node.lifecycle.StartupException;
 import dev.converge.node.lifecycle.TestClock;
 import dev.converge.node.region.TestPostgres;
 import dev.converge.node.storage.NodeStorage;
+import dev.converge.node.testing.Loopback;
+import dev.converge.node.testkit.NodeGroup;
 import dev.converge.pekko.journal.JournalDatabase;
 import dev.converge.pekko.journal.tables.UnfinishedRestore;
 import dev.converge.pekko.partition.PartitionLayout;
@@ -32,7 +34,6 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
@@ -51,7 +52,6 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -65,7 +65,6 @@ import picocli.CommandLine;
 class PartitionedRestoreTest {
   private static final PartitionLayout LAYOUT = new PartitionLayout(4, 1);
   private static final JsonNode INCREMENT = json("{'command':'increment'}");
-  private static final HttpClient HTTP = HttpClient.newHttpClient();
 
   /** Enough events for an entity to write a snapshot when its node stops. */
   private static final int BURST = 110;
@@ -92,7 +91,7 @@ class PartitionedRestoreTest {
 
   @TempDir Path folder;
   private final List<ConvergeNode> running = new ArrayList<>();
-  private final int port = FreePorts.row(4, new Random());
+  private final List<Peer> peers = new NodeGroup(2).peers();
 
   private record Result(int exitCode, String out, String err) {
     Result expect(int expected) {
@@ -149,12 +148,12 @@ class PartitionedRestoreTest {
   void aBackupIsRestoredUnderAnotherNameAndASecondNodeJoins() throws Exception {
     assertThat(run("backup", "--check", backup).expect(0).out())
         .contains("Backup is intact: ", " of 4 entities in 4 partitions and 1 keys");
-    Path north = config("north", 0, peer("south", 2));
+    Path north = config("north", 0, peer("south", 1));
     run("restore-from", backup, "--config", north).expect(0);
     start(north);
-    start(config("south", 2, peer("north", 0)));
+    start(config("south", 1, peer("north", 0)));
 
-    for (int node : List.of(0, 2)) {
+    for (int node : List.of(0, 1)) {
       awaitCounters(node, AT_BACKUP);
       awaitStore(node);
       await("all partitions of the node have joined")
@@ -166,7 +165,7 @@ class PartitionedRestoreTest {
               });
     }
     for (String id : List.of(COMPACTED, LOST)) {
-      await("a write to " + id).untilAsserted(() -> assertThat(post(2, id)).isEqualTo(200));
+      await("a write to " + id).untilAsserted(() -> assertThat(post(1, id)).isEqualTo(200));
     }
     awaitCounters(0, Map.of(COMPACTED, BURST + 3, LOST, 1));
   }
@@ -271,12 +270,12 @@ class PartitionedRestoreTest {
     } finally {
       stopNodes();
     }
-    Path south = config("south", 2, "");
+    Path south = config("south", 1, "");
     run("restore-from", second, "--config", south).expect(0);
     start(south);
 
-    awaitCounters(2, AT_BACKUP);
-    awaitStore(2);
+    awaitCounters(1, AT_BACKUP);
+    awaitStore(1);
   }
 
   @Test
@@ -353,35 +352,25 @@ class PartitionedRestoreTest {
     }
   }
 
-  private Path config(String name, int offset, String more) throws IOException {
+  private Path config(String name, int node, String more) throws IOException {
     String text =
-        """
-        converge {
-          node { name = %s, data-dir = %s }
-          http.port = %s
-          remote.port = %s
-          partitions.count = 4
-          %s
-        }
-        """
-            .formatted(
-                name,
-                ConfigUtil.quoteString(folder.resolve(name).toString()),
-                port + offset,
-                port + offset + 1,
-                more);
+        Loopback.settings(named(name, node), folder.resolve(name))
+            + """
+              converge {
+                partitions.count = 4
+                %s
+              }
+              """
+                .formatted(more);
     return Files.writeString(folder.resolve(name + ".conf"), text);
   }
 
-  private String peer(String name, int offset) {
-    return """
-    peers = [{
-      name = %s
-      http { host = 127.0.0.1, port = %s }
-      remote { host = 127.0.0.1, port = %s }
-    }]
-    """
-        .formatted(name, port + offset, port + offset + 1);
+  private Peer named(String name, int node) {
+    return new Peer(name, peers.get(node).remote(), peers.get(node).http());
+  }
+
+  private String peer(String name, int node) {
+    return "peers = [" + Loopback.entry(named(name, node)) + "]";
   }
 
   private void start(Path config) throws Exception {
@@ -402,45 +391,45 @@ class PartitionedRestoreTest {
     return directory;
   }
 
-  private void awaitCounters(int offset, Map<String, Integer> expected) {
+  private void awaitCounters(int node, Map<String, Integer> expected) {
     expected.forEach(
         (id, value) ->
             await("the value of " + id)
                 .untilAsserted(
                     () -> {
-                      String body = send(request(offset, "/v1/entities/counter/" + id)).body();
+                      String body = send(request(node, "/v1/entities/counter/" + id)).body();
                       assertThat(Json.read(body.getBytes(UTF_8)).at("/state/value").asText())
                           .as("%s", body)
                           .isEqualTo(value.toString());
                     }));
   }
 
-  private void awaitStore(int offset) {
+  private void awaitStore(int node) {
     await("the store")
         .untilAsserted(
-            () -> assertThat(send(request(offset, "/v1/data/color")).body()).contains("\"red\""));
+            () -> assertThat(send(request(node, "/v1/data/color")).body()).contains("\"red\""));
   }
 
-  private int readInSession(int offset, String id, String token) throws Exception {
+  private int readInSession(int node, String id, String token) throws Exception {
     String path = "/v1/entities/counter/" + id + "?read=session";
-    return send(request(offset, path).header("Converge-Context", token)).statusCode();
+    return send(request(node, path).header("Converge-Context", token)).statusCode();
   }
 
   /** Increments a counter, once even if it is repeated. */
-  private int post(int offset, String id) throws Exception {
-    return send(request(offset, "/v1/entities/counter/" + id)
+  private int post(int node, String id) throws Exception {
+    return send(request(node, "/v1/entities/counter/" + id)
             .header("Content-Type", "application/json")
             .header("Idempotency-Key", "after-restore")
             .POST(BodyPublishers.ofByteArray(Json.write(INCREMENT))))
         .statusCode();
   }
 
-  private URI uri(int offset, String path) {
-    return URI.create("http://127.0.0.1:" + (port + offset) + path);
+  private URI uri(int node, String path) {
+    return URI.create("http://" + peers.get(node).http() + path);
   }
 
-  private HttpRequest.Builder request(int offset, String path) {
-    return HttpRequest.newBuilder(uri(offset, path));
+  private HttpRequest.Builder request(int node, String path) {
+    return HttpRequest.newBuilder(uri(node, path));
   }
 
   private static HttpResponse<String> send(HttpRequest.Builder request) throws Exception {

@@ -4,8 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.node.ConvergeNode;
 import dev.converge.node.RestartingNode;
-import dev.converge.node.cli.local.FreePorts;
 import dev.converge.node.config.ConfigLoader;
+import dev.converge.node.config.NodeConfig.Peer;
+import dev.converge.node.testkit.NodeGroup;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -14,7 +15,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -101,13 +101,13 @@ class ProductionTest {
     succeed("certs", "--out", certs, "node-1=127.0.0.1", "node-2=127.0.0.1", "node-3=127.0.0.1");
     String auth = token("ops", "--role=operate");
     String narrow = token("europe", "--role=read", "--type=order:eu-");
-    int port = FreePorts.row(6, new Random());
+    List<Peer> peers = new NodeGroup(3).peers();
     List<ConvergeNode> nodes = new CopyOnWriteArrayList<>();
     try {
-      sideBySide(List.of(1, 2, 3), number -> nodes.add(start(number, port)));
+      sideBySide(List.of(1, 2, 3), number -> nodes.add(start(number, peers)));
       String ca = "--ca=" + certs.resolve("ca.crt");
-      String first = "--url=https://127.0.0.1:" + port;
-      String last = "--url=https://127.0.0.1:" + (port + 4);
+      String first = "--url=https://" + peers.get(0).http();
+      String last = "--url=https://" + peers.get(2).http();
       Awaitility.await()
           .atMost(Duration.ofMinutes(1))
           .untilAsserted(() -> succeed("status", first, last, ca, auth));
@@ -144,19 +144,20 @@ class ProductionTest {
   }
 
   /** Starts a node of the example, with only its name, addresses and directories replaced. */
-  private ConvergeNode start(int number, int port) {
+  private ConvergeNode start(int number, List<Peer> peers) {
     try {
       String text =
           Files.readString(EXAMPLE).replace("name = node-1\n", "name = node-" + number + "\n");
       text = text.replace("  remote { host = 10.0.0.1", "  remote { host = 10.0.0." + number);
       text = text.replace("0.0.0.0, port", "10.0.0." + number + ", port");
       for (int i : IntStream.rangeClosed(1, 3).toArray()) {
+        Peer peer = peers.get(i - 1);
         text =
             text.replace(
-                "10.0.0." + i + ", port = 8551", "127.0.0.1, port = " + (port + 2 * i - 2));
+                "10.0.0." + i + ", port = 8551", "127.0.0.1, port = " + peer.http().port());
         text =
             text.replace(
-                "10.0.0." + i + ", port = 25551", "127.0.0.1, port = " + (port + 2 * i - 1));
+                "10.0.0." + i + ", port = 25551", "127.0.0.1, port = " + peer.remote().port());
       }
       text =
           text.replace("/var/lib/converge", folder + "/data-" + number)

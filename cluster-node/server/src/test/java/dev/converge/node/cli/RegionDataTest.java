@@ -8,11 +8,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.typesafe.config.ConfigFactory;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.node.ConvergeNode;
-import dev.converge.node.cli.local.FreePorts;
 import dev.converge.node.config.NodeConfig;
-import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.region.TestPostgres;
 import dev.converge.node.region.TestRegion;
+import dev.converge.node.testing.Loopback;
 import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
 import java.io.InputStream;
 import java.net.URI;
@@ -24,7 +23,6 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -147,17 +145,12 @@ class RegionDataTest {
   }
 
   private Path backUpANode() throws Exception {
-    int port = FreePorts.row(2, new Random());
     NodeConfig config =
-        NodeConfig.builder("node-1")
-            .dataDir(directory.resolve("node-1"))
-            .http(new Endpoint("127.0.0.1", port))
-            .remote(new Endpoint("127.0.0.1", port + 1))
-            .build();
+        Loopback.config(Loopback.peer("node-1"), directory.resolve("node-1")).build();
     Path backup = directory.resolve("node.backup");
     ConvergeNode node = ConvergeNode.start(config, ConfigFactory.empty());
     try (node) {
-      TestApi api = new TestApi(URI.create("http://127.0.0.1:" + port));
+      TestApi api = new TestApi(URI.create("http://" + config.http()));
       for (String id : IDS) {
         api.increment(id, "first").expect(200);
         api.post("/v1/data/" + id, "{'type':'lwwregister','op':'set','value':'" + id + "'}")

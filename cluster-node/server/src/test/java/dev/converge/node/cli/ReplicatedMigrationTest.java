@@ -4,13 +4,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.typesafe.config.ConfigUtil;
 import dev.converge.node.ConvergeNode;
-import dev.converge.node.cli.local.FreePorts;
 import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.entity.Cart;
 import dev.converge.node.entity.CartEvent;
 import dev.converge.node.lifecycle.StartupException;
+import dev.converge.node.testing.Loopback;
 import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.migration.MigrationAdapter;
@@ -164,11 +163,9 @@ class ReplicatedMigrationTest {
   }
 
   private Path nodeConfig(String data) throws Exception {
-    int port = FreePorts.row(2, new Random());
     return Files.writeString(
         directory.resolve(data + ".conf"),
-        "converge { node { name = node-1, data-dir = %s }, http.port = %s, remote.port = %s }"
-            .formatted(ConfigUtil.quoteString(directory.resolve(data).toString()), port, port + 1));
+        Loopback.settings(Loopback.peer("node-1"), directory.resolve(data)));
   }
 
   private static List<String> arguments(Path config, List<String> urls) {

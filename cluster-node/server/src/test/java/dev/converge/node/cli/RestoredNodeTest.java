@@ -5,13 +5,15 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.typesafe.config.ConfigFactory;
-import com.typesafe.config.ConfigUtil;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.node.ConvergeNode;
-import dev.converge.node.cli.local.FreePorts;
 import dev.converge.node.config.ConfigLoader;
+import dev.converge.node.config.NodeConfig.Peer;
 import dev.converge.node.json.Json;
 import dev.converge.node.lifecycle.StartupException;
+import dev.converge.node.testing.Loopback;
+import dev.converge.node.testing.Requests;
+import dev.converge.node.testkit.NodeGroup;
 import dev.converge.pekko.journal.JournalDatabase;
 import dev.converge.pekko.wire.EventRecord;
 import dev.converge.pekko.wire.LogEntry;
@@ -19,12 +21,7 @@ import dev.converge.pekko.wire.LogRow;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -33,14 +30,12 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -60,34 +55,20 @@ class RestoredNodeTest {
 
   @TempDir Path folder;
 
-  private final HttpClient client = HttpClient.newHttpClient();
   private final StringWriter out = new StringWriter();
   private final StringWriter err = new StringWriter();
   private final List<ConvergeNode> running = new ArrayList<>();
-  private int port;
-
-  @BeforeEach
-  void ports() {
-    port = FreePorts.row(4, new Random());
-  }
+  private final List<Peer> peers = new NodeGroup(2).peers();
 
   @AfterEach
   void stop() {
     running.forEach(ConvergeNode::stop);
   }
 
-  private Path config(String name, String folderName, int offset, String more) throws IOException {
-    Path file = folder.resolve(folderName + ".conf");
-    Files.writeString(
-        file,
-        "converge { node { name = %s, data-dir = %s }, http.port = %s, remote.port = %s, %s }"
-            .formatted(
-                name,
-                ConfigUtil.quoteString(folder.resolve(folderName).toString()),
-                port + offset,
-                port + offset + 1,
-                more));
-    return file;
+  private Path config(int node, String folderName, String more) throws IOException {
+    String own = Loopback.settings(peers.get(node), folder.resolve(folderName));
+    return Files.writeString(
+        folder.resolve(folderName + ".conf"), own + "converge { " + more + " }");
   }
 
   private ConvergeNode start(Path config) throws Exception {
@@ -115,36 +96,22 @@ class RestoredNodeTest {
     return line.execute(args);
   }
 
-  private HttpResponse<String> get(int offset, String path, String... headers) throws Exception {
-    HttpRequest.Builder request = HttpRequest.newBuilder(uri(offset, path));
-    for (int i = 0; i < headers.length; i += 2) {
-      request.header(headers[i], headers[i + 1]);
-    }
-    return client.send(request.build(), BodyHandlers.ofString());
+  private HttpResponse<String> get(int node, String path, String... headers) throws Exception {
+    return Requests.text(peers.get(node).http(), "GET", path, "", headers);
   }
 
-  private URI uri(int offset, String path) {
-    return URI.create("http://127.0.0.1:" + (port + offset) + path);
+  private JsonNode json(int node, String path) throws Exception {
+    return Json.read(get(node, path).body().getBytes(java.nio.charset.StandardCharsets.UTF_8));
   }
 
-  private JsonNode json(int offset, String path) throws Exception {
-    return Json.read(get(offset, path).body().getBytes(java.nio.charset.StandardCharsets.UTF_8));
-  }
-
-  private HttpResponse<String> post(int offset, String path, String body) throws Exception {
-    HttpResponse<String> answer =
-        client.send(
-            HttpRequest.newBuilder(uri(offset, path))
-                .header("Content-Type", "application/json")
-                .POST(BodyPublishers.ofString(body.replace('\'', '"')))
-                .build(),
-            BodyHandlers.ofString());
+  private HttpResponse<String> post(int node, String path, String body) throws Exception {
+    HttpResponse<String> answer = Requests.text(peers.get(node).http(), "POST", path, body);
     assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
     return answer;
   }
 
-  private String count(int offset, String id) throws Exception {
-    return json(offset, "/v1/entities/counter/" + id).at("/state/value").toString();
+  private String count(int node, String id) throws Exception {
+    return json(node, "/v1/entities/counter/" + id).at("/state/value").toString();
   }
 
   /** Counts until it is told to stop. */
@@ -178,7 +145,7 @@ class RestoredNodeTest {
 
   @Test
   void aBackupUnderLoadComesBackOnAnotherDatabaseAsItWasAtAMoment() throws Exception {
-    Path config = config("node-1", "first", 0, "");
+    Path config = config(0, "first", "");
     ConvergeNode first = start(config);
     post(0, "/v1/data/color", "{'type': 'lwwregister', 'op': 'set', 'value': 'red'}");
     // So many that there is a checkpoint.
@@ -196,7 +163,7 @@ class RestoredNodeTest {
     await()
         .until(() -> get(0, "/v1/entities/counter/c1").body().matches(".*state\":\\D*\\d\\d\\d.*"));
     String file = folder.resolve("monday.backup").toString();
-    String url = "http://127.0.0.1:" + port;
+    String url = "http://" + peers.get(0).http();
     assertThat(run("backup", "--url", url, "--out", file, "--complete"))
         .as(err.toString())
         .isZero();
@@ -215,7 +182,7 @@ class RestoredNodeTest {
     assertThat(run("backup", "--check", file)).as(err.toString()).isZero();
     assertThat(out.toString())
         .contains("Backup is intact: ", " of 8 entities and 1 keys, taken from node-1 at ");
-    Path h2 = config("node-1", "second", 0, "database.kind = h2, peers = [" + peer(2) + "]");
+    Path h2 = config(0, "second", "database.kind = h2, peers = [" + peer(1) + "]");
     assertThat(run("restore-from", file, "--config", h2.toString(), "--until", moment.toString()))
         .as(err.toString())
         .isZero();
@@ -234,20 +201,20 @@ class RestoredNodeTest {
     long counted = expected.getOrDefault("c1", 0L) + 1;
     // What clients have of the time that is gone is of no use, and they are told.
     assertGivenUp(0, seen, cursor);
-    start(config("node-2", "third", 2, "peers = [" + peer(0) + "]"));
+    start(config(1, "third", "peers = [" + peer(0) + "]"));
     await()
         .atMost(Duration.ofSeconds(30))
-        .untilAsserted(() -> assertThat(count(2, "c1")).isEqualTo("" + counted));
-    assertGivenUp(2, seen, cursor);
+        .untilAsserted(() -> assertThat(count(1, "c1")).isEqualTo("" + counted));
+    assertGivenUp(1, seen, cursor);
   }
 
   @Test
   void whatIsThereIsNeverTouched() throws Exception {
-    Path config = config("node-1", "first", 0, "peers = [" + peer(2) + "]");
+    Path config = config(0, "first", "peers = [" + peer(1) + "]");
     ConvergeNode node = start(config);
     post(0, "/v1/entities/counter/c1", "{'command': 'increment'}");
     Path file = folder.resolve("x.backup");
-    String url = "http://127.0.0.1:" + port;
+    String url = "http://" + peers.get(0).http();
     assertThat(run("backup", "--url", url, "--out", file.toString())).as(err.toString()).isZero();
     byte[] backup = Files.readAllBytes(file);
     assertThat(run("backup", "--url", url, "--out", file.toString())).isEqualTo(1);
@@ -276,10 +243,10 @@ class RestoredNodeTest {
     assertThat(count(0, "c1")).isEqualTo("1");
 
     // A node of the old cluster runs: it would not get the backup.
-    Path other = config("node-2", "second", 2, "peers = [" + peer(0) + "]");
+    Path other = config(1, "second", "peers = [" + peer(0) + "]");
     String[] beside = {"restore-from", file.toString(), "--config", other.toString()};
     assertThat(run(beside)).isEqualTo(1);
-    assertThat(err.toString()).contains("node-1 (127.0.0.1:" + port + ") is running", "--yes");
+    assertThat(err.toString()).contains("node-1 (" + peers.get(0).http() + ") is running", "--yes");
     assertThat(folder.resolve("second/journal.db")).doesNotExist();
     assertThat(
             run("restore-from", file.toString(), "--config", other.toString(), "--until", "noon"))
@@ -287,23 +254,22 @@ class RestoredNodeTest {
     assertThat(err.toString()).contains("such as 2027-03-01T12:00:00Z");
   }
 
-  private String peer(int offset) {
-    return "{ name = node-%s, http { host = 127.0.0.1, port = %s }, remote { host = 127.0.0.1, port = %s } }"
-        .formatted(1 + offset / 2, port + offset, port + offset + 1);
+  private String peer(int node) {
+    return Loopback.entry(peers.get(node));
   }
 
-  private void assertGivenUp(int offset, String seen, String cursor) throws Exception {
+  private void assertGivenUp(int node, String seen, String cursor) throws Exception {
     HttpResponse<String> read =
-        get(offset, "/v1/entities/counter/c1?read=session", "Converge-Context", seen);
+        get(node, "/v1/entities/counter/c1?read=session", "Converge-Context", seen);
     assertThat(read.statusCode()).isEqualTo(410);
     assertThat(read.body())
         .contains("restored from a backup", "discard all session tokens and cursors");
-    assertThat(get(offset, "/v1/feed?from=" + cursor).statusCode()).isEqualTo(410);
+    assertThat(get(node, "/v1/feed?from=" + cursor).statusCode()).isEqualTo(410);
     String device =
         "[{'frame':'hello','protocol':[1,1],'device':'phone','run':'a1','client':'test','now':0,'want':"
             + "[{'type':'counter','prefix':''}]},{'frame':'got','ask':1,'from':'"
             + seen
             + "'}]";
-    assertThat(post(offset, "/v1/sync", device).body()).contains("welcome", "revoked", "backup");
+    assertThat(post(node, "/v1/sync", device).body()).contains("welcome", "revoked", "backup");
   }
 }

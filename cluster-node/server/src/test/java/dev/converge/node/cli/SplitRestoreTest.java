@@ -18,15 +18,17 @@ import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.event.ContentHash;
 import dev.converge.node.ConvergeNode;
-import dev.converge.node.cli.local.FreePorts;
 import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.config.DatabaseConfig;
 import dev.converge.node.config.LoadedConfig;
 import dev.converge.node.config.NodeConfig;
+import dev.converge.node.config.NodeConfig.Peer;
 import dev.converge.node.lifecycle.ClockedCluster;
 import dev.converge.node.lifecycle.ClockedCluster.Deployment;
 import dev.converge.node.lifecycle.TestClock;
 import dev.converge.node.storage.NodeStorage;
+import dev.converge.node.testing.Loopback;
+import dev.converge.node.testkit.NodeGroup;
 import dev.converge.pekko.journal.history.JournalArchive;
 import dev.converge.pekko.partition.PartitionLayout;
 import dev.converge.pekko.wire.Erased;
@@ -43,7 +45,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -75,7 +76,7 @@ class SplitRestoreTest {
   @TempDir Path folder;
 
   private final List<ConvergeNode> running = new ArrayList<>();
-  private final int port = FreePorts.row(4, new Random());
+  private final List<Peer> peers = new NodeGroup(2).peers();
 
   @BeforeAll
   static void backUpANode() throws Exception {
@@ -120,7 +121,7 @@ class SplitRestoreTest {
 
   @Test
   void statesTokensAndIdempotencyKeysSurviveAlsoOnANodeThatJoins() throws Exception {
-    Path north = config("north", 0, 4, peer("south", 2));
+    Path north = config("north", 0, 4, peer("south", 1));
     run(0, "restore-from", backup, "--config", north, "--partitions", 4);
     ListAppender<ILoggingEvent> log = new ListAppender<>();
     Logger root = (Logger) LoggerFactory.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
@@ -128,7 +129,7 @@ class SplitRestoreTest {
     root.addAppender(log);
     try {
       for (TestApi api :
-          List.of(start(north, 0), start(config("south", 2, 4, peer("north", 0)), 2))) {
+          List.of(start(north, 0), start(config("south", 1, 4, peer("north", 0)), 1))) {
         await("the restored data").untilAsserted(() -> assertRestored(api));
         await("the feed")
             .untilAsserted(
@@ -147,15 +148,15 @@ class SplitRestoreTest {
         .extracting(ILoggingEvent::getFormattedMessage)
         .isEmpty();
     for (String id : IDS) {
-      api(2).increment(id, "second").expect(200);
+      api(1).increment(id, "second").expect(200);
     }
     for (String id : IDS) {
       await("replication").untilAsserted(() -> assertThat(api(0).value(id)).isEqualTo(2));
     }
-    assertThat(api(2).post("/v1/batch", increments(PARTS)).expect(400).text())
+    assertThat(api(1).post("/v1/batch", increments(PARTS)).expect(400).text())
         .contains("partition key");
     List<String> related = List.of("acme/1", "acme/2");
-    api(2).post("/v1/batch", increments(related)).expect(200);
+    api(1).post("/v1/batch", increments(related)).expect(200);
     await("a new batch")
         .untilAsserted(() -> assertThat(fedIds(api(0), "")).endsWith("acme/1", "acme/2"));
   }
@@ -316,40 +317,36 @@ class SplitRestoreTest {
     return ids;
   }
 
-  private Path config(String name, int offset, int partitions, String more) throws IOException {
+  private Path config(String name, int node, int partitions, String more) throws IOException {
     String text =
-        """
-        converge {
-          node { name = %s, data-dir = %s, drain-time = 0s }
-          http.port = %s
-          remote.port = %s
-          partitions.count = %s
-          documents.contract.resolver = manual
-          %s
-        }
-        """
-            .formatted(
-                name,
-                ConfigUtil.quoteString(folder.resolve(name).toString()),
-                port + offset,
-                port + offset + 1,
-                partitions,
-                more);
+        Loopback.settings(named(name, node), folder.resolve(name))
+            + """
+              converge {
+                node.drain-time = 0s
+                partitions.count = %s
+                documents.contract.resolver = manual
+                %s
+              }
+              """
+                .formatted(partitions, more);
     return Files.writeString(folder.resolve(name + ".conf"), text);
   }
 
-  private String peer(String name, int offset) {
-    return "peers = [{ name = %s, http { host = 127.0.0.1, port = %s }, remote { host = 127.0.0.1, port = %s } }]"
-        .formatted(name, port + offset, port + offset + 1);
+  private Peer named(String name, int node) {
+    return new Peer(name, peers.get(node).remote(), peers.get(node).http());
   }
 
-  private TestApi start(Path config, int offset) throws Exception {
+  private String peer(String name, int node) {
+    return "peers = [" + Loopback.entry(named(name, node)) + "]";
+  }
+
+  private TestApi start(Path config, int node) throws Exception {
     LoadedConfig loaded = ConfigLoader.load(config);
     running.add(ConvergeNode.start(loaded.node(), loaded.raw()));
-    return api(offset);
+    return api(node);
   }
 
-  private TestApi api(int offset) {
-    return new TestApi(URI.create("http://127.0.0.1:" + (port + offset)));
+  private TestApi api(int node) {
+    return new TestApi(URI.create("http://" + peers.get(node).http()));
   }
 }

@@ -1,5 +1,6 @@
 package dev.converge.node.cli;
 
+import static dev.converge.node.testing.Requests.HTTP;
 import static dev.converge.node.testing.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -7,20 +8,17 @@ import com.typesafe.config.ConfigFactory;
 import dev.converge.client.ConvergeClient;
 import dev.converge.node.ConvergeNode;
 import dev.converge.node.RestartingNode;
-import dev.converge.node.cli.local.FreePorts;
 import dev.converge.node.cli.local.TrainingCluster;
 import dev.converge.node.config.NodeConfig;
-import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.config.NodeConfig.Peer;
 import dev.converge.node.lifecycle.StartupException;
+import dev.converge.node.testing.Loopback;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -28,10 +26,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Tag("integration")
 class WarmUpTest {
-  private static final HttpClient HTTP = HttpClient.newHttpClient();
-
   @TempDir Path folder;
-  private final int port = FreePorts.row(4, new Random());
+  private final List<Peer> peers = List.of(Loopback.peer("node-0"), Loopback.peer("node-1"));
 
   @Test
   void everyTrainingRequestSucceedsAndStrangersAreRefused() throws Exception {
@@ -88,25 +84,13 @@ class WarmUpTest {
         ConfigFactory.parseString("converge.node.warm-up = " + limit));
   }
 
-  private Peer peer(int index) {
-    return new Peer(
-        "node-" + index,
-        new Endpoint("127.0.0.1", port + 2 * index),
-        new Endpoint("127.0.0.1", port + 2 * index + 1));
-  }
-
   private NodeConfig config(int index) {
-    Peer self = peer(index);
-    return NodeConfig.builder(self.name())
-        .dataDir(folder.resolve(self.name()))
-        .http(self.http())
-        .remote(self.remote())
-        .peers(List.of(peer(1 - index)))
-        .build();
+    Peer self = peers.get(index);
+    return Loopback.config(self, folder.resolve(self.name())).peers(peers).build();
   }
 
   private URI url(int index) {
-    return URI.create("http://" + peer(index).http());
+    return URI.create("http://" + peers.get(index).http());
   }
 
   private HttpResponse<String> readiness(int index) throws Exception {

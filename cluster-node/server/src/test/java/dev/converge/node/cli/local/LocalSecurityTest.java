@@ -6,6 +6,7 @@ import dev.converge.node.ConvergeNode;
 import dev.converge.node.cluster.PlainHttp;
 import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.config.LoadedConfig;
+import dev.converge.node.testing.Loopback;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -15,7 +16,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -25,9 +25,9 @@ class LocalSecurityTest {
 
   @Test
   void aNodeAnswersWhoeverHasTheTokenAndNobodyElse() throws Exception {
-    int port = FreePorts.row(2, new Random());
     LocalLayout layout =
-        new LocalLayout(1, folder.resolve("my data"), port, port + 1, Optional.empty(), true);
+        new LocalLayout(
+            1, folder.resolve("my data"), Loopback.port(), Loopback.port(), Optional.empty(), true);
     LocalSecurity security = LocalSecurity.of(layout);
     Files.createDirectories(layout.folder(1));
     Files.writeString(layout.configFile(1), layout.configText(1));

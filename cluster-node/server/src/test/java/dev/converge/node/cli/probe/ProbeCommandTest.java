@@ -1,5 +1,6 @@
 package dev.converge.node.cli.probe;
 
+import static dev.converge.node.testing.Requests.HTTP;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.edge.client.shell.HttpTransport;
@@ -8,14 +9,13 @@ import dev.converge.node.ConvergeNode;
 import dev.converge.node.FirstStart;
 import dev.converge.node.RestartingNode;
 import dev.converge.node.cli.Main;
-import dev.converge.node.cli.local.FreePorts;
 import dev.converge.node.config.NodeConfig;
-import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.config.NodeConfig.Peer;
+import dev.converge.node.testing.Loopback;
+import dev.converge.node.testkit.NodeGroup;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
@@ -39,33 +39,19 @@ class ProbeCommandTest {
   @TempDir private static Path folder;
   private static final List<ConvergeNode> NODES = new ArrayList<>();
   private static List<String> urls = List.of();
-  private static int freePort;
 
   private final StringWriter out = new StringWriter();
 
   @BeforeAll
   static void start() throws Exception {
-    int port = FreePorts.row(6, new Random());
-    freePort = port + 4;
-    Peer one = new Peer("node-1", at(port), at(port + 1));
-    Peer two = new Peer("node-2", at(port + 2), at(port + 3));
-    urls = List.of("http://" + one.http(), "http://" + two.http());
-    for (Peer self : List.of(one, two)) {
-      NODES.add(
-          ConvergeNode.start(
-              NodeConfig.builder(self.name())
-                  .dataDir(folder.resolve(self.name()))
-                  .http(self.http())
-                  .remote(self.remote())
-                  .peers(List.of(self.equals(one) ? two : one))
-                  .faultsEnabled(true)
-                  .build(),
-              FirstStart.of(self, List.of(one, two))));
+    NodeGroup group = new NodeGroup(2);
+    List<Peer> peers = group.peers();
+    urls = peers.stream().map(peer -> "http://" + peer.http()).toList();
+    for (Peer self : peers) {
+      NodeConfig config =
+          group.config(peers.indexOf(self)).dataDir(folder.resolve(self.name())).build();
+      NODES.add(ConvergeNode.start(config, FirstStart.of(self, peers)));
     }
-  }
-
-  private static Endpoint at(int port) {
-    return new Endpoint("127.0.0.1", port);
   }
 
   @AfterAll
@@ -85,6 +71,7 @@ class ProbeCommandTest {
 
   @Test
   void eachPairIsMeasuredAndPrometheusIsTold() throws Exception {
+    int freePort = Loopback.port();
     assertThat(probe("--limit", "30s", "--metrics", String.valueOf(freePort)))
         .as(out.toString())
         .isZero();
@@ -112,8 +99,7 @@ class ProbeCommandTest {
   }
 
   private static String get(String url) throws Exception {
-    return HttpClient.newHttpClient()
-        .send(HttpRequest.newBuilder(URI.create(url)).build(), BodyHandlers.ofString())
+    return HTTP.send(HttpRequest.newBuilder(URI.create(url)).build(), BodyHandlers.ofString())
         .body();
   }
 
@@ -129,7 +115,7 @@ class ProbeCommandTest {
 
   @Test
   void devicesMeasureColdStartReconnectAndVisibility() throws Exception {
-    int port = freePort + 1;
+    int port = Loopback.port();
     assertThat(probe("--device", "--limit", "60s", "--metrics", String.valueOf(port)))
         .as("%s", out)
         .isZero();
@@ -181,10 +167,9 @@ class ProbeCommandTest {
   @Test
   void aRevokedProbeIsExitCodeOneAndSaysWhy() throws Exception {
     for (String url : urls) {
-      HttpClient.newHttpClient()
-          .send(
-              HttpRequest.newBuilder(URI.create(url + "/v1/devices/out")).DELETE().build(),
-              BodyHandlers.discarding());
+      HTTP.send(
+          HttpRequest.newBuilder(URI.create(url + "/v1/devices/out")).DELETE().build(),
+          BodyHandlers.discarding());
     }
     assertThat(probe("--device", "--name", "out", "--limit", "60s")).isEqualTo(1);
     assertThat(out.toString()).contains("cold-start: revoked");

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.typesafe.config.ConfigFactory;
 import dev.converge.node.cli.FakeNode;
 import dev.converge.node.cli.common.Addresses;
-import dev.converge.node.cli.local.FreePorts;
 import dev.converge.node.cli.status.NodeView.FormatVersions;
 import dev.converge.node.cli.status.NodeView.Member;
 import dev.converge.node.cli.status.NodeView.Replica;
@@ -15,6 +14,7 @@ import dev.converge.node.cli.status.NodeView.Unreachable;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.config.NodeConfig.Peer;
+import dev.converge.node.testing.Loopback;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -22,7 +22,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -128,8 +127,7 @@ class StatusTest {
 
   @Test
   void nodesAreAskedForTheirViews() throws Exception {
-    int port = FreePorts.row(2, new Random());
-    Endpoint http = new Endpoint("127.0.0.1", port);
+    Endpoint http = new Endpoint("127.0.0.1", Loopback.port());
     Endpoint remote = new Endpoint("127.0.0.1", 1);
     NodeConfig config =
         new NodeConfig(
@@ -144,7 +142,7 @@ class StatusTest {
     FakeNode node = FakeNode.start(config, ConfigFactory.empty());
     try {
       URI there = URI.create("http://" + http);
-      URI nowhere = URI.create("http://127.0.0.1:" + (port + 1));
+      URI nowhere = URI.create("http://127.0.0.1:" + Loopback.port());
 
       assertThat(
               new NodeViews(new Addresses(Map.of()).client(Duration.ofSeconds(3)))

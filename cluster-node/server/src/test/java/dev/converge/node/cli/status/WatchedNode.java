@@ -1,5 +1,6 @@
 package dev.converge.node.cli.status;
 
+import static dev.converge.node.testing.Requests.HTTP;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -10,7 +11,6 @@ import dev.converge.node.json.Json;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
@@ -23,8 +23,6 @@ import picocli.CommandLine;
 public record WatchedNode(URI url) {
   public static final Duration LIMIT = Duration.ofSeconds(60);
   public static final String INCREMENT = "{\"type\":\"gcounter\",\"op\":\"increment\"}";
-  private static final HttpClient HTTP =
-      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
   public WatchedNode(NodeConfig config) {
     this(URI.create("http://" + config.http()));
