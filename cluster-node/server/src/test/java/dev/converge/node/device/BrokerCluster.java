@@ -15,12 +15,9 @@ import dev.converge.node.security.access.Principal;
 import dev.converge.node.security.access.Role;
 import dev.converge.node.security.access.Scopes;
 import dev.converge.node.security.access.Token;
+import dev.converge.node.testing.Requests;
 import java.io.IOException;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -44,8 +41,6 @@ final class BrokerCluster implements AutoCloseable {
   /** Timers longer than {@link #LIMIT}, so that no test passes by a device's periodic sync. */
   private static final Settings PATIENT =
       new Settings(100, 500, 0.25, 600_000, 10, 50_000, 600_000, 100, 1 << 18, 5, 3_600_000);
-
-  private static final HttpClient HTTP = HttpClient.newHttpClient();
 
   /** The broker's plain port; the next has TLS, the third asks for certificates. Nodes follow. */
   final int port = FreePorts.row(7, new Random());
@@ -161,14 +156,8 @@ final class BrokerCluster implements AutoCloseable {
   }
 
   String ask(int node, String method, String path, String body) throws Exception {
-    return HTTP.send(
-            HttpRequest.newBuilder(URI.create("http://" + address(node) + path))
-                .header("authorization", "Bearer " + OPERATOR)
-                .header("content-type", "application/json")
-                .method(method, BodyPublishers.ofString(body.replace('\'', '"')))
-                .build(),
-            BodyHandlers.ofString())
-        .body();
+    URI url = URI.create("http://" + address(node));
+    return Requests.text(url, method, path, body, "authorization", "Bearer " + OPERATOR).body();
   }
 
   double metric(int node, String name) throws Exception {

@@ -14,13 +14,14 @@ import dev.converge.edge.client.core.Settings;
 import dev.converge.edge.client.core.Status;
 import dev.converge.edge.client.core.SyncError;
 import dev.converge.node.ConvergeNode;
-import dev.converge.node.cli.local.FreePorts;
 import dev.converge.node.config.ConfigLoader;
+import dev.converge.node.config.NodeConfig.Peer;
 import dev.converge.node.security.access.Principal;
 import dev.converge.node.security.access.Role;
 import dev.converge.node.security.access.Scopes;
 import dev.converge.node.security.access.Token;
 import dev.converge.node.security.jwt.Issuer;
+import dev.converge.node.testing.Loopback;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -30,7 +31,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
@@ -48,7 +48,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("integration")
 @Timeout(60)
 class DeviceTokensTest {
-  private static final int PORT = FreePorts.row(2, new Random());
+  private static final Peer SELF = Loopback.peer("node-1");
   private static final Map<String, Integer> FIELDS = Map.of("n", 1);
 
   /** No periodic sync and no poll of the supplier comes within a test's timeout. */
@@ -71,17 +71,15 @@ class DeviceTokensTest {
             .map(who -> Token.of(who, "token-of-" + who.name()).line())
             .toList());
     String settings =
-        """
-        converge {
-          node { name = node-1, data-dir = "%s/node" }
-          http.port = %s
-          remote.port = %s
-          documents.job.resolver = field-merge
-          security.tokens-file = "%1$s/tokens"
-          security.jwt { issuer = "%4$s", audience = converge, roles = realm_access.roles, types = scopes }
-        }
-        """
-            .formatted(home.toString().replace('\\', '/'), PORT, PORT + 1, issuer.url());
+        Loopback.settings(SELF, home.resolve("node"))
+            + """
+              converge {
+                documents.job.resolver = field-merge
+                security.tokens-file = "%s/tokens"
+                security.jwt { issuer = "%s", audience = converge, roles = realm_access.roles, types = scopes }
+              }
+              """
+                .formatted(home.toString().replace('\\', '/'), issuer.url());
     Path file = Files.writeString(home.resolve("node.conf"), settings);
     node = ConvergeNode.builder(ConfigLoader.load(file)).start();
   }
@@ -104,7 +102,7 @@ class DeviceTokensTest {
   private EdgeConfig device() {
     return EdgeConfig.in(folder.toFile())
         .documents("job")
-        .gateway("http://127.0.0.1:" + PORT)
+        .gateway("http://" + SELF.http())
         .settings(SLOW)
         .credential(token::get);
   }

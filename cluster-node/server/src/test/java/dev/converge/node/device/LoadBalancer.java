@@ -3,7 +3,7 @@ package dev.converge.node.device;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.converge.node.cli.local.FreePorts;
+import dev.converge.node.testing.Loopback;
 import dev.converge.node.testing.Waits;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -11,7 +11,6 @@ import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Random;
 
 /** A real nginx or HAProxy in front of the two nodes of a {@link BrokerCluster}. */
 final class LoadBalancer implements AutoCloseable {
@@ -25,7 +24,7 @@ final class LoadBalancer implements AutoCloseable {
       server { listen 8550; location / { proxy_pass http://nodes/; proxy_set_header Host $http_host; } }
       """;
 
-  private final int port = FreePorts.row(1, new Random());
+  private final int port = Loopback.port();
   private final Process process;
 
   private LoadBalancer(Path folder, BrokerCluster cluster, String config, String... command)

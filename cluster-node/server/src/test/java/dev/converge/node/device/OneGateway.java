@@ -1,5 +1,6 @@
 package dev.converge.node.device;
 
+import static dev.converge.node.testing.Requests.HTTP;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -8,28 +9,26 @@ import dev.converge.edge.client.EdgeClient;
 import dev.converge.edge.client.EdgeConfig;
 import dev.converge.edge.client.QueueStatistics;
 import dev.converge.node.ConvergeNode;
-import dev.converge.node.cli.local.FreePorts;
-import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.DocumentTypeConfig;
-import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.config.NodeConfig.OnCreateCreate;
 import dev.converge.node.config.NodeConfig.OnDeleteUpdate;
+import dev.converge.node.config.NodeConfig.Peer;
 import dev.converge.node.config.NodeConfig.Resolver;
 import dev.converge.node.json.Json;
+import dev.converge.node.testing.Loopback;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.Map;
-import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
 /** A node with the document type {@code note}, and devices for it. */
 final class OneGateway implements AutoCloseable {
-  final int port = FreePorts.row(2, new Random());
+  private final Peer self = Loopback.peer("node-1");
+  final int port = self.http().port();
   private final Path folder;
   private final ConvergeNode node;
 
@@ -37,10 +36,7 @@ final class OneGateway implements AutoCloseable {
     this.folder = folder;
     node =
         ConvergeNode.start(
-            NodeConfig.builder("node-1")
-                .dataDir(folder.resolve("node"))
-                .http(new Endpoint("127.0.0.1", port))
-                .remote(new Endpoint("127.0.0.1", port + 1))
+            Loopback.config(self, folder.resolve("node"))
                 .edge(
                     new dev.converge.node.config.EdgeConfig(true, 500, 1 << 20)
                         .withLowestClients("till/2.4"))
@@ -56,7 +52,7 @@ final class OneGateway implements AutoCloseable {
   }
 
   String url() {
-    return "http://127.0.0.1:" + port;
+    return "http://" + self.http();
   }
 
   EdgeConfig device(String name) {
@@ -72,8 +68,7 @@ final class OneGateway implements AutoCloseable {
             .header("Content-Type", "application/json")
             .method(method, HttpRequest.BodyPublishers.ofString(body))
             .build();
-    HttpResponse<byte[]> answer =
-        HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofByteArray());
+    HttpResponse<byte[]> answer = HTTP.send(request, HttpResponse.BodyHandlers.ofByteArray());
     assertThat(answer.statusCode()).isBetween(200, 204);
     return answer.body().length == 0 ? Json.object() : Json.read(answer.body());
   }

@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.typesafe.config.ConfigFactory;
-import com.typesafe.config.ConfigUtil;
 import dev.converge.edge.client.EdgeClient;
 import dev.converge.edge.client.EdgeConfig;
 import dev.converge.edge.client.EdgeDocument;
@@ -21,17 +20,16 @@ import dev.converge.edge.client.crypto.AesGcm;
 import dev.converge.edge.client.crypto.Keyring;
 import dev.converge.edge.client.crypto.Unreadable;
 import dev.converge.node.ConvergeNode;
-import dev.converge.node.cli.local.FreePorts;
 import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.config.LoadedConfig;
+import dev.converge.node.config.NodeConfig.Peer;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.entity.ReadyMadeTypes;
 import dev.converge.node.json.Fields;
 import dev.converge.node.json.Json;
+import dev.converge.node.testing.Loopback;
+import dev.converge.node.testing.Requests;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -39,7 +37,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
 import javax.crypto.SecretKey;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
@@ -53,8 +50,7 @@ class SealedFieldsTest {
   private static final SecretKey FIRST = AesGcm.newKey();
   private static final SecretKey SECOND = AesGcm.newKey();
   private static final Keyring KEYS = Keyring.of("k1", FIRST);
-  private static final HttpClient HTTP = HttpClient.newHttpClient();
-  private static final int PORT = FreePorts.row(2, new Random());
+  private static final Peer SELF = Loopback.peer("node-1");
 
   @TempDir static Path folder;
   private static ConvergeNode node;
@@ -62,19 +58,15 @@ class SealedFieldsTest {
   private static LoadedConfig config(String sealedFields) throws Exception {
     return ConfigLoader.load(
         ConfigFactory.parseString(
-            """
-        converge {
-          node.name = node-1, node.data-dir = %s, http.port = %s, remote.port = %s
-          documents.patient { resolver = field-merge, sealed = [%s] }
-          documents.will { resolver = manual, sealed = "*" }
-          documents.legacy { resolver = field-merge }
-        }
-        """
-                .formatted(
-                    ConfigUtil.quoteString(folder.resolve("node").toString()),
-                    PORT,
-                    PORT + 1,
-                    sealedFields)));
+            Loopback.settings(SELF, folder.resolve("node"))
+                + """
+                  converge {
+                    documents.patient { resolver = field-merge, sealed = [%s] }
+                    documents.will { resolver = manual, sealed = "*" }
+                    documents.legacy { resolver = field-merge }
+                  }
+                  """
+                    .formatted(sealedFields)));
   }
 
   @BeforeAll
@@ -92,7 +84,7 @@ class SealedFieldsTest {
         .documents("patient")
         .documents("will")
         .documents("legacy")
-        .gateway("http://127.0.0.1:" + PORT);
+        .gateway("http://" + SELF.http());
   }
 
   private static EdgeClient device(String name, Keyring keys) {
@@ -104,14 +96,9 @@ class SealedFieldsTest {
   }
 
   private static HttpResponse<String> call(String path, @Nullable String body) throws Exception {
-    HttpRequest.Builder request =
-        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + PORT + "/v1/" + path));
-    if (body != null) {
-      request
-          .header("Content-Type", "application/json")
-          .POST(HttpRequest.BodyPublishers.ofString(body.replace('\'', '"')));
-    }
-    return HTTP.send(request.build(), HttpResponse.BodyHandlers.ofString());
+    return body == null
+        ? Requests.text(SELF.http(), "GET", "/v1/" + path, "")
+        : Requests.text(SELF.http(), "POST", "/v1/" + path, body);
   }
 
   private static View fetch(EdgeClient device, String type, String id) {

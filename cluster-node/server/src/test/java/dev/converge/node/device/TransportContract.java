@@ -13,7 +13,7 @@ import dev.converge.edge.client.QueuedWrite;
 import dev.converge.edge.client.Written;
 import dev.converge.edge.client.core.News;
 import dev.converge.edge.client.core.Status;
-import dev.converge.node.cli.local.FreePorts;
+import dev.converge.node.testing.Loopback;
 import java.util.Base64;
 import java.util.Map;
 import java.util.Random;
@@ -195,7 +195,7 @@ abstract class TransportContract {
   void aGatewayThatIsDownIsSkipped() throws Exception {
     EdgeConfig config = device("ann");
     String working = config.gateways().get(0);
-    String down = working.replaceFirst(":\\d+$", ":" + FreePorts.row(1, new Random()));
+    String down = working.replaceFirst(":\\d+$", ":" + Loopback.port());
     try (EdgeClient ann = EdgeClient.open(config.gateway(down, down, working))) {
       note(ann, "failover").patch(Map.of("a", 1));
       awaitAllSafe(ann);

@@ -5,18 +5,19 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.typesafe.config.ConfigFactory;
-import com.typesafe.config.ConfigUtil;
 import dev.converge.node.ConvergeNode;
-import dev.converge.node.cli.local.FreePorts;
+import dev.converge.node.config.NodeConfig.Peer;
 import dev.converge.node.store.Consistency;
 import dev.converge.node.store.Key;
 import dev.converge.node.store.StoreType;
+import dev.converge.node.testing.Loopback;
+import dev.converge.node.testkit.NodeGroup;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.ActorSystem;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -29,26 +30,21 @@ class ConvergeTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);
 
   @TempDir private Path folder;
-  private final int port = FreePorts.row(12, new Random());
+  private final List<Integer> pekkoPorts = Stream.generate(Loopback::port).limit(3).toList();
+  private final List<Peer> peers = new NodeGroup(3).peers();
   private final List<ActorSystem> systems = new ArrayList<>();
 
   private ConvergeNode start(int number) throws Exception {
     String settings =
-        """
-        pekko { actor.provider = cluster, loglevel = WARNING, coordinated-shutdown.exit-jvm = off
-          remote.artery { transport = tcp, canonical { hostname = "127.0.0.1", port = %s } }
-          cluster { seed-nodes = [ "pekko://app@127.0.0.1:%s" ], jmx.enabled = off
-            gossip-interval = 200ms, leader-actions-interval = 200ms } }
-        converge { first-nodes = 2, node { name = node-%s, data-dir = %s }
-          http { host = "127.0.0.1", port = %s }, remote { host = "127.0.0.1", port = %s } }
-        """
-            .formatted(
-                port + number,
-                port + 1,
-                number,
-                ConfigUtil.quoteString(folder.resolve("node-" + number).toString()),
-                port + 4 + number,
-                port + 8 + number);
+        Loopback.settings(peers.get(number - 1), folder.resolve("node-" + number))
+            + """
+              pekko { actor.provider = cluster, loglevel = WARNING, coordinated-shutdown.exit-jvm = off
+                remote.artery { transport = tcp, canonical { hostname = "127.0.0.1", port = %s } }
+                cluster { seed-nodes = [ "pekko://app@127.0.0.1:%s" ], jmx.enabled = off
+                  gossip-interval = 200ms, leader-actions-interval = 200ms } }
+              converge.first-nodes = 2
+              """
+                .formatted(pekkoPorts.get(number - 1), pekkoPorts.get(0));
     ActorSystem system =
         ActorSystem.create(
             "app", ConfigFactory.parseString(settings).withFallback(ConfigFactory.load()));

@@ -6,13 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import com.typesafe.config.ConfigUtil;
 import dev.converge.node.ConvergeNode;
 import dev.converge.node.Stock;
-import dev.converge.node.cli.local.FreePorts;
 import dev.converge.node.config.ConfigLoader;
+import dev.converge.node.config.NodeConfig.Peer;
 import dev.converge.node.replicator.Keys;
 import dev.converge.node.store.Consistency;
+import dev.converge.node.testing.Loopback;
 import dev.converge.node.testing.Waits;
 import dev.converge.pekko.javadsl.EntitiesExtension;
 import java.net.URL;
@@ -21,7 +21,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -47,12 +46,11 @@ class GuestNodeTest {
       """;
 
   @TempDir private Path folder;
-  private final int port = FreePorts.row(2, new Random());
+  private final Peer self = Loopback.peer("a");
   private final List<ActorSystem<?>> systems = new ArrayList<>();
 
   private String nodeSettings() {
-    return "converge { node { name = a, data-dir = %s }, http.port = %s, remote.port = %s }\n"
-        .formatted(ConfigUtil.quoteString(folder.resolve("data").toString()), port, port + 1);
+    return Loopback.settings(self, folder.resolve("data"));
   }
 
   private ActorSystem<Void> system(String settings) {

@@ -1,5 +1,6 @@
 package dev.converge.node.linearizable;
 
+import static dev.converge.node.testing.Requests.HTTP;
 import static dev.converge.node.testing.Waits.await;
 import static dev.converge.node.testing.Waits.done;
 import static dev.converge.node.testing.Waits.inParallel;
@@ -37,7 +38,6 @@ import dev.converge.pekko.batch.Batch;
 import dev.converge.pekko.feed.FeedCursor;
 import dev.converge.pekko.javadsl.ReplicatedEventSourcing;
 import java.io.File;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
@@ -73,7 +73,6 @@ class LinearizableTypesTest {
   private static final Queue<Event> STORED = new ConcurrentLinkedQueue<>();
   private static final RunOptions PATIENT = RunOptions.DEFAULT.withLimit(Waits.LIMIT);
   private static final Duration BRIEFLY = Duration.ofMillis(500);
-  private static final HttpClient HTTP = HttpClient.newHttpClient();
 
   private static final EntityType<Add, Event, State> ORDINARY =
       ReplicatedEventSourcing.entityType("plain", id -> new Account(id, false));

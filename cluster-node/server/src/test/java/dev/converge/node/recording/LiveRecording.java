@@ -1,5 +1,6 @@
 package dev.converge.node.recording;
 
+import static dev.converge.node.testing.Requests.HTTP;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.converge.node.entity.HostedType;
@@ -8,7 +9,6 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.StringReader;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.util.Collection;
@@ -27,9 +27,7 @@ public final class LiveRecording {
     lines =
         new BufferedReader(
             new InputStreamReader(
-                HttpClient.newHttpClient()
-                    .send(HttpRequest.newBuilder(url).build(), BodyHandlers.ofInputStream())
-                    .body(),
+                HTTP.send(HttpRequest.newBuilder(url).build(), BodyHandlers.ofInputStream()).body(),
                 UTF_8));
     first = lines.readLine();
   }

@@ -1,5 +1,6 @@
 package dev.converge.node.region;
 
+import static dev.converge.node.testing.Requests.HTTP;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -8,9 +9,9 @@ import dev.converge.node.ConvergeNode;
 import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.json.Json;
 import dev.converge.node.storage.PartitionMove;
+import dev.converge.node.testing.Requests;
 import dev.converge.pekko.Partition;
 import java.io.IOException;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
@@ -37,7 +38,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class WorkerLifecycleTest {
   private static final Duration LIMIT = Duration.ofSeconds(90);
-  private static final HttpClient HTTP = HttpClient.newHttpClient();
   private static final Set<String> CAUSES_AT_START = ConcurrentHashMap.newKeySet();
 
   @TempDir static Path directory;
@@ -82,13 +82,7 @@ class WorkerLifecycleTest {
 
   private static int post(int worker, String path, String body)
       throws IOException, InterruptedException {
-    return HTTP.send(
-            HttpRequest.newBuilder(region.http(worker).resolve(path))
-                .header("Content-Type", "application/json")
-                .POST(HttpRequest.BodyPublishers.ofString(body.replace('\'', '"')))
-                .build(),
-            HttpResponse.BodyHandlers.discarding())
-        .statusCode();
+    return Requests.text(region.http(worker), "POST", path, body).statusCode();
   }
 
   @Test

@@ -1,11 +1,11 @@
 package dev.converge.node.store;
 
+import static dev.converge.node.testing.Requests.HTTP;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.node.json.Json;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.WebSocket;
@@ -17,9 +17,6 @@ import java.util.stream.Stream;
 
 /** The store's routes at one worker. Bodies are JSON with single quotes. */
 public record StoreHttp(URI base) {
-  private static final HttpClient CLIENT =
-      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-
   public HttpResponse<String> send(String method, String path, String body, String... headers) {
     HttpRequest.Builder request =
         HttpRequest.newBuilder(base.resolve(path))
@@ -31,7 +28,7 @@ public record StoreHttp(URI base) {
     if (headers.length > 0) {
       request.headers(headers);
     }
-    return CLIENT.sendAsync(request.build(), HttpResponse.BodyHandlers.ofString()).join();
+    return HTTP.sendAsync(request.build(), HttpResponse.BodyHandlers.ofString()).join();
   }
 
   public JsonNode get(String path) {
@@ -47,7 +44,7 @@ public record StoreHttp(URI base) {
     HttpRequest request =
         HttpRequest.newBuilder(base.resolve(path)).header("Accept", "text/event-stream").build();
     Stream<String> body =
-        CLIENT.sendAsync(request, HttpResponse.BodyHandlers.ofLines()).join().body();
+        HTTP.sendAsync(request, HttpResponse.BodyHandlers.ofLines()).join().body();
     var unused =
         CompletableFuture.runAsync(
             () -> body.forEach(lines::add), task -> new Thread(task).start());
@@ -72,7 +69,7 @@ public record StoreHttp(URI base) {
           }
         };
     URI uri = URI.create("ws://" + base.getAuthority() + "/v1/stream");
-    WebSocket socket = CLIENT.newWebSocketBuilder().buildAsync(uri, listener).join();
+    WebSocket socket = HTTP.newWebSocketBuilder().buildAsync(uri, listener).join();
     socket.sendText(message.replace('\'', '"'), true).join();
     return socket::abort;
   }

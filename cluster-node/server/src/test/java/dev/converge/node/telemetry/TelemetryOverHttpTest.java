@@ -10,9 +10,9 @@ import dev.converge.edge.client.core.Settings;
 import dev.converge.edge.client.telemetry.EdgeTelemetry;
 import dev.converge.edge.client.telemetry.TelemetryOptions;
 import dev.converge.node.ConvergeNode;
-import dev.converge.node.cli.local.FreePorts;
 import dev.converge.node.config.AccessConfig;
 import dev.converge.node.config.NodeConfig;
+import dev.converge.node.config.NodeConfig.Peer;
 import dev.converge.node.config.TelemetryConfig;
 import dev.converge.node.entity.DocumentPolicy;
 import dev.converge.node.entity.DocumentType;
@@ -21,15 +21,12 @@ import dev.converge.node.security.access.Principal;
 import dev.converge.node.security.access.Role;
 import dev.converge.node.security.access.Scopes;
 import dev.converge.node.security.access.Token;
+import dev.converge.node.testing.Loopback;
+import dev.converge.node.testing.Requests;
 import dev.converge.telemetry.Reading;
 import dev.converge.telemetry.ReadingSchemas;
 import dev.converge.telemetry.TelemetryType;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -59,7 +56,6 @@ class TelemetryOverHttpTest {
   private static final String ALL = "token-of-the-operator";
   private static final String NORTH = "token-of-the-north";
   private static final String ENTITIES = "entities/" + TelemetryType.NAME + "/";
-  private static final HttpClient HTTP = HttpClient.newHttpClient();
   private static final ReadingSchemas SCHEMAS =
       ReadingSchemas.NONE
           .type("climate", 2, "celsius")
@@ -69,6 +65,7 @@ class TelemetryOverHttpTest {
 
   @TempDir static Path folder;
   private static ConvergeNode node;
+  private static Peer self;
   private static String url;
 
   @BeforeAll
@@ -82,12 +79,10 @@ class TelemetryOverHttpTest {
                     .line(),
                 Token.of(new Principal("north", Role.WRITE, north, Optional.empty()), NORTH)
                     .line()));
-    int port = FreePorts.row(2, new Random());
-    url = "http://127.0.0.1:" + port;
+    self = Loopback.peer("a");
+    url = "http://" + self.http();
     NodeConfig config =
-        NodeConfig.builder("a")
-            .dataDir(folder.resolve("node"))
-            .ports(port, port + 1)
+        Loopback.config(self, folder.resolve("node"))
             .access(
                 new AccessConfig(
                     Optional.of(tokens),
@@ -113,15 +108,9 @@ class TelemetryOverHttpTest {
   }
 
   private static HttpResponse<String> ask(String token, String path, String body) throws Exception {
-    HttpRequest.Builder request =
-        HttpRequest.newBuilder(URI.create(url + "/v1/" + path))
-            .header("authorization", "Bearer " + token);
-    if (!body.isEmpty()) {
-      request
-          .header("content-type", "application/json")
-          .POST(BodyPublishers.ofString(body.replace('\'', '"')));
-    }
-    return HTTP.send(request.build(), BodyHandlers.ofString());
+    String method = body.isEmpty() ? "GET" : "POST";
+    return Requests.text(
+        self.http(), method, "/v1/" + path, body, "authorization", "Bearer " + token);
   }
 
   private static Stream<JsonNode> query(String query) throws Exception {

@@ -1,7 +1,6 @@
 package dev.converge.node.http.auth;
 
 import com.typesafe.config.ConfigFactory;
-import dev.converge.node.cli.local.FreePorts;
 import dev.converge.node.config.AccessConfig.AuditLevel;
 import dev.converge.node.config.HttpAccess;
 import dev.converge.node.config.NodeConfig.Endpoint;
@@ -12,6 +11,7 @@ import dev.converge.node.http.admission.ConnectionLimits;
 import dev.converge.node.http.admission.Connections;
 import dev.converge.node.http.server.HttpServer;
 import dev.converge.node.metrics.HttpMetrics;
+import dev.converge.node.testing.Loopback;
 import dev.converge.pekko.threads.Backlog;
 import io.opentelemetry.api.OpenTelemetry;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
@@ -24,7 +24,6 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
-import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -66,7 +65,7 @@ public final class Listening implements AutoCloseable {
   /** Starts a server guarded by {@code access} and logged by {@code audit}. */
   public Listening(Router router, HttpAccess http, AccessGuard access, Audit audit, String settings)
       throws Exception {
-    int port = FreePorts.row(1, new Random());
+    int port = Loopback.port();
     url = URI.create("http://127.0.0.1:" + port);
     system =
         ActorSystem.create(

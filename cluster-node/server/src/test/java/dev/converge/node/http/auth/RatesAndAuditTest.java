@@ -1,5 +1,6 @@
 package dev.converge.node.http.auth;
 
+import static dev.converge.node.testing.Requests.HTTP;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -18,7 +19,6 @@ import dev.converge.node.security.access.Role;
 import dev.converge.node.security.access.Scopes;
 import java.io.InputStream;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
@@ -123,19 +123,18 @@ class RatesAndAuditTest {
 
   @Test
   void oneTokenHasSoManyStreamsAndGetsThemBack() throws Exception {
-    HttpClient client = HttpClient.newHttpClient();
     try (Listening server = listen(new RateConfig(0, 1, 2), AuditLevel.NONE)) {
       for (int i = 0; i < 2; i++) {
-        HttpResponse<InputStream> stream = client.send(stream(server.url, "read"), input());
+        HttpResponse<InputStream> stream = HTTP.send(stream(server.url, "read"), input());
         assertThat(stream.statusCode()).isEqualTo(200);
         assertThat(stream.body().read()).isPositive();
       }
-      assertThat(client.send(stream(server.url, "read"), BodyHandlers.ofString()).body())
+      assertThat(HTTP.send(stream(server.url, "read"), BodyHandlers.ofString()).body())
           .contains("'a reader' has 2 streams open", "max-streams-each");
-      assertThat(client.send(stream(server.url, "write"), input()).statusCode()).isEqualTo(200);
+      assertThat(HTTP.send(stream(server.url, "write"), input()).statusCode()).isEqualTo(200);
       last.complete(EventStream.event(Json.object()));
       org.awaitility.Awaitility.await()
-          .until(() -> client.send(stream(server.url, "read"), input()).statusCode() == 200);
+          .until(() -> HTTP.send(stream(server.url, "read"), input()).statusCode() == 200);
     }
   }
 

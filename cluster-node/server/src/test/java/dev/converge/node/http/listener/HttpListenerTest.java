@@ -9,7 +9,6 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import com.typesafe.config.ConfigFactory;
-import dev.converge.node.cli.local.FreePorts;
 import dev.converge.node.config.TlsConfig;
 import dev.converge.node.http.message.Body;
 import dev.converge.node.http.message.HttpRequest;
@@ -18,6 +17,7 @@ import dev.converge.node.http.message.MediaTypes;
 import dev.converge.node.security.CaCertificates;
 import dev.converge.node.security.CertificateAuthority;
 import dev.converge.node.security.NodeTls;
+import dev.converge.node.testing.Loopback;
 import io.netty.bootstrap.ServerBootstrap;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -112,7 +112,7 @@ class HttpListenerTest {
   }
 
   private static final class Server implements HttpListener.Handler, AutoCloseable {
-    final int port = FreePorts.row(1, new Random());
+    final int port = Loopback.port();
     final Semaphore waiting = new Semaphore(0);
     final Semaphore opened = new Semaphore(0);
     final Semaphore closed = new Semaphore(0);

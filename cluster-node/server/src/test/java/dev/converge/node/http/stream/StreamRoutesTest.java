@@ -1,5 +1,6 @@
 package dev.converge.node.http.stream;
 
+import static dev.converge.node.testing.Requests.HTTP;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -19,7 +20,6 @@ import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.net.Socket;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpResponse;
 import java.net.http.WebSocket;
 import java.nio.ByteBuffer;
@@ -101,11 +101,7 @@ class StreamRoutesTest {
             Objects.requireNonNull(node).url.toString().replace("http:", "ws:")
                 + "/v1/stream"
                 + query);
-    action.accept(
-        HttpClient.newHttpClient()
-            .newWebSocketBuilder()
-            .buildAsync(uri, listener)
-            .get(10, TimeUnit.SECONDS));
+    action.accept(HTTP.newWebSocketBuilder().buildAsync(uri, listener).get(10, TimeUnit.SECONDS));
     return told;
   }
 

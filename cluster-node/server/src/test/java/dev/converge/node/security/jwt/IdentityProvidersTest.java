@@ -1,20 +1,20 @@
 package dev.converge.node.security.jwt;
 
+import static dev.converge.node.testing.Requests.HTTP;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.nimbusds.jose.JWSAlgorithm;
 import com.nimbusds.jose.util.JSONObjectUtils;
 import com.nimbusds.jwt.JWTClaimsSet;
-import com.typesafe.config.ConfigUtil;
 import dev.converge.node.ConvergeNode;
-import dev.converge.node.cli.local.FreePorts;
 import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.config.LoadedConfig;
+import dev.converge.node.config.NodeConfig.Peer;
 import dev.converge.node.config.Problem;
+import dev.converge.node.testing.Loopback;
 import java.net.URI;
 import java.net.URLEncoder;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
@@ -26,7 +26,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,11 +38,10 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Tag("integration")
 class IdentityProvidersTest {
-  private static final HttpClient HTTP = HttpClient.newHttpClient();
   private static final String UUID = "123e4567-e89b-12d3-a456-426614174000";
 
   @TempDir private Path folder;
-  private final int port = FreePorts.row(2, new Random());
+  private final Peer self = Loopback.peer("node-1");
 
   /**
    * A provider as its documentation describes it; JSON has single quotes.
@@ -193,16 +191,13 @@ class IdentityProvidersTest {
     String page = Files.readString(Path.of("../../docs/identity-providers.md"));
     String block = page.split("\n## " + name + "\n", -1)[1].split("```(hocon)?", -1)[1];
     String rest =
-        """
-        converge {
-          node { name = node-1, data-dir = %s }
-          http.port = %s
-          remote.port = %s
-          documents.note {}
-          security.idempotency-per-caller = on
-        }
-        """
-            .formatted(ConfigUtil.quoteString(folder.resolve("data").toString()), port, port + 1);
+        Loopback.settings(self, folder.resolve("data"))
+            + """
+              converge {
+                documents.note {}
+                security.idempotency-per-caller = on
+              }
+              """;
     String local = block.replaceAll("(issuer|jwks) = \"https://[^/]+", "$1 = \"" + issuer.origin());
     List<Problem> warnings = new ArrayList<>();
     LoadedConfig config =
@@ -230,7 +225,7 @@ class IdentityProvidersTest {
 
   private HttpResponse<String> ask(String token, String path, String body) throws Exception {
     HttpRequest.Builder request =
-        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
+        HttpRequest.newBuilder(URI.create("http://" + self.http() + path))
             .header("Authorization", "Bearer " + token)
             .header("Content-Type", "application/json");
     return HTTP.send(
