@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 /** Tests take their ports and their HTTP client from the package {@code testing}. */
 class SharedFixturesTest {
   @Test
-  void only_the_listed_tests_choose_a_row_of_ports() {
+  void onlyTheListedTestsChooseARowOfPorts() {
     assertThat(callers(FreePorts.class, "row"))
         .as("use NodeFixture, NodeGroup or Loopback, and list only the classes that cannot")
         .containsExactlyInAnyOrder(
@@ -35,13 +35,11 @@ class SharedFixturesTest {
             "LinkSecretTest",
             "MovedNodeTest",
             "NodeWithoutHttpTest",
-            "cli.local.FreePortsTest",
-            // This one could use Loopback.
-            "lifecycle.SecondWorkers");
+            "cli.local.FreePortsTest");
   }
 
   @Test
-  void only_the_listed_tests_create_an_http_client() {
+  void onlyTheListedTestsCreateAnHttpClient() {
     assertThat(callers(HttpClient.class, "newHttpClient", "newBuilder"))
         .as("use Requests, and list only the classes that cannot")
         .containsExactlyInAnyOrder(
@@ -52,10 +50,7 @@ class SharedFixturesTest {
             "RollingRestartTest",
             "http.admission.AdmissionControlTest",
             "http.admission.HttpLimitsTest",
-            "http.auth.Listening",
-            // These could use Requests.
-            "lifecycle.RoundRobin",
-            "lifecycle.WrongClockTest");
+            "http.auth.Listening");
   }
 
   /** Returns the top-level test classes outside {@code testing} that use one of the methods. */

@@ -1,11 +1,12 @@
 package dev.converge.node.lifecycle;
 
+import static dev.converge.node.testing.Requests.HTTP;
+
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
@@ -16,8 +17,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 final class RoundRobin implements AutoCloseable {
   private static final List<String> PASSED =
       List.of("Authorization", "Content-Type", "Content-Encoding", "X-Session-Id");
-  private static final HttpClient HTTP =
-      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
   private final ClockedCluster cluster;
   private final HttpServer server;

@@ -4,17 +4,17 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.converge.node.ConvergeNode;
 import dev.converge.node.NodeBuilder;
-import dev.converge.node.cli.local.FreePorts;
 import dev.converge.node.config.NodeConfig;
-import dev.converge.node.config.NodeConfig.Endpoint;
+import dev.converge.node.config.NodeConfig.Peer;
 import dev.converge.node.testing.Waits;
+import dev.converge.node.testkit.NodeGroup;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Random;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 
@@ -25,7 +25,7 @@ import java.util.function.Function;
 final class SecondWorkers {
   private static final int PARTITIONS = 4;
 
-  private final int firstPort = FreePorts.row(6, new Random());
+  private final List<Peer> addresses = new NodeGroup(3).peers();
   private final Map<Integer, ConvergeNode> running = new ConcurrentHashMap<>();
 
   /** Returns the settings that make a node the first worker of a region with the node's name. */
@@ -54,8 +54,8 @@ final class SecondWorkers {
     NodeConfig config =
         first.toBuilder()
             .dataDir(first.dataDir().resolveSibling(first.dataDir().getFileName() + "-b"))
-            .http(new Endpoint("127.0.0.1", firstPort + 2 * region))
-            .remote(new Endpoint("127.0.0.1", firstPort + 2 * region + 1))
+            .http(addresses.get(region).http())
+            .remote(addresses.get(region).remote())
             .build();
     Config name = ConfigFactory.parseMap(Map.of("converge.node.name", first.name() + "-b"));
     ConvergeNode worker =

@@ -1,6 +1,7 @@
 package dev.converge.node.lifecycle;
 
 import static dev.converge.node.lifecycle.ClockedCluster.json;
+import static dev.converge.node.testing.Requests.HTTP;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,7 +11,6 @@ import dev.converge.node.backup.BackupRestorer;
 import dev.converge.node.config.DatabaseConfig;
 import dev.converge.node.lifecycle.ClockedCluster.Deployment;
 import dev.converge.pekko.replication.MachineClock;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
@@ -59,8 +59,7 @@ class WrongClockTest {
             .header("Idempotency-Key", "once")
             .POST(HttpRequest.BodyPublishers.ofString("{\"command\":\"increment\"}"))
             .build();
-    assertThat(HttpClient.newHttpClient().send(request, BodyHandlers.discarding()).statusCode())
-        .isEqualTo(200);
+    assertThat(HTTP.send(request, BodyHandlers.discarding()).statusCode()).isEqualTo(200);
   }
 
   private long lead(int node) {
