@@ -288,7 +288,7 @@ final class Connection {
         isCaller && rows.isRecent(now),
         isCaller && bulk.isRecent(now),
         !isCaller && (rows.isRecent(now) || rowParts.bytes > 0),
-        !isCaller && bulk.isRecent(now),
+        !isCaller && (bulk.isRecent(now) || bulkParts.bytes > 0),
         window == null ? 0 : window.roundTrip(now),
         window == null ? 0 : window.minRoundTrip());
   }

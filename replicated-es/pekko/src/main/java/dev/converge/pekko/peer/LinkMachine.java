@@ -231,14 +231,16 @@ final class LinkMachine {
     sendable = last;
     questions.tick(now);
     for (Peer peer : List.copyOf(peers.values())) {
+      LinkLoad load = effects.load(peer.name);
+      peer.peering.observe(load);
       if (peer.peering.isLost(now)) {
         data(peer, Level.INFO).log("peer {} is unreachable", peer.name);
         lost(peer);
       }
-      if (peer.peering.mayGreet(now, effects.load(peer.name)) && peer.peering.helloIsDue(now)) {
+      if (peer.peering.mayGreet(now, load) && peer.peering.helloIsDue(now)) {
         greeter.hello(peer);
       }
-      boolean isSaturated = peer.peering.isUp() && effects.load(peer.name).sendsRows();
+      boolean isSaturated = peer.peering.isUp() && load.sendsRows();
       peer.rates.update(now, isSaturated, last, peer.sender.acked());
       pump(peer, now);
     }

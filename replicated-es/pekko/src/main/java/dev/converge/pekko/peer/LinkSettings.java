@@ -26,7 +26,8 @@ public record LinkSettings(Timing timing, Limits limits) {
    *
    * @param tick how often pending work is checked; the delays below have this resolution
    * @param heartbeat a peer that was told nothing for so long is told
-   * @param lostAfter a peer that said nothing for so long is lost
+   * @param lostAfter a peer that said nothing for so long is lost; for twice as long while its data
+   *     is arriving
    * @param greetAfter the first pause between attempts to reach a peer; they double
    * @param greetAtMost the longest such pause, before jitter of up to a half
    * @param resendAfter ignored; rows are sent again when the peer asks for them

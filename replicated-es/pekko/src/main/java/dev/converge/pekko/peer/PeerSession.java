@@ -49,6 +49,7 @@ final class PeerSession {
   private long toldNumber;
   private long lastHeard;
   private long lastTold;
+  private boolean isBehindData;
   private long nextHello = Long.MIN_VALUE;
   private long lastHello = Long.MIN_VALUE;
   private int attempts;
@@ -81,7 +82,20 @@ final class PeerSession {
   long deadline() {
     return Math.min(
         state == State.UP ? Long.MAX_VALUE : nextHello,
-        state == State.DOWN ? Long.MAX_VALUE : lastHeard + timing.lostAfter());
+        state == State.DOWN ? Long.MAX_VALUE : lastHeard + allowedSilence());
+  }
+
+  /** Notes whether the peer's data is arriving slowly, so that its heartbeats may be late. */
+  void observe(LinkLoad link) {
+    isBehindData = link.receivesRows() || link.receivesBulk();
+  }
+
+  /**
+   * Giving up a peer discards the responses that are on their way, which cost most when the link is
+   * congested. The extension is bounded, because the data may be that of another partition.
+   */
+  private long allowedSilence() {
+    return isBehindData ? 2 * timing.lostAfter() : timing.lostAfter();
   }
 
   /** Returns whether a heartbeat is due. */
@@ -216,7 +230,7 @@ final class PeerSession {
    * @return whether the peer is out of reach from now on
    */
   boolean isLost(long now) {
-    if (state == State.DOWN || now - lastHeard < timing.lostAfter()) {
+    if (state == State.DOWN || now - lastHeard < allowedSilence()) {
       return false;
     }
     state = State.DOWN;
@@ -248,7 +262,7 @@ final class PeerSession {
 
   /** Returns whether the peer was met and heard recently, even during a repeated handshake. */
   boolean isReachable(long now) {
-    return met && now - lastHeard < timing.lostAfter();
+    return met && now - lastHeard < allowedSilence();
   }
 
   /** Returns the peer's last known replica id. */

@@ -3,10 +3,14 @@ package dev.converge.pekko.connection;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.pekko.connection.Frame.Kind;
+import dev.converge.pekko.peer.LinkLoad;
+import dev.converge.pekko.peer.Traffic;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** What strangers can do to a node that listens. */
 class ConnectionTest {
@@ -47,6 +51,25 @@ class ConnectionTest {
       assertThat(caller.end(now)).isNull();
     }
     assertThat(caller.end(now)).as("it had time").isNotNull();
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"ROWS", "BULK"})
+  void aMessageThatHasPartlyArrivedCountsAsLoad(Traffic traffic) {
+    Connection caller =
+        Connection.caller(Handshake.caller("a", "here:1", "b", Secret.NONE, new byte[32]), 0);
+    for (int i = 0; i < 2; i++) {
+      called.received(ByteBuffer.wrap(Objects.requireNonNull(caller.next(0))), 0);
+      caller.received(ByteBuffer.wrap(Objects.requireNonNull(called.next(0))), 0);
+    }
+    boolean isBulk = traffic == Traffic.BULK;
+    says(new Frame(isBulk ? Kind.PART : Kind.ROWS_PART, 0, new byte[100]), 0);
+
+    assertThat(called.load(60_000)).isEqualTo(new LinkLoad(false, false, !isBulk, isBulk, 0, 0));
+
+    Frame last = new Frame(isBulk ? Kind.LAST : Kind.ROWS_LAST, 0, new byte[1]);
+    assertThat(called.received(ByteBuffer.wrap(last.bytes()), 60_000)).hasSize(1);
+    assertThat(called.load(60_000)).isEqualTo(LinkLoad.IDLE);
   }
 
   @Test

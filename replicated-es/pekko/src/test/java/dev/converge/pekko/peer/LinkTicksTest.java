@@ -18,6 +18,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The link's shell in virtual time: what it schedules, and what links in one group share. */
 class LinkTicksTest {
@@ -29,6 +31,7 @@ class LinkTicksTest {
   private final Node a = new Node("a", "b", group);
   private final Node b = new Node("b", "a", new LinkGroup(1));
   private boolean isCut;
+  private LinkLoad load = LinkLoad.IDLE;
 
   private static final class VirtualLoop implements Scheduler {
     private final TreeMap<Long, Queue<Runnable>> agenda = new TreeMap<>();
@@ -114,6 +117,11 @@ class LinkTicksTest {
     }
 
     @Override
+    public LinkLoad load(String peer) {
+      return load;
+    }
+
+    @Override
     public void setPeer(String peer, String address) {}
 
     @Override
@@ -168,6 +176,46 @@ class LinkTicksTest {
     isCut = false;
     loop.advance(TIMING.greetAtMost() + TIMING.heartbeat());
     assertThat(a.link.status().values()).singleElement().matches(PeerStatus::isUp);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void a_peer_whose_heartbeats_wait_behind_its_data_keeps_its_requests(boolean isBulk) {
+    CompletableFuture<byte[]> response = new CompletableFuture<>();
+    b.link.onAsk("file", (from, body) -> response);
+    CompletionStage<byte[]> piece = a.link.ask("b", "file", new byte[0], Duration.ofMinutes(1));
+    loop.advance(100);
+
+    isCut = true;
+    load = new LinkLoad(false, false, !isBulk, isBulk, 0, 0);
+    loop.advance(TIMING.lostAfter() + 2 * TIMING.heartbeat());
+    assertThat(a.link.isReachable("b")).isTrue();
+    isCut = false;
+    response.complete(new byte[] {7});
+    loop.advance(100);
+
+    assertThat(piece.toCompletableFuture().getNow(new byte[0])).containsExactly(7);
+    assertThat(a.membership.lost).isEmpty();
+  }
+
+  @Test
+  void the_data_of_other_partitions_does_not_keep_a_silent_peer_for_ever() {
+    isCut = true;
+    load = new LinkLoad(false, false, true, true, 0, 0);
+    loop.advance(2 * TIMING.lostAfter());
+
+    assertThat(a.membership.lost).containsExactly("b");
+  }
+
+  @Test
+  void a_peer_whose_connection_ends_during_a_transfer_is_lost_at_the_usual_time() {
+    isCut = true;
+    load = new LinkLoad(false, false, true, true, 0, 0);
+    loop.advance(2_000);
+    load = LinkLoad.IDLE;
+    loop.advance(TIMING.lostAfter() - 2_000);
+
+    assertThat(a.membership.lost).containsExactly("b");
   }
 
   @Test
