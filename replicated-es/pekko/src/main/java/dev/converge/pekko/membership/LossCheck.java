@@ -113,7 +113,7 @@ final class LossCheck {
     }
     boolean differs =
         isHeard && sameUpTo < Math.min(ownLsn, context.log.held().get(context.self()));
-    member.outdated().compared(replica, differs, sameUpTo);
+    member.outdated().compared(replica, differs, sameUpTo, held);
     if (!isHeard || differs) {
       LOG.debug("ignoring the log positions of {}, which is retired or differs", replica);
     } else if (oldCopy == null || lifecycle.isActive()) {

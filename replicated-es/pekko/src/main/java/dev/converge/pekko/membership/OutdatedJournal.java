@@ -2,12 +2,14 @@ package dev.converge.pekko.membership;
 
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.crdt.clock.VersionVector;
 import dev.converge.pekko.wire.WireException;
-import java.util.Collections;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -16,7 +18,8 @@ import org.slf4j.LoggerFactory;
  * A member of whose log a peer has another version. It stops writing, voting and exchanging rows,
  * but ends its incarnation only once a quorum of the other members could admit the next one.
  * Otherwise several members with older copies would all give up their votes. A member in this state
- * does not respond, so two of them never count on each other. Runs on the loop.
+ * does not respond, and one that is about to enter it is not asked, so two of them do not count on
+ * each other. Runs on the loop.
  */
 final class OutdatedJournal {
   private static final Logger LOG = LoggerFactory.getLogger(OutdatedJournal.class);
@@ -26,8 +29,10 @@ final class OutdatedJournal {
   private final Member member;
   private final LogAudit audit;
 
-  /** The peers with another version, and the last row that is the same there. */
-  private final Map<ReplicaId, Long> witnesses = new TreeMap<>();
+  /** A peer with another version: the last row that is the same there, and its log positions. */
+  private record Witness(long sameUpTo, VersionVector held) {}
+
+  private final Map<ReplicaId, Witness> witnesses = new TreeMap<>();
 
   private final Set<ReplicaId> asked = new TreeSet<>();
   private long alarmAt;
@@ -40,11 +45,11 @@ final class OutdatedJournal {
   }
 
   /** Records the result of a handshake. */
-  void compared(ReplicaId peer, boolean differs, long sameUpTo) {
+  void compared(ReplicaId peer, boolean differs, long sameUpTo, VersionVector positions) {
     boolean held = holds();
     witnesses.keySet().removeIf(it -> it.name().equals(peer.name()));
     if (differs) {
-      witnesses.put(peer, sameUpTo);
+      witnesses.put(peer, new Witness(sameUpTo, positions));
     }
     if (holds() && !held) {
       LOG.warn("{} has another version of the log of {}", peer, context.self());
@@ -67,7 +72,7 @@ final class OutdatedJournal {
     }
     if (context.nanos() - alarmAt >= 0) {
       witnesses.forEach(
-          (peer, same) -> audit.differs(peer.name(), new Dot(context.self(), same + 1)));
+          (peer, it) -> audit.differs(peer.name(), new Dot(context.self(), it.sameUpTo() + 1)));
     }
     if (!asked.isEmpty()) {
       return;
@@ -77,15 +82,49 @@ final class OutdatedJournal {
       if (!voter.name().equals(context.self().name()) && context.link.isReachable(voter.name())) {
         asked.add(voter);
         context.then(
-            context.link.ask(
-                voter.name(), MajorityReads.TOPIC, new byte[0], context.settings.patience()),
-            response -> {
-              asked.remove(voter);
-              responded(voter, response, able);
+            hasForked(voter),
+            hasForked -> {
+              if (hasForked) {
+                asked.remove(voter);
+              } else {
+                ask(voter, able);
+              }
             },
-            error -> asked.remove(voter));
+            error -> ask(voter, able));
       }
     }
+  }
+
+  /**
+   * Finds out whether a witness has another version of a voter's log too. That voter still responds
+   * until its own handshake with the witness ends, which is usually a moment after this one's.
+   */
+  private CompletionStage<Boolean> hasForked(ReplicaId voter) {
+    CompletionStage<Boolean> hasForked = CompletableFuture.completedFuture(false);
+    for (Map.Entry<ReplicaId, Witness> witness : witnesses.entrySet()) {
+      long row = witness.getValue().held().meet(context.log.held()).get(voter);
+      if (row > 0 && !witness.getKey().equals(voter)) {
+        CompletionStage<Boolean> differs =
+            context
+                .link
+                .hasSameRow(witness.getKey().name(), voter, row)
+                .thenCombine(context.link.hasSameRow(voter.name(), voter, row), Boolean::logicalXor)
+                .exceptionally(unknown -> false); // a witness that is down stops nobody
+        hasForked = hasForked.thenCombine(differs, Boolean::logicalOr);
+      }
+    }
+    return hasForked;
+  }
+
+  private void ask(ReplicaId voter, Set<ReplicaId> able) {
+    context.then(
+        context.link.ask(
+            voter.name(), MajorityReads.TOPIC, new byte[0], context.settings.patience()),
+        response -> {
+          asked.remove(voter);
+          responded(voter, response, able);
+        },
+        error -> asked.remove(voter));
   }
 
   private void responded(ReplicaId voter, byte[] response, Set<ReplicaId> able) {
@@ -95,7 +134,7 @@ final class OutdatedJournal {
       LOG.warn("cannot decode the response of {}: {}", voter, e.getMessage());
     }
     if (holds() && !member.isOver() && epochs.membership().quorum().isAmong(able)) {
-      member.over(Collections.min(witnesses.values()));
+      member.over(witnesses.values().stream().mapToLong(Witness::sameUpTo).min().orElseThrow());
     }
   }
 

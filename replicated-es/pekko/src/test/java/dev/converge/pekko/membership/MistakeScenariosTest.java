@@ -229,6 +229,44 @@ class MistakeScenariosTest extends SimScript {
   }
 
   @ParameterizedTest
+  @CsvSource({"3, 30", "3, 100", "3, 3000", "5, 100", "5, 3000"})
+  void aRestoredMemberDoesNotCountOnOthersThatHaveYetToLearnOfTheirOwnForks(int size, int late) {
+    form(size, 0);
+    List<SimNode> restored = world.nodes().subList(0, size / 2 + 1);
+    List<SimNode> current = world.nodes().subList(size / 2 + 1, size);
+    List<SimNode.Directory> copies = restored.stream().map(SimNode::copyDirectory).toList();
+    faults.inUse().forEach(node -> assertThat(finalizes(node.name())).isTrue());
+    faults.inUse().forEach(SimNode::crash);
+    restored.forEach(node -> node.putBack(copies.get(restored.indexOf(node))));
+    restored.forEach(SimNode::start);
+    for (SimNode node : restored) {
+      await("writes at " + node, () -> replicas(node.name()).refusesWrites() == null);
+      write(node.name());
+    }
+    pass(1_000);
+
+    for (SimNode node : restored.subList(1, restored.size())) {
+      current.forEach(other -> world.cut(node, other));
+    }
+    current.forEach(SimNode::start);
+    await(
+        "the fork at n1",
+        () ->
+            !world.node("n1").attics().isEmpty()
+                || String.valueOf(replicas("n1").refusesWrites()).contains("older copy"));
+    pass(late);
+    world.heal();
+    pass(5_000);
+    for (SimNode node : restored) {
+      assertThat(node.attics()).as("the former journals of %s", node).isEmpty();
+      assertThat(notes(node.name())).map(ReplicasStatus::alarmOf).contains("forked-log");
+    }
+
+    current.forEach(node -> replicas(node.name()).rejoin());
+    awaitWorkingCluster();
+  }
+
+  @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void aSuspendedMemberRetiresTheRestoredOnesByForce(boolean haveRejoined) {
     restoreTwoOfThree();
