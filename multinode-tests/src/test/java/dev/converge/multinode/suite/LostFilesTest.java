@@ -111,26 +111,56 @@ class LostFilesTest extends Scenario {
 
   @Test
   void aSuspendedNodeRetiresTwoRestoredOnesByForce(@TempDir Path earlier) {
-    count(3, "restored", 1);
-    awaitFinal("restored", 1);
+    // Node 1 stops first and is suspended. In this order, no slow start causes another suspension.
+    restoreTwoNodes(earlier, "restored", () -> each(TestClusterNode::start, 3, 2, 1));
+    awaitAlarm(3, "member-suspended");
+    keepTheThirdNode("restored");
+  }
+
+  /** The restored nodes repeat a suspension, and then adopt the return that had followed it. */
+  @Test
+  void soDoesANodeThatHasALaterEpoch(@TempDir Path earlier) {
+    restoreTwoNodes(
+        earlier,
+        "ahead",
+        () -> {
+          each(TestClusterNode::start, 1, 2);
+          awaitSuspensionOfTheThirdNode();
+          cluster.node(3).start();
+        });
+    awaitAlarm(3, "forked-log");
+    keepTheThirdNode("ahead");
+  }
+
+  private void awaitSuspensionOfTheThirdNode() {
+    nodes.await(
+        "node-3 is suspended", () -> get(1, "/v1/replicas").at("/members/2/suspended").asBoolean());
+  }
+
+  private void restoreTwoNodes(Path earlier, String counter, Runnable startAfterBackup) {
+    count(3, counter, 1);
+    awaitFinal(counter, 1);
     each(TestClusterNode::terminate, all);
     each(it -> it.backUp(earlier.resolve(it.name())), 1, 2);
-    each(TestClusterNode::start, all);
+    startAfterBackup.run();
     for (int node : all) {
-      count(node, "restored", 10);
+      count(node, counter, 10);
     }
-    awaitFinal("restored", 31);
+    awaitFinal(counter, 31);
     each(TestClusterNode::kill, all);
     each(it -> it.restoreFrom(earlier.resolve(it.name())), 1, 2);
     each(TestClusterNode::start, 1, 2);
+    awaitSuspensionOfTheThirdNode();
     awaitAlarm(1, "member-suspended");
-    count(1, "restored", 100);
-    count(2, "restored", 100);
+    count(1, counter, 100);
+    count(2, counter, 100);
 
     cluster.node(3).start();
     awaitAlarm(1, "forked-log");
     awaitAlarm(2, "forked-log");
-    awaitAlarm(3, "member-suspended");
+  }
+
+  private void keepTheThirdNode(String counter) {
     JsonNode set =
         cluster
             .node(3)
@@ -145,6 +175,6 @@ class LostFilesTest extends Scenario {
       awaitAlarm(node, "foreign-peer");
       cluster.node(node).http().post("/v1/replicas/restore", Map.of()).expectSuccess();
     }
-    awaitFinal("restored", 231);
+    awaitFinal(counter, 231);
   }
 }
