@@ -114,7 +114,12 @@ class LostFilesTest extends Scenario {
     // Node 1 stops first and is suspended. In this order, no slow start causes another suspension.
     restoreTwoNodes(earlier, "restored", () -> each(TestClusterNode::start, 3, 2, 1));
     awaitAlarm(3, "member-suspended");
-    keepTheThirdNode("restored");
+    retireTheRestoredNodes();
+    for (int node : List.of(1, 2)) {
+      awaitAlarm(node, "foreign-peer");
+      cluster.node(node).http().post("/v1/replicas/restore", Map.of()).expectSuccess();
+    }
+    awaitFinal("restored", 231);
   }
 
   /** The restored nodes repeat a suspension, and then adopt the return that had followed it. */
@@ -129,7 +134,9 @@ class LostFilesTest extends Scenario {
           cluster.node(3).start();
         });
     awaitAlarm(3, "forked-log");
-    keepTheThirdNode("ahead");
+    retireTheRestoredNodes();
+    // Node 3 is active, so it keeps the replica set, and the retired nodes rejoin by themselves.
+    awaitFinal("ahead", 231);
   }
 
   private void awaitSuspensionOfTheThirdNode() {
@@ -160,7 +167,7 @@ class LostFilesTest extends Scenario {
     awaitAlarm(2, "forked-log");
   }
 
-  private void keepTheThirdNode(String counter) {
+  private void retireTheRestoredNodes() {
     JsonNode set =
         cluster
             .node(3)
@@ -171,10 +178,5 @@ class LostFilesTest extends Scenario {
             .expectSuccess()
             .body();
     assertThat(set.path("members")).hasSize(1);
-    for (int node : List.of(1, 2)) {
-      awaitAlarm(node, "foreign-peer");
-      cluster.node(node).http().post("/v1/replicas/restore", Map.of()).expectSuccess();
-    }
-    awaitFinal(counter, 231);
   }
 }
