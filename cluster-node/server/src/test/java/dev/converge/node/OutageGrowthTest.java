@@ -123,7 +123,7 @@ class OutageGrowthTest {
     cluster.stop(2);
     cluster.forgetAcknowledgements();
     await("the release")
-        .until(() -> operator.awaitAlarm(0, "member-suspended").contains("released"));
+        .until(() -> operator.awaitAlarm(0, "member-suspended").contains("compaction continues"));
     assertThat(cluster.get(0, "/v1/replicas").body().findValues("released")).hasSize(1);
 
     List<Integer> kept = new ArrayList<>();
