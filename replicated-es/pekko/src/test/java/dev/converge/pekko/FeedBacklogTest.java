@@ -142,6 +142,8 @@ class FeedBacklogTest {
       writer.close();
       Node node = cluster.start("n1", Entities.Settings.DEFAULT, type);
       cluster.settle();
+      // After a start, the conflict scan folds each entity that it had not checked.
+      eventually(() -> assertThat(node.entities.warnings()).isEmpty());
       int events = 5 * rounds;
 
       assertThat(readStates(node, events, 1)).isLessThan(7L * events);
