@@ -74,6 +74,14 @@ class NarrowLinkTest {
       return kilobits * 1_000 / 8 * SECONDS;
     }
 
+    /**
+     * Returns the bytes that the case is meant to send. A fast run can need half of them by luck,
+     * if one near node gets the distant node's values from the other.
+     */
+    long leastBaseline() {
+      return work == Work.STORE_CATCH_UP ? (long) payloadBytes() * direction.ways().size() : 0;
+    }
+
     /** On the narrowest link, the writes would be a large part of the traffic. */
     boolean hasFinalWrites() {
       return kilobits >= 512 && (work == Work.STORE || work == Work.ATTACHMENT);
@@ -129,7 +137,7 @@ class NarrowLinkTest {
     Duration limit = needed.multipliedBy(2).plus(SLACK);
     Outcome narrow = transfer(it, it.direction().ways(), limit);
 
-    double ratio = (double) narrow.total() / fast.total();
+    double ratio = (double) narrow.total() / Math.max(fast.total(), it.leastBaseline());
     String row =
         String.format(
             Locale.ROOT,
