@@ -134,7 +134,13 @@ final class Mistakes {
       copy(earlier.get(node), group.dataFolder(node));
     }
     group.start(without(spared).toArray(String[]::new));
-    awaitAlarm(without(spared).get(0), "member-suspended");
+    // A copy whose incarnation has ended since has no vote, and then nobody can be suspended.
+    group.await(
+        "the restored nodes suspend the third, or one of them has to join",
+        LIMIT,
+        () ->
+            hasAlarm(without(spared).get(0), "member-suspended")
+                || without(spared).stream().anyMatch(node -> hasAlarm(node, "joining")));
     write(without(spared));
     group.start(spared);
   }
@@ -351,10 +357,11 @@ final class Mistakes {
   }
 
   private void awaitAlarm(String node, String kind) {
-    group.await(
-        node + " has the alarm " + kind,
-        LIMIT,
-        () -> alarms(node).stream().anyMatch(it -> it.startsWith(kind)));
+    group.await(node + " has the alarm " + kind, LIMIT, () -> hasAlarm(node, kind));
+  }
+
+  private boolean hasAlarm(String node, String kind) {
+    return alarms(node).stream().anyMatch(it -> it.startsWith(kind));
   }
 
   private boolean isFinal(String node) {
