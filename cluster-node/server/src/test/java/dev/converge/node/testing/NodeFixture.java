@@ -7,7 +7,6 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.typesafe.config.ConfigUtil;
 import dev.converge.node.ConvergeNode;
 import dev.converge.node.ListPages;
 import dev.converge.node.NodeBuilder;
@@ -74,17 +73,7 @@ public final class NodeFixture implements AfterAllCallback {
 
   /** Writes the configuration file next to a data directory, and loads it as the server does. */
   public LoadedConfig config(Path data) throws Exception {
-    String own =
-        """
-        converge {
-          node { name = node-1, data-dir = %s }
-          http.port = %s
-          remote.port = %s
-          entities.ask-timeout = 60s
-        }
-        """
-            .formatted(
-                ConfigUtil.quoteString(data.toString()), self.http().port(), self.remote().port());
+    String own = Loopback.settings(self, data) + "converge.entities.ask-timeout = 60s\n";
     return ConfigLoader.load(Files.writeString(Path.of(data + ".conf"), own + settings));
   }
 

@@ -21,6 +21,16 @@ class ConnectionTest {
     assertThat(called.received(ByteBuffer.wrap(frame.bytes()), now)).isEmpty();
   }
 
+  private Connection connect() {
+    Connection caller =
+        Connection.caller(Handshake.caller("a", "here:1", "b", Secret.NONE, new byte[32]), 0);
+    for (int i = 0; i < 2; i++) {
+      called.received(ByteBuffer.wrap(Objects.requireNonNull(caller.next(0))), 0);
+      caller.received(ByteBuffer.wrap(Objects.requireNonNull(called.next(0))), 0);
+    }
+    return caller;
+  }
+
   @Test
   void whoNeverProvesAnythingIsClosedHoweverMuchItSays() {
     for (long now = 100; now < Connection.SILENCE; now += 100) {
@@ -35,12 +45,7 @@ class ConnectionTest {
    */
   @Test
   void timeInWhichNobodyLookedIsNoSilence() {
-    Connection caller =
-        Connection.caller(Handshake.caller("a", "here:1", "b", Secret.NONE, new byte[32]), 0);
-    for (int i = 0; i < 2; i++) {
-      called.received(ByteBuffer.wrap(Objects.requireNonNull(caller.next(0))), 0);
-      caller.received(ByteBuffer.wrap(Objects.requireNonNull(called.next(0))), 0);
-    }
+    Connection caller = connect();
     assertThat(caller.isUp()).isTrue();
     long now = 10 * Connection.SILENCE;
     assertThat(caller.end(now)).as("it was late itself").isNull();
@@ -56,12 +61,7 @@ class ConnectionTest {
   @ParameterizedTest
   @EnumSource(names = {"ROWS", "BULK"})
   void aMessageThatHasPartlyArrivedCountsAsLoad(Traffic traffic) {
-    Connection caller =
-        Connection.caller(Handshake.caller("a", "here:1", "b", Secret.NONE, new byte[32]), 0);
-    for (int i = 0; i < 2; i++) {
-      called.received(ByteBuffer.wrap(Objects.requireNonNull(caller.next(0))), 0);
-      caller.received(ByteBuffer.wrap(Objects.requireNonNull(called.next(0))), 0);
-    }
+    connect();
     boolean isBulk = traffic == Traffic.BULK;
     says(new Frame(isBulk ? Kind.PART : Kind.ROWS_PART, 0, new byte[100]), 0);
 

@@ -192,14 +192,19 @@ class MistakeScenariosTest extends SimScript {
   }
 
   /** Leaves two members on older copies with new writes, and the suspended third with the rest. */
-  private void restoreTwoOfThree() {
-    form(3, 1);
-    List<SimNode> restored = List.of(world.node("n1"), world.node("n2"));
+  /** Starts some nodes on copies that lack final writes, and leaves the others down. */
+  private void startFromCopies(List<SimNode> restored) {
     List<SimNode.Directory> copies = restored.stream().map(SimNode::copyDirectory).toList();
     faults.inUse().forEach(node -> assertThat(finalizes(node.name())).isTrue());
     faults.inUse().forEach(SimNode::crash);
     restored.forEach(node -> node.putBack(copies.get(restored.indexOf(node))));
     restored.forEach(SimNode::start);
+  }
+
+  private void restoreTwoOfThree() {
+    form(3, 1);
+    List<SimNode> restored = List.of(world.node("n1"), world.node("n2"));
+    startFromCopies(restored);
     await("the suspension", () -> replicas("n1").suspended().size() == 1 && isBack("n2"));
     restored.forEach(node -> assertThat(finalizes(node.name())).isTrue());
     world.node("n3").start();
@@ -234,11 +239,7 @@ class MistakeScenariosTest extends SimScript {
     form(size, 0);
     List<SimNode> restored = world.nodes().subList(0, size / 2 + 1);
     List<SimNode> current = world.nodes().subList(size / 2 + 1, size);
-    List<SimNode.Directory> copies = restored.stream().map(SimNode::copyDirectory).toList();
-    faults.inUse().forEach(node -> assertThat(finalizes(node.name())).isTrue());
-    faults.inUse().forEach(SimNode::crash);
-    restored.forEach(node -> node.putBack(copies.get(restored.indexOf(node))));
-    restored.forEach(SimNode::start);
+    startFromCopies(restored);
     for (SimNode node : restored) {
       await("writes at " + node, () -> replicas(node.name()).refusesWrites() == null);
       write(node.name());
