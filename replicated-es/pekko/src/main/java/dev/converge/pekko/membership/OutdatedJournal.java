@@ -18,8 +18,8 @@ import org.slf4j.LoggerFactory;
  * A member of whose log a peer has another version. It stops writing, voting and exchanging rows,
  * but ends its incarnation only once a quorum of the other members could admit the next one.
  * Otherwise several members with older copies would all give up their votes. A member in this state
- * does not respond, and one that is about to enter it is not asked, so two of them do not count on
- * each other. Runs on the loop.
+ * does not respond. One that is about to enter it is not asked, if this member has a row of its
+ * fork; without such a row, it still counts until it has met the peer itself. Runs on the loop.
  */
 final class OutdatedJournal {
   private static final Logger LOG = LoggerFactory.getLogger(OutdatedJournal.class);
