@@ -270,7 +270,8 @@ class ParentsOnEveryRouteTest {
         IntStream.range(0, count)
             .mapToObj("{'id':'l/%s','body':{'command':'patch','fields':{'job':'l/j'}}}"::formatted)
             .collect(Collectors.joining(","));
-    node.post(OPERATOR, ENTITIES + "task", "{'commands':[" + commands + "]}");
+    JsonNode results = node.post(OPERATOR, ENTITIES + "task", "{'commands':[" + commands + "]}");
+    assertThat(results.findValuesAsText("detail")).as("failed commands").isEmpty();
     assertThat(device.sync()).isEmpty();
 
     node.put(dan, "job/l%2Fj", "'team':'many'");

@@ -87,6 +87,7 @@ final class RuledNode implements AutoCloseable {
             + """
               converge {
                 files.enabled = on
+                entities.ask-timeout = 60s
                 security { tokens-file = %s, jwt { issuer = "%s", audience = converge } }
               }
               """
