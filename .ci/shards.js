@@ -79,6 +79,8 @@ export const SOAKS = {
   kills: { tests: 'suite/Kill*', pieces: 4, options: `${RANDOM} -Dconverge.kills=25` },
   bank: { tests: 'BankTest ClientUnderFaultsTest', options: RANDOM },
   harness: { tests: 'multinode/harness/* multinode/planted/*' },
+  linearizable: { tests: 'LinearizableNemesisTest', options: RANDOM },
+  projections: { tests: 'suite/ProjectionTest', options: RANDOM },
   processes: { tests: 'multinode-tests/*', options: RANDOM },
   lifecycle: { tests: 'LifecycleTest', method: 'everyNode*', pieces: 4, options: `${RANDOM} -Dconverge.seeds=5` },
   'lifecycle-postgres': { tests: 'LifecycleTest', method: 'theSameHolds*', options: RANDOM },
@@ -93,6 +95,7 @@ export const SOAKS = {
   'device-writes': { tests: 'DeviceWritesTest', pieces: 2, options: `${RANDOM} -Dconverge.seeds=100` },
   devices: { tests: '*Device* Sync*', options: RANDOM },
   telemetry: { tests: 'TelemetryOverHttpTest' },
+  kafka: { tests: 'cluster-node/kafka/*', options: RANDOM },
   services: { tests: 'cluster-node/*', options: RANDOM },
   // Some races show only when threads are descheduled at arbitrary points.
   overload: { tests: 'node/device/* Sync* edge/client/* OrderNumbersTest', repeats: true, options: '-Dtests.forks=6' },
