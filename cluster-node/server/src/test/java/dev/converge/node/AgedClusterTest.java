@@ -53,6 +53,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("integration")
 class AgedClusterTest {
   @TempDir Path folder;
+  private final TestClock clock = TestClock.inThePast();
   private ClockedCluster cluster;
   private Deployment deployment;
 
@@ -67,7 +68,7 @@ class AgedClusterTest {
   private String history = "";
 
   private void start(int partitions, Supplier<DatabaseConfig> databases, boolean hasRegions) {
-    cluster = new ClockedCluster(folder, 3, TestClock.inThePast(), databases);
+    cluster = new ClockedCluster(folder, 3, clock, databases);
     cluster.restartEndedNodes();
     if (hasRegions) {
       cluster.useRegions();
@@ -165,6 +166,8 @@ class AgedClusterTest {
       int node = round % 3;
       addTea(node);
       cluster.replicate();
+      // Otherwise the nodes count as flapping, and a suspended one delays its return by minutes.
+      clock.advance(Duration.ofMinutes(1));
       renew(node, round < returns);
       use();
     }
