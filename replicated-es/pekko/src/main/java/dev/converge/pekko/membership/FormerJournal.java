@@ -28,6 +28,9 @@ import org.jspecify.annotations.Nullable;
  * @param doubts descriptions of the events that are neither recovered nor known to be present
  */
 record FormerJournal(long after, long givenUpUntilMillis, List<String> doubts) {
+  /** Ends the comparison of another node's log, of which nearly all may be compacted. */
+  private static final int MAX_UNDECIDED = 1_000;
+
   /**
    * Compares the journals, from the end of the former log back to the last equal event. Blocks.
    *
@@ -60,15 +63,22 @@ record FormerJournal(long after, long givenUpUntilMillis, List<String> doubts) {
         .held()
         .forEach(
             (origin, end) -> {
-              // Within a set, the tails of other nodes return with those nodes.
+              if (origin.equals(former.self()) || others.contains(origin)) {
+                return; // it is recovered
+              }
+              long held = cutOffs.getOrDefault(origin, present.held().get(origin));
+              long common = Math.min(end, held);
+              long same = sameUpTo(former, present, origin, common);
+              // Within a set, the tails of other nodes return with those nodes. That does not hold
+              // for a branch or an incarnation that the members lost when they were restored.
               boolean isOrphan =
                   hasMoved
-                      || (origin.name().equals(former.self().name())
-                          && cutOffs.containsKey(origin));
-              long held = cutOffs.getOrDefault(origin, present.held().get(origin));
-              boolean isRecovered = origin.equals(former.self()) || others.contains(origin);
-              if (isOrphan && !isRecovered && mayHaveEvent(former, origin, held)) {
-                doubts.add("rows %s to %s of %s".formatted(held + 1, end, origin));
+                      || same < common
+                      || (cutOffs.containsKey(origin)
+                          ? origin.name().equals(former.self().name())
+                          : !set.set().contains(origin));
+              if (isOrphan && mayHaveEvent(former, origin, same)) {
+                doubts.add("rows %s to %s of %s".formatted(same + 1, end, origin));
               }
             });
     return new FormerJournal(after, -1, doubts);
@@ -123,6 +133,23 @@ record FormerJournal(long after, long givenUpUntilMillis, List<String> doubts) {
               .formatted(undecided, origin, after));
     }
     return after;
+  }
+
+  /** Returns the position before the first row that differs among the last ones up to an end. */
+  private static long sameUpTo(ReplicaLog former, ReplicaLog present, ReplicaId origin, long end) {
+    long same = end;
+    for (long lsn = end; lsn > 0 && same - lsn < MAX_UNDECIDED; lsn--) {
+      LogRow own = readable(former, origin, lsn);
+      LogRow theirs = own == null ? null : readable(present, origin, lsn);
+      if (own != null && theirs != null) {
+        if (!isSame(own, theirs)) {
+          same = lsn - 1;
+        } else if (own.entry() instanceof LogEntry.Event) {
+          break;
+        }
+      }
+    }
+    return same;
   }
 
   /** Returns null for a row that is compacted or damaged. */

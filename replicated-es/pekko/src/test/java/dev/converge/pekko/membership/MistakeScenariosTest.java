@@ -191,7 +191,6 @@ class MistakeScenariosTest extends SimScript {
     assertThat(alarms).contains("unrecovered").doesNotContain("forked-log");
   }
 
-  /** Leaves two members on older copies with new writes, and the suspended third with the rest. */
   /** Starts some nodes on copies that lack final writes, and leaves the others down. */
   private void startFromCopies(List<SimNode> restored) {
     List<SimNode.Directory> copies = restored.stream().map(SimNode::copyDirectory).toList();
@@ -201,6 +200,7 @@ class MistakeScenariosTest extends SimScript {
     restored.forEach(SimNode::start);
   }
 
+  /** Leaves two members on older copies with new writes, and the suspended third with the rest. */
   private void restoreTwoOfThree() {
     form(3, 1);
     List<SimNode> restored = List.of(world.node("n1"), world.node("n2"));
@@ -231,6 +231,40 @@ class MistakeScenariosTest extends SimScript {
     replicas("n3").rejoin();
     awaitWorkingCluster();
     assertThat(notes("n3")).map(ReplicasStatus::alarmOf).contains("unrecovered");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, 1", "false, 8", "true, 1", "true, 8"})
+  void aRejoinKeepsTheLastCopyOfAnotherNodesWrites(boolean areOfLaterIncarnation, int newWrites) {
+    form(3, 1);
+    List<SimNode> restored = List.of(world.node("n1"), world.node("n2"));
+    List<SimNode.Directory> copies = restored.stream().map(SimNode::copyDirectory).toList();
+    if (areOfLaterIncarnation) {
+      replicas("n2").rejoin();
+      pass(5_000);
+    }
+    for (int i = 0; i < 3; i++) {
+      assertThat(finalizes("n2")).isTrue();
+    }
+    faults.inUse().forEach(SimNode::crash);
+    restored.forEach(node -> node.putBack(copies.get(restored.indexOf(node))));
+    restored.forEach(SimNode::start);
+    pass(5_000);
+    for (int i = 0; i < newWrites; i++) {
+      assertThat(finalizes("n2")).isTrue();
+    }
+
+    // It rejoins before it has recorded the fork.
+    cutOff("n3");
+    world.node("n3").start();
+    pass(500);
+    replicas("n3").restored();
+    pass(500);
+    world.heal();
+    awaitWorkingCluster();
+
+    assertThat(world.node("n3").attics()).hasSize(1);
+    assertThat(notes("n3").toString()).containsPattern("may lack rows \\d+ to \\d+ of n2");
   }
 
   @ParameterizedTest
