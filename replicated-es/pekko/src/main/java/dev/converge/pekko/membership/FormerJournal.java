@@ -16,6 +16,7 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -78,10 +79,40 @@ record FormerJournal(long after, long givenUpUntilMillis, List<String> doubts) {
                           ? origin.name().equals(former.self().name())
                           : !set.set().contains(origin));
               if (isOrphan && mayHaveEvent(former, origin, same)) {
-                doubts.add("rows %s to %s of %s".formatted(same + 1, end, origin));
+                doubts.add(rowsAfter(former, origin, same));
               }
             });
     return new FormerJournal(after, -1, doubts);
+  }
+
+  /**
+   * Compares the logs of the other members, before the former journal is released. Events that only
+   * it has are usually on their way, unless their node was restored and writes others in their
+   * place. Blocks.
+   *
+   * @return the doubts; empty while there are none, but some events cannot be compared yet
+   */
+  static Optional<List<String>> compareMembers(
+      ReplicaLog former, ReplicaLog present, Membership set) {
+    List<String> doubts = new ArrayList<>();
+    boolean isAhead = false;
+    for (ReplicaId member : set.set().members()) {
+      if (!member.name().equals(former.self().name())) {
+        Long cutOff = set.roster().cutOffs().get(member);
+        long held = cutOff == null ? present.held().get(member) : cutOff;
+        long common = Math.min(former.held().get(member), held);
+        long same = sameUpTo(former, present, member, common);
+        if (same < common && mayHaveEvent(former, member, same)) {
+          doubts.add(rowsAfter(former, member, same));
+        }
+        isAhead |= cutOff == null && mayHaveEvent(former, member, common);
+      }
+    }
+    return isAhead && doubts.isEmpty() ? Optional.empty() : Optional.of(doubts);
+  }
+
+  private static String rowsAfter(ReplicaLog former, ReplicaId origin, long after) {
+    return "rows %s to %s of %s".formatted(after + 1, former.held().get(origin), origin);
   }
 
   /** Returns whether a write of the former log is to be recovered. */

@@ -43,12 +43,13 @@ final class LostEventRecovery {
   private static final int FORMAT_VERSION = 1;
   private static final int MAX_ALARMS = 10;
   private static final Duration WHILE_BLOCKED = Duration.ofMinutes(1);
+  private static final Duration WHILE_AHEAD = Duration.ofSeconds(1);
   private static final Duration AFTER_ERROR = Duration.ofSeconds(1);
   private static final Logger LOG = LoggerFactory.getLogger(LostEventRecovery.class);
 
   private final MembershipContext context;
   private final Supplier<Membership> membership;
-  private final List<ReplicaId> recovered = new ArrayList<>();
+  private final List<ReplicaLog> recovered = new ArrayList<>();
 
   /** The former logs that this incarnation has not been through yet, in the order of recovery. */
   private final List<ReplicaLog> pending = new ArrayList<>();
@@ -81,7 +82,7 @@ final class LostEventRecovery {
             .toList();
     for (ReplicaLog former : formerLogs) {
       if (loadDoubt(former, formerLogs) || context.log.state(doneState(former)).isPresent()) {
-        recovered.add(former.self());
+        recovered.add(former);
         continue;
       }
       // The last incarnation that has made an attempt knows what is left.
@@ -265,15 +266,19 @@ final class LostEventRecovery {
       store(former, pass.writer.blocked());
       return;
     }
+    storeDoubt(former, found, () -> store(former, pass.writer.blocked()));
+  }
+
+  private void storeDoubt(ReplicaLog former, List<String> found, Runnable next) {
     String doubt = String.join(", and ", found);
     context.then(
         context.log.putState(doubtState(former), encodeDoubt(doubt)),
         stored -> {
           doubts.put(former.self(), doubt);
           LOG.error(describe(former.self(), doubt));
-          store(former, pass.writer.blocked());
+          next.run();
         },
-        error -> again(error, () -> storeDoubts(pass)));
+        error -> again(error, () -> storeDoubt(former, found, next)));
   }
 
   private void store(ReplicaLog former, List<BlockedEntity> left) {
@@ -295,7 +300,7 @@ final class LostEventRecovery {
         LOG.info("all writes that only {} had acknowledged are recovered", former.self());
       }
       blocked.remove(former);
-      recovered.add(former.self());
+      recovered.add(former);
     } else {
       List<BlockedEntity> before = blocked.put(former, left);
       if (before == null || !positions(before).equals(positions(left))) {
@@ -320,13 +325,29 @@ final class LostEventRecovery {
   void settle(VersionVector everybodyHas) {
     recovered.removeIf(
         former -> {
-          EpochChange end = membership.get().retirementOf(former);
+          EpochChange end = membership.get().retirementOf(former.self());
           boolean isDone =
-              !doubts.containsKey(former) && (end == null || everybodyHas.covers(end.base()));
+              !doubts.containsKey(former.self())
+                  && (end == null || everybodyHas.covers(end.base()));
           if (isDone) {
-            context.host.formerRecovered(former);
+            release(former);
           }
           return isDone;
+        });
+  }
+
+  private void release(ReplicaLog former) {
+    Membership set = membership.get();
+    read(
+        () -> FormerJournal.compareMembers(former, context.log, set),
+        found -> {
+          if (found.isEmpty()) {
+            context.later(WHILE_AHEAD, () -> release(former));
+          } else if (found.get().isEmpty()) {
+            context.host.formerRecovered(former.self());
+          } else {
+            storeDoubt(former, found.get(), () -> {});
+          }
         });
   }
 }

@@ -1,5 +1,6 @@
 package dev.converge.pekko.membership;
 
+import static dev.converge.pekko.TestCluster.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.crdt.clock.CausalContext;
@@ -164,7 +165,7 @@ class LostEventRecoveryTest {
     assertThat(runUntil(LostEventRecovery::isDone).progress()).isEqualTo("300 of 300 rows");
     assertThat(written.get("t|b"))
         .isEqualTo(IntStream.range(0, 200).mapToObj(n -> upTo(present, n)).toList());
-    assertThat(released).containsExactly(former.self());
+    eventually(() -> assertThat(released).containsExactly(former.self()));
     assertThat(restart().isDone()).isTrue();
   }
 
@@ -189,7 +190,7 @@ class LostEventRecoveryTest {
         .containsExactly(upTo(present, 0), upTo(present, 1), upTo(present, 2));
     assertThat(written.get("t|b")).hasSize(1);
     assertThat(written.get("t|c")).hasSize(1);
-    assertThat(released).containsExactly(former.self());
+    eventually(() -> assertThat(released).containsExactly(former.self()));
   }
 
   @Test
@@ -238,7 +239,7 @@ class LostEventRecoveryTest {
     LostEventRecovery recovery = runUntil(LostEventRecovery::isDone);
     recovery.settle(present.held());
     assertThat(recovery.alarms()).isEmpty();
-    assertThat(released).containsExactly(former.self());
+    eventually(() -> assertThat(released).containsExactly(former.self()));
   }
 
   private void assertKeptFor(String doubt) {

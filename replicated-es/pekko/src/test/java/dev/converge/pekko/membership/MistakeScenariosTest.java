@@ -234,7 +234,7 @@ class MistakeScenariosTest extends SimScript {
   }
 
   @ParameterizedTest
-  @CsvSource({"false, 1", "false, 8", "true, 1", "true, 8"})
+  @CsvSource({"false, 0", "false, 1", "false, 8", "true, 0", "true, 1", "true, 8"})
   void aRejoinKeepsTheLastCopyOfAnotherNodesWrites(boolean areOfLaterIncarnation, int newWrites) {
     form(3, 1);
     List<SimNode> restored = List.of(world.node("n1"), world.node("n2"));
@@ -254,7 +254,7 @@ class MistakeScenariosTest extends SimScript {
       assertThat(finalizes("n2")).isTrue();
     }
 
-    // It rejoins before it has recorded the fork.
+    // Its incarnation ends before it has seen the fork.
     cutOff("n3");
     world.node("n3").start();
     pass(500);
