@@ -7,9 +7,11 @@ import dev.converge.engine.membership.Membership;
 import dev.converge.pekko.journal.ReplicaLog;
 import dev.converge.pekko.membership.codec.VersionedReader;
 import dev.converge.pekko.membership.codec.VersionedWriter;
+import dev.converge.pekko.membership.frontier.PendingTails;
 import dev.converge.pekko.wire.Keys;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -43,12 +45,14 @@ final class LostEventRecovery {
   private static final int FORMAT_VERSION = 1;
   private static final int MAX_ALARMS = 10;
   private static final Duration WHILE_BLOCKED = Duration.ofMinutes(1);
-  private static final Duration WHILE_AHEAD = Duration.ofSeconds(1);
+  private static final Duration FIRST_WAIT = Duration.ofSeconds(1);
+  private static final Duration LONGEST_WAIT = Duration.ofHours(1);
   private static final Duration AFTER_ERROR = Duration.ofSeconds(1);
   private static final Logger LOG = LoggerFactory.getLogger(LostEventRecovery.class);
 
   private final MembershipContext context;
   private final Supplier<Membership> membership;
+  private final Supplier<PendingTails> tails;
   private final List<ReplicaLog> recovered = new ArrayList<>();
 
   /** The former logs that this incarnation has not been through yet, in the order of recovery. */
@@ -62,6 +66,9 @@ final class LostEventRecovery {
   /** What each former database may have that is neither recovered nor known to be present. */
   private final Map<ReplicaId, String> doubts = new LinkedHashMap<>();
 
+  /** The other nodes' writes that each former database has, and that have not come back yet. */
+  private final Map<ReplicaId, String> missing = new LinkedHashMap<>();
+
   /** The former incarnations whose whole logs are in the attic. */
   private final List<ReplicaId> formerIds;
 
@@ -72,8 +79,12 @@ final class LostEventRecovery {
 
   /** Blocks shortly on the databases. */
   LostEventRecovery(
-      MembershipContext context, List<ReplicaLog> formerLogs, Supplier<Membership> membership) {
+      MembershipContext context,
+      List<ReplicaLog> formerLogs,
+      Supplier<Membership> membership,
+      Supplier<PendingTails> tails) {
     this.context = context;
+    this.tails = tails;
     this.membership = membership;
     this.formerIds =
         formerLogs.stream()
@@ -180,6 +191,7 @@ final class LostEventRecovery {
           }
         });
     doubts.forEach((former, doubt) -> alarms.add(describe(former, doubt)));
+    missing.forEach((former, rows) -> alarms.add(describe(former, rows)));
     return alarms;
   }
 
@@ -330,24 +342,46 @@ final class LostEventRecovery {
               !doubts.containsKey(former.self())
                   && (end == null || everybodyHas.covers(end.base()));
           if (isDone) {
-            release(former);
+            release(former, FIRST_WAIT);
           }
           return isDone;
         });
   }
 
-  private void release(ReplicaLog former) {
+  /** Waits until the members have the other nodes' events too, with fewer and fewer checks. */
+  private void release(ReplicaLog former, Duration wait) {
     Membership set = membership.get();
+    PendingTails owed = tails.get();
     read(
-        () -> FormerJournal.compareMembers(former, context.log, set),
+        () -> OtherLogs.compare(former, context.log, set, owed),
         found -> {
-          if (found.isEmpty()) {
-            context.later(WHILE_AHEAD, () -> release(former));
-          } else if (found.get().isEmpty()) {
+          setMissing(former.self(), found.replaced().isEmpty() ? found.missing() : List.of());
+          if (!found.replaced().isEmpty()) {
+            List<String> rows = new ArrayList<>(found.replaced());
+            rows.addAll(found.missing());
+            storeDoubt(former, rows, () -> {});
+          } else if (found.missing().isEmpty() && found.awaited().isEmpty()) {
             context.host.formerRecovered(former.self());
           } else {
-            storeDoubt(former, found.get(), () -> {});
+            if (wait.equals(FIRST_WAIT) && !found.awaited().isEmpty()) {
+              LOG.info(
+                  "the journal of {} stays in the attic until the members have {}",
+                  former.self(),
+                  String.join(", and ", found.awaited()));
+            }
+            Duration next = Collections.min(List.of(wait.multipliedBy(2), LONGEST_WAIT));
+            context.later(wait, () -> release(former, next));
           }
         });
+  }
+
+  /** Not stored as a doubt, because a node that was not suspended may still be recovering them. */
+  private void setMissing(ReplicaId former, List<String> found) {
+    String rows = String.join(", and ", found);
+    if (found.isEmpty()) {
+      missing.remove(former);
+    } else if (!rows.equals(missing.put(former, rows))) {
+      LOG.error(describe(former, rows));
+    }
   }
 }

@@ -184,7 +184,7 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener {
     this.lossCheck = new LossCheck(context, this, peers, succession, disk, isResuming, listener);
     this.absence = new Absence(context, this, peers, summary, consent, isResuming, listener);
     this.reopening = absence.reopening();
-    this.recovery = new LostEventRecovery(context, formerLogs, epochs::membership);
+    this.recovery = new LostEventRecovery(context, formerLogs, epochs::membership, this::tails);
     this.base = new BaseFetch(context, epochs);
   }
 

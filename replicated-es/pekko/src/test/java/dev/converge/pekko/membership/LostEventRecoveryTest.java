@@ -11,6 +11,9 @@ import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.event.EventFields;
 import dev.converge.engine.event.OriginId;
 import dev.converge.engine.event.ReplicatedEvent;
+import dev.converge.engine.membership.Admission;
+import dev.converge.engine.membership.EpochChange;
+import dev.converge.engine.membership.EpochHistory;
 import dev.converge.engine.membership.Membership;
 import dev.converge.engine.membership.ReplicaSet;
 import dev.converge.pekko.journal.JournalDatabase;
@@ -18,6 +21,7 @@ import dev.converge.pekko.journal.ReplicaLog;
 import dev.converge.pekko.journal.Samples;
 import dev.converge.pekko.journal.TestDatabase;
 import dev.converge.pekko.membership.codec.MembershipCodec;
+import dev.converge.pekko.membership.frontier.PendingTails;
 import dev.converge.pekko.replication.LostWrite;
 import dev.converge.pekko.threads.Scheduler;
 import dev.converge.pekko.threads.ThreadScheduler;
@@ -39,6 +43,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -137,7 +142,8 @@ class LostEventRecoveryTest {
         new MembershipContext(
             loop, thread, present, null, null, new Host(), ReplicasSettings.DEFAULT, new Random(1)),
         List.of(former),
-        () -> set);
+        () -> set,
+        () -> PendingTails.NONE);
   }
 
   private LostEventRecovery runUntil(Predicate<LostEventRecovery> condition) {
@@ -290,10 +296,8 @@ class LostEventRecoveryTest {
     assertThat(written).containsOnlyKeys("t|b");
   }
 
-  @Test
-  void theRowsOfOtherMembersOfAFormerSetKeepTheAttic() {
-    write("a");
-    ReplicaId other = new ReplicaId("node-2", 5);
+  /** Makes the former journal that of a set of two, with one event of the other member. */
+  private void storeEventOf(ReplicaId other) {
     byte[] payload = {1};
     ReplicatedEvent<byte[]> foreign =
         ReplicatedEvent.of(
@@ -311,9 +315,43 @@ class LostEventRecoveryTest {
     Membership left =
         Membership.first(former.self(), ReplicaSet.first(List.of(former.self(), other)));
     Samples.await(former.putState(Epochs.STATE, MembershipCodec.durable(left.durable())));
+  }
+
+  @Test
+  void theRowsOfOtherMembersOfAFormerSetKeepTheAttic() {
+    write("a");
+    ReplicaId other = new ReplicaId("node-2", 5);
+    storeEventOf(other);
 
     assertKeptFor("rows 1 to 1 of " + other);
     assertThat(written).containsOnlyKeys("t|a");
+  }
+
+  @Test
+  void theRowsThatARestoreLeftOutOnPurposeDoNotKeepTheAttic() {
+    ReplicaId other = new ReplicaId("node-2", 5);
+    storeEventOf(other);
+    VersionVector none = VersionVector.empty();
+    List<ReplicaId> retired = List.of(former.self(), other, Membership.ROLLED_BACK);
+    Admission successor = new Admission(new ReplicaId("node-2", 6), present.self());
+    Membership.Durable first = Membership.restored(present.self(), retired, none).durable();
+    EpochHistory history =
+        EpochHistory.of(
+            List.of(
+                new EpochChange(1, null, new TreeSet<>(retired), none),
+                new EpochChange(2, successor, new TreeSet<>(), none)));
+    set =
+        Membership.of(
+            new Membership.Durable(
+                first.self(),
+                first.first(),
+                history,
+                none,
+                first.promised(),
+                null,
+                first.fenced()));
+
+    assertReleased();
   }
 
   /** Does not deduplicate, as if the request ids had expired. */

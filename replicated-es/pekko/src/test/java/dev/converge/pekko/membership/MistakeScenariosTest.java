@@ -191,10 +191,15 @@ class MistakeScenariosTest extends SimScript {
     assertThat(alarms).contains("unrecovered").doesNotContain("forked-log");
   }
 
-  /** Starts some nodes on copies that lack final writes, and leaves the others down. */
   private void startFromCopies(List<SimNode> restored) {
+    startFromCopies(
+        restored, () -> faults.inUse().forEach(it -> assertThat(finalizes(it.name())).isTrue()));
+  }
+
+  /** Starts some nodes on copies that lack final writes, and leaves the others down. */
+  private void startFromCopies(List<SimNode> restored, Runnable writes) {
     List<SimNode.Directory> copies = restored.stream().map(SimNode::copyDirectory).toList();
-    faults.inUse().forEach(node -> assertThat(finalizes(node.name())).isTrue());
+    writes.run();
     faults.inUse().forEach(SimNode::crash);
     restored.forEach(node -> node.putBack(copies.get(restored.indexOf(node))));
     restored.forEach(SimNode::start);
@@ -233,38 +238,105 @@ class MistakeScenariosTest extends SimScript {
     assertThat(notes("n3")).map(ReplicasStatus::alarmOf).contains("unrecovered");
   }
 
-  @ParameterizedTest
-  @CsvSource({"false, 0", "false, 1", "false, 8", "true, 0", "true, 1", "true, 8"})
-  void aRejoinKeepsTheLastCopyOfAnotherNodesWrites(boolean areOfLaterIncarnation, int newWrites) {
-    form(3, 1);
-    List<SimNode> restored = List.of(world.node("n1"), world.node("n2"));
-    List<SimNode.Directory> copies = restored.stream().map(SimNode::copyDirectory).toList();
-    if (areOfLaterIncarnation) {
-      replicas("n2").rejoin();
-      pass(5_000);
-    }
-    for (int i = 0; i < 3; i++) {
-      assertThat(finalizes("n2")).isTrue();
-    }
-    faults.inUse().forEach(SimNode::crash);
-    restored.forEach(node -> node.putBack(copies.get(restored.indexOf(node))));
-    restored.forEach(SimNode::start);
+  /** Restores the others to before some final writes of n2, which then only n3 has. */
+  private void loseWritesOfN2(int size, Runnable beforeWrites) {
+    form(size, 1);
+    startFromCopies(
+        faults.inUse().stream().filter(node -> !node.name().equals("n3")).toList(),
+        () -> {
+          beforeWrites.run();
+          for (int i = 0; i < 3; i++) {
+            assertThat(finalizes("n2")).isTrue();
+          }
+        });
     pass(5_000);
-    for (int i = 0; i < newWrites; i++) {
-      assertThat(finalizes("n2")).isTrue();
-    }
+  }
 
-    // Its incarnation ends before it has seen the fork.
+  /** Ends the incarnation of n3 before it has seen a fork. */
+  private void rejoinN3Unaware() {
     cutOff("n3");
     world.node("n3").start();
     pass(500);
     replicas("n3").restored();
     pass(500);
     world.heal();
-    awaitWorkingCluster();
+  }
 
+  private void awaitAlarmAboutN2() {
+    awaitWorkingCluster();
+    pass(60_000);
     assertThat(world.node("n3").attics()).hasSize(1);
     assertThat(notes("n3").toString()).containsPattern("may lack rows \\d+ to \\d+ of n2");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, 0", "false, 1", "false, 8", "true, 0", "true, 1", "true, 8"})
+  void aRejoinKeepsTheLastCopyOfAnotherNodesWrites(boolean areOfLaterIncarnation, int newWrites) {
+    loseWritesOfN2(
+        3,
+        () -> {
+          if (areOfLaterIncarnation) {
+            replicas("n2").rejoin();
+            pass(5_000);
+          }
+        });
+    for (int i = 0; i < newWrites; i++) {
+      assertThat(finalizes("n2")).isTrue();
+    }
+    rejoinN3Unaware();
+    awaitAlarmAboutN2();
+  }
+
+  @Test
+  void aRejoinKeepsTheLastCopyOfTheWritesOfAnIncarnationThatEndedWithoutThem() {
+    loseWritesOfN2(5, () -> {});
+    replicas("n2").rejoin();
+    pass(5_000);
+    rejoinN3Unaware();
+    awaitAlarmAboutN2();
+  }
+
+  @Test
+  void aRejoinKeepsTheLastCopyOfTheWritesOfANodeThatIsThenSuspended() {
+    loseWritesOfN2(3, () -> {});
+    rejoinN3Unaware();
+    await("the return of n3", () -> isBack("n3"));
+    isolate("n2");
+    pass(10_000);
+    assertThat(world.node("n3").attics()).hasSize(1);
+    assertThat(notes("n3")).map(ReplicasStatus::alarmOf).doesNotContain("unrecovered");
+
+    world.heal();
+    await("the return of n2", () -> isBack("n2"));
+    awaitAlarmAboutN2();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aCopyOfAnotherNodesTailIsKeptUntilThatNodeHasRecoveredIt(boolean losesDisk) {
+    form(5, 1);
+    isolate("n2", "n3");
+    VersionVector tail = write("n2");
+    await("the write at n3", () -> world.node("n3").disk().held.covers(tail));
+    world.node("n2").crash();
+    world.heal();
+    await("the return of n3", () -> isBack("n3"));
+    pass(10_000);
+    assertThat(world.node("n3").attics()).hasSize(1);
+    assertThat(notes("n3")).map(ReplicasStatus::alarmOf).doesNotContain("unrecovered");
+
+    if (losesDisk) {
+      world.node("n2").loseDisk();
+    }
+    world.node("n2").start();
+    await("the return of n2", () -> isBack("n2"));
+    if (losesDisk) {
+      awaitAlarmAboutN2();
+    } else {
+      pass(60_000);
+      assertThat(world.node("n3").attics()).isEmpty();
+      assertThat(notes("n3")).map(ReplicasStatus::alarmOf).doesNotContain("unrecovered");
+    }
   }
 
   @ParameterizedTest

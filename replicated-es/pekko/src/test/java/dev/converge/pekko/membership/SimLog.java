@@ -271,7 +271,11 @@ final class SimLog implements ReplicaLog {
 
   @Override
   public List<LogRow> entityRows(String key, long afterPosition, int maxRows) {
-    throw new UnsupportedOperationException();
+    return disk.arrivals.stream()
+        .filter(row -> row.position() > afterPosition)
+        .filter(row -> row.entry() instanceof LogEntry.Event event && event.key().equals(key))
+        .limit(Math.min(maxRows, 7))
+        .toList();
   }
 
   @Override
