@@ -11,6 +11,8 @@ import dev.converge.node.config.DatabaseConfig;
 import dev.converge.node.lifecycle.ClockedCluster.Deployment;
 import dev.converge.node.region.TestPostgres;
 import dev.converge.pekko.membership.Handover;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +20,7 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -112,6 +115,8 @@ class ReturnInPlaceTest {
                   cluster.get(4, "/v1/entities/note/old?read=majority&timeout=1s").status() == 503);
       patch(cluster, 4, "note/old", "'title':2");
       patch(cluster, 4, "note/new", "'title':2");
+      JsonNode untitled = json("{'command':'patch','fields':{'text':'in a batch'}}");
+      cluster.writeTogether(4, Map.of("note/a", untitled, "note/b", untitled)).expect(200);
       patch(cluster, 4, "member/lea", "'user':'lea','team':'north','role':'lead'");
       await("the tail at node-4")
           .untilAsserted(
@@ -141,6 +146,7 @@ class ReturnInPlaceTest {
       assertThat(titled(cluster, 1)).containsExactly("old");
       assertThat(jobsOf(cluster, "lea")).isEmpty();
       assertThat(jobsOf(cluster, "wim")).containsExactly("j");
+      assertThat(doneJournals(cluster)).isEmpty();
 
       cluster.start(deployment, 4);
       await("the recovered writes")
@@ -150,6 +156,15 @@ class ReturnInPlaceTest {
                 assertThat(titled(cluster, 2)).containsExactly("new", "old");
                 assertThat(jobsOf(cluster, "lea")).containsExactly("j");
               });
+      await("the release of the copy of that tail")
+          .ignoreExceptions()
+          .until(() -> !doneJournals(cluster).isEmpty());
+    }
+  }
+
+  private static List<Path> doneJournals(ClockedCluster cluster) throws IOException {
+    try (Stream<Path> files = Files.walk(cluster.dataFolder(3).resolve("attic"))) {
+      return files.filter(it -> it.getFileName().toString().contains("done")).toList();
     }
   }
 
