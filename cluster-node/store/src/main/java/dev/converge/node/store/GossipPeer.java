@@ -36,7 +36,7 @@ final class GossipPeer {
   /** The load of the link at the last tick. */
   LinkLoad load = LinkLoad.IDLE;
 
-  /** The time of the first comparison since the last response; null if there is none. */
+  /** The time of the first comparison since the last current response; null if there is none. */
   @Nullable Long unansweredSince;
 
   /** The wait for the last digests to arrive at the peer, if they were many. */

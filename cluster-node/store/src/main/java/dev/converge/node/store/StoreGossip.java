@@ -426,7 +426,10 @@ final class StoreGossip {
     } else if (body instanceof Closed closed) {
       closed.buckets().forEach(bucket -> restartGaps.closed(sender.name(), bucket));
     } else if (body instanceof Digests digests) {
-      peer.unansweredSince = null;
+      // The first digests may have waited long for the link, and then lack the latest pushes.
+      if (peer.digests.version() > 0 || digests.status().version() == 0) {
+        peer.unansweredSince = null;
+      }
       peer.digests.update(digests);
       differs(peer, sender.name(), digests.status(), now);
     } else if (body instanceof ChangedDigests changes) {

@@ -96,12 +96,18 @@ class NarrowLinkSimulationTest {
 
   @Test
   void whatIsBeingPushedIsNotPulledFromAnyPeer() {
-    each(
-        it -> {
-          it.writeValues(it.near, it.payload / 2);
-          it.writeValues(it.simulation.nodes.get(1), it.payload / 2);
-          it.expectToConverge(it.payload);
-        });
+    each(NarrowLinkSimulationTest::pushFromTwoPeers);
+  }
+
+  @Test
+  void firstDigestsThatArriveLateDoNotRuleOutLaterPushes() {
+    pushFromTwoPeers(new History(19));
+  }
+
+  private static void pushFromTwoPeers(History it) {
+    it.writeValues(it.near, it.payload / 2);
+    it.writeValues(it.simulation.nodes.get(1), it.payload / 2);
+    it.expectToConverge(it.payload);
   }
 
   @Test
