@@ -151,7 +151,7 @@ final class Introduction {
     rounds++;
     for (NodeConfig.Peer peer : config.peers()) {
       overLink(peer.name());
-      if (rounds % 2 == 0 && lacksSet() && mayNeedHttp(peer)) {
+      if (rounds % 2 == 0 && lacksSet() && mayNeedHttp(peer) && !hasAnswered(peer)) {
         overHttp(peer);
       }
     }
@@ -168,6 +168,13 @@ final class Introduction {
         && !connections.refusesSecret(peer.name())
         && !connections.isNameInUse()
         && connections.layoutMismatches().stream().noneMatch(it -> it.peer().equals(peer.name()));
+  }
+
+  /** Such a peer has this node's address, and requests would slow a copy on a narrow link. */
+  private boolean hasAnswered(NodeConfig.Peer peer) {
+    return partitions.open().stream()
+        .map(it -> it.link().status().get(it.id().replicaName(peer.name())))
+        .anyMatch(status -> status != null && status.isUp());
   }
 
   private String announcement() {
