@@ -48,7 +48,6 @@ class NarrowLinkTest {
   /** After this time, no connection keeps the window that it has learned on the fast link. */
   private static final Duration WINDOW_DECAY = Duration.ofSeconds(3);
 
-  /** Joins come first, because they copy all that the cluster has. */
   enum Work {
     JOIN,
     CATCH_UP,
@@ -82,6 +81,10 @@ class NarrowLinkTest {
       return work == Work.STORE_CATCH_UP ? (long) payloadBytes() * direction.ways().size() : 0;
     }
 
+    boolean hasOutage() {
+      return work == Work.JOIN || work == Work.CATCH_UP || work == Work.STORE_CATCH_UP;
+    }
+
     /** On the narrowest link, the writes would be a large part of the traffic. */
     boolean hasFinalWrites() {
       return kilobits >= 512 && (work == Work.STORE || work == Work.ATTACHMENT);
@@ -103,8 +106,7 @@ class NarrowLinkTest {
   }
 
   private final List<String> table = new ArrayList<>();
-  private final List<Payload> toJoin = new ArrayList<>();
-  private int bytesToJoin;
+  private Payload toJoin;
   private int partitions;
   private DistantCluster cluster;
   private Payloads payloads;
@@ -130,7 +132,7 @@ class NarrowLinkTest {
   @ParameterizedTest(name = "{0}")
   @MethodSource("cases")
   void aTransferTakesLittleMoreThanItsBytesNeed(Case it) throws IOException {
-    useCluster(it.partitions());
+    useCluster(it);
     Outcome fast = transfer(it, Set.of(), DistantCluster.PATIENCE);
     long bytes = it.direction().ways().stream().mapToLong(fast.bytes()::get).max().orElseThrow();
     Duration needed = Duration.ofMillis(bytes * 8 / it.kilobits());
@@ -168,14 +170,15 @@ class NarrowLinkTest {
         });
   }
 
-  private void useCluster(int count) throws IOException {
-    if (count != partitions) {
+  /** After earlier outages, the distant node would count as flapping and delay its returns. */
+  private void useCluster(Case it) throws IOException {
+    int count = it.partitions();
+    if (count != partitions || it.hasOutage()) {
       closeCluster();
       Path logs = Files.createDirectories(Path.of("target", "multinode")).toAbsolutePath();
       cluster = new DistantCluster(Files.createTempDirectory(logs, "links-p" + count + "-"), count);
       payloads = new Payloads(cluster);
-      toJoin.clear();
-      bytesToJoin = 0;
+      toJoin = null;
       cluster.start();
       partitions = count;
     }
@@ -222,12 +225,11 @@ class NarrowLinkTest {
   private List<Payload> prepare(Case it) throws IOException {
     switch (it.work()) {
       case JOIN -> {
-        if (bytesToJoin < it.payloadBytes()) {
-          toJoin.add(payloads.documents(NEAR, it.payloadBytes() - bytesToJoin));
-          bytesToJoin = it.payloadBytes();
+        if (toJoin == null) {
+          toJoin = payloads.documents(NEAR, it.payloadBytes());
         }
         cluster.replaceDistantNode();
-        return toJoin;
+        return List.of(toJoin);
       }
       case CATCH_UP, STORE_CATCH_UP -> {
         cluster.isolate();
