@@ -106,14 +106,23 @@ final class Consumers implements AutoCloseable {
     await("the hook has had every event")
         .untilAsserted(() -> assertThat(missing(references, mails)).as("missing mails").isEmpty());
     if (hasWebhook) {
-      await("the webhook has had every event")
-          .pollInterval(Duration.ofMillis(250)) // each check goes through all deliveries
-          .untilAsserted(
-              () -> assertThat(missing(references, posted())).as("not posted").isEmpty());
+      awaitPosted(references);
     }
     Set<Integer> twice = repeated(mails);
     twice.removeAll(repeatable);
     assertThat(twice).as("repeated mails").isEmpty();
+  }
+
+  /** Limits the time without progress, because the backlog of a busy partition takes minutes. */
+  private void awaitPosted(Set<Integer> references) {
+    Set<Integer> left = missing(references, posted());
+    while (!left.isEmpty()) {
+      int before = left.size();
+      left =
+          await("the webhook has had more of its events")
+              .pollInterval(Duration.ofMillis(250)) // each check goes through all deliveries
+              .until(() -> missing(references, posted()), it -> it.size() < before);
+    }
   }
 
   /**
