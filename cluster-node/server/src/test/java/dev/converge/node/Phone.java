@@ -15,6 +15,7 @@ import dev.converge.edge.protocol.WriteName;
 import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.json.Json;
 import dev.converge.node.testing.Requests;
+import dev.converge.node.testing.Waits;
 import java.net.URI;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
@@ -132,6 +133,16 @@ final class Phone {
 
   List<Verdict> write(Endpoint at, WriteItem... items) throws Exception {
     return write(at, System.currentTimeMillis() + 15_000, items);
+  }
+
+  /** Sends the writes again, as a device would, while a busy node responds that they must wait. */
+  List<Verdict> writeUntilDecided(Endpoint at, WriteItem... items) {
+    return Waits.await("a decision on each write")
+        .until(
+            () -> write(at, items),
+            all ->
+                all.size() == items.length
+                    && all.stream().noneMatch(it -> it.is() == Verdict.Is.WAIT));
   }
 
   List<Verdict> write(Endpoint at, long until, WriteItem... items) throws Exception {

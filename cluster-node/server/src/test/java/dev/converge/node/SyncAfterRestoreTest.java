@@ -100,7 +100,7 @@ class SyncAfterRestoreTest {
     WriteItem first = phone.item("counter", "c", INCREMENT, "");
     writes = List.of(first, phone.item("counter", "c", INCREMENT, "", first));
     start("original");
-    Verdict kept = phone.write(AT, first).get(0);
+    Verdict kept = phone.writeUntilDecided(AT, first).get(0);
     afterFirst = Instant.now();
     HTTP.send(
         Requests.request(AT, "GET", "/v1/backup", ""),
@@ -114,7 +114,7 @@ class SyncAfterRestoreTest {
     }
     start("original");
     hello(phone, null);
-    Verdict lost = phone.write(AT, writes.get(1)).get(0);
+    Verdict lost = phone.writeUntilDecided(AT, writes.get(1)).get(0);
     places = Stream.of(kept, lost).map(one -> token(one.place())).toList();
     List<Frame> answer = phone.say(AT, new Frame.Got(1, null, List.of(), 0));
     history = ((Frame.Mark) answer.get(0)).history();

@@ -96,7 +96,7 @@ class SyncOverHttpTest {
     WriteItem first = phone.item("note", "a1", patch("title", "old"), "");
     WriteItem second = phone.item("note", "a1", patch("title", "new"), "", first);
     WriteItem third = phone.item("note", "a1", patch("text", "x"), "", second);
-    List<Verdict> verdicts = phone.write(at, first, second, third);
+    List<Verdict> verdicts = phone.writeUntilDecided(at, first, second, third);
     assertThat(verdicts).extracting(Verdict::is).containsOnly(Is.APPLIED);
     assertThat(phone.write(at, first, second, third)).as("sent again").isEqualTo(verdicts);
 
@@ -127,8 +127,8 @@ class SyncOverHttpTest {
               }
             });
     Phone other = new Phone("phone-c");
-    other.write(at, other.item("note", "b2", patch("title", "not wanted"), ""));
-    other.write(at, other.item("note", "b1", patch("title", "wanted"), ""));
+    other.writeUntilDecided(at, other.item("note", "b2", patch("title", "not wanted"), ""));
+    other.writeUntilDecided(at, other.item("note", "b1", patch("title", "wanted"), ""));
     assertThat(shown(next.join().items())).contains("wanted").doesNotContain("b2");
   }
 
@@ -239,10 +239,14 @@ class SyncOverHttpTest {
     assertThat(genuine.name()).isEqualTo(first.name());
 
     WriteItem farAhead = numbered(genuine, 1_000_000_000_000L);
-    assertThat(forger.write(at, farAhead).get(0).is()).isEqualTo(Is.APPLIED);
-    assertThat(forger.write(at, genuine).get(0).is()).as("a lower number").isEqualTo(Is.APPLIED);
-    assertThat(honest.write(at, first).get(0).is()).as("another device").isEqualTo(Is.APPLIED);
-    assertThat(forger.write(at, numbered(other, genuine.name().number())).get(0).is())
+    assertThat(forger.writeUntilDecided(at, farAhead).get(0).is()).isEqualTo(Is.APPLIED);
+    assertThat(forger.writeUntilDecided(at, genuine).get(0).is())
+        .as("a lower number")
+        .isEqualTo(Is.APPLIED);
+    assertThat(honest.writeUntilDecided(at, first).get(0).is())
+        .as("another device")
+        .isEqualTo(Is.APPLIED);
+    assertThat(forger.writeUntilDecided(at, numbered(other, genuine.name().number())).get(0).is())
         .as("a used number with another command")
         .isEqualTo(Is.RENAMED);
 
@@ -276,7 +280,7 @@ class SyncOverHttpTest {
       ids.add("f" + i);
       items.add(writer.item("note", "f" + i, patch("text", "x".repeat(3_000)), ""));
     }
-    writer.write(at, items.toArray(new WriteItem[0]));
+    writer.writeUntilDecided(at, items.toArray(new WriteItem[0]));
     Phone phone = new Phone("phone-g", new Filter("note", ids));
     List<String> got = new ArrayList<>();
     String from = null;
@@ -297,7 +301,7 @@ class SyncOverHttpTest {
   @Test
   void a_device_reads_an_entity_that_it_does_not_have() throws Exception {
     Phone phone = new Phone("phone-h");
-    phone.write(at, phone.item("note", "h1", patch("title", "here"), ""));
+    phone.writeUntilDecided(at, phone.item("note", "h1", patch("title", "here"), ""));
     for (boolean strong : new boolean[] {false, true}) {
       Frame.Answer answer =
           (Frame.Answer) phone.say(at, new Frame.Read(3, "note", "h1", strong, null)).get(0);
@@ -309,11 +313,11 @@ class SyncOverHttpTest {
   void a_device_hears_why_what_it_wrote_does_not_count() throws Exception {
     Phone one = new Phone("phone-l");
     Phone two = new Phone("phone-m");
-    one.write(at, one.item("note", "l1", patch("title", "x"), ""));
+    one.writeUntilDecided(at, one.item("note", "l1", patch("title", "x"), ""));
     Frame.Answer answer =
         (Frame.Answer) one.say(at, new Frame.Read(1, "note", "l1", false, null)).get(0);
     String seen = Objects.requireNonNull(answer.item()).seen();
-    one.write(at, one.item("note", "l1", patch("title", "y"), seen));
+    one.writeUntilDecided(at, one.item("note", "l1", patch("title", "y"), seen));
     Verdict deletion = two.write(at, two.item("note", "l1", "{'command':'delete'}", seen)).get(0);
     assertThat(deletion.is()).isEqualTo(Is.APPLIED);
     assertThat(deletion.rule()).isEqualTo("update-wins");
@@ -324,13 +328,13 @@ class SyncOverHttpTest {
   void aWriteToADocumentThatIsNotLoadedHasItsEffectOrSaysWhyNot() throws Exception {
     String delete = "{'command':'delete'}";
     Phone other = new Phone("phone-o");
-    other.write(
+    other.writeUntilDecided(
         at,
         other.item("job", "o1", patch("title", "x"), ""),
         other.item("note", "o1", patch("title", "x"), ""));
     Phone phone = new Phone("phone-p", Filter.of("job", "o1"));
     assertThat(
-            phone.write(
+            phone.writeUntilDecided(
                 at,
                 phone.item("job", "o1", delete, ""),
                 phone.item("note", "o1", delete, ""),
@@ -343,7 +347,7 @@ class SyncOverHttpTest {
     Verdict blind = other.write(at, other.item("job", "o1", patch("title", "y"), "")).get(0);
     assertThat(blind.is()).isEqualTo(Is.REFUSED);
     assertThat(blind.rule()).isEqualTo("not-loaded");
-    other.write(at, other.item("job", "o1", patch("title", "y"), deleted.seen()));
+    other.writeUntilDecided(at, other.item("job", "o1", patch("title", "y"), deleted.seen()));
     assertThat(shown(phone.changes(at, null, 0).items())).contains("'title':'y'");
   }
 
@@ -355,7 +359,8 @@ class SyncOverHttpTest {
     StringBuilder typed = new StringBuilder();
     WriteItem[] last = {};
     for (int batch = 0; batch < 4; batch++) {
-      other.write(at, other.item("text", "q1", splice.formatted(0, "-", "r" + batch), ""));
+      other.writeUntilDecided(
+          at, other.item("text", "q1", splice.formatted(0, "-", "r" + batch), ""));
       WriteItem[] items = new WriteItem[30];
       for (int i = 0; i < items.length; i++) {
         char next = (char) ('a' + typed.length() % 26);
@@ -383,7 +388,7 @@ class SyncOverHttpTest {
     List<Frame> answer = phone.say(at, message);
     assertThat(Objects.requireNonNull(Phone.verdicts(answer)).items().get(0).is())
         .isEqualTo(Is.AGAIN);
-    phone.write(at, one);
+    phone.writeUntilDecided(at, one);
     assertThat(phone.say(at, message)).isEqualTo(answer);
     assertThat(phone.write(at, two).get(0).is()).as("another message").isEqualTo(Is.APPLIED);
   }
@@ -409,7 +414,7 @@ class SyncOverHttpTest {
   void versions_have_an_entry_for_each_node_and_none_for_a_device() throws Exception {
     for (int i = 0; i < 30; i++) {
       Phone phone = new Phone("crowd-" + i);
-      phone.write(at, phone.item("counter", "crowd", "{'command':'increment'}", ""));
+      phone.writeUntilDecided(at, phone.item("counter", "crowd", "{'command':'increment'}", ""));
     }
     var counter =
         node.entities().get(new CounterType().type(), "crowd").get().toCompletableFuture().join();

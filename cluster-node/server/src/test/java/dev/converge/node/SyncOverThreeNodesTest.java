@@ -50,7 +50,7 @@ class SyncOverThreeNodesTest {
               FirstStart.of(self, PEERS)));
     }
     Phone phone = new Phone("first", Filter.of("cart", "first"));
-    phone.write(at(0), phone.item("cart", "first", add("tea"), ""));
+    phone.writeUntilDecided(at(0), phone.item("cart", "first", add("tea"), ""));
     await(
         () -> {
           for (int i = 0; i < 3; i++) {
