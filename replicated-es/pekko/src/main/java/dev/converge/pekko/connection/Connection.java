@@ -27,6 +27,9 @@ final class Connection {
    */
   static final long SILENCE = 2_000;
 
+  /** Multiplies the silence on a congested link, where TCP waits seconds after repeated losses. */
+  static final int CONGESTED = 2;
+
   /**
    * Time between two looks at the connection that counts as silence at most: whoever looks later
    * had no time itself, and has not read yet what came meanwhile.
@@ -101,6 +104,10 @@ final class Connection {
 
   private long silence = SILENCE;
   private long heardAt;
+
+  /** As of the last data, because messages for a dead peer wait too. */
+  private boolean wasCongested;
+
   private long lookedAt;
   private long wroteAt;
   private @Nullable String end;
@@ -192,8 +199,16 @@ final class Connection {
     }
     if (handshake.isDone()) { // else a stranger could stay for as long as it says anything
       heardAt = now;
+      wasCongested = isCongested(now);
     }
     return messages;
+  }
+
+  private boolean isCongested(long now) {
+    return rows.isRecent(now)
+        || bulk.isRecent(now)
+        || rowParts.bytes + bulkParts.bytes > 0
+        || (window != null && window.roundTrip(now) - window.minRoundTrip() > SendWindow.TARGET);
   }
 
   private void take(Frame frame, List<Message> messages, long now) {
@@ -300,8 +315,9 @@ final class Connection {
   @Nullable String end(long now) {
     heardAt = Math.min(now, heardAt + Math.max(0, now - lookedAt - LOOK));
     lookedAt = now;
-    if (end == null && now - heardAt >= silence) {
-      end = peer() + " timed out after " + silence + " ms without data";
+    long limit = wasCongested ? CONGESTED * silence : silence;
+    if (end == null && now - heardAt >= limit) {
+      end = peer() + " timed out after " + limit + " ms without data";
     }
     return end;
   }

@@ -57,9 +57,9 @@ final class NameClaims {
   private final long proof;
   private final Map<String, Name> names = new TreeMap<>();
 
-  /** Creates the claims of a node whose connections end after that much silence. */
+  /** Creates the claims of a node whose idle connections end after that much silence. */
   NameClaims(long silence) {
-    this.proof = 2 * silence;
+    this.proof = (Connection.CONGESTED + 1) * silence;
   }
 
   /** Returns null if the caller is admitted; its connection must then be {@link #release}d. */

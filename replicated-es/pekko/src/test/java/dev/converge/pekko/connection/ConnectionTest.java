@@ -72,6 +72,37 @@ class ConnectionTest {
     assertThat(called.load(60_000)).isEqualTo(LinkLoad.IDLE);
   }
 
+  private static long silenceUntilEnd(Connection connection, long heardAt) {
+    long now = heardAt;
+    while (connection.end(now) == null) {
+      now += 100;
+    }
+    return now - heardAt;
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"ROWS", "BULK"})
+  void bothEndsOfACongestedConnectionWaitForRetransmissions(Traffic traffic) {
+    Connection caller = connect();
+    caller.received(ByteBuffer.wrap(Objects.requireNonNull(called.next(0))), 0);
+    caller.send(0, new byte[1 << 20], traffic, 0);
+    called.received(ByteBuffer.wrap(Objects.requireNonNull(caller.next(200))), 200);
+    caller.received(ByteBuffer.wrap(Objects.requireNonNull(called.next(200))), 200);
+
+    assertThat(silenceUntilEnd(caller, 200)).isEqualTo(2 * Connection.SILENCE);
+    assertThat(silenceUntilEnd(called, 200)).isEqualTo(2 * Connection.SILENCE);
+  }
+
+  @Test
+  void aBacklogThatBeganDuringTheSilenceDoesNotExtendIt() {
+    Connection caller = connect();
+    caller.received(ByteBuffer.wrap(Objects.requireNonNull(called.next(0))), 0);
+    caller.send(0, new byte[1 << 20], Traffic.BULK, 0);
+    caller.next(200);
+
+    assertThat(silenceUntilEnd(caller, 0)).isEqualTo(Connection.SILENCE);
+  }
+
   @Test
   void whoSpeaksAnotherLanguageIsToldSoAndClosed() {
     byte[] http = "GET / HTTP/1.1\r\n\r\n".getBytes(StandardCharsets.US_ASCII);

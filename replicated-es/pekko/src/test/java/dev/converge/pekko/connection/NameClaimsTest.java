@@ -31,17 +31,17 @@ class NameClaimsTest {
   @Test
   void a_second_process_is_a_duplicate_once_the_first_has_outlasted_its_timeout() {
     assertThat(call(FIRST, false, 0)).isNull();
-    for (long now = 0; now < 2 * Connection.SILENCE; now += 500) {
+    for (long now = 0; now < 3 * Connection.SILENCE; now += 500) {
       assertThat(call(SECOND, false, now)).isEqualTo(WAIT);
       assertThat(claims.duplicates(now)).isEmpty();
     }
 
-    assertThat(call(SECOND, false, 4_000)).isEqualTo(DUPLICATE);
-    assertThat(claims.duplicates(4_000))
+    assertThat(call(SECOND, false, 6_000)).isEqualTo(DUPLICATE);
+    assertThat(claims.duplicates(6_000))
         .singleElement()
         .asString()
         .contains("node name a", "h:1 is connected", "h:2 is refused");
-    assertThat(claims.duplicates(4_000 + NameClaims.RETENTION)).isEmpty();
+    assertThat(claims.duplicates(6_000 + NameClaims.RETENTION)).isEmpty();
   }
 
   @Test
