@@ -26,9 +26,9 @@ set "_errors=2^>nul"
 call :choose
 if defined _chosen goto run
 rem Older versions reject this option.
-"%_java%" --enable-native-access=ALL-UNNAMED -version >nul 2>nul
+"%_java%" -XX:+UseCompactObjectHeaders -version >nul 2>nul
 if not %ERRORLEVEL%==0 goto no_java
-if %_kind%==checkout "%_java%" -XX:TieredStopAtLevel=1 -cp none --source 17 "%_root%\cluster-node\server\src\main\java\dev\converge\node\cli\launch\Checkout.java" "%_root%" "%_command%" >&2
+if %_kind%==checkout "%_java%" -XX:TieredStopAtLevel=1 -cp none --source 25 "%_root%\cluster-node\server\src\main\java\dev\converge\node\cli\launch\Checkout.java" "%_root%" "%_command%" >&2
 if not %ERRORLEVEL%==0 exit /b 1
 if %_kind%==checkout set "_kind=built"
 set "_errors="
@@ -69,5 +69,5 @@ for /f "usebackq tokens=1,2,* delims== " %%a in (`call "%_java%" "-XX:TieredStop
 exit /b
 
 :no_java
-echo Converge needs Java 17 or newer, but "%_java%" is missing or older. Install a JDK, or set JAVA_HOME to one.>&2
+echo Converge needs Java 25 or newer, but "%_java%" is missing or older. Install a JDK, or set JAVA_HOME to one.>&2
 exit /b 1

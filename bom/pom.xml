@@ -21,7 +21,7 @@
         <!-- Jackson's Scala module, which pekko-serialization-jackson brings, refuses another minor version. -->
         <groupId>com.fasterxml.jackson</groupId>
         <artifactId>jackson-bom</artifactId>
-        <version>2.22.4</version>
+        <version>2.23.1</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
@@ -136,9 +136,9 @@
     <pluginManagement>
       <plugins>
         <plugin>
-          <!-- As in the parent. The default of Maven 3.8 has another syntax for the repository. -->
+          <!-- As in the parent. -->
           <artifactId>maven-deploy-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
       </plugins>
     </pluginManagement>

@@ -10,6 +10,9 @@
   <artifactId>converge-crdt</artifactId>
   <name>Converge: crdt</name>
   <description>Conflict-free replicated data types (CRDTs) and logical clocks. Requires only the JDK.</description>
+  <properties>
+    <maven.compiler.release>${android.release}</maven.compiler.release>
+  </properties>
   <dependencies>
     <!-- For the package json alone; who wants that brings it. -->
     <dependency>
@@ -100,7 +103,7 @@
           <plugin>
             <groupId>org.pitest</groupId>
             <artifactId>pitest-maven</artifactId>
-            <version>1.20.3</version>
+            <version>1.30.2</version>
             <configuration>
               <targetClasses>
                 <param>dev.converge.crdt.*</param>

@@ -15,10 +15,10 @@
     <maven.deploy.skip>true</maven.deploy.skip>
     <!-- The libraries disagree about their dependencies, as those of an application do. -->
     <enforcer.skip>true</enforcer.skip>
-    <kotlin.version>2.2.21</kotlin.version>
+    <kotlin.version>2.5.0</kotlin.version>
     <!-- It would outlive the build. -->
     <kotlin.compiler.daemon>false</kotlin.compiler.daemon>
-    <protobuf.version>4.36.2</protobuf.version>
+    <protobuf.version>4.37.1</protobuf.version>
   </properties>
   <dependencies>
     <dependency>
@@ -56,7 +56,7 @@
     <dependency>
       <groupId>com.google.guava</groupId>
       <artifactId>guava</artifactId>
-      <version>33.7.2-jre</version>
+      <version>33.8.0-jre</version>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -80,7 +80,7 @@
     <dependency>
       <groupId>org.joda</groupId>
       <artifactId>joda-money</artifactId>
-      <version>1.0.5</version>
+      <version>2.0.3</version>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -98,7 +98,7 @@
     <dependency>
       <groupId>org.immutables</groupId>
       <artifactId>value</artifactId>
-      <version>2.12.2</version>
+      <version>2.12.3</version>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -118,7 +118,7 @@
       <plugin>
         <groupId>io.github.ascopes</groupId>
         <artifactId>protobuf-maven-plugin</artifactId>
-        <version>3.10.3</version>
+        <version>5.1.14</version>
         <executions>
           <execution>
             <goals><goal>generate-test</goal></goals>
@@ -152,7 +152,7 @@
             <phase>process-test-resources</phase>
             <goals><goal>test-compile</goal></goals>
             <configuration>
-              <jvmTarget>17</jvmTarget>
+              <jvmTarget>25</jvmTarget>
               <javaParameters>true</javaParameters>
               <testModuleName>named</testModuleName>
               <sourceDirs>
@@ -166,7 +166,7 @@
       <plugin>
         <groupId>net.alchim31.maven</groupId>
         <artifactId>scala-maven-plugin</artifactId>
-        <version>4.9.5</version>
+        <version>4.10.3</version>
         <executions>
           <execution>
             <phase>process-test-resources</phase>

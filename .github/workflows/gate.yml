@@ -14,12 +14,7 @@ concurrency:
 
 jobs:
   gate:
-    strategy:
-      fail-fast: false
-      matrix:
-        node: [20, 24] # the oldest that the client supports, and one that is still maintained
     uses: ./.github/workflows/suite.yml
     with:
-      name: gate-node-${{ matrix.node }}
-      node: ${{ matrix.node }}
+      name: gate
       command: .ci/run

@@ -10,22 +10,19 @@ on:
       command:
         type: string
         required: true
-      node:
-        type: number
-        default: 24
 
 jobs:
   run:
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     container:
-      image: node:${{ inputs.node }}-bookworm
+      image: node:26-trixie
       # Tests create namespaces and mounts, and wait for orphaned processes to disappear.
       options: --privileged --init
     env:
       LANG: C.UTF-8
     steps:
-      - run: apt-get update && apt-get install -y --no-install-recommends openjdk-17-jdk-headless maven jq
+      - run: apt-get update && apt-get install -y --no-install-recommends openjdk-25-jdk-headless jq
       - uses: actions/checkout@v5
         with:
           fetch-depth: 0 # the jars of releases come from the history
@@ -41,6 +38,8 @@ jobs:
         run: |
           export HOME=/root # where Java looks for the Maven repository
           git config --global safe.directory '*'
+          # Debian's Maven is too old.
+          ln -s "$(./mvnw --batch-mode --version | sed -n 's/^Maven home: //p')/bin/mvn" /usr/local/bin/mvn
           ${{ inputs.command }}
       - uses: actions/upload-artifact@v6
         if: failure()

@@ -79,7 +79,7 @@ export class LiveSocket {
   #decode(delta, start, end) {
     const base = this.#base;
     let length = 0;
-    for (let at = start; at < end; ) {
+    for (let at = start; at < end;) {
       if (delta[at] >= 16) {
         decoded[length++] = delta[at++];
       } else {

@@ -96,7 +96,7 @@ const cells = ({ rate, p50, p99, nodes, jit, devices, allocated, promoted }) =>
 /** Returns the highest rate that `isMet`, to within 10%; 0 if there is none. */
 async function search(first, isMet) {
   let [met, missed] = [0, Infinity];
-  for (let rate = Math.max(LOWEST_RATE, first); missed > 1.1 * met && rate >= LOWEST_RATE; ) {
+  for (let rate = Math.max(LOWEST_RATE, first); missed > 1.1 * met && rate >= LOWEST_RATE;) {
     if (await isMet(rate)) met = rate;
     else missed = rate;
     rate = Math.round(missed === Infinity ? 1.5 * met : (met + missed) / 2);

@@ -73,7 +73,7 @@ export class Trial {
 
   /** Waits up to ten seconds for background work to end. */
   async rest() {
-    for (let tries = 40; tries--; ) {
+    for (let tries = 40; tries--;) {
       const before = this.cpu();
       await pause(250);
       if (this.cpu() - before <= 20 * this.nodes.length) return;

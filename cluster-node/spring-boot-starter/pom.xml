@@ -13,8 +13,8 @@
   <description>Embeds a Converge node in a Spring Boot application, with configuration properties, health checks and metrics.</description>
   <properties>
     <!-- Boot's BOM is not imported: every build of any module would have to download it and those that it imports. -->
-    <spring-boot.version>4.2.0</spring-boot.version>
-    <micrometer.version>1.18.0</micrometer.version>
+    <spring-boot.version>4.2.1</spring-boot.version>
+    <micrometer.version>1.18.1</micrometer.version>
     <!-- Spring logs through it. -->
     <banned.exception>commons-logging:commons-logging</banned.exception>
   </properties>

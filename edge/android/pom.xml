@@ -12,6 +12,7 @@
   <name>Converge: edge client for Android</name>
   <description>Android integration for the edge client: SQLite storage, connectivity monitoring and Keystore.</description>
   <properties>
+    <maven.compiler.release>${android.release}</maven.compiler.release>
     <android.version>8.0.0_r4-robolectric-r1</android.version>
     <!-- All tests need the profile below. -->
     <maven.test.skip>true</maven.test.skip>
@@ -76,7 +77,7 @@
         <dependency>
           <groupId>org.robolectric</groupId>
           <artifactId>robolectric</artifactId>
-          <version>4.14.1</version>
+          <version>4.19</version>
           <scope>test</scope>
         </dependency>
         <dependency>
@@ -87,7 +88,7 @@
         <dependency>
           <groupId>com.android.tools</groupId>
           <artifactId>r8</artifactId>
-          <version>8.5.35</version>
+          <version>9.6.3</version>
           <scope>test</scope>
         </dependency>
         <dependency>
@@ -116,7 +117,7 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-antrun-plugin</artifactId>
-            <version>3.1.0</version>
+            <version>3.2.0</version>
             <executions>
               <execution>
                 <id>jars-for-robolectric</id>

@@ -11,6 +11,9 @@
   <artifactId>converge-edge-client</artifactId>
   <name>Converge: edge client</name>
   <description>Offline-first Java client for devices: applies writes locally and syncs them with any reachable node.</description>
+  <properties>
+    <maven.compiler.release>${android.release}</maven.compiler.release>
+  </properties>
   <dependencies>
     <dependency>
       <groupId>dev.converge</groupId>

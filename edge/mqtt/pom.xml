@@ -11,6 +11,9 @@
   <artifactId>converge-edge-mqtt</artifactId>
   <name>Converge: edge MQTT</name>
   <description>The connection to an MQTT 5 broker that devices and nodes share.</description>
+  <properties>
+    <maven.compiler.release>${android.release}</maven.compiler.release>
+  </properties>
   <dependencies>
     <dependency>
       <groupId>dev.converge</groupId>

@@ -11,6 +11,9 @@
   <artifactId>converge-edge-protocol</artifactId>
   <name>Converge: edge protocol</name>
   <description>The sync protocol between devices and nodes. Depends only on the JDK and Jackson.</description>
+  <properties>
+    <maven.compiler.release>${android.release}</maven.compiler.release>
+  </properties>
   <dependencies>
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>

@@ -10,6 +10,9 @@
   <artifactId>converge-engine</artifactId>
   <name>Converge: engine</name>
   <description>The replication engine: events, causal ordering, state computation and conflict resolution. No third-party dependencies.</description>
+  <properties>
+    <maven.compiler.release>${android.release}</maven.compiler.release>
+  </properties>
   <dependencies>
     <dependency>
       <groupId>dev.converge</groupId>

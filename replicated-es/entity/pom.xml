@@ -10,6 +10,9 @@
   <artifactId>converge-entity</artifactId>
   <name>Converge: entity</name>
   <description>The entity API and the built-in entity types, such as counter, cart and documents. Jackson is the only third-party dependency.</description>
+  <properties>
+    <maven.compiler.release>${android.release}</maven.compiler.release>
+  </properties>
   <dependencies>
     <dependency>
       <groupId>dev.converge</groupId>

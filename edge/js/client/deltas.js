@@ -18,7 +18,7 @@ export class Deltas {
   encode(bytes) {
     const message = binary(bytes);
     let delta = '';
-    for (let at = 0; at < message.length; ) {
+    for (let at = 0; at < message.length;) {
       let offset = 0;
       let length = 3;
       for (; length < 255 && at + length < message.length; length++) {
@@ -36,7 +36,7 @@ export class Deltas {
   /** @param {Uint8Array} delta */
   decode(delta) {
     let message = '';
-    for (let at = 0; at < delta.length; ) {
+    for (let at = 0; at < delta.length;) {
       const [first = 0, second = 0, length = Infinity] = delta.subarray(at, at + 3);
       const offset = first * 256 + second;
       if (first < 16 && offset + length > this.#base.length) throw new Error('invalid delta');

@@ -67,7 +67,7 @@ export class FileLink {
   async upload(row, proceed) {
     const token = await this.#token();
     let progress = await this.#atAnyGateway(() => this.#append(row, token));
-    for (let repeats = 0; !progress.complete && proceed(progress.offset); ) {
+    for (let repeats = 0; !progress.complete && proceed(progress.offset);) {
       const { offset } = progress;
       const piece = row.blob.slice(offset, offset + this.#piece);
       const body = isBlob(piece) ? piece : new Uint8Array(await piece.arrayBuffer());
@@ -106,7 +106,7 @@ export class FileLink {
    */
   async download(entity, hash, size, pieces) {
     const token = await this.#token();
-    for (let offset = pieces.reduce((sum, { length }) => sum + length, 0); offset < size; ) {
+    for (let offset = pieces.reduce((sum, { length }) => sum + length, 0); offset < size;) {
       const length = Math.min(this.#piece, size - offset);
       const request = { headers: { ...token, Range: `bytes=${offset}-${offset + length - 1}` } };
       const { status, body } = await this.#atAnyGateway(() =>

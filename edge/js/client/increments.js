@@ -66,7 +66,7 @@ export function mergeInto(old, runs, deletions) {
   if (runs.length + deletions.length > MOST_STEPS) return;
   const pieces = [...old];
   // A run may come before its neighbours.
-  for (let waiting = runs; waiting.length; ) {
+  for (let waiting = runs; waiting.length;) {
     const left = waiting.filter((run) => !mergeRun(pieces, run));
     if (left.length === waiting.length) return;
     waiting = left;
@@ -124,7 +124,7 @@ function insert(pieces, run) {
 
 /** @param {Piece[]} pieces @param {Piece} range */
 function remove(pieces, { author, start, length }) {
-  for (let next = start; next < start + length; ) {
+  for (let next = start; next < start + length;) {
     let index = indexOf(pieces, author, next);
     if (index < 0) return false;
     if (pieces[index]?.content) {

@@ -40,7 +40,7 @@ export class Copy {
 
   /** @param {LazyStore} store */
   async load(store) {
-    for (let after = ''; !this.#isDiscarded; ) {
+    for (let after = ''; !this.#isDiscarded;) {
       const { revision, states, last } = await store.page(this.#type, after);
       for (const known of states)
         if (!this.#committed?.has(known.id)) this.#set(known.id, rowOf(this.#mirror, known), known);

@@ -145,7 +145,7 @@ export class Link {
     const reader = response.body?.getReader?.();
     if (!reader) return response.text();
     const decoder = new TextDecoder();
-    for (let text = ''; ; ) {
+    for (let text = ''; ;) {
       const { done, value } = await reader.read();
       if (done) return text;
       if (text) this.#listener.received([]);

@@ -153,7 +153,7 @@ export const includes = ({ type, prefix = '', where = {} }, plan) =>
 /** Returns the number of leading elements of a sorted array that pass a test. @template T @param {T[]} sorted @param {(element: T) => boolean} isBefore */
 export function bisect(sorted, isBefore) {
   let low = 0;
-  for (let high = sorted.length; low < high; ) {
+  for (let high = sorted.length; low < high;) {
     const middle = (low + high) >> 1;
     if (isBefore(/** @type {T} */ (sorted[middle]))) low = middle + 1;
     else high = middle;

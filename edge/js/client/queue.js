@@ -182,7 +182,7 @@ export class Queue {
   /** Yields the earlier writes to a write's entity, latest first. @param {Named & { seq: number }} write */
   *before(write) {
     const same = this.#same(write);
-    for (let at = indexOf(same, write.seq); at--; ) yield/** @type {Write} */ (same[at]);
+    for (let at = indexOf(same, write.seq); at--;) yield/** @type {Write} */ (same[at]);
   }
 
   /** Returns the first write to an entity that passes a test. @param {Named} entity @param {(write: Write) => boolean} test */

@@ -140,7 +140,7 @@ export class Session {
     this.#calls = new Calls(tab, this.terminal);
     this.send(encode({ kind: 'welcome', protocol, terminal: this.terminal, heartbeat, head }));
     for (const [table, rows] of Object.entries(tables)) {
-      for (let at = 0; at < rows.length && this.#isOpen; ) {
+      for (let at = 0; at < rows.length && this.#isOpen;) {
         let page = encode(rows[at++]);
         while (at < rows.length && page.length < PAGE) page += `,${encode(rows[at++])}`;
         await new Promise((sent) => this.#socket.send(`{"kind":"rows","${table}":[${page}]}`, sent));

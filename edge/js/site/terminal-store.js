@@ -22,7 +22,7 @@ function* messagesOf(writes) {
   /** @type {Write[][]} */
   let groups = [];
   let [count, length] = [0, 0];
-  for (let at = 0; at < writes.length; ) {
+  for (let at = 0; at < writes.length;) {
     const group = writes.slice(at, at + (writes[at]?.batch?.size ?? 1));
     const size = encode(group.map((write) => requestOf(write))).length;
     if (count && (count + group.length > MAX_WRITES || length + size > MAX_CHARACTERS)) {

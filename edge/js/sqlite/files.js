@@ -41,7 +41,7 @@ class StoredContent {
   /** Call this within a turn. */
   async read() {
     const result = new Uint8Array(this.size);
-    for (let done = 0; done < this.size; ) {
+    for (let done = 0; done < this.size;) {
       const at = this.#start + done;
       const sql = 'SELECT bytes FROM converge_pieces WHERE hash = ? AND number = ?';
       const [piece] = await this.connection.all(sql, this.#hash, Math.floor(at / PIECE));

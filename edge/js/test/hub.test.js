@@ -56,7 +56,7 @@ async function connect(t, origin, hello = HELLO) {
   const send = (message) => socket.send(typeof message === 'string' ? message : JSON.stringify(message));
   /** @param {string} [kind] @returns {Promise<Json>} */
   async function next(kind) {
-    const message = JSON.parse((await messages.next()).value[0]);
+    const message = JSON.parse((await messages.next()).value?.[0]);
     return !kind || message.kind === kind ? message : next(kind);
   }
   await once(socket, 'open');

@@ -32,7 +32,7 @@ export function newDevice(t) {
 
 /** @param {() => unknown} look @param {unknown} expected */
 export async function eventually(look, expected) {
-  for (const end = Date.now() + LIMIT; !isDeepStrictEqual(look(), expected) && Date.now() < end; ) await setImmediate();
+  for (const end = Date.now() + LIMIT; !isDeepStrictEqual(look(), expected) && Date.now() < end;) await setImmediate();
   assert.deepEqual(look(), expected);
 }
 
@@ -44,7 +44,7 @@ export const idsOf = (rows) => rows.map(({ id }) => id).join(' ');
 /** Queries until a preloaded type is answered without the disk. @param {TestContext} t @param {EdgeClient} client */
 export async function preloaded(t, client, type = 'job') {
   const { mock } = t.mock.method(/** @type {LazyStore} */ (tabOf(client).store), 'query');
-  for (const end = Date.now() + LIMIT; Date.now() < end; ) {
+  for (const end = Date.now() + LIMIT; Date.now() < end;) {
     mock.resetCalls();
     await client.find({ type, limit: 1 });
     if (!mock.callCount()) return mock.restore();

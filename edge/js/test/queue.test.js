@@ -18,7 +18,7 @@ test('the open writes and those beyond a token equal a scan, whatever happens to
   for (let seq = 1; seq <= 300; seq++) {
     const made = { type: 't', id: `${random(3)}`, name: `r.${seq}`, command: { command: 'x' }, seen: '', version: 1 };
     queue.put({ ...newWrite(made, { wall: 0, steady: 0, chance: 0 }), seq });
-    for (let changes = 3; changes--; ) {
+    for (let changes = 3; changes--;) {
       const write = queue.get(1 + random(seq));
       const fields = { status: STATUSES[random(7)], isIn: !random(2), place: random(5) ? anyToken() : undefined };
       if (write) ledger.update(write, random(10) ? fields : null);

@@ -61,7 +61,7 @@ export class RuledCluster extends ModelCluster {
     if (frame.frame === 'write') return [this.#write(frame)];
     if (frame.frame === 'read') return [{ frame: 'answer', ask: frame.ask, item: this.#item(session, frame.k, true) }];
     const { hello } = session;
-    for (const end = this.now() + (frame.delay ?? 0); ; ) {
+    for (const end = this.now() + (frame.delay ?? 0); ;) {
       if (this.#sessions.get(id ?? '') !== session) return [{ frame: 'problem', code: 'hello-first' }];
       if (hello !== session.hello) return [{ frame: 'changes', ask: frame.ask, items: [], from: frame.from ?? '' }];
       const changes = this.#changes(session, frame);

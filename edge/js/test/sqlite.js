@@ -1,7 +1,6 @@
 // SQLite for tests: better-sqlite3, and files that are deleted when the process exits.
 /** @import { Json } from '../client/types.js' */
 /** @import { SqliteOptions } from '../sqlite/types.js' */
-import './build-sqlite.js';
 import { randomUUID } from 'node:crypto';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { createRequire } from 'node:module';

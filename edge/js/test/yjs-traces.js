@@ -35,7 +35,7 @@ export function exchangeDirectly(txns, authors) {
   for (const [index, { agent, parents, patches }] of txns.entries()) {
     const { doc, has, updates: own } = /** @type {(typeof all)[0]} */ (all[agent]);
     const missing = [];
-    for (const open = [...parents]; open.length; ) {
+    for (const open = [...parents]; open.length;) {
       const at = open.pop();
       if (has.has(at)) continue;
       has.add(at);

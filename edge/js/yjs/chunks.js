@@ -62,7 +62,7 @@ export function decode(chunk) {
   for (let at = 0; at < bytes.length; at++) bytes[at] = binary.charCodeAt(at);
   const view = new DataView(bytes.buffer);
   const parts = [];
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const version = view.getUint8(at);
     const end = at + HEADER + view.getUint32(at + 1);
     if ((version !== 1 && version !== 2) || end > bytes.length) throw new Error('unknown format');

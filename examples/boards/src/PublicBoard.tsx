@@ -24,7 +24,7 @@ async function load(id: string): Promise<Content> {
   const board = await read<Entity<Board>>(path);
   if (!board) return 'private';
   const cards: Card[] = [];
-  for (let after: string | null = ''; after !== null; ) {
+  for (let after: string | null = ''; after !== null;) {
     const query = new URLSearchParams({ child: 'card', limit: '1000', ...(after && { after }) });
     const page: { entities: Entity<Card>[]; next: string | null } | undefined = await read(`${path}/children?${query}`);
     if (!page) return 'private';

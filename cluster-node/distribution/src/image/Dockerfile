@@ -1,6 +1,6 @@
 # Build in the unpacked archive, where this file is next to bin and lib: docker build -t converge .
-# BASE is any image with Java 17 or newer and a shell.
-ARG BASE=docker.io/library/eclipse-temurin:21-jre
+# BASE is any image with Java 25 or newer and a shell.
+ARG BASE=docker.io/library/eclipse-temurin:25-jre
 FROM ${BASE}
 
 COPY . /opt/converge

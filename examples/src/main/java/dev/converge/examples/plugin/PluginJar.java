@@ -42,7 +42,7 @@ final class PluginJar {
     Path classes = Files.createDirectories(work.resolve("classes"));
     List<String> options =
         List.of(
-            ("--release 17 -Xlint:all,-processing -Werror -proc:none -d " + classes).split(" "));
+            ("--release 25 -Xlint:all,-processing -Werror -proc:none -d " + classes).split(" "));
     StringWriter complaints = new StringWriter();
     try (StandardJavaFileManager files = compiler.getStandardFileManager(null, null, null)) {
       Iterable<? extends JavaFileObject> units = files.getJavaFileObjectsFromPaths(sources);

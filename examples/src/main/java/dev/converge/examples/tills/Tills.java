@@ -71,7 +71,7 @@ public final class Tills implements ExampleMain {
         .orElseThrow(
             () ->
                 new StartupException(
-                    "The hub needs Node.js 20 or later and its packages. Run 'npm ci' in the root"
+                    "The hub needs Node.js 26 or later and its packages. Run 'npm ci' in the root"
                         + " of the repository, and start the example there."));
   }
 
@@ -114,7 +114,7 @@ public final class Tills implements ExampleMain {
       }
     } catch (IOException e) {
       throw new StartupException(
-          "Cannot start the hub: " + e.getMessage() + ". Install Node.js 20 or later.", e);
+          "Cannot start the hub: " + e.getMessage() + ". Install Node.js 26 or later.", e);
     }
   }
 }

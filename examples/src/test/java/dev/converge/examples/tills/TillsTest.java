@@ -27,8 +27,6 @@ class TillsTest {
         Files.isDirectory(Path.of("../node_modules/playwright-core")),
         "needs Node.js, and 'npm ci' in the root of the repository");
     assumeTrue(InChromium.chromium().isPresent(), "needs Chromium on the PATH");
-    // Compiles the addon of SQLite if npm was told not to.
-    assertPasses(new ProcessBuilder("node", "../edge/js/test/build-sqlite.js"), directory);
     int port = FreePorts.row(3, new Random());
     StringWriter out = new StringWriter();
     CommandLine line =

@@ -25,8 +25,8 @@ import picocli.CommandLine.Option;
 /**
  * Runs two temporary nodes and sends them requests, so that the JVM loads the classes that a node
  * needs. The {@code converge} script makes the JVM write them to a class data archive on exit, and
- * starts nodes faster with that archive. From Java 25 on, it is an ahead-of-time cache, which also
- * keeps the profiles of the code that the training has run.
+ * starts nodes faster with that archive. It is an ahead-of-time cache, which also keeps the
+ * profiles of the code that the training has run.
  */
 @Command(
     name = "prepare",
@@ -42,8 +42,6 @@ final class PrepareCommand implements Callable<Integer> {
 
   private static final ObjectMapper JSON = new ObjectMapper();
 
-  private static final int KEEPS_PROFILES = 25;
-
   /** Enough concurrent requests to reach the code that batches, replicates and waits. */
   private static final int ROUNDS = 50;
 
@@ -54,7 +52,7 @@ final class PrepareCommand implements Callable<Integer> {
       names = "--training",
       paramLabel = "SECONDS",
       description =
-          "How long to run typical requests, whose profiles let a node reach its full speed sooner. Only Java 25 and newer keep them. Default: 20.")
+          "How long to run typical requests, whose profiles let a node reach its full speed sooner. Default: 20.")
   int training = 20;
 
   private final NodeRunner runner;
@@ -70,10 +68,8 @@ final class PrepareCommand implements Callable<Integer> {
       AtomicInteger rounds = new AtomicInteger(ROUNDS);
       cluster.train(() -> rounds.getAndDecrement() > 0);
       use(cluster);
-      if (Runtime.version().feature() >= KEEPS_PROFILES) {
-        long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(training);
-        cluster.train(() -> until - System.nanoTime() > 0);
-      }
+      long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(training);
+      cluster.train(() -> until - System.nanoTime() > 0);
     }
     return 0;
   }

@@ -50,7 +50,7 @@ class ConvergeScriptTest {
         #!/bin/sh
         case $* in
           -version) echo 'openjdk version "%1$s.0.1"' >&2 ;;
-          *launch.Launcher*) [ %1$s -ge 17 ] && shift 4 && exec '%2$s/bin/java' -cp '%3$s' %4$s %1$s "$@" ;;
+          *launch.Launcher*) [ %1$s -ge 25 ] && shift 4 && exec '%2$s/bin/java' -cp '%3$s' %4$s %1$s "$@" ;;
           *Checkout.java*) exec '%2$s/bin/java' "$@" ;;
           *) echo "$LC_ALL $*" ;;
         esac
@@ -83,21 +83,19 @@ class ConvergeScriptTest {
 
   @Test
   void aNodeEndsWhenItIsOutOfMemoryAndHasTheCollectorOfItsOwner() throws Exception {
-    assertThat(run(22, options("-Xmx8g -XX:+UseG1GC"), "node", "--config", "n.conf"))
+    assertThat(run(25, options("-Xmx8g -XX:+UseG1GC"), "node", "--config", "n.conf"))
         .isEqualTo(
-            "de_DE.UTF-8 -XX:InitialRAMPercentage=0.5 -XX:-ShrinkHeapInSteps"
+            "de_DE.UTF-8 --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED"
+                + " -XX:InitialRAMPercentage=0.5 -XX:-ShrinkHeapInSteps"
                 + " -XX:+ExitOnOutOfMemoryError -Xmx8g -XX:+UseG1GC"
                 + " dev.converge.node.cli.Main node --config n.conf");
-    assertThat(run(22, options(""), "node")).doesNotContain("GC");
-    assertThat(run(17, options(""), "node"))
-        .doesNotContain("-XX:+Use")
-        .contains("-XX:GCLockerRetryAllocationCount");
+    assertThat(run(25, options(""), "node")).doesNotContain("GC");
   }
 
   @Test
   void aNodeStartsWithTheHeapThatItsOwnerHasChosen() throws Exception {
-    assertThat(run(17, options("-Xms2g"), "node")).doesNotContain("InitialRAM");
-    assertThat(run(17, Map.of("JAVA_TOOL_OPTIONS", "-XX:InitialRAMPercentage=50"), "node"))
+    assertThat(run(25, options("-Xms2g"), "node")).doesNotContain("InitialRAM");
+    assertThat(run(25, Map.of("JAVA_TOOL_OPTIONS", "-XX:InitialRAMPercentage=50"), "node"))
         .doesNotContain("InitialRAM");
   }
 
@@ -111,16 +109,16 @@ class ConvergeScriptTest {
             .substring("ENV ".length())
             .split("=", 2);
     Map<String, String> environment = new HashMap<>(Map.of(setting[0], setting[1]));
-    assertThat(run(17, environment, "node")).contains("-XX:MaxRAMPercentage=60 dev.");
+    assertThat(run(25, environment, "node")).contains("-XX:MaxRAMPercentage=60 dev.");
     environment.put("CONVERGE_JAVA_OPTS", "-Da=b");
-    assertThat(run(17, environment, "node")).contains("-XX:MaxRAMPercentage=60 -Da=b dev.");
+    assertThat(run(25, environment, "node")).contains("-XX:MaxRAMPercentage=60 -Da=b dev.");
   }
 
   @Test
   void otherCommandsHaveTheSmallestCollectorUnlessOneIsNamed() throws Exception {
-    assertThat(run(17, options("-Xmx1g"), "example")).contains("-XX:+UseSerialGC");
-    assertThat(run(17, options("-XX:+UseZGC"), "example")).doesNotContain("-XX:+UseSerialGC");
-    assertThat(run(17, options("-XX:+UseZGC"), "status"))
+    assertThat(run(25, options("-Xmx1g"), "example")).contains("-XX:+UseSerialGC");
+    assertThat(run(25, options("-XX:+UseZGC"), "example")).doesNotContain("-XX:+UseSerialGC");
+    assertThat(run(25, options("-XX:+UseZGC"), "status"))
         .contains("-XX:+UseSerialGC")
         .doesNotContain("ZGC");
   }
@@ -129,7 +127,7 @@ class ConvergeScriptTest {
   void aCollectorFromTheEnvironmentIsTheOnlyOne() throws Exception {
     for (String name : List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS")) {
       for (String value : List.of("-Da=b -XX:+UseG1GC", "'-XX:+UseZGC'")) {
-        assertThat(run(17, Map.of(name, value), "status"))
+        assertThat(run(25, Map.of(name, value), "status"))
             .endsWith("Main status")
             .doesNotContain("-XX:+UseSerialGC");
       }
@@ -152,26 +150,17 @@ class ConvergeScriptTest {
   }
 
   @Test
-  void memoryThatPekkoNeedsIsAllowedWhereJavaGuardsIt() throws Exception {
-    String flag = "--sun-misc-unsafe-memory-access=allow";
-    assertThat(run(21, Map.of(), "node")).doesNotContain(flag);
-    assertThat(run(25, Map.of(), "node"))
-        .contains(flag)
-        .contains("--enable-native-access=ALL-UNNAMED");
-  }
-
-  @Test
   void theLocaleCIsReplacedByOneThatHasAllCharacters() throws Exception {
-    assertThat(run(17, Map.of(), "status")).startsWith("C.UTF-8 ");
-    assertThat(run(17, Map.of("LANG", "POSIX"), "status")).startsWith("C.UTF-8 ");
-    assertThat(run(17, Map.of("LC_ALL", "C"), "status")).startsWith("C.UTF-8 ");
-    assertThat(run(17, Map.of("LANG", "de_DE.ISO-8859-1"), "status")).startsWith("-XX");
+    assertThat(run(25, Map.of(), "status")).startsWith("C.UTF-8 ");
+    assertThat(run(25, Map.of("LANG", "POSIX"), "status")).startsWith("C.UTF-8 ");
+    assertThat(run(25, Map.of("LC_ALL", "C"), "status")).startsWith("C.UTF-8 ");
+    assertThat(run(25, Map.of("LANG", "de_DE.ISO-8859-1"), "status")).startsWith("-XX");
   }
 
   @Test
   void aFormOfTheLogThatIsNoneIsRefusedAsNothingWouldBeLogged() throws Exception {
-    assertThat(run(17, Map.of("CONVERGE_LOG", "json"), "node")).contains("Main node");
-    assertThat(run(17, Map.of("CONVERGE_LOG", "xml"), "node"))
+    assertThat(run(25, Map.of("CONVERGE_LOG", "json"), "node")).contains("Main node");
+    assertThat(run(25, Map.of("CONVERGE_LOG", "xml"), "node"))
         .isEqualTo("CONVERGE_LOG must be text or json, not xml.");
   }
 
@@ -181,14 +170,14 @@ class ConvergeScriptTest {
     Path target = home.resolve("cluster-node/server/target");
     String preparing = "Creating a class data archive";
 
-    assertThat(run(17, building, "status")).doesNotContain(preparing);
-    assertThat(run(17, building, "local")).contains(preparing, "Main local");
-    assertThat(target.resolve("converge-build.log")).content().contains("ArchiveClassesAtExit");
-    assertThat(run(17, building, "node")).doesNotContain(preparing);
+    assertThat(run(25, building, "status")).doesNotContain(preparing);
+    assertThat(run(25, building, "local")).contains(preparing, "Main local");
+    assertThat(target.resolve("converge-build.log")).content().contains("AOTCacheOutput");
+    assertThat(run(25, building, "node")).doesNotContain(preparing);
 
     Path prepared = target.resolve("converge.prepared-" + Runtime.version().feature());
     Files.setLastModifiedTime(prepared, FileTime.fromMillis(0));
-    assertThat(run(17, building, "node")).as("newer jars").contains(preparing);
+    assertThat(run(25, building, "node")).as("newer jars").contains(preparing);
   }
 
   @Test
@@ -208,27 +197,27 @@ class ConvergeScriptTest {
     Path built = home.resolve("cluster-node/server/target/converge.built");
 
     Files.createDirectories(home.resolve("crdt/src/test"));
-    assertThat(run(17, building, "classpath")).doesNotContain("uilding").contains("node-1.jar");
+    assertThat(run(25, building, "classpath")).doesNotContain("uilding").contains("node-1.jar");
     Files.setLastModifiedTime(built, FileTime.fromMillis(0));
-    assertThat(run(17, Map.of(), "classpath")).as("never").contains("node-1.jar");
-    assertThat(run(17, building, "classpath")).contains("Rebuilding", "node-2.jar");
+    assertThat(run(25, Map.of(), "classpath")).as("never").contains("node-1.jar");
+    assertThat(run(25, building, "classpath")).contains("Rebuilding", "node-2.jar");
     assertThat(built.resolveSibling("converge-cluster-node-1.jar")).doesNotExist();
 
     Path future = Files.createFile(home.resolve("crdt/pom.xml"));
     Files.setLastModifiedTime(future, FileTime.from(Instant.now().plusSeconds(86_400)));
-    assertThat(run(17, building, "status")).contains("Rebuilding").endsWith("Main status");
+    assertThat(run(25, building, "status")).contains("Rebuilding").endsWith("Main status");
 
     Files.createFile(home.resolve("broken"));
     Files.delete(built);
-    assertThat(run(17, building, "status"))
+    assertThat(run(25, building, "status"))
         .contains("for first use", "A.java is broken", "The build failed")
         .doesNotContain("Main");
-    assertThat(run(17, Map.of(), "status")).startsWith("Converge is not built.");
+    assertThat(run(25, Map.of(), "status")).startsWith("Converge is not built.");
   }
 
   @Test
   void anOldJavaIsNamed() throws Exception {
-    assertThat(run(11, Map.of(), "status")).contains("needs Java 17 or newer", "is Java 11");
+    assertThat(run(21, Map.of(), "status")).contains("needs Java 25 or newer", "is Java 21");
   }
 
   @Test
@@ -247,17 +236,13 @@ class ConvergeScriptTest {
     Path bin = Files.createDirectories(root.resolve("bin"));
     Files.move(home.resolve("converge"), bin.resolve("converge"));
     Files.createSymbolicLink(home.resolve("converge"), bin.resolve("converge"));
-    String classes = lib.toRealPath().resolve("classes-17.jsa").toString();
 
-    assertThat(run(17, Map.of(), "node")).doesNotContain("Shared");
-    assertThat(run(17, Map.of(), "prepare")).contains("-XX:ArchiveClassesAtExit=" + classes);
-    Files.createFile(Path.of(classes));
-    assertThat(run(17, Map.of(), "node")).contains("-XX:SharedArchiveFile=" + classes);
-    assertThat(run(21, Map.of(), "node")).as("another Java").doesNotContain("Shared");
     String cache = lib.toRealPath().resolve("classes-25.jsa").toString();
+    assertThat(run(25, Map.of(), "node")).doesNotContain("AOTCache");
     assertThat(run(25, Map.of(), "prepare")).contains("-XX:AOTCacheOutput=" + cache);
     Files.createFile(Path.of(cache));
     assertThat(run(25, Map.of(), "node")).contains("-XX:AOTCache=" + cache, "-Xlog:aot*=off");
-    assertThat(run(17, Map.of(), "classpath")).isEqualTo(lib.toRealPath() + "/*");
+    assertThat(run(26, Map.of(), "node")).as("another Java").doesNotContain("AOTCache");
+    assertThat(run(25, Map.of(), "classpath")).isEqualTo(lib.toRealPath() + "/*");
   }
 }

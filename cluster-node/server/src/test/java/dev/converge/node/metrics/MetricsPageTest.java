@@ -71,7 +71,10 @@ class MetricsPageTest {
     for (Collector metric : registered()) {
       boolean isCounter = metric instanceof Counter || metric instanceof CounterWithCallback;
       entries.add(
-          entry(metric.getPrometheusName(), isCounter, List.of((String[]) labels.get(metric))));
+          entry(
+              metric.getMetricFamilyDescriptor().getPrometheusName(),
+              isCounter,
+              List.of((String[]) labels.get(metric))));
     }
     for (MetricSnapshot metric : derived()) {
       entries.add(

@@ -143,10 +143,10 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
 
     private final String stopMessage;
 
-    /** Creates an empty directory; {@code stopMessage} is the error for work during a stop. */
     /** See {@link WaitingLimit}. */
     final int maxWaiting;
 
+    /** Creates an empty directory; {@code stopMessage} is the error for work during a stop. */
     Directory(int maxWaiting, String stopMessage) {
       this.maxWaiting = maxWaiting;
       this.stopMessage = stopMessage;

@@ -23,7 +23,7 @@ final class Console {
   private static final String PAGE = "index.html";
 
   /** The version is that of {@code pom.xml} and {@code package.json}. */
-  private static final String PREACT = "/META-INF/resources/webjars/preact/10.26.4/";
+  private static final String PREACT = "/META-INF/resources/webjars/preact/10.28.0/";
 
   private static final Map<String, String> LIBRARIES =
       Map.of(

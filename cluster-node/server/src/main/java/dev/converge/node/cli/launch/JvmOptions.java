@@ -10,22 +10,13 @@ import java.util.regex.Pattern;
  * The options that depend on a JVM's version or on the user's own options. For Converge's own
  * modules; not part of the API.
  *
- * @param version the Java version, such as 17
+ * @param version the Java version, such as 25
  * @param chosen the user's options for that JVM, including the {@link #inherited} ones
  */
 public record JvmOptions(int version, String chosen) {
   /** The environment variables from which every JVM takes options. */
   public static final List<String> VARIABLES =
       List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS");
-
-  /** From this Java version on, native code no longer blocks G1. */
-  private static final int PINS_REGIONS = 22;
-
-  /** The first Java that warns of what Pekko's mailboxes and SQLite need; later ones refuse it. */
-  private static final int GUARDS_MEMORY = 24;
-
-  /** From this Java version on, the class data archive is an ahead-of-time cache. */
-  private static final int HAS_AOT_CACHE = 25;
 
   /** From this Java version on, setting a final field by reflection needs a flag. */
   private static final int GUARDS_FINAL_FIELDS = 26;
@@ -58,40 +49,27 @@ public record JvmOptions(int version, String chosen) {
 
   /** Returns the option, up to the path, that reads a class data archive. */
   public String readArchive() {
-    return version >= HAS_AOT_CACHE ? "-XX:AOTCache=" : "-XX:SharedArchiveFile=";
+    return "-XX:AOTCache=";
   }
 
   /** Returns the option, up to the path, that writes a class data archive on exit. */
   String writeArchive() {
-    return version >= HAS_AOT_CACHE ? "-XX:AOTCacheOutput=" : "-XX:ArchiveClassesAtExit=";
+    return "-XX:AOTCacheOutput=";
   }
 
   /** Returns the options with which the JVM silently ignores an archive of other jars. */
   public List<String> quietArchive() {
-    return List.of(
-        "-Xlog:cds=off", version >= HAS_AOT_CACHE ? "-Xlog:aot*=off" : "-Xlog:cds+dynamic=off");
+    return List.of("-Xlog:cds=off", "-Xlog:aot*=off");
   }
 
   /** Returns the permissions for Pekko's mailboxes, SQLite, and decoding of ordinary classes. */
   public List<String> access() {
     List<String> options = new ArrayList<>();
-    if (version >= GUARDS_MEMORY) {
-      options.add("--sun-misc-unsafe-memory-access=allow");
-      options.add("--enable-native-access=ALL-UNNAMED");
-    }
+    options.add("--sun-misc-unsafe-memory-access=allow");
+    options.add("--enable-native-access=ALL-UNNAMED");
     if (version >= GUARDS_FINAL_FIELDS) {
       options.add("--enable-final-field-mutation=ALL-UNNAMED");
     }
     return options;
-  }
-
-  /**
-   * Returns the options that let a node wait for memory. Compression blocks collections for a
-   * moment, and after two tries the JVM would be out of memory with a heap full of garbage.
-   */
-  public List<String> allocationRetries() {
-    return version >= PINS_REGIONS
-        ? List.of()
-        : List.of("-XX:+UnlockDiagnosticVMOptions", "-XX:GCLockerRetryAllocationCount=100");
   }
 }

@@ -96,7 +96,6 @@ final class Launcher {
     if (!jvm.chosen().contains("-Xms") && !jvm.chosen().contains("-XX:Initial")) {
       options.addAll(List.of("-XX:InitialRAMPercentage=0.5", "-XX:-ShrinkHeapInSteps"));
     }
-    options.addAll(jvm.allocationRetries());
     // Its supervisor then restarts it.
     options.add("-XX:+ExitOnOutOfMemoryError");
     return options;

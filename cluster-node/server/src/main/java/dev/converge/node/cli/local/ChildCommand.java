@@ -100,7 +100,6 @@ public record ChildCommand(String mainClass, List<String> jvmOptions) {
       // The store lives in the old generation, which this collector keeps at two thirds by default.
       options.add("-XX:NewRatio=7");
     }
-    options.addAll(jvm.allocationRetries());
     options.addAll(jvm.access());
     return options;
   }
@@ -128,7 +127,7 @@ public record ChildCommand(String mainClass, List<String> jvmOptions) {
       command.addAll(sharing(Runtime.version().feature(), inherited(), classes));
     }
     // As ChildProcess reads them.
-    command.addAll(List.of("-Dsun.stdout.encoding=UTF-8", "-Dsun.stderr.encoding=UTF-8"));
+    command.addAll(List.of("-Dstdout.encoding=UTF-8", "-Dstderr.encoding=UTF-8"));
     command.add("-XX:ErrorFile=" + folder.resolve("jvm-crash.log"));
     command.add("-Dlogback.configurationFile=logback-file.xml");
     command.add("-Dlog.file=" + log);

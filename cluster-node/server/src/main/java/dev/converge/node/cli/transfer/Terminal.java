@@ -1,5 +1,6 @@
 package dev.converge.node.cli.transfer;
 
+import java.io.Console;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -34,7 +35,7 @@ public final class Terminal {
   }
 
   /** Returns whether this process's standard error is a terminal that can redraw a line. */
-  @SuppressWarnings("SystemConsoleNull") // Console.isTerminal needs Java 22.
+  @SuppressWarnings("SystemConsoleNull") // Java 25 returns null again.
   public static boolean isStandardErrorInteractive() {
     if (System.getenv().getOrDefault("TERM", "dumb").equals("dumb")) {
       return false;
@@ -44,7 +45,8 @@ public final class Terminal {
       String device = Files.readSymbolicLink(Path.of("/proc/self/fd/2")).toString();
       return device.startsWith("/dev/pts/") || device.startsWith("/dev/tty");
     } catch (IOException e) {
-      return System.console() != null;
+      Console console = System.console();
+      return console != null && console.isTerminal();
     }
   }
 

@@ -12,8 +12,8 @@ class ChildCommandTest {
 
   @Test
   void thereIsOneCollector() {
-    assertThat(defaults(17, "-Xmx1g")).contains("-XX:+UseG1GC");
-    assertThat(defaults(17, "-Xmx1g", "-XX:+UseZGC")).doesNotContain("-XX:+UseG1GC");
+    assertThat(defaults(25, "-Xmx1g")).contains("-XX:+UseG1GC");
+    assertThat(defaults(25, "-Xmx1g", "-XX:+UseZGC")).doesNotContain("-XX:+UseG1GC");
   }
 
   @Test
@@ -37,17 +37,17 @@ class ChildCommandTest {
   @Test
   void theHeapIsKeptSmallUnlessItsOwnerSizesIt() {
     String initial = "-XX:InitialHeapSize=208m";
-    assertThat(defaults(17, "-Xss1m")).contains("-Xmx512m", initial);
+    assertThat(defaults(25, "-Xss1m")).contains("-Xmx512m", initial);
     for (String own : List.of("-Xmx128m", "-Xms64m", "-XX:MaxHeapSize=8g", "-XX:+UseSerialGC")) {
-      assertThat(defaults(17, own)).as(own).doesNotContain(initial);
+      assertThat(defaults(25, own)).as(own).doesNotContain(initial);
     }
-    assertThat(new ChildCommand("Main", List.of()).defaults(17, "-XX:GCTimeRatio=19"))
+    assertThat(new ChildCommand("Main", List.of()).defaults(25, "-XX:GCTimeRatio=19"))
         .doesNotContain("-XX:GCTimeRatio=5");
   }
 
   @Test
   void aCollectorFromTheEnvironmentIsRespected() {
-    assertThat(new ChildCommand("Main", List.of()).defaults(17, "-Xss1m -XX:+UseSerialGC"))
+    assertThat(new ChildCommand("Main", List.of()).defaults(25, "-Xss1m -XX:+UseSerialGC"))
         .doesNotContain("-XX:+UseG1GC")
         .contains("-XX:NewRatio=7");
   }
@@ -61,10 +61,8 @@ class ChildCommandTest {
   }
 
   @Test
-  void memoryThatPekkoNeedsIsAllowedWhereJavaGuardsIt() {
-    String flag = "--sun-misc-unsafe-memory-access=allow";
-    assertThat(defaults(17)).doesNotContain(flag);
-    assertThat(defaults(24)).contains(flag);
+  void memoryThatPekkoNeedsIsAllowed() {
+    assertThat(defaults(25)).contains("--sun-misc-unsafe-memory-access=allow");
   }
 
   @Test

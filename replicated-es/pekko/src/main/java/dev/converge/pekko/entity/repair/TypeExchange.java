@@ -46,10 +46,10 @@ final class TypeExchange {
   private final Map<String, String> code = new TreeMap<>();
   private final Map<String, String> settings = new ConcurrentHashMap<>();
 
-  /** Null until the members have been asked. */
   /** The definitions that each member has received. */
   private final Map<String, Map<String, String>> told = new ConcurrentHashMap<>();
 
+  /** Null until the members have been asked. */
   private volatile @Nullable List<Difference> differences;
 
   /** The definitions by type name, as they are sent and stored. */
