@@ -65,7 +65,8 @@ public final class IndexDefinition {
         .map(IndexColumn::parse)
         .anyMatch(
             it -> it.kind() == IndexColumn.Kind.TEXT || it.kind() == IndexColumn.Kind.LOWER)) {
-      version += " words " + Words.VERSION;
+      // Each Java knows the letters of a later Unicode.
+      version += " words " + Words.VERSION + " java " + Runtime.version().feature();
     }
     this.id = type.key(name) + code + " " + Json.tree(this.paths) + version;
   }

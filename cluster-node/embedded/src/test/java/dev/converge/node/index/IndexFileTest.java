@@ -325,6 +325,14 @@ class IndexFileTest {
   }
 
   @Test
+  void onlyIndexesThatFoldLettersAreRebuiltUnderAnotherJava() {
+    String java = " java " + Runtime.version().feature();
+    assertThat(index("words", "text(a)").id()).endsWith(java);
+    assertThat(index("names", "lower(a)").id()).endsWith(java);
+    assertThat(SINGLE.id()).doesNotContain(java);
+  }
+
+  @Test
   void rowsKeepFormatVersionOne() throws SQLException {
     try (IndexFile file = open(SELF, SINGLE)) {
       put(file, "x", json("{'a':true}"), SINGLE);
