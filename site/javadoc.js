@@ -18,11 +18,6 @@ const api = sources.filter(({ packageName, type }) => {
 });
 const modules = [...new Set(api.map((source) => source.module))];
 
-function correct(name, wrong, right) {
-  const file = `site/target/api/${name}`;
-  writeFileSync(join(ROOT, file), read(file).replace(wrong, right));
-}
-
 if (process.argv[2] === '--modules') {
   console.log(modules.join(','));
 } else {
@@ -50,7 +45,4 @@ if (process.argv[2] === '--modules') {
   ];
   const javadoc = process.env.JAVA_HOME ? join(process.env.JAVA_HOME, 'bin/javadoc') : 'javadoc';
   execFileSync(javadoc, options.flat(), { cwd: ROOT, stdio: 'inherit' });
-  // JDK 17 refers to an anchor and a font that it does not write.
-  correct('constant-values.html', 'href="#dev.converge"', 'href="#"');
-  correct('stylesheet.css', "@import url('resources/fonts/dejavu.css');", '');
 }

@@ -158,7 +158,7 @@ class NodeWithoutHttpTest {
     atC.set(0);
 
     await().atMost(LIMIT).until(() -> atC.get() >= 4);
-    assertThat(atB).as("those that were under way").hasValueLessThanOrEqualTo(1);
+    assertThat(atB).as("those that were in flight").hasValueLessThanOrEqualTo(1);
   }
 
   @Test

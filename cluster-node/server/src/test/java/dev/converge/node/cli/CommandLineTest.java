@@ -57,7 +57,7 @@ class CommandLineTest {
   @Test
   void theVersionIsPrinted() {
     assertThat(run("--version")).isZero();
-    assertThat(out.toString()).startsWith("Converge ").contains("Java 1");
+    assertThat(out.toString()).startsWith("Converge ").contains("Java " + Runtime.version());
     assertThat(run("local", "--version")).isZero();
     assertThat(out.toString().lines().filter(l -> l.startsWith("Converge "))).hasSize(2);
   }
