@@ -104,7 +104,7 @@
     <dependency>
       <groupId>tools.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
-      <version>3.1.8</version>
+      <version>3.3.1</version>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -123,7 +123,7 @@
           <execution>
             <goals><goal>generate-test</goal></goals>
             <configuration>
-              <protocVersion>${protobuf.version}</protocVersion>
+              <protoc>${protobuf.version}</protoc>
               <ignoreProjectDependencies>true</ignoreProjectDependencies>
             </configuration>
           </execution>
@@ -166,7 +166,7 @@
       <plugin>
         <groupId>net.alchim31.maven</groupId>
         <artifactId>scala-maven-plugin</artifactId>
-        <version>4.10.3</version>
+        <version>4.10.2</version>
         <executions>
           <execution>
             <phase>process-test-resources</phase>

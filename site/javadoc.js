@@ -1,6 +1,6 @@
 // Writes one Javadoc of the types in docs/api.txt to target/api. With --modules, only prints the modules that have them.
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { globSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { FILES, ROOT, read, TARGET } from './repository.js';
 
@@ -45,4 +45,9 @@ if (process.argv[2] === '--modules') {
   ];
   const javadoc = process.env.JAVA_HOME ? join(process.env.JAVA_HOME, 'bin/javadoc') : 'javadoc';
   execFileSync(javadoc, options.flat(), { cwd: ROOT, stdio: 'inherit' });
+  // Javadoc links to the type parameters of nested records, but writes no anchors for them.
+  for (const name of globSync('**/*.html', { cwd: output })) {
+    const page = join(output, name);
+    writeFileSync(page, readFileSync(page, 'utf8').replace(/#type-param-\w+/g, '#'));
+  }
 }

@@ -29,7 +29,6 @@ import org.junit.runner.RunWith;
 import org.robolectric.RobolectricTestRunner;
 import org.robolectric.RuntimeEnvironment;
 import org.robolectric.annotation.Config;
-import org.robolectric.annotation.SQLiteMode;
 import org.robolectric.shadow.api.Shadow;
 import org.robolectric.shadows.ShadowConnectivityManager;
 import org.robolectric.shadows.ShadowNetwork;
@@ -37,8 +36,7 @@ import org.robolectric.shadows.ShadowNetworkCapabilities;
 
 /** Runs the framework's classes of Android 8 on the JVM, with a native SQLite and cursor window. */
 @RunWith(RobolectricTestRunner.class)
-@Config(sdk = 26, manifest = Config.NONE)
-@SQLiteMode(SQLiteMode.Mode.NATIVE)
+@Config(sdk = 26)
 public class AndroidPlatformTest {
   private final Context context = RuntimeEnvironment.getApplication();
   private final EdgeConfig config = AndroidPlatform.config(context).documents("note");
