@@ -28,10 +28,11 @@ import java.util.stream.Stream;
 final class JdkClasses {
   private static final List<String> WORDS = List.of("tea", "Tea", "apple", "", "1", "pear", "7");
 
-  /** Leaves out input and output, threads, and the JVM's own machinery. */
+  /** Leaves out input and output, threads, the JVM's own machinery, and preview classes. */
   private static final String NAMES =
       "java\\.(lang|math|nio|text|time(\\.\\w+)?|util(\\.(concurrent(\\.atomic)?|regex|zip))?)"
-          + "\\.(?!Thread|Process|Runtime|System|Module|Class|Security|Timer|Service|Stack[TW])\\w+";
+          + "\\.(?!Thread|Process|Runtime|System|Module|Class|Security|Timer|Service|Stack[TW]"
+          + "|StableValue)\\w+";
 
   private JdkClasses() {}
 
