@@ -62,9 +62,10 @@ class LostFilesTest extends Scenario {
   void anUncleanStopCountsAsACrashOfTheMachine(@TempDir Path earlier) {
     count(1, "crash", 1);
     awaitFinal("crash", 1);
-    cluster.node(1).kill();
+    // Running nodes could suspend a slow starter, whose copy would then be of an ended incarnation.
+    each(TestClusterNode::kill, all);
     cluster.node(1).backUp(earlier);
-    cluster.node(1).start();
+    each(TestClusterNode::start, all);
     count(1, "crash", 10);
     awaitFinal("crash", 11);
     each(TestClusterNode::kill, all);
