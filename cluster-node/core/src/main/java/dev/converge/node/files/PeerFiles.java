@@ -6,6 +6,7 @@ import dev.converge.crdt.binary.DecodingLimits;
 import dev.converge.crdt.platform.Sha256;
 import dev.converge.pekko.EntityKey;
 import dev.converge.pekko.PeerQuestions;
+import dev.converge.pekko.replication.PeerException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -153,7 +154,11 @@ final class PeerFiles {
     return questions.ask(peer, READ, request, SLOW);
   }
 
-  /** Returns the shards in which a peer may have files that {@code own} lacks. Blocks. */
+  /**
+   * Returns the shards in which a peer may have files that {@code own} lacks. Blocks.
+   *
+   * @throws PeerException if the peer was lost meanwhile; asking again costs less than a full list
+   */
   List<Integer> differingShards(String peer, FileStore own) throws InterruptedException {
     List<Integer> shards = new ArrayList<>();
     try {
@@ -167,6 +172,9 @@ final class PeerFiles {
       }
       return shards;
     } catch (ExecutionException | IOException e) {
+      if (e.getCause() instanceof PeerException failure && failure.isInterrupted()) {
+        throw failure;
+      }
       // Releases up to 0.6.0 do not know the request, and a slow disk may not answer it in time.
       return IntStream.range(0, FileStore.SHARDS).boxed().toList();
     }

@@ -1,9 +1,11 @@
 package dev.converge.node.files;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.converge.pekko.EntityKey;
 import dev.converge.pekko.PeerQuestions;
+import dev.converge.pekko.replication.PeerException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -67,6 +69,15 @@ class PeerFilesTest {
         .flatMap(there::entities)
         .containsExactlyInAnyOrder(
             new EntityKey("job", "more"), new EntityKey("job", "only-there"));
+  }
+
+  @Test
+  void aPeerThatIsLostDuringTheComparisonIsNotListed() {
+    topics.put(
+        "files-shards-1", _ -> CompletableFuture.failedFuture(PeerException.interrupted("peer")));
+
+    assertThatThrownBy(() -> peers.differingShards("peer", new DirectoryStore(folder)))
+        .hasMessage("peer is unreachable or has restarted");
   }
 
   @Test

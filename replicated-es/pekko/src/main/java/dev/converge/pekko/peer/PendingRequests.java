@@ -101,9 +101,7 @@ final class PendingRequests {
   }
 
   void lost(String peer) {
-    end(
-        asked -> asked.peer.equals(peer),
-        new PeerException(peer + " is unreachable or has restarted"));
+    end(asked -> asked.peer.equals(peer), PeerException.interrupted(peer));
   }
 
   void tick(long now, Function<String, LinkLoad> loads) {

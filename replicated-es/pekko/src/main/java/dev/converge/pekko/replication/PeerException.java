@@ -4,7 +4,24 @@ package dev.converge.pekko.replication;
 public final class PeerException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
+  private final boolean isInterrupted;
+
   public PeerException(String message) {
+    this(message, false);
+  }
+
+  private PeerException(String message, boolean isInterrupted) {
     super(message);
+    this.isInterrupted = isInterrupted;
+  }
+
+  /** Returns the failure of a request whose peer was lost before it responded. */
+  public static PeerException interrupted(String peer) {
+    return new PeerException(peer + " is unreachable or has restarted", true);
+  }
+
+  /** Returns whether the peer was lost, which says nothing about its ability to respond. */
+  public boolean isInterrupted() {
+    return isInterrupted;
   }
 }
