@@ -17,9 +17,12 @@ import dev.converge.pekko.TestCluster.Node;
 import dev.converge.pekko.TypesStatus.Difference;
 import dev.converge.pekko.journal.history.StoredSnapshot;
 import dev.converge.pekko.snapshot.SnapshotHeader;
+import dev.converge.pekko.wire.CborRecords;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -83,6 +86,37 @@ class DifferingNodesTest {
     two.answer("entity-types", request -> CompletableFuture.failedFuture(new Exception("topic?")));
     write(one, 10, 22);
     assertThat(compact(one)).as("a member runs an older release").isZero();
+  }
+
+  @Test
+  void definitions_are_sent_again_only_if_they_have_changed() {
+    List<byte[]> requests = new CopyOnWriteArrayList<>();
+    List<Integer> responses = new CopyOnWriteArrayList<>();
+    PeerQuestions.Answerer real = two.answerers.get("entity-types");
+    two.answer(
+        "entity-types",
+        request -> {
+          requests.add(request);
+          return real.answer(request).whenComplete((bytes, _) -> responses.add(bytes.length));
+        });
+    join(one.entities.exchangeTypes());
+    join(one.entities.exchangeTypes());
+    assertThat(responses.getLast()).isZero();
+    assertThat(one.entities.types()).isEqualTo(TypesStatus.NONE);
+
+    // A reader that does not know the digest must find no types of any member.
+    record WithoutDigest(String member, Map<String, String> types) {}
+    assertThat(CborRecords.read(requests.getLast(), WithoutDigest.class))
+        .isEqualTo(new WithoutDigest("", Map.of()));
+    byte[] older = CborRecords.write(new WithoutDigest("", Map.of()));
+    assertThat(join(real.answer(older))).isNotEmpty();
+
+    two.entities.declareSettings("ledger", "resolver manual");
+    for (int i = 0; i < 2; i++) {
+      join(one.entities.exchangeTypes());
+      assertThat(one.entities.types().differences()).hasSize(1);
+    }
+    assertThat(responses.getLast()).isZero();
   }
 
   @Test

@@ -1,6 +1,7 @@
 package dev.converge.pekko.entity.repair;
 
 import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.crdt.platform.Sha256;
 import dev.converge.engine.membership.ReplicaSet;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.StoredStates;
@@ -14,6 +15,7 @@ import dev.converge.pekko.wire.CborRecords;
 import dev.converge.pekko.wire.ReplaceableStates;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -33,6 +35,7 @@ import org.jspecify.annotations.Nullable;
 final class TypeExchange {
   private static final String TOPIC = "entity-types";
   private static final Duration LIMIT = Duration.ofSeconds(2);
+  private static final int DIGEST_BYTES = 12;
   private static final String NOT_HOSTED = LinearizableOptions.NOT_HOSTED;
 
   /** After its start, a replica looks so often for new peers. Later ones wait for a refresh. */
@@ -46,8 +49,8 @@ final class TypeExchange {
   private final Map<String, String> code = new TreeMap<>();
   private final Map<String, String> settings = new ConcurrentHashMap<>();
 
-  /** The definitions that each member has received. */
-  private final Map<String, Map<String, String>> told = new ConcurrentHashMap<>();
+  /** The last completed exchange with each member. */
+  private final Map<String, Exchange> exchanges = new ConcurrentHashMap<>();
 
   /** Null until the members have been asked. */
   private volatile @Nullable List<Difference> differences;
@@ -55,8 +58,15 @@ final class TypeExchange {
   /** The definitions by type name, as they are sent and stored. */
   record Definitions(Map<String, String> types) {}
 
-  /** A request, from which its receiver learns of a restart with other types at once. */
-  record Request(String member, Map<String, String> types) {}
+  /**
+   * A request, from which its receiver learns of a restart with other types at once.
+   *
+   * @param member empty if the receiver has been told the sender's types already
+   * @param known the digest of the receiver's last response; the next is empty if it is the same
+   */
+  record Request(String member, Map<String, String> types, @Nullable String known) {}
+
+  private record Exchange(Map<String, String> told, Map<String, String> heard, String digest) {}
 
   TypeExchange(EntityRuntime runtime) {
     this.parts = runtime.parts();
@@ -73,12 +83,18 @@ final class TypeExchange {
   }
 
   private CompletionStage<byte[]> respond(byte[] bytes) {
-    // A repeated request is empty, like that of an earlier release.
-    Request request = bytes.length == 0 ? null : CborRecords.read(bytes, Request.class);
+    // Releases up to 0.6.0 send an empty request.
+    Request request = bytes.length == 0 ? null : CborRecords.readPartial(bytes, Request.class);
     if (request != null && isPeer(request.member())) {
       options.heard(request.member(), request.types());
     }
-    return CompletableFuture.completedFuture(CborRecords.write(new Definitions(own())));
+    byte[] response = CborRecords.write(new Definitions(own()));
+    boolean isKnown = request != null && digest(response).equals(request.known());
+    return CompletableFuture.completedFuture(isKnown ? new byte[0] : response);
+  }
+
+  private static String digest(byte[] response) {
+    return HexFormat.of().formatHex(Sha256.digest().digest(response), 0, DIGEST_BYTES);
   }
 
   private boolean isPeer(String name) {
@@ -147,16 +163,25 @@ final class TypeExchange {
     }
     // A member that restarts asks by itself, so it need not be told the same again.
     Map<String, String> own = own();
-    byte[] request =
-        own.equals(told.get(member))
-            ? new byte[0]
-            : CborRecords.write(new Request(parts.log().self().name(), own));
+    Exchange last = exchanges.get(member);
+    String known = last == null ? null : last.digest();
+    Request request =
+        last != null && own.equals(last.told())
+            ? new Request("", Map.of(), known)
+            : new Request(parts.log().self().name(), own, known);
     return peers
-        .ask(member, TOPIC, request, LIMIT)
+        .ask(member, TOPIC, CborRecords.write(request), LIMIT)
         .thenApply(
             response -> {
-              told.put(member, own);
-              return compare(member, CborRecords.read(response, Definitions.class).types());
+              Exchange next =
+                  last != null && response.length == 0
+                      ? new Exchange(own, last.heard(), last.digest())
+                      : new Exchange(
+                          own,
+                          CborRecords.read(response, Definitions.class).types(),
+                          digest(response));
+              exchanges.put(member, next);
+              return compare(member, next.heard());
             })
         .exceptionally(error -> unknown(member, "it runs an older release, or did not respond"))
         .toCompletableFuture();
