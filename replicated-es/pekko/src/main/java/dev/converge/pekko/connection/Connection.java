@@ -77,6 +77,7 @@ final class Connection {
   }
 
   private static final int ECHO_BYTES = 8;
+  private static final byte READS_COMPRESSED = 1;
   private static final int ROWS_WAIT = 1;
   private static final int BULK_WAITS = 2;
 
@@ -89,7 +90,9 @@ final class Connection {
   private final Parts rowParts = new Parts();
   private final Backlog rows = new Backlog();
   private final Backlog bulk = new Backlog();
+  private final StatusCompression compression = new StatusCompression();
   private final boolean isCaller;
+  private boolean peerReadsCompressed;
 
   /** Null at the listening end, and unless the peer echoes marks. */
   private @Nullable SendWindow window;
@@ -208,7 +211,17 @@ final class Connection {
     return rows.isRecent(now)
         || bulk.isRecent(now)
         || rowParts.bytes + bulkParts.bytes > 0
-        || (window != null && window.roundTrip(now) - window.minRoundTrip() > SendWindow.TARGET);
+        || queueing(now) > SendWindow.TARGET;
+  }
+
+  /** Returns the milliseconds that a round trip spends in the network's queues. */
+  private long queueing(long now) {
+    return window == null ? 0 : window.roundTrip(now) - window.minRoundTrip();
+  }
+
+  /** Compression costs CPU time and memory, so it is used only while data waits for the link. */
+  private boolean compresses(long now) {
+    return peerReadsCompressed && (isCongested(now) || queueing(now) > SendWindow.TARGET / 4);
   }
 
   private void take(Frame frame, List<Message> messages, long now) {
@@ -235,6 +248,8 @@ final class Connection {
     } else {
       switch (frame.kind()) {
         case WHOLE -> messages.add(new Message(frame.channel(), frame.payload()));
+        case COMPRESSED ->
+            messages.add(new Message(frame.channel(), compression.decompress(frame.payload())));
         case PART -> bulkParts.add(frame);
         case LAST -> messages.add(bulkParts.complete(frame));
         case ROWS_PART -> rowParts.add(frame);
@@ -248,6 +263,7 @@ final class Connection {
     if (isCaller && payload.remaining() >= ECHO_BYTES) {
       window = window == null ? new SendWindow(now) : window;
       window.echoed(payload.getInt(), payload.getInt(), now);
+      peerReadsCompressed |= payload.hasRemaining() && (payload.get() & READS_COMPRESSED) != 0;
     } else if (!isCaller && payload.hasRemaining()) {
       int waiting = payload.get();
       rows.set((waiting & ROWS_WAIT) != 0, now);
@@ -271,11 +287,11 @@ final class Connection {
   private byte @Nullable [] nextFrames(long now) {
     if (owesEcho && handshake.isDone()) {
       owesEcho = false;
-      return aliveFrame(
-          ByteBuffer.allocate(ECHO_BYTES).putInt(marks).putInt((int) markedAt).array());
+      ByteBuffer echo = ByteBuffer.allocate(ECHO_BYTES + 1).putInt(marks).putInt((int) markedAt);
+      return aliveFrame(echo.put(READS_COMPRESSED).array());
     }
     int room = window == null ? Frame.MAX_PAYLOAD : window.room();
-    byte[] out = room == 0 ? null : queue.next(room);
+    byte[] out = room == 0 ? null : queue.next(room, compresses(now) ? compression : null);
     if (isCaller) {
       rows.set(queue.waited(Traffic.ROWS, now) >= Backlog.NOTICED_AFTER, now);
       bulk.set(queue.waited(Traffic.BULK, now) >= Backlog.NOTICED_AFTER, now);
@@ -325,6 +341,11 @@ final class Connection {
   /** Ends the connection from this side. */
   void close(String why) {
     end = end == null ? why : end;
+  }
+
+  /** Frees native memory; call it when the socket has ended. */
+  void release() {
+    compression.close();
   }
 
   /** Returns the number of message bytes buffered at this end. */

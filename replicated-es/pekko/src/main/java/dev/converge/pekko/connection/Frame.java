@@ -26,8 +26,9 @@ record Frame(Kind kind, int channel, byte[] payload) {
      * Says that the sender lives. From the caller, a payload of one byte makes it a mark of the
      * {@link SendWindow}: bit 0 says that rows wait, and bit 1 that bulk messages do. From the
      * listener, eight bytes make it an echo: the number of marks received, and when the last one
-     * arrived, in milliseconds. During the handshake, it can carry the caller's claim to its name.
-     * Releases up to 0.6.0 ignore the payload.
+     * arrived, in milliseconds. A ninth byte with bit 0 offers to read {@link #COMPRESSED} frames.
+     * During the handshake, it can carry the caller's claim to its name. Releases up to 0.6.0
+     * ignore the payload.
      */
     ALIVE,
     /** The names of caller and callee, and the caller's nonce. */
@@ -49,7 +50,9 @@ record Frame(Kind kind, int channel, byte[] payload) {
     /** The end of that message. */
     ROWS_LAST,
     /** The listener's proof with the refusal of a claim; only to a caller that has sent one. */
-    NAME_IN_USE
+    NAME_IN_USE,
+    /** A message as a part of the {@link StatusCompression}; only to a listener that offers it. */
+    COMPRESSED
   }
 
   byte[] bytes() {

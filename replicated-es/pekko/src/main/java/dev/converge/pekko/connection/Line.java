@@ -124,6 +124,10 @@ final class Line {
     connection.close(why);
   }
 
+  synchronized void release() {
+    connection.release();
+  }
+
   synchronized void dropRows(int channel) {
     connection.dropRows(channel);
   }

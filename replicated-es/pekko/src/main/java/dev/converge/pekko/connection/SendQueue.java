@@ -26,11 +26,14 @@ final class SendQueue {
   @SuppressWarnings("ArrayRecordComponent") // never compared
   private record Piece(Kind kind, int channel, byte[] message, int offset, int length) {}
 
+  @SuppressWarnings("ArrayRecordComponent") // never compared
+  private record Queued(byte[] bytes, boolean isStatus) {}
+
   /** The messages of one kind. */
   private final class Stream {
     private final Kind part;
     private final Kind last;
-    private final Map<Integer, Deque<byte[]>> queues = new HashMap<>();
+    private final Map<Integer, Deque<Queued>> queues = new HashMap<>();
 
     /** The channels that have messages, in the order of their turns. */
     private final Deque<Integer> turns = new ArrayDeque<>();
@@ -53,27 +56,27 @@ final class SendQueue {
       return writing == null && turns.isEmpty();
     }
 
-    private Deque<byte[]> queue(int of) {
+    private Deque<Queued> queue(int of) {
       return queues.computeIfAbsent(of, first -> new ArrayDeque<>());
     }
 
-    void add(int to, byte[] message, long now) {
+    void add(int to, Queued message, long now) {
       waitingSince = isEmpty() ? now : waitingSince;
       if (queue(to).isEmpty()) {
         turns.add(to);
       }
       queue(to).add(message);
-      channelBytes[to] += size(message);
-      bytes += size(message);
+      channelBytes[to] += size(message.bytes());
+      bytes += size(message.bytes());
     }
 
     boolean dropNewest(int of) {
-      byte[] message = queue(of).pollLast();
+      Queued message = queue(of).pollLast();
       if (message == null) {
         return false;
       }
-      channelBytes[of] -= size(message);
-      bytes -= size(message);
+      channelBytes[of] -= size(message.bytes());
+      bytes -= size(message.bytes());
       if (queue(of).isEmpty()) {
         turns.remove(of);
       }
@@ -81,7 +84,7 @@ final class SendQueue {
     }
 
     /** Takes whole messages that fit into {@code most} bytes, or else a part of the next one. */
-    void take(int most, List<Piece> pieces) {
+    void take(int most, List<Piece> pieces, @Nullable StatusCompression compression) {
       hasOvertaken = writing != null && !hasOvertaken && overtake(most, pieces);
       if (hasOvertaken) {
         return;
@@ -89,13 +92,19 @@ final class SendQueue {
       int left = most;
       while (writing == null && !turns.isEmpty()) {
         channel = turns.element();
-        byte[] message = queue(channel).element();
+        Queued next = queue(channel).element();
+        byte[] message = next.bytes();
         if (message.length > left && !pieces.isEmpty()) {
           return;
         }
         endTurn(channel);
         if (message.length <= left || part == Kind.WHOLE) {
-          pieces.add(new Piece(Kind.WHOLE, channel, message, 0, message.length));
+          byte[] packed =
+              next.isStatus() && compression != null ? compression.compress(message) : null;
+          pieces.add(
+              packed == null
+                  ? new Piece(Kind.WHOLE, channel, message, 0, message.length)
+                  : new Piece(Kind.COMPRESSED, channel, packed, 0, packed.length));
           bytes -= size(message);
           left -= size(message);
         } else {
@@ -120,7 +129,7 @@ final class SendQueue {
     private boolean overtake(int most, List<Piece> pieces) {
       int left = most;
       for (int other : List.copyOf(turns)) {
-        byte[] message = queue(other).element();
+        byte[] message = queue(other).element().bytes();
         if (other != channel && message.length <= left) {
           endTurn(other);
           pieces.add(new Piece(Kind.WHOLE, other, message, 0, message.length));
@@ -133,7 +142,7 @@ final class SendQueue {
 
     private void endTurn(int of) {
       turns.remove(of);
-      channelBytes[of] -= size(queue(of).remove());
+      channelBytes[of] -= size(queue(of).remove().bytes());
       if (!queue(of).isEmpty()) {
         turns.add(of);
       }
@@ -183,8 +192,10 @@ final class SendQueue {
         stream(Traffic.CONTROL).dropNewest(longest);
       }
     }
-    boolean exceedsFrame = traffic == Traffic.CONTROL && message.length > Frame.MAX_PAYLOAD;
-    stream(exceedsFrame ? Traffic.BULK : traffic).add(channel, message, now);
+    Traffic kind = traffic == Traffic.STATUS ? Traffic.CONTROL : traffic;
+    boolean exceedsFrame = kind == Traffic.CONTROL && message.length > Frame.MAX_PAYLOAD;
+    stream(exceedsFrame ? Traffic.BULK : kind)
+        .add(channel, new Queued(message, traffic == Traffic.STATUS), now);
     return true;
   }
 
@@ -209,12 +220,13 @@ final class SendQueue {
    *
    * @param most the size of a slice, up to {@link Frame#MAX_PAYLOAD}; a control message may exceed
    *     it
+   * @param compression null to write status messages as they are
    */
-  byte @Nullable [] next(int most) {
+  byte @Nullable [] next(int most, @Nullable StatusCompression compression) {
     for (int i = 0; i < turns.size() && pieces.isEmpty(); i++) {
       Stream stream = turns.remove();
       turns.add(stream);
-      stream.take(most, pieces);
+      stream.take(most, pieces, compression);
     }
     if (pieces.isEmpty()) {
       return null;

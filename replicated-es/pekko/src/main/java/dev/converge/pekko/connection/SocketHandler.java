@@ -182,6 +182,7 @@ final class SocketHandler extends SimpleChannelInboundHandler<ByteBuf> {
       if (isByPeer) {
         line.closedByPeer();
       }
+      line.release();
       owner.ended(line, why);
     }
   }

@@ -4,8 +4,13 @@ import dev.converge.pekko.wire.PeerMessage;
 
 /** The kinds of messages that share a link. None waits until another kind has been sent. */
 public enum Traffic {
-  /** Heartbeats, acknowledgements and other small messages. */
+  /** Requests, responses and other small messages. */
   CONTROL,
+  /**
+   * Control messages that repeat themselves, such as heartbeats, and are compressed on a full link.
+   * They must have no users' data, because their sizes would reveal what they have in common.
+   */
+  STATUS,
   /** Rows of logs, which should arrive in the order in which they are sent. */
   ROWS,
   /** Everything else that is large. */
@@ -28,6 +33,6 @@ public enum Traffic {
     if (message instanceof PeerMessage.Answer answer) {
       return answer.body().length <= SMALL_REQUEST_BYTES ? CONTROL : BULK;
     }
-    return message instanceof PeerMessage.Rows ? ROWS : CONTROL;
+    return message instanceof PeerMessage.Rows ? ROWS : STATUS;
   }
 }

@@ -204,7 +204,7 @@ class ConnectionSimulationTest {
       Socket socket = up.get(peer);
       if (socket != null) {
         int length = random.nextInt(50) == 0 ? 64 + random.nextInt(300_000) : 8;
-        Traffic traffic = List.of(Traffic.values()).get(random.nextInt(3));
+        Traffic traffic = List.of(Traffic.values()).get(random.nextInt(Traffic.values().length));
         socket.connection.send(1, message(length, random.nextLong()), traffic, now);
         socket.write();
       }

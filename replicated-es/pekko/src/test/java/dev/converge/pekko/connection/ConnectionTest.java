@@ -1,5 +1,6 @@
 package dev.converge.pekko.connection;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.pekko.connection.Frame.Kind;
@@ -7,10 +8,15 @@ import dev.converge.pekko.peer.LinkLoad;
 import dev.converge.pekko.peer.Traffic;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.Objects;
+import java.util.zip.Deflater;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What strangers can do to a node that listens. */
 class ConnectionTest {
@@ -101,6 +107,77 @@ class ConnectionTest {
     caller.next(200);
 
     assertThat(silenceUntilEnd(caller, 0)).isEqualTo(Connection.SILENCE);
+  }
+
+  /** Sends 100 similar messages, checks their arrival, and returns the bytes of the last one. */
+  private int lastSizeOf(Connection caller, Traffic traffic, long queueing) {
+    int size = 0;
+    for (int i = 0; i < 100; i++) {
+      byte[] message = ("x".repeat(i % 3) + "0123456789".repeat(20) + i).getBytes(UTF_8);
+      // The first mark gets no echo, so it shows how long the network's queue is.
+      long now = i == 0 ? 0 : queueing;
+      caller.send(7, message, traffic, now);
+      byte[] frames = Objects.requireNonNull(caller.next(now));
+      assertThat(called.received(ByteBuffer.wrap(frames), now))
+          .singleElement()
+          .satisfies(it -> assertThat(it.bytes()).isEqualTo(message))
+          .satisfies(it -> assertThat(it.channel()).isEqualTo(7));
+      size = frames.length;
+      if (i > 0 && size > 200) {
+        break; // before the window is full
+      }
+    }
+    return size;
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "STATUS, 100, true, true",
+    "STATUS, 10, true, false",
+    "STATUS, 100, false, false",
+    "CONTROL, 100, true, false"
+  })
+  void onlyStatusMessagesOnAFullLinkAreCompressedAndOnlyIfThePeerOffersIt(
+      Traffic traffic, long queueing, boolean isOffered, boolean isCompressed) {
+    Connection caller = connect();
+    byte[] echo =
+        isOffered ? called.next(0) : new Frame(Kind.ALIVE, 0, new byte[8]).bytes(); // an older one
+    caller.received(ByteBuffer.wrap(Objects.requireNonNull(echo)), 0);
+
+    assertThat(lastSizeOf(caller, traffic, queueing))
+        .isBetween(isCompressed ? 5 : 200, isCompressed ? 30 : 220);
+  }
+
+  @Test
+  void theFormatOfCompressedMessagesIsStable() {
+    connect();
+    assertThat(HexFormat.of().formatHex(called.next(0))).isEqualTo("00000009000000000000000001");
+
+    byte[] frames =
+        HexFormat.of()
+            .parseHex("0b4000102ac82fce2cc9cccf533004000000ffff0b41000a2a80b18c00000000ffff");
+
+    assertThat(called.received(ByteBuffer.wrap(frames), 0))
+        .extracting(it -> it.channel() + " " + new String(it.bytes(), UTF_8))
+        .containsExactly("64 position 1", "65 position 2");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void anInvalidOrOversizedCompressedMessageEndsTheConnection(boolean isOversized) {
+    connect();
+    byte[] part = {-1, -1, -1};
+    if (isOversized) {
+      try (Deflater deflater = new Deflater(Deflater.DEFAULT_COMPRESSION, true)) {
+        deflater.setInput(new byte[10 << 20]);
+        part = new byte[Frame.MAX_PAYLOAD];
+        part = Arrays.copyOf(part, deflater.deflate(part, 0, part.length, Deflater.SYNC_FLUSH));
+      }
+    }
+
+    says(new Frame(Kind.COMPRESSED, 0, part), 1);
+
+    assertThat(called.end(1)).contains(isOversized ? "exceeds 16384 bytes" : "invalid compressed");
   }
 
   @Test

@@ -19,7 +19,7 @@ class SendQueueTest {
   }
 
   private List<Kind> nextKinds() {
-    byte[] next = Objects.requireNonNull(queue.next(Frame.MAX_PAYLOAD));
+    byte[] next = Objects.requireNonNull(queue.next(Frame.MAX_PAYLOAD, null));
     assertThat(next.length).isLessThanOrEqualTo(64 << 10);
     ByteBuffer bytes = ByteBuffer.wrap(next);
     List<Kind> kinds = new ArrayList<>();
@@ -34,9 +34,9 @@ class SendQueueTest {
   private List<Integer> drainChannels() {
     List<Integer> channels = new ArrayList<>();
     FrameReader reader = new FrameReader();
-    for (byte[] next = queue.next(Frame.MAX_PAYLOAD);
+    for (byte[] next = queue.next(Frame.MAX_PAYLOAD, null);
         next != null;
-        next = queue.next(Frame.MAX_PAYLOAD)) {
+        next = queue.next(Frame.MAX_PAYLOAD, null)) {
       ByteBuffer bytes = ByteBuffer.wrap(next);
       for (Frame f = reader.next(bytes, 1 << 16); f != null; f = reader.next(bytes, 1 << 16)) {
         if (f.kind() != Kind.PART) {
@@ -54,7 +54,7 @@ class SendQueueTest {
     queue.offer(0, new byte[2_000], Traffic.ROWS, 0);
     queue.offer(0, new byte[10], Traffic.ROWS, 0);
     List<Kind> kinds = new ArrayList<>();
-    for (byte[] next = queue.next(1_400); next != null; next = queue.next(1_400)) {
+    for (byte[] next = queue.next(1_400, null); next != null; next = queue.next(1_400, null)) {
       assertThat(next.length).isLessThanOrEqualTo(Frame.HEADER + 1_400);
       kinds.add(new FrameReader().next(ByteBuffer.wrap(next), 1_400).kind());
     }
@@ -130,7 +130,7 @@ class SendQueueTest {
     }
     assertThat(turns.subList(0, 5)).as("nor does the large one starve").contains(Kind.PART);
     assertThat(turns).endsWith(Kind.LAST);
-    assertThat(queue.next(Frame.MAX_PAYLOAD)).isNull();
+    assertThat(queue.next(Frame.MAX_PAYLOAD, null)).isNull();
     assertThat(queue.bytes()).isZero();
   }
 
