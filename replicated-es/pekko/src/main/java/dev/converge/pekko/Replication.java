@@ -338,6 +338,11 @@ public final class Replication implements AutoCloseable {
     }
 
     @Override
+    public boolean pushesTo(ReplicaId peer, long epoch, VersionVector held) {
+      return late.membership().pushesTo(peer, epoch, held);
+    }
+
+    @Override
     public void waits(LogRow row) {
       late.membership().waits(row);
     }

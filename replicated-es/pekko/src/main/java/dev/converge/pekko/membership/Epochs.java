@@ -327,6 +327,16 @@ final class Epochs {
     return !closing.contains(peer) && !membership.fenced().contains(peer);
   }
 
+  /**
+   * Nobody stores the tail of a closed log, which a later epoch may have made of this one. A
+   * replica outside the active set stores nothing until it has removed its tail.
+   */
+  boolean pushesTo(ReplicaId peer, long epoch, VersionVector held) {
+    return epoch <= set().epoch()
+        && !roster().cutOffs().containsKey(context.self())
+        && (roster().isActive(peer) || !roster().hasTail(held));
+  }
+
   /** Asks the journal, because the state machine learns of new rows only with its next input. */
   boolean hasBase() {
     return context.log.held().covers(base());

@@ -41,6 +41,12 @@ record LinkAdapter(MembershipContext context, Incarnation incarnation) implement
   }
 
   @Override
+  public boolean pushesTo(ReplicaId peer, long epoch, VersionVector held) {
+    Member member = incarnation.member();
+    return member == null || member.pushesTo(peer, epoch, held);
+  }
+
+  @Override
   public void waits(LogRow row) {
     Member member = incarnation.member();
     if (member != null && !context.isOver()) {

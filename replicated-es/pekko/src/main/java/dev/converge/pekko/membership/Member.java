@@ -535,6 +535,10 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener {
     return epochs.tells(peer);
   }
 
+  boolean pushesTo(ReplicaId peer, long epoch, VersionVector held) {
+    return epochs.pushesTo(peer, epoch, held);
+  }
+
   ReplicaSet set() {
     return epochs.set();
   }

@@ -14,7 +14,10 @@ import java.util.TreeSet;
  * Finds out, for a replica outside the active set, which members could admit it. Runs on the loop.
  */
 final class QuorumProbe {
-  private record Response(VersionVector held, long nanos) {}
+  /** The number of retry intervals for which a response counts. */
+  private static final int VALID = 8;
+
+  private record Response(VersionVector held, long askedAt, long nanos) {}
 
   private final MembershipContext context;
   private final Epochs epochs;
@@ -28,10 +31,19 @@ final class QuorumProbe {
     this.peers = peers;
   }
 
-  /** Asks the active members for their log positions; call it periodically. */
+  /**
+   * Asks the active members for their log positions; call it periodically. While rows wait for the
+   * link, it asks only often enough to keep the responses valid.
+   */
   void poll(Runnable onResponse) {
-    for (ReplicaId member : epochs.roster().active().voters()) {
-      if (peers.isAlive(member) && asked.add(member)) {
+    Set<ReplicaId> members = epochs.roster().active().voters();
+    boolean isLinkFull = members.stream().anyMatch(it -> context.link.isBacklogged(it.name()));
+    long pause = isLinkFull ? context.settings.retryInterval().toNanos() * VALID / 2 : 0;
+    long now = context.nanos();
+    for (ReplicaId member : members) {
+      Response last = responses.get(member);
+      boolean isDue = last == null || now - last.askedAt() >= pause;
+      if (isDue && peers.isAlive(member) && asked.add(member)) {
         context.then(
             context
                 .link
@@ -39,7 +51,7 @@ final class QuorumProbe {
                 .thenApply(MajorityReads::vectorOf),
             held -> {
               asked.remove(member);
-              responses.put(member, new Response(held, context.nanos()));
+              responses.put(member, new Response(held, now, context.nanos()));
               onResponse.run();
             },
             error -> {
@@ -52,7 +64,7 @@ final class QuorumProbe {
 
   /** Returns the active members that have just responded, with their log positions. */
   NavigableMap<ReplicaId, VersionVector> responding() {
-    long limit = context.settings.retryInterval().toNanos() * 8;
+    long limit = context.settings.retryInterval().toNanos() * VALID;
     NavigableMap<ReplicaId, VersionVector> recent = new TreeMap<>();
     responses.forEach(
         (member, response) -> {

@@ -562,7 +562,7 @@ final class LinkMachine {
 
   private void pump(Peer peer, long now) {
     if (!exchangesRows(peer)
-        || !peer.takesPushes
+        || !peer.getsPushes(membership)
         || !log.isConfirmed()
         || !membership.sendsOwnRows()) {
       return;

@@ -59,7 +59,7 @@ final class LogServer {
       Map.Entry<ReplicaId, PeerMessage.Range> wanted = rest.next();
       ReplicaId origin = wanted.getKey();
       long after = wanted.getValue().after();
-      boolean isPushed = origin.equals(log.self()) && peer.takesPushes;
+      boolean isPushed = origin.equals(log.self()) && peer.getsPushes(membership);
       long last =
           isPushed
               ? peer.sender.lacks(after, millis.getAsLong(), effects.load(peer.name))

@@ -1,6 +1,7 @@
 package dev.converge.pekko.peer;
 
 import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.pekko.replication.MembershipSide;
 import dev.converge.pekko.wire.PeerMessage;
 import java.util.ArrayList;
 import java.util.List;
@@ -61,5 +62,10 @@ final class Peer {
     this.sender = sender;
     this.peering = new PeerSession(settings, random);
     this.clock = new ClockWatch(settings.timing().skewLimit(), settings.timing().heartbeat());
+  }
+
+  /** Returns whether the local log is pushed to it. If not, it gets the rows that it fetches. */
+  boolean getsPushes(MembershipSide membership) {
+    return takesPushes && met != null && membership.pushesTo(met, peering.epoch(), peering.held());
   }
 }

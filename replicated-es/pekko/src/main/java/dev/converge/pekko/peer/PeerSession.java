@@ -290,6 +290,11 @@ final class PeerSession {
     return epoch >= 0;
   }
 
+  /** Returns the epoch that the peer reported. */
+  long epoch() {
+    return epoch;
+  }
+
   /** Returns the positions that the peer reported as stored. */
   VersionVector held() {
     return held;

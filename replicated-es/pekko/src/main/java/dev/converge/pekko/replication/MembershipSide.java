@@ -30,6 +30,15 @@ public interface MembershipSide {
     return true;
   }
 
+  /**
+   * Returns false if pushing the local log to a peer would waste the link, because the peer drops
+   * the rows. The peer can still fetch them.
+   *
+   * @param epoch the peer's epoch, as it has last reported it
+   * @param held the peer's positions; likewise
+   */
+  boolean pushesTo(ReplicaId peer, long epoch, VersionVector held);
+
   /** Signals that the next row of a log has missing dependencies; repeated while that lasts. */
   void waits(LogRow row);
 

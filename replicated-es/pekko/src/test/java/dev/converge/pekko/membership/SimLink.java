@@ -66,6 +66,12 @@ final class SimLink implements LinkSide {
   private @Nullable MembershipSide membership;
   private boolean storing;
 
+  /** The topics of the requests that were sent, and the peers to which rows were pushed. */
+  final List<String> asked = new ArrayList<>();
+
+  final Set<ReplicaId> pushedTo = new HashSet<>();
+  boolean isBacklogged;
+
   SimLink(SimWorld world, SimNode node, SimProcess process, SimLog log, Set<String> configured) {
     this.world = world;
     this.node = node;
@@ -272,7 +278,9 @@ final class SimLink implements LinkSide {
         (there, from) -> {
           there.heardClock(node.name(), wallMillis);
           there.side().told(self, epoch, held, promises);
-          there.sendOwn(node.name(), really);
+          if (there.side().pushesTo(self, epoch, really)) {
+            there.sendOwn(node.name(), really);
+          }
         });
   }
 
@@ -281,6 +289,7 @@ final class SimLink implements LinkSide {
     int from = (int) Math.min(own.size(), theirs.get(log.self()));
     List<LogRow> rows = List.copyOf(own.subList(from, Math.min(own.size(), from + BATCH)));
     if (!rows.isEmpty() && !world.books().isCompacted(rows.get(0)) && sendsOwnRows(name)) {
+      pushedTo.add(peer(name).id);
       inSession(name, (there, me) -> there.rows(node.name(), rows));
     }
   }
@@ -367,6 +376,11 @@ final class SimLink implements LinkSide {
   }
 
   @Override
+  public boolean isBacklogged(String peer) {
+    return isBacklogged;
+  }
+
+  @Override
   public boolean isReachable(String peer) {
     Peer known = peers.get(peer);
     return known != null && known.up && world.now() - known.heard < 1_000 * SimWorld.MS;
@@ -389,9 +403,10 @@ final class SimLink implements LinkSide {
   @Override
   public CompletionStage<Boolean> hasSameRow(String peer, ReplicaId origin, long lsn) {
     LogRow theirs = world.node(peer).disk().row(origin, lsn);
+    LogRow own = process.disk().row(origin, lsn); // a failover may have just removed it
     return theirs == null || !isReachable(peer)
         ? CompletableFuture.failedFuture(new PeerException(peer + " does not have the row"))
-        : CompletableFuture.completedFuture(isSame(process.disk().row(origin, lsn), theirs));
+        : CompletableFuture.completedFuture(own == null || isSame(own, theirs));
   }
 
   @Override
@@ -432,6 +447,7 @@ final class SimLink implements LinkSide {
     process.laterNanos(
         limit.toNanos(),
         () -> answer.completeExceptionally(new TimeoutException("no answer of " + peer)));
+    asked.add(topic);
     ReplicaId self = log.self();
     inSession(
         peer,

@@ -32,6 +32,7 @@ final class FakeMembership implements MembershipSide {
   private final ReplicaLog log;
   final Set<ReplicaId> mayNotStore = new HashSet<>();
   final Set<ReplicaId> fenced = new HashSet<>();
+  final Set<ReplicaId> withoutPushes = new HashSet<>();
 
   /** The replicas whose databases have lost commits. */
   final Set<ReplicaId> wentBack = new HashSet<>();
@@ -59,6 +60,11 @@ final class FakeMembership implements MembershipSide {
   @Override
   public boolean mayStore(ReplicaId origin, long lsn) {
     return !mayNotStore.contains(origin);
+  }
+
+  @Override
+  public boolean pushesTo(ReplicaId peer, long epoch, VersionVector held) {
+    return !withoutPushes.contains(peer);
   }
 
   @Override

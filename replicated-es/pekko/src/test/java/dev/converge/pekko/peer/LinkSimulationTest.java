@@ -458,6 +458,23 @@ class LinkSimulationTest {
   }
 
   @Test
+  void a_peer_that_would_drop_rows_gets_none_until_it_fetches_them() {
+    LinkWorld world = calm(2);
+    ReplicaId writer = world.node(0).log.self();
+    world.node(0).membership.withoutPushes.add(world.node(1).log.self());
+    world.node(1).membership.mayNotStore.add(writer);
+    world.sent.clear();
+    world.node(0).commit(100, 20);
+    world.run(5_000);
+    assertThat(world.sent).doesNotContainKey("Rows");
+
+    world.node(1).membership.mayNotStore.clear();
+    world.node(1).machine().changed();
+
+    assertThat(world.runUntilEqual(2_000)).isTrue();
+  }
+
+  @Test
   void a_database_that_is_away_costs_little_and_what_was_missed_comes_when_it_is_back() {
     LinkWorld world = calm(3);
     world.node(1).log.away(true);
