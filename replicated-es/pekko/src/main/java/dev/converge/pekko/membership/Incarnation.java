@@ -245,7 +245,7 @@ final class Incarnation {
     if (member != null) {
       consent.tick(member.epochs().roster());
       member.tick();
-      lineage.tick(member.epochs().roster(), this::isRecovered);
+      lineage.tick(member.epochs().roster(), summary, this::isRecovered);
     }
     if (refusal == null || !context.maySucceed) {
       staysUnlessSucceeded();
@@ -446,7 +446,7 @@ final class Incarnation {
     peers.sets().belongsTo(SetName.of(durable));
     now.start();
     publish();
-    lineage.tick(now.epochs().roster(), this::isRecovered);
+    lineage.tick(now.epochs().roster(), summary, this::isRecovered);
   }
 
   /**

@@ -45,7 +45,7 @@ final class LineageTracker {
    *
    * @param isRecovered whether these rows are neither lost nor still awaited
    */
-  void tick(Roster roster, Predicate<VersionVector> isRecovered) {
+  void tick(Roster roster, LogSummary summary, Predicate<VersionVector> isRecovered) {
     Set<ReplicaId> retired = new HashSet<>(roster.cutOffs().keySet());
     retired.removeAll(roster.set().members());
     if (formatVersion.own().written() < Forms.SHORT_POSITIONS) {
@@ -61,7 +61,9 @@ final class LineageTracker {
         .ends()
         .forEach(
             (log, end) -> {
+              // Nobody awaits the tail of a log that was retired without a suspension.
               if (retired.contains(log)
+                  && summary.hasFloorAfter(log)
                   && !tails.containsKey(log)
                   && end > roster.cutOffs().getOrDefault(log, end)) {
                 Dot last = lastRowOfSuccessor(log, roster);

@@ -140,6 +140,41 @@ class SuspensionTest extends SimScript {
   }
 
   @Test
+  void aSessionKeepsTheTailOfARetiredMemberUntilAllOfItIsRecovered() {
+    form(3);
+    isolate("n2"); // a return raises the cluster format to that of short positions
+    world.heal();
+    SimRun.converge(world, faults);
+    faults.inUse().forEach(node -> node.suspendAfter(Duration.ZERO));
+    for (SimNode node : faults.inUse()) {
+      node.crash();
+      node.start();
+      await("the restart", () -> isBack(node.name()));
+    }
+    cutOff("n3");
+    for (int i = 0; i < 100; i++) {
+      write("n3");
+    }
+    ReplicaId retired = world.node("n3").disk().id;
+    pass(1_500);
+    replicas("n1").retire(List.of("n3"), false, Duration.ofSeconds(3));
+    await("the retirement", () -> !world.books().latest().contains(retired));
+    assertThat(world.books().suspended()).isEmpty();
+
+    world.heal();
+
+    // The books check each change of a lineage against all acknowledged writes.
+    await(
+        "the omission of the tail",
+        () -> {
+          load();
+          pass(100);
+          return world.node("n1").process().log().lineage().tails().containsKey(retired);
+        });
+    SimRun.converge(world, faults);
+  }
+
+  @Test
   void retiringASuspendedMemberEndsTheWaitForItsTail() {
     form(
         3,

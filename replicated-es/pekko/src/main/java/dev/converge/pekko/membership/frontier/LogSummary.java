@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -31,7 +32,7 @@ public final class LogSummary {
   private long position;
   private final List<JoinRecord> joins = new ArrayList<>();
   private final Map<ReplicaId, JoinRecord> reopenings = new TreeMap<>();
-  private final Map<ReplicaId, VersionVector> floors = new TreeMap<>();
+  private final NavigableMap<ReplicaId, VersionVector> floors = new TreeMap<>();
 
   private Lineage lineage = Lineage.NONE;
 
@@ -123,6 +124,15 @@ public final class LogSummary {
   /** Returns each replica's floor. */
   public Map<ReplicaId, VersionVector> floors() {
     return floors;
+  }
+
+  /**
+   * Returns whether a later incarnation of a replica has written a floor row. It does that only
+   * after it has recovered the replica's unreplicated writes.
+   */
+  public boolean hasFloorAfter(ReplicaId replica) {
+    ReplicaId next = floors.higherKey(replica);
+    return next != null && next.name().equals(replica.name());
   }
 
   /**

@@ -5,9 +5,7 @@ import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.membership.Membership;
 import dev.converge.engine.membership.Roster;
 import java.util.Map;
-import java.util.NavigableSet;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,13 +20,12 @@ public record PendingTails(Map<ReplicaId, Long> cutOffs) {
   /** Derives the pending tails from the decided changes and the stored floors. */
   public static PendingTails of(Membership membership, LogSummary summary) {
     Roster roster = membership.roster();
-    NavigableSet<ReplicaId> declared = new TreeSet<>(summary.floors().keySet());
     Map<ReplicaId, Long> pending = new TreeMap<>(roster.cutOffs());
     pending
         .keySet()
         .removeIf(
             closed ->
-                hasSameName(closed, declared.higher(closed))
+                summary.hasFloorAfter(closed)
                     || !hasSameName(closed, roster.set().members().ceiling(closed))
                     || !roster.wasSuspended(closed));
     return new PendingTails(pending);
