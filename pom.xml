@@ -52,6 +52,9 @@
     <maven.compiler.release>25</maven.compiler.release>
     <!-- For the modules that also run on Android, which has no newer Java. -->
     <android.release>17</android.release>
+    <!-- The profile newer-checks clears these two. -->
+    <javac.werror>-Werror</javac.werror>
+    <javac.newer>-Xlint:-this-escape</javac.newer>
     <!-- The first test tier; the profiles selected-tests, ci and full widen it. See CONTRIBUTING.md. -->
     <tests.excluded>integration,full</tests.excluded>
     <!-- Randomized tests run a prefix of their seeds when tests.quick is set, and more seeds when tests.full is. -->
@@ -538,8 +541,9 @@
           <parameters>true</parameters>
           <showWarnings>true</showWarnings>
           <compilerArgs>
-            <arg>-Xlint:all,-this-escape,-path,-processing,-serial,-classfile,-options,-requires-automatic,-requires-transitive-automatic,-module</arg>
-            <arg>-Werror</arg>
+            <arg>-Xlint:all,-path,-processing,-serial,-classfile,-options,-requires-automatic,-requires-transitive-automatic,-module</arg>
+            <arg>${javac.newer}</arg>
+            <arg>${javac.werror}</arg>
             <arg>-Xdoclint:all/protected,-missing</arg>
           </compilerArgs>
         </configuration>
@@ -623,7 +627,7 @@
         <tests.excluded>full</tests.excluded>
         <tests.skip-partitioned>false</tests.skip-partitioned>
         <tests.quick>false</tests.quick>
-        <!-- Checks that are new, or stricter than when the code was written. They found no fault in it. -->
+        <!-- These checks report files that are older than they are, so only the profile newer-checks runs them. -->
         <errorprone.newer>-Xep:BoxingComparator:OFF -Xep:ExposedPrivateType:OFF -Xep:IfChainToSwitch:OFF -Xep:InlineFormatString:OFF -Xep:JdkObsolete:OFF -Xep:ListRemoveAmbiguous:OFF -Xep:MixedMutabilityReturnType:OFF -Xep:NotJavadoc:OFF -Xep:RefactorSwitch:OFF -Xep:UndefinedEquals:OFF -Xep:UnnamedVariable:OFF</errorprone.newer>
         <errorprone.plugin>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepOpt:NullAway:OnlyNullMarked=true -Xep:DefaultLocale:WARN -Xep:StringSplitter:OFF -Xep:MissingSummary:OFF -Xep:NonApiType:OFF -Xep:ReferenceEquality:OFF -Xep:FutureReturnValueIgnored:OFF ${errorprone.newer}</errorprone.plugin>
       </properties>
@@ -671,6 +675,31 @@
                   <version>${nullaway.version}</version>
                 </path>
               </annotationProcessorPaths>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- Use with the profile ci. The compiler cannot exempt older files from single checks, so it only warns here, and
+           .ci/warnings.js fails the gate for each warning in the log that .ci/warnings-baseline does not list. -->
+      <id>newer-checks</id>
+      <properties>
+        <javac.werror/>
+        <javac.newer/>
+        <errorprone.newer/>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <compilerArgs combine.children="append">
+                <!-- By default, javac hides all warnings after the first 100. -->
+                <arg>-Xmaxwarns</arg>
+                <arg>100000</arg>
+              </compilerArgs>
             </configuration>
           </plugin>
         </plugins>

@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { plan } from './plan.js';
+import { findProblems } from './warnings.js';
 
 const INTEGRATION = '@Tag("integration")';
 
@@ -76,4 +77,40 @@ test('a wrong value is never rerun', () => {
     '',
   ]);
   assert.deepEqual(judge([error('org.awaitility.core.ConditionTimeoutException')]), [1, '']);
+});
+
+const compiling = (module) => [
+  `[INFO] --- compiler:3.16.0:compile (default-compile) @ ${module} ---`,
+  '[INFO] Compiling 2 source files with javac [debug release 25] to target/classes',
+];
+const warning = (name, check) => `[WARNING] /a clone/m/${name}.java:[8,3] [${check}] message`;
+const problemsOf = (log, print = () => {}) => findProblems(log, '# Comment\nm/Old.java this-escape\n', print);
+
+test('the baseline exempts only its own pairs of file and check', async () => {
+  const others = [
+    warning('New', 'this-escape'),
+    warning('VeryOld', 'this-escape'),
+    warning('Old', 'rawtypes'),
+    '[WARNING] /a clone/m/Old.java:[8,3] empty <p> tag',
+    '[WARNING] a warning without a file',
+  ];
+  const printed = [];
+  const log = [...compiling('m'), warning('Old', 'this-escape'), ...others];
+  assert.deepEqual(await problemsOf(log, (line) => printed.push(line)), others);
+  assert.deepEqual(printed, log.with(2, '[BASELINE] /a clone/m/Old.java:[8,3] [this-escape] message'));
+});
+
+test('only warnings that -Werror would reject are problems', async () => {
+  const log = [
+    ...compiling('m').toSpliced(1, 0, '[WARNING] Could not transfer metadata'),
+    '[INFO] --- jar:3.5.0:jar (default-jar) @ m ---',
+    '[WARNING] JAR will be empty',
+    ...compiling('converge-benchmarks'),
+    warning('Generated', 'removal'),
+  ];
+  assert.deepEqual(await problemsOf(log), []);
+});
+
+test('a log without a compilation does not pass', async () => {
+  assert.deepEqual(await problemsOf([compiling('m')[0]]), ['The log shows no compilation.']);
 });
