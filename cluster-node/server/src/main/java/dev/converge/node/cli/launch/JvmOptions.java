@@ -18,6 +18,15 @@ public record JvmOptions(int version, String chosen) {
   public static final List<String> VARIABLES =
       List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS");
 
+  /** The option, up to the path, that reads a class data archive. */
+  public static final String READ_ARCHIVE = "-XX:AOTCache=";
+
+  /** The option, up to the path, that writes a class data archive on exit. */
+  static final String WRITE_ARCHIVE = "-XX:AOTCacheOutput=";
+
+  /** The options with which the JVM silently ignores an archive of other jars. */
+  public static final List<String> QUIET_ARCHIVE = List.of("-Xlog:cds=off", "-Xlog:aot*=off");
+
   /** From this Java version on, setting a final field by reflection needs a flag. */
   private static final int GUARDS_FINAL_FIELDS = 26;
 
@@ -45,21 +54,6 @@ public record JvmOptions(int version, String chosen) {
   /** Returns whether the user has configured class sharing. The JVM may then refuse an archive. */
   public boolean choosesSharing() {
     return SHARING.matcher(chosen).find();
-  }
-
-  /** Returns the option, up to the path, that reads a class data archive. */
-  public String readArchive() {
-    return "-XX:AOTCache=";
-  }
-
-  /** Returns the option, up to the path, that writes a class data archive on exit. */
-  String writeArchive() {
-    return "-XX:AOTCacheOutput=";
-  }
-
-  /** Returns the options with which the JVM silently ignores an archive of other jars. */
-  public List<String> quietArchive() {
-    return List.of("-Xlog:cds=off", "-Xlog:aot*=off");
   }
 
   /** Returns the permissions for Pekko's mailboxes, SQLite, and decoding of ordinary classes. */

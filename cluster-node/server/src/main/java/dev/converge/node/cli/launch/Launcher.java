@@ -57,12 +57,13 @@ final class Launcher {
     String sharing = "";
     if (command.equals("prepare")) {
       delete(archive.toFile());
-      sharing = jvm.writeArchive();
+      sharing = JvmOptions.WRITE_ARCHIVE;
     } else if (Files.exists(archive)) {
       print("prepared", "yes");
-      sharing = jvm.choosesSharing() ? "" : jvm.readArchive();
+      sharing = jvm.choosesSharing() ? "" : JvmOptions.READ_ARCHIVE;
     }
-    List<String> options = new ArrayList<>(sharing.isEmpty() ? List.of() : jvm.quietArchive());
+    List<String> options =
+        new ArrayList<>(sharing.isEmpty() ? List.of() : JvmOptions.QUIET_ARCHIVE);
     // The user or the JVM selects the collector of a node or a program.
     if (!command.equals("node") && !command.equals("java") && !jvm.choosesCollector()) {
       options.add("-XX:+UseSerialGC");

@@ -105,15 +105,14 @@ public record ChildCommand(String mainClass, List<String> jvmOptions) {
   }
 
   /** Returns the options that use a class data archive, unless the user's options rule that out. */
-  List<String> sharing(int javaVersion, String inherited, String archive) {
-    JvmOptions jvm = jvm(javaVersion, inherited);
-    if (jvm.choosesSharing()) {
+  List<String> sharing(String inherited, String archive) {
+    if (jvm(Runtime.version().feature(), inherited).choosesSharing()) {
       return List.of();
     }
-    List<String> options = new ArrayList<>(List.of(jvm.readArchive() + archive));
+    List<String> options = new ArrayList<>(List.of(JvmOptions.READ_ARCHIVE + archive));
     // Relocating the archive would give each node a private copy of all its pages.
     options.addAll(List.of("-XX:+UnlockDiagnosticVMOptions", "-XX:ArchiveRelocationMode=0"));
-    options.addAll(jvm.quietArchive());
+    options.addAll(JvmOptions.QUIET_ARCHIVE);
     return options;
   }
 
@@ -124,7 +123,7 @@ public record ChildCommand(String mainClass, List<String> jvmOptions) {
     command.addAll(defaults(Runtime.version().feature(), inherited()));
     String classes = System.getenv("CONVERGE_CLASS_ARCHIVE");
     if (classes != null) {
-      command.addAll(sharing(Runtime.version().feature(), inherited(), classes));
+      command.addAll(sharing(inherited(), classes));
     }
     // As ChildProcess reads them.
     command.addAll(List.of("-Dstdout.encoding=UTF-8", "-Dstderr.encoding=UTF-8"));

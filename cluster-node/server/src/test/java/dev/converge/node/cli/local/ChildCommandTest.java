@@ -55,9 +55,9 @@ class ChildCommandTest {
   @Test
   void theArchiveIsOmittedIfTheUserConfiguresClassSharing() {
     ChildCommand plain = new ChildCommand("Main", List.of("-Xmx1g"));
-    assertThat(plain.sharing(25, "", "a.jsa")).contains("-XX:AOTCache=a.jsa");
-    assertThat(plain.sharing(25, "-XX:SharedArchiveFile=own.jsa", "a.jsa")).isEmpty();
-    assertThat(new ChildCommand("Main", List.of("-Xshare:off")).sharing(25, "", "a.jsa")).isEmpty();
+    assertThat(plain.sharing("", "a.jsa")).contains("-XX:AOTCache=a.jsa");
+    assertThat(plain.sharing("-XX:SharedArchiveFile=own.jsa", "a.jsa")).isEmpty();
+    assertThat(new ChildCommand("Main", List.of("-Xshare:off")).sharing("", "a.jsa")).isEmpty();
   }
 
   @Test
