@@ -7,7 +7,7 @@ import { utf8 } from './json.js';
 import { platformOf } from './platform.js';
 
 const SOCKET_TIME = 4000;
-/** The value of `WebSocket.OPEN`, which Node.js 20 lacks. */
+/** The value of `WebSocket.OPEN`, because the option `WebSocket` also works where that global is missing. */
 const OPEN = 1;
 /** A load balancer may pick a node that cannot reach the session's gateway, and the next time one that can. */
 const REPEATS = 4;
