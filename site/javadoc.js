@@ -1,7 +1,7 @@
 // Writes one Javadoc of the types in docs/api.txt to target/api. With --modules, only prints the modules that have them.
 import { execFileSync } from 'node:child_process';
 import { globSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { delimiter, join } from 'node:path';
+import { delimiter, dirname, join } from 'node:path';
 import { FILES, ROOT, read, TARGET } from './repository.js';
 
 const OVERVIEW = `<body>The stable Java API. Other public classes are internal, and so are the members that use them.
@@ -48,6 +48,10 @@ if (process.argv[2] === '--modules') {
   // Javadoc links to the type parameters of nested records, but writes no anchors for them.
   for (const name of globSync('**/*.html', { cwd: output })) {
     const page = join(output, name);
-    writeFileSync(page, readFileSync(page, 'utf8').replace(/#type-param-\w+/g, '#'));
+    const html = readFileSync(page, 'utf8').replace(/ href="([^":#]*)#(type-param-\w+)"/g, (link, path, id) => {
+      const target = path ? join(dirname(page), path) : page;
+      return readFileSync(target, 'utf8').includes(` id="${id}"`) ? link : ` href="${path}#"`;
+    });
+    writeFileSync(page, html);
   }
 }
