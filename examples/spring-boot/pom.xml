@@ -11,6 +11,11 @@
   <groupId>com.example</groupId>
   <artifactId>likes</artifactId>
   <version>1.0.0</version>
+  <properties>
+    <java.version>25</java.version>
+    <!-- Boot's SQLite is older than the one on which crash recovery is tested. -->
+    <sqlite-jdbc.version>3.55.0.0</sqlite-jdbc.version>
+  </properties>
   <dependencies>
     <dependency>
       <groupId>dev.converge</groupId>
