@@ -6,9 +6,11 @@ import dev.converge.engine.membership.Roster;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /**
  * Finds out, for a replica outside the active set, which members could admit it. Runs on the loop.
@@ -17,7 +19,7 @@ final class QuorumProbe {
   /** The number of retry intervals for which a response counts. */
   private static final int VALID = 8;
 
-  private record Response(VersionVector held, long askedAt, long nanos) {}
+  private record Response(VersionVector held, long askedInEpoch, long askedAt, long nanos) {}
 
   private final MembershipContext context;
   private final Epochs epochs;
@@ -33,16 +35,18 @@ final class QuorumProbe {
 
   /**
    * Asks the active members for their log positions; call it periodically. While rows wait for the
-   * link, it asks only often enough to keep the responses valid.
+   * link, it asks only often enough to keep the responses valid, and until they cover the base of
+   * the epoch.
    */
   void poll(Runnable onResponse) {
     Set<ReplicaId> members = epochs.roster().active().voters();
     boolean isLinkFull = members.stream().anyMatch(it -> context.link.isBacklogged(it.name()));
     long pause = isLinkFull ? context.settings.retryInterval().toNanos() * VALID / 2 : 0;
     long now = context.nanos();
+    long epoch = epochs.set().epoch();
     for (ReplicaId member : members) {
       Response last = responses.get(member);
-      boolean isDue = last == null || now - last.askedAt() >= pause;
+      boolean isDue = last == null || !hasBase(last.held()) || now - last.askedAt() >= pause;
       if (isDue && peers.isAlive(member) && asked.add(member)) {
         context.then(
             context
@@ -51,7 +55,7 @@ final class QuorumProbe {
                 .thenApply(MajorityReads::vectorOf),
             held -> {
               asked.remove(member);
-              responses.put(member, new Response(held, now, context.nanos()));
+              responses.put(member, new Response(held, epoch, now, context.nanos()));
               onResponse.run();
             },
             error -> {
@@ -81,10 +85,27 @@ final class QuorumProbe {
    * Returns whether the responding members and the reachable suspended ones can decide a change.
    */
   boolean hasQuorum() {
+    return isQuorum(response -> hasBase(response.held()));
+  }
+
+  /**
+   * Like {@link #hasQuorum}, but counts the members that have not been asked in this epoch yet.
+   * Their responses cannot show whether they have its base.
+   */
+  boolean mayHaveQuorum() {
+    return isQuorum(
+        response -> response.askedInEpoch() < epochs.set().epoch() || hasBase(response.held()));
+  }
+
+  private boolean hasBase(VersionVector held) {
+    return held.merge(context.log.held()).covers(epochs.base());
+  }
+
+  private boolean isQuorum(Predicate<Response> isAble) {
     Roster roster = epochs.roster();
-    NavigableMap<ReplicaId, VersionVector> able = responding();
-    able.values().removeIf(held -> !held.merge(context.log.held()).covers(epochs.base()));
-    TreeSet<ReplicaId> voters = new TreeSet<>(able.keySet());
+    Set<ReplicaId> able = responding().keySet();
+    able.removeIf(member -> !isAble.test(Objects.requireNonNull(responses.get(member))));
+    TreeSet<ReplicaId> voters = new TreeSet<>(able);
     for (ReplicaId member : roster.suspended()) {
       if (member.equals(roster.seatOf(context.self())) || peers.isSeatTaken(member, roster)) {
         voters.add(member);

@@ -144,11 +144,12 @@ final class Resumption {
     boolean hasTail = roster.hasTail(context.log.held());
     String copyReason = copyReason(seat, hasTail);
     boolean staysAsItIs = copyReason == null && !hasTail;
+    // One write in a pause of the preparation would make a tail, and require a new log.
+    boolean hasQuorum = reopening.isPreparing() ? probe.mayHaveQuorum() : probe.hasQuorum();
     boolean reopens =
         roster.suspended().contains(self)
             && staysAsItIs
-            && (reopening.isRequested()
-                || (probe.hasQuorum() && listener.mayReopen() && !isDelayed()));
+            && (reopening.isRequested() || (hasQuorum && listener.mayReopen() && !isDelayed()));
     reopening.prepare(reopens);
     if (epochs.isActive()) {
       status = "waiting for its join record from " + epochs.membership().sponsorOf(self);

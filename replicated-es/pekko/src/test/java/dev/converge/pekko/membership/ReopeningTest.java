@@ -44,15 +44,20 @@ class ReopeningTest extends SimScript {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {3, 5})
-  void slowRestartsUnderLoadAddNoLogAndDoNotStopFinality(int size) {
+  @CsvSource({"3, false", "5, false", "3, true", "5, true"})
+  void slowRestartsUnderLoadAddNoLogAndDoNotStopFinality(int size, boolean isLinkFull) {
     form(size);
     int restarts = Boolean.getBoolean("tests.quick") ? 6 : 30;
     for (int round = 0; round < restarts; round++) {
       SimNode node = faults.inUse().get(round % size);
       SimNode other = faults.inUse().get((round + 1) % size);
       node.stop();
-      world.later(4_000, node::start);
+      world.later(
+          4_000,
+          () -> {
+            node.start();
+            node.process().link().isBacklogged = isLinkFull;
+          });
       for (long end = now() + 5_500; now() < end; pass(100)) {
         load();
         assertThat(other.wallMillis() - replicas(other.name()).frontier().finalTime().millis())
@@ -63,6 +68,41 @@ class ReopeningTest extends SimScript {
     SimRun.converge(world, faults);
     assertThat(world.books().reopenings).isEqualTo(restarts);
     assertThat(logs()).hasSize(size);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aChangeOfTheEpochLetsNoWriteIntoTheLogOfAMemberThatCatchesUp(boolean isLinkFull) {
+    form(5);
+    stop("n3");
+    for (int i = 0; i < 2_000; i++) {
+      write("n1");
+    }
+    SimNode node = world.node("n3");
+    cutOff("n3");
+    node.start();
+    pass(8_000); // until it has stopped waiting for its peers, and accepts writes
+    node.process().link().isBacklogged = isLinkFull;
+    world.heal();
+    await(
+        "the preparation", () -> String.valueOf(replicas("n3").refusesWrites()).contains("catch"));
+    world.node("n5").stop();
+
+    await(
+        "the return",
+        () -> {
+          if (now() % 10 == 0) {
+            world.node("n1").process().write("note", "load " + writes++);
+          }
+          if (node.process() != null) {
+            node.process().write("note", "eager " + writes++);
+          }
+          return isBack("n3");
+        });
+
+    assertThat(world.books().suspended()).containsExactly("n5");
+    assertThat(world.books().predecessors).as("new logs").isEmpty();
+    SimRun.converge(world, faults);
   }
 
   @Test
