@@ -697,8 +697,9 @@ final class LinkMachine {
     Peer peer = peers.get(name);
     if (peer == null || peer.peering.session() == 0) {
       answer.completeExceptionally(
-          new PeerException(
-              peer == null ? "peer '" + name + "' not found" : name + " is unreachable"));
+          peer == null
+              ? new PeerException("peer '" + name + "' not found")
+              : PeerException.unreachable(name));
       return;
     }
     if (!mayAsk(peer, topic)) {

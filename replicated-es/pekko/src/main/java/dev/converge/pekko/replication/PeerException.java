@@ -20,6 +20,11 @@ public final class PeerException extends RuntimeException {
     return new PeerException(peer + " is unreachable or has restarted", true);
   }
 
+  /** Returns the failure of a request whose peer was lost before it could be sent. */
+  public static PeerException unreachable(String peer) {
+    return new PeerException(peer + " is unreachable", true);
+  }
+
   /** Returns whether the peer was lost, which says nothing about its ability to respond. */
   public boolean isInterrupted() {
     return isInterrupted;

@@ -331,6 +331,10 @@ class PeerLinkTest {
     CompletionStage<byte[]> waiting = a.link.ask("b", "silent", body, LIMIT);
     away.add("b");
     assertThatThrownBy(() -> get(waiting)).hasMessageContaining("b is unreachable");
+    assertThatThrownBy(() -> get(a.link.ask("b", "echo", body, LIMIT)))
+        .hasMessageContaining("b is unreachable")
+        .cause()
+        .matches(it -> ((PeerException) it).isInterrupted());
   }
 
   @Test
