@@ -23,6 +23,7 @@ final class StatusCompression {
 
   private @Nullable Deflater deflater;
   private @Nullable Inflater inflater;
+  private byte @Nullable [] inflated;
   private boolean isClosed;
 
   /** Returns the next part of the stream; null if the message must be sent as it is. */
@@ -47,14 +48,14 @@ final class StatusCompression {
     }
     inflater = inflater == null ? new Inflater(true) : inflater;
     inflater.setInput(part);
-    byte[] out = new byte[MAX_BYTES + 1];
+    inflated = inflated == null ? new byte[MAX_BYTES + 1] : inflated;
     try {
-      int length = inflater.inflate(out);
+      int length = inflater.inflate(inflated);
       if (length > MAX_BYTES || inflater.finished()) {
         throw new WireException(
             "a compressed message exceeds " + MAX_BYTES + " bytes, or ends its stream", null);
       }
-      return Arrays.copyOf(out, length);
+      return Arrays.copyOf(inflated, length);
     } catch (DataFormatException e) {
       throw new WireException("invalid compressed message: " + e.getMessage(), e);
     }

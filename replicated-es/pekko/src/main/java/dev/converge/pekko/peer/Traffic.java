@@ -27,12 +27,21 @@ public enum Traffic {
   }
 
   static Traffic of(PeerMessage message) {
-    if (message instanceof PeerMessage.Ask ask) {
-      return ask.body().length <= SMALL_REQUEST_BYTES ? CONTROL : BULK;
-    }
-    if (message instanceof PeerMessage.Answer answer) {
-      return answer.body().length <= SMALL_REQUEST_BYTES ? CONTROL : BULK;
-    }
-    return message instanceof PeerMessage.Rows ? ROWS : STATUS;
+    // Without a default, so that a new message with users' data is not compressed by accident.
+    return switch (message) {
+      case PeerMessage.Ask ask -> ofBody(ask.body());
+      case PeerMessage.Answer answer -> ofBody(answer.body());
+      case PeerMessage.Rows _ -> ROWS;
+      case PeerMessage.Hello _,
+          PeerMessage.Progress _,
+          PeerMessage.Fetch _,
+          PeerMessage.MembershipData _ ->
+          STATUS;
+      case PeerMessage.Foreign _ -> CONTROL;
+    };
+  }
+
+  private static Traffic ofBody(byte[] body) {
+    return body.length <= SMALL_REQUEST_BYTES ? CONTROL : BULK;
   }
 }

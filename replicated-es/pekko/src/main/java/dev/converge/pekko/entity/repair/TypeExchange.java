@@ -15,7 +15,6 @@ import dev.converge.pekko.wire.CborRecords;
 import dev.converge.pekko.wire.ReplaceableStates;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -35,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 final class TypeExchange {
   private static final String TOPIC = "entity-types";
   private static final Duration LIMIT = Duration.ofSeconds(2);
-  private static final int DIGEST_BYTES = 12;
+  private static final int DIGEST_DIGITS = 24;
   private static final String NOT_HOSTED = LinearizableOptions.NOT_HOSTED;
 
   /** After its start, a replica looks so often for new peers. Later ones wait for a refresh. */
@@ -94,7 +93,7 @@ final class TypeExchange {
   }
 
   private static String digest(byte[] response) {
-    return HexFormat.of().formatHex(Sha256.digest().digest(response), 0, DIGEST_BYTES);
+    return Sha256.hex(response).substring(0, DIGEST_DIGITS);
   }
 
   private boolean isPeer(String name) {
