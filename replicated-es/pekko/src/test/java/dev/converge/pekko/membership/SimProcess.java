@@ -28,6 +28,8 @@ import java.util.concurrent.CompletionStage;
 
 /** One process: all that a crash takes. It is the host of its {@link Replicas}. */
 final class SimProcess implements ReplicasHost, Scheduler {
+  static final Duration RETRY_INTERVAL = Duration.ofMillis(60);
+
   private final SimWorld world;
   private final SimNode node;
   private final SimDisk disk;
@@ -66,7 +68,7 @@ final class SimProcess implements ReplicasHost, Scheduler {
             new ReplicasSettings(
                     Duration.ofMillis(600),
                     Duration.ofMillis(40),
-                    Duration.ofMillis(60),
+                    RETRY_INTERVAL,
                     Duration.ofMillis(1_500),
                     Duration.ofMillis(400),
                     Duration.ofMillis(900),

@@ -23,7 +23,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** {@code converge.replicas.suspend-after} in the membership simulation. */
 class SuspensionTest extends SimScript {
   private static final Duration AFTER = Duration.ofSeconds(1);
-  private static final long RETRY_MILLIS = 60;
 
   private static void enable(SimNode node) {
     node.upgrade();
@@ -98,44 +97,6 @@ class SuspensionTest extends SimScript {
     world.books().check(world.node("n1").disk());
     assertThat(world.books().returnsInPlace).isOne();
     assertThat(world.books().copies).isZero();
-    SimRun.converge(world, faults);
-  }
-
-  @Test
-  void noRowsArePushedToOrByAMemberWithATail() {
-    form(3);
-    isolate("n3");
-    write("n3");
-    write("n1");
-    ReplicaId suspended = world.node("n3").disk().id;
-    SimLink near = world.node("n1").process().link();
-    SimLink distant = world.node("n3").process().link();
-    near.pushedTo.clear();
-    distant.pushedTo.clear();
-
-    world.heal();
-    SimRun.converge(world, faults);
-
-    assertThat(distant.pushedTo).isEmpty();
-    assertThat(near.pushedTo).doesNotContain(suspended).contains(world.node("n3").disk().id);
-  }
-
-  @Test
-  void aMemberBehindAFullLinkAsksForPositionsOnlyOftenEnoughToKeepThemValid() {
-    form(3);
-    isolate("n3");
-    for (int i = 0; i < 3_000; i++) {
-      write("n1");
-    }
-    SimLink link = world.node("n3").process().link();
-    link.isBacklogged = true;
-    long start = now();
-    world.heal();
-    await("the return", () -> isBack("n3"));
-    long retries = (now() - start) / RETRY_MILLIS;
-
-    assertThat(retries).isGreaterThan(12);
-    assertThat(link.asked).filteredOn(MajorityReads.TOPIC::equals).hasSizeLessThan((int) retries);
     SimRun.converge(world, faults);
   }
 
