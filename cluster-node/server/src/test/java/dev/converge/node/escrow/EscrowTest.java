@@ -107,6 +107,25 @@ class EscrowTest {
   }
 
   @Test
+  void aSaleWaitsForAPeerThatIsReconnecting() {
+    shop.stock("reconnecting", 30);
+    cluster.delay(Duration.ofMillis(200));
+    try {
+      cluster.partition(1);
+      shop.run(1, "reconnecting", "take", 1).expect(200); // its row breaks the connections
+      cluster.heal();
+      await("the handshakes to begin, or to have ended")
+          .until(
+              () ->
+                  !shop.get(1, "/v1/status").body().findValuesAsText("up").contains("true")
+                      || shop.state(3, "reconnecting").sold() == 1);
+      shop.run(1, "reconnecting", "take", 29).expect(200);
+    } finally {
+      cluster.delay(Duration.ZERO);
+    }
+  }
+
+  @Test
   void aDeliveryThatIsRepeatedAtAnotherNodeIsSoldOnce() {
     cluster.partition(3);
     for (int node : List.of(1, 3)) {

@@ -83,6 +83,14 @@ final class Escrows {
     return peers;
   }
 
+  /** Returns whether an active member is reconnecting, and so will soon be among the peers. */
+  boolean expectsPeer() {
+    ReplicaSet active = runtime.parts().replicas().activeSet();
+    return active != null
+        && active.members().stream()
+            .anyMatch(member -> runtime.parts().peers().isReconnecting(member.name()));
+  }
+
   /** Returns those of the {@link #peers} that could spend a gift; an older version could not. */
   Set<String> sellers() {
     Map<String, String> sellers = peers();

@@ -156,6 +156,7 @@ final class Sale {
 
   /** Completes as soon as the node has enough, so that a silent peer does not delay the sale. */
   private CompletionStage<Boolean> ask(String id, long amount, Distribution before) {
+    boolean skipsPeer = escrows.expectsPeer();
     List<CompletionStage<?>> sources = new ArrayList<>();
     escrows.peers().values().forEach(peer -> sources.add(escrows.requests.ask(id, peer)));
     sources.add(escrows.requests.settle(id, before));
@@ -176,7 +177,9 @@ final class Sale {
             (now, error) ->
                 mayHelp.complete(
                     error == null
-                        && now.mayGet(amount, escrows.peers().keySet(), escrows.canFinalize())));
+                        && (skipsPeer
+                            || now.mayGet(amount, escrows.peers().keySet(), escrows.canFinalize())
+                            || escrows.expectsPeer())));
     return mayHelp;
   }
 }

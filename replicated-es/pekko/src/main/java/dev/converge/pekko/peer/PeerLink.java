@@ -33,6 +33,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -80,6 +81,7 @@ public final class PeerLink implements LinkSide, AutoCloseable {
   private final RowTraces rowTraces;
   private volatile boolean closed;
   private volatile Map<String, PeerStatus> status = Map.of();
+  private volatile Set<String> reconnecting = Set.of();
   private volatile Map<String, Long> clockOffsets = Map.of();
   private final LongSupplier monotonicMillis;
 
@@ -195,6 +197,11 @@ public final class PeerLink implements LinkSide, AutoCloseable {
         .peers()
         .forEach(peer -> peer.clock.offset().ifPresent(it -> offsets.put(peer.name, it)));
     clockOffsets = offsets;
+    reconnecting =
+        all.values().stream()
+            .filter(peer -> !peer.isUp() && machine.isReachable(peer.name()))
+            .map(PeerStatus::name)
+            .collect(Collectors.toSet());
     status = all;
     long now = machine.now();
     share.rebalance(machine, now);
@@ -564,6 +571,11 @@ public final class PeerLink implements LinkSide, AutoCloseable {
   /** Returns each peer's status by name, at most one tick old. Unmodifiable. */
   public Map<String, PeerStatus> status() {
     return Map.copyOf(status);
+  }
+
+  /** Returns whether a peer was reachable but repeating its handshake, as of {@link #status}. */
+  public boolean isReconnecting(String peer) {
+    return reconnecting.contains(peer);
   }
 
   /**

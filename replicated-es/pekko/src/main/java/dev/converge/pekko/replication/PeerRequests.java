@@ -10,6 +10,11 @@ public interface PeerRequests {
   /** Returns the names of the peers that can be asked now. */
   Set<String> peers();
 
+  /** Returns whether a reachable peer is repeating its handshake, and so can be asked soon. */
+  default boolean isReconnecting(String peer) {
+    return false;
+  }
+
   /**
    * Asks a peer.
    *

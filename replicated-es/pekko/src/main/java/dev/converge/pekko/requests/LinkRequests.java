@@ -30,6 +30,11 @@ public final class LinkRequests implements PeerQuestions {
   }
 
   @Override
+  public boolean isReconnecting(String peer) {
+    return link.isReconnecting(peer);
+  }
+
+  @Override
   public CompletionStage<byte[]> ask(String peer, String topic, byte[] request, Duration limit) {
     return link.ask(peer, topic, request, limit);
   }
