@@ -352,7 +352,14 @@ class TreesTest {
             .until(() -> conflicts(1), it -> it.size() == 1)
             .get(0);
     String route = "/v1/conflicts/" + conflict.path("id").asText();
-    JsonNode again = json("{'choose':'%s'}", conflict.at("/sides/1/side").asText());
+    List<JsonNode> undone =
+        conflict
+            .path("sides")
+            .valueStream()
+            .filter(side -> side.at("/event/fields/up").asText().equals("c/x"))
+            .toList();
+    assertThat(undone).as(conflict.toString()).hasSize(1);
+    JsonNode again = json("{'choose':'%s'}", undone.getFirst().path("side").asText());
     cluster.postAs("bob", 1, route, again).expect(403);
     write("bob", 1, "note/c/x", patch("'up':'c/top'")).expect(200);
     cluster.postAs("bob", 1, route, again).expect(200);
