@@ -29,14 +29,7 @@ class ReopeningTest extends SimScript {
   private static final Duration AFTER = Duration.ofSeconds(3);
 
   private void form(int size) {
-    form(
-        new SimWorld(1, SimFault.NONE),
-        size,
-        node -> {
-          node.upgrade();
-          node.suspendAfter(AFTER);
-        });
-    SimRun.converge(world, faults);
+    form(size, AFTER);
   }
 
   private Set<ReplicaId> logs() {

@@ -11,14 +11,7 @@ import org.junit.jupiter.api.Test;
 class ReturnTrafficTest extends SimScript {
   @BeforeEach
   void form() {
-    form(
-        new SimWorld(1, SimFault.NONE),
-        3,
-        node -> {
-          node.upgrade();
-          node.suspendAfter(Duration.ofSeconds(1));
-        });
-    SimRun.converge(world, faults);
+    form(3, Duration.ofSeconds(1));
   }
 
   @Test

@@ -3,6 +3,7 @@ package dev.converge.pekko.membership;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.crdt.clock.VersionVector;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -21,6 +22,18 @@ abstract class SimScript {
     faults.inUse().forEach(SimNode::start);
     pass(1_500);
     await("all accept writes", () -> faults.inUse().stream().allMatch(it -> isBack(it.name())));
+  }
+
+  /** Forms a converged cluster without faults, which suspends a member after a silence. */
+  void form(int size, Duration suspendAfter) {
+    form(
+        new SimWorld(1, SimFault.NONE),
+        size,
+        node -> {
+          node.upgrade();
+          node.suspendAfter(suspendAfter);
+        });
+    SimRun.converge(world, faults);
   }
 
   long now() {
