@@ -35,8 +35,8 @@ final class QuorumProbe {
 
   /**
    * Asks the active members for their log positions; call it periodically. While rows wait for the
-   * link, it asks only often enough to keep the responses valid, and until they cover the base of
-   * the epoch.
+   * link, it asks only often enough to keep the responses valid. A response that lacks the base of
+   * the epoch is always renewed at once, because it cannot count toward a quorum.
    */
   void poll(Runnable onResponse) {
     Set<ReplicaId> members = epochs.roster().active().voters();
@@ -46,7 +46,7 @@ final class QuorumProbe {
     long epoch = epochs.set().epoch();
     for (ReplicaId member : members) {
       Response last = responses.get(member);
-      boolean isDue = last == null || !hasBase(last.held()) || now - last.askedAt() >= pause;
+      boolean isDue = last == null || now - last.askedAt() >= pause || !hasBase(last.held());
       if (isDue && peers.isAlive(member) && asked.add(member)) {
         context.then(
             context
