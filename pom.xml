@@ -4,7 +4,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>dev.converge</groupId>
   <artifactId>converge-parent</artifactId>
-  <version>0.7.0-SNAPSHOT</version>
+  <version>0.8.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>Converge</name>
   <description>Active-active replicated state for the JVM, on Apache Pekko.</description>

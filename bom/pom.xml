@@ -5,7 +5,7 @@
   <!-- No parent: the parent imports this. -->
   <groupId>dev.converge</groupId>
   <artifactId>converge-bom</artifactId>
-  <version>0.7.0-SNAPSHOT</version>
+  <version>0.8.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>Converge: bill of materials</name>
   <description>Compatible versions of the Converge artifacts. Import this BOM to omit their version numbers.</description>

@@ -2,7 +2,7 @@
 scalaVersion := "2.13.18"
 resolvers += Resolver.mavenLocal // where `mvn install` has put Converge
 libraryDependencies ++= Seq(
-  "dev.converge" % "converge-node-core" % "0.7.0-SNAPSHOT",
+  "dev.converge" % "converge-node-core" % "0.8.0-SNAPSHOT",
   "com.fasterxml.jackson.module" %% "jackson-module-scala" % "2.23.1"
 )
 javacOptions += "-parameters"

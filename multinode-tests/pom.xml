@@ -5,7 +5,7 @@
   <parent>
     <groupId>dev.converge</groupId>
     <artifactId>converge-parent</artifactId>
-    <version>0.7.0-SNAPSHOT</version>
+    <version>0.8.0-SNAPSHOT</version>
   </parent>
   <artifactId>converge-multinode-tests</artifactId>
   <name>Converge: multinode-tests</name>

@@ -5,7 +5,7 @@
   <parent>
     <groupId>dev.converge</groupId>
     <artifactId>converge-parent</artifactId>
-    <version>0.7.0-SNAPSHOT</version>
+    <version>0.8.0-SNAPSHOT</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>converge-example-distributed-data</artifactId>

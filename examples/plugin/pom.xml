@@ -16,7 +16,7 @@
     <dependency>
       <groupId>dev.converge</groupId>
       <artifactId>converge-cluster-node</artifactId>
-      <version>0.7.0-SNAPSHOT</version>
+      <version>0.8.0-SNAPSHOT</version>
       <scope>provided</scope>
     </dependency>
     <dependency>

@@ -20,7 +20,7 @@
     <dependency>
       <groupId>dev.converge</groupId>
       <artifactId>converge-spring-boot-starter</artifactId>
-      <version>0.7.0-SNAPSHOT</version>
+      <version>0.8.0-SNAPSHOT</version>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>

@@ -6,7 +6,7 @@ repositories {
 }
 
 dependencies {
-  implementation(platform("dev.converge:converge-bom:0.7.0-SNAPSHOT"))
+  implementation(platform("dev.converge:converge-bom:0.8.0-SNAPSHOT"))
   implementation("dev.converge:converge-node-core")
   runtimeOnly("ch.qos.logback:logback-classic:1.6.10")
   testImplementation("org.junit.jupiter:junit-jupiter:5.14.5")

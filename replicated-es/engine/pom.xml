@@ -5,7 +5,7 @@
   <parent>
     <groupId>dev.converge</groupId>
     <artifactId>converge-replicated-es</artifactId>
-    <version>0.7.0-SNAPSHOT</version>
+    <version>0.8.0-SNAPSHOT</version>
   </parent>
   <artifactId>converge-engine</artifactId>
   <name>Converge: engine</name>

@@ -16,4 +16,4 @@ images:
   # The registry to which you pushed the image.
   - name: converge
     newName: registry.example/converge
-    newTag: 0.7.0
+    newTag: 0.8.0
