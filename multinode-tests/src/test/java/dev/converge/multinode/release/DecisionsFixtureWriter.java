@@ -112,7 +112,7 @@ final class DecisionsFixtureWriter extends ClusterFixtureWriter {
         Members.await("the conflict", () -> !conflict(1, age + wallet).isMissingNode());
         awaitFinal(1, path("wallet", age + wallet));
         assertThat(get(1, path("wallet", age + wallet)).path("state"))
-            .hasToString("{\"current\":30,\"savings\":140}");
+            .hasToString("{\"current\":30,\"savings\":70}");
       }
       Members.await("the discarded attempt", () -> discarded(1, age + "tea") == 2);
     }

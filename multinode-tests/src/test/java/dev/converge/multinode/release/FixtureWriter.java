@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * Has three nodes of a release write one of everything, cut off from each other for a while, and
@@ -15,6 +16,10 @@ import java.util.List;
  * JavaScript devices. Needs {@code pg_dump} and Chromium.
  */
 final class FixtureWriter {
+  private static final List<String> PARTS =
+      List.of(
+          "region", "plain", "partitioned", "outage", "decisions", "split", "forked", "lifetimes");
+
   private static final List<String> ENTITIES =
       List.of(
           "cart/old",
@@ -78,19 +83,31 @@ final class FixtureWriter {
     this.members = new Members(folder);
   }
 
-  /** Writes all fixtures to a release's folder, which has its client and its program's sources. */
-  static void write(Path kept, Path folder) throws Exception {
+  /**
+   * Compiles the program for a release, and writes its fixtures.
+   *
+   * @param parts selects the fixtures by their folders; {@code plain} is the release's own
+   */
+  static void write(Path kept, Path folder, Predicate<String> parts) throws Exception {
     Release release = Release.at(kept);
     Path classes = folder.resolve("classes");
-    Programs.compile(release.file("program"), release.classPath(List.of()), classes);
-    Programs.pack(release.file("program"), classes, release.program());
-    new FixtureWriter(release, folder.resolve("plain"), false).write();
-    new FixtureWriter(release.part("partitioned"), folder.resolve("partitioned"), true).write();
-    new OutageFixtureWriter(release.part("outage"), folder.resolve("outage")).write();
-    new DecisionsFixtureWriter(release.part("decisions"), folder.resolve("decisions")).write();
-    new SplitFixtureWriter(release.part("split"), folder.resolve("split")).write();
-    new ForkFixtureWriter(release.part("forked"), folder.resolve("forked")).write();
-    release.run(folder, RegionFixtureWriter.class, kept.toString(), folder + "/region");
+    Programs.compile(release.programSources(), release.classPath(List.of()), classes);
+    Programs.pack(release.programSources(), classes, release.program());
+    for (String name : PARTS.stream().filter(parts).toList()) {
+      Release part = release.part(name);
+      Path work = folder.resolve(name);
+      switch (name) {
+        case "plain" -> new FixtureWriter(release, work, false).write();
+        case "partitioned" -> new FixtureWriter(part, work, true).write();
+        case "outage" -> new OutageFixtureWriter(part, work).write();
+        case "decisions" -> new DecisionsFixtureWriter(part, work).write();
+        case "split" -> new SplitFixtureWriter(part, work).write();
+        case "forked" -> new ForkFixtureWriter(part, work).write();
+        case "lifetimes" -> new LifetimesFixtureWriter(part, work).write();
+        case "region" -> release.run(folder, RegionFixtureWriter.class, "" + kept, "" + work);
+        default -> throw new IllegalStateException("no writer for " + name);
+      }
+    }
   }
 
   private interface Work {

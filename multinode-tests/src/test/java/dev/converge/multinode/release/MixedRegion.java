@@ -97,10 +97,8 @@ public final class MixedRegion {
       // The devices of us were asked for before it had started.
       assertThat(CallTap.failures())
           .allMatch(failure -> failure.contains("gateway-ask-region/1: us"));
-      if (release.hasSixthFeatures()) {
-        abroad.stop();
-        SixthTour.retireTheOtherRegion(workers);
-      }
+      abroad.stop();
+      SixthTour.retireTheOtherRegion(workers);
 
       released.getOutputStream().close();
       Members.await("eu-2 has handed its partition over", () -> own.hostedPartitions().size() == 2);

@@ -31,8 +31,13 @@ final class Release {
 
   static final Release FIFTH = new Release("2e80fa0c");
 
-  /** {@code .ci/api} and {@code keep-release} take the last of these for the latest release. */
   static final Release SIXTH = new Release("9c1ad218");
+
+  /** {@code .ci/api} takes the last of these for the latest release. */
+  static final Release SEVENTH = new Release("a7f59282");
+
+  /** The only release that can be in a cluster with this version. */
+  static final Release LATEST = SEVENTH;
 
   /** The exit code of {@code release-jars} in a copy without the git history. */
   private static final int NO_HISTORY = 77;
@@ -83,9 +88,13 @@ final class Release {
     return folder.resolve(path);
   }
 
-  /** Returns the plugin and program that was compiled for the release. */
+  /** Returns the plugin and program, which has the entity types of all releases' fixtures. */
   Path program() {
-    return home.resolve("program.jar");
+    return home.resolveSibling("program.jar");
+  }
+
+  Path programSources() {
+    return home.resolveSibling("program");
   }
 
   /** Returns the JavaScript client's npm package. */
@@ -95,12 +104,7 @@ final class Release {
 
   /** Returns whether the fixtures have {@link FourthFeatures}, as they do from release 4 on. */
   boolean hasFourthFeatures() {
-    return Files.exists(home.resolve("program/depot/Seats.java"));
-  }
-
-  /** Returns whether the region's tours include {@link SixthTour}, as they do from release 6 on. */
-  boolean hasSixthFeatures() {
-    return Files.exists(home.resolve("program/depot/Stock.java"));
+    return Stream.of(FIRST, SECOND, THIRD).noneMatch(older -> older.home.equals(home));
   }
 
   /**

@@ -91,6 +91,7 @@ class ReleasedDataTest {
   @EnabledIfSystemProperty(named = "converge.release", matches = ".+")
   void aReleaseIsKept(@TempDir Path folder) throws Exception {
     Path kept = Path.of("src/test/resources/release", System.getProperty("converge.release"));
-    FixtureWriter.write(kept.toAbsolutePath(), folder);
+    String parts = System.getProperty("converge.parts", ".+");
+    FixtureWriter.write(kept.toAbsolutePath(), folder, part -> part.matches(parts));
   }
 }

@@ -4,8 +4,15 @@ import com.typesafe.config.ConfigFactory;
 import dev.converge.client.Command;
 import dev.converge.client.ConvergeClient;
 import dev.converge.client.Find;
+import dev.converge.client.Read;
 import dev.converge.edge.client.EdgeClient;
 import dev.converge.edge.client.EdgeConfig;
+import dev.converge.engine.testkit.EntityLaws;
+import dev.converge.engine.testkit.Linearizability;
+import dev.converge.engine.testkit.Linearizability.Operation;
+import dev.converge.engine.testkit.Linearizability.Step;
+import dev.converge.escrow.Escrow;
+import dev.converge.escrow.EscrowCommand;
 import dev.converge.node.ConvergeNode;
 import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.ddata.DistributedData;
@@ -15,6 +22,8 @@ import dev.converge.node.ddata.PNCounterMapKey;
 import dev.converge.node.ddata.Replicator;
 import dev.converge.node.entity.ClaimType;
 import dev.converge.node.index.IndexQuery;
+import dev.converge.node.testkit.ClusterTestKit;
+import dev.converge.pekko.ReadLevel;
 import dev.converge.pekko.RunOptions;
 import dev.converge.pekko.WriteLevel;
 import dev.converge.pekko.batch.Batch;
@@ -22,6 +31,7 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -31,8 +41,9 @@ import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 
 /**
- * Uses actors, Distributed Data, ordinary classes, batches, claims, a timer per item, text search
- * and sums, as the manual of this release shows.
+ * Uses escrows, leases, linearizable types, the test kits, actors, Distributed Data, ordinary
+ * classes, batches, claims, a timer per item, text search and sums, as the manual of the latest
+ * release shows.
  */
 public final class Depot {
   private static final String SETTINGS =
@@ -70,6 +81,7 @@ public final class Depot {
             .serve(seats)
             .serve(Safe.TYPE)
             .serve(Shelf.TYPE)
+            .readyAfter(CompletableFuture.completedFuture("prepared"))
             .start()) {
       Batch batch = new Batch();
       var vase = batch.add(Lot.TYPE, "vase", new Lot.Bid(10));
@@ -92,6 +104,43 @@ public final class Depot {
       get(safe.run(new Safe.Deposit(7)));
       expect(7, get(safe.run(new Safe.Count())).state().getCounted());
       useActors(node);
+
+      var tea = node.entities().get(Escrow.TYPE, "tea");
+      get(tea.run(new EscrowCommand.Add(5)));
+      expect(2L, get(tea.run(new EscrowCommand.Take(3))).state().available());
+    }
+    useTestKits();
+  }
+
+  private static void useTestKits() throws Exception {
+    EntityLaws.of(Lot.TYPE).events(random -> new Lot.Bid(random.nextInt(5))).check();
+    Linearizability.check(
+        "",
+        (String holder, String buyer) ->
+            holder.isEmpty() ? new Step<>(buyer, "sold") : new Step<>(holder, "refused"),
+        List.of(new Operation<>("ada", "sold", 1, 2), new Operation<>("bob", "refused", 3, 4)));
+    try (ClusterTestKit cluster =
+            ClusterTestKit.builder(2)
+                .settings("pekko.fail-mixed-versions = off")
+                .configure(node -> node.serve(Stock.TYPE).host(Wallet.TYPE))
+                .start();
+        ConvergeClient client = ConvergeClient.of(cluster.uri(2))) {
+      get(cluster.node(1).entities().get(Stock.TYPE, "tea").run(new Stock.Change(5)));
+      var stock = cluster.node(2).entities().get(Stock.TYPE, "tea");
+      expect(5L, get(stock.get(ReadLevel.linearizable(), null)).state().units());
+      var read = get(client.entities("stock").get("tea", Read.LINEARIZABLE));
+      expect(5, read.state().path("units").asInt());
+
+      cluster.partition(2);
+      for (ConvergeNode node : cluster.nodes()) {
+        get(node.entities().get(Wallet.TYPE, "ada").run(new Wallet.Deposit(50)));
+      }
+      cluster.restart(2);
+      cluster.heal();
+      cluster.awaitConverged();
+      var entities = cluster.node(2).entities();
+      expect(new Wallet.State(100, 0), get(entities.get(Wallet.TYPE, "ada").get()).state());
+      expect(false, entities.warnings().toString().contains("stock"));
     }
   }
 
@@ -130,6 +179,9 @@ public final class Depot {
       Command patch = Command.of("patch").with("fields", Map.of("title", "Crème fraîche"));
       expect(1, get(client.run(new dev.converge.client.Batch().add("job", "3", patch))).size());
       expect(2L, get(client.entities("job").count(Find.by("words").search("creme"))));
+
+      var billing = client.lease("billing", "ada", Duration.ofMinutes(1));
+      get(get(billing.acquire(cause -> {})).orElseThrow().release());
     }
   }
 
