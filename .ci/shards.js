@@ -5,7 +5,7 @@
 /** The gate's integration tests: the stored data of each release, and a few end-to-end tests from each shard's area. */
 export const GATE = `
   ReleasedDataTest ReleasedProgramTest SecondReleaseTest ThirdReleaseTest FourthReleaseTest
-  FifthReleaseOutageTest SixthReleaseDecisionsTest
+  FifthReleaseOutageTest SixthReleaseDecisionsTest SeventhReleaseLifetimesTest SeventhReleaseH2Test
   LifecycleTest TeamSimulationTest DeviceWritesTest NemesisTest JournalKillTest JavaScriptUnitTest
   StrangerOverHttpTest RegionOverHttpTest StoreOnPostgresqlTest TimersTest CoreClassPathTest`;
 
@@ -70,7 +70,6 @@ export const SOAKS = {
   'links-partitions-out': links('p4.+-out'),
   'links-partitions-both': links('p4.+-both'),
   'many-logs': { tests: 'AgedClusterTest' },
-  'many-logs-upgrade': { tests: 'ManyLogsUpgradeTest' },
   returns: { tests: 'ReturnInPlaceTest', options: RANDOM },
   mistakes: { tests: 'OperatorNemesisTest', pieces: 5, options: `${RANDOM} -Dconverge.seeds=1` },
   'region-nemesis': { tests: 'RegionNemesisTest', options: RANDOM },

@@ -17,8 +17,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A program that uses the HTTP client and then the device client. It runs on the jars of {@link
- * Release#SECOND}, so it may use only what that release has.
+ * A program that uses the HTTP client and then the device client. It runs on the jars of a
+ * release.
  */
 public final class ClientTour {
   private ClientTour() {}

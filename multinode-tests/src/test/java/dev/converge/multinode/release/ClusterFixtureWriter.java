@@ -115,12 +115,6 @@ abstract class ClusterFixtureWriter {
     return query("node-" + node + "/journal.db", "SELECT name FROM converge_state");
   }
 
-  final void awaitFormat(int version) throws Exception {
-    Members.await(
-        "cluster format " + version,
-        () -> get(1, "/v1/replicas").at("/forms/written").asInt() >= version);
-  }
-
   final void awaitFinal(int node, String entity) throws Exception {
     Members.await(
         entity + " is final",

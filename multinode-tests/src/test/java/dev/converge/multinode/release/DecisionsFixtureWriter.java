@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Has three nodes write cluster format 5: events that were set aside, rulings on them, and
+ * Has three nodes write commands that were set aside, rulings on them, and
  * discarded attempts of linearizable commands. Node 3 is released, returns with its tail, and later
  * has its log reopened. Node 2 stays released, with a tail that no other node has. It uses the
  * types {@code wallet} and {@code stock} of the release's program.
@@ -27,8 +27,8 @@ import java.util.Map;
 final class DecisionsFixtureWriter extends ClusterFixtureWriter {
   /**
    * Each wallet had 100, and both sides of a network partition moved 70 of it to the savings. One
-   * debit was set aside. The name says what a person did about it; in {@code open-last}, it is the
-   * last event of its command.
+   * command was set aside. The name says what a person did about it; in {@code open-last}, the debit is
+   * its last event.
    */
   static final List<String> WALLETS = List.of("open", "open-last", "dismissed", "applied");
 
@@ -68,7 +68,6 @@ final class DecisionsFixtureWriter extends ClusterFixtureWriter {
     compact(1, 2, 3);
 
     start(RELEASES, 1, 2, 3);
-    awaitFormat(Forms.CHECKPOINTS);
     releaseWithTail(3, "returned");
     heal(3);
     Members.await("the tail of node 3", () -> discarded(1, "returned") == 2);

@@ -2,7 +2,7 @@ package dev.converge.multinode.release;
 
 import org.junit.jupiter.api.Tag;
 
-/** The region of release 5, and a worker of that release. */
+/** The region of release 5. */
 @Tag("integration")
 class FifthReleaseRegionTest extends ReleasedRegion {
   FifthReleaseRegionTest() {

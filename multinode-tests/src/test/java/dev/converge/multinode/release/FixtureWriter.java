@@ -103,7 +103,7 @@ final class FixtureWriter {
         case "decisions" -> new DecisionsFixtureWriter(part, work).write();
         case "split" -> new SplitFixtureWriter(part, work).write();
         case "forked" -> new ForkFixtureWriter(part, work).write();
-        case "lifetimes" -> new LifetimesFixtureWriter(part, work).write();
+        case "lifetimes" -> release.run(folder, LifetimesFixtureWriter.class, "" + kept, "" + work);
         case "region" -> release.run(folder, RegionFixtureWriter.class, "" + kept, "" + work);
         default -> throw new IllegalStateException("no writer for " + name);
       }

@@ -43,6 +43,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
 
@@ -66,21 +67,12 @@ final class Members {
           "contract", documents(Resolver.MANUAL));
 
   /** The fixtures get older each day, and their histories are compared from the first event on. */
-  private static final EntitiesConfig KEPT =
-      new EntitiesConfig(
-          EntitiesConfig.DEFAULT.idleTime(),
-          EntitiesConfig.DEFAULT.maxLive(),
-          EntitiesConfig.DEFAULT.askTimeout(),
-          EntitiesConfig.DEFAULT.promiseInterval(),
-          Duration.ofDays(36_500),
-          EntitiesConfig.DEFAULT.archive(),
-          EntitiesConfig.DEFAULT.plugins(),
-          EntitiesConfig.DEFAULT.levels());
+  static final Duration FOR_EVER = Duration.ofDays(36_500);
 
   private final Path folder;
   private final List<NodeConfig> configs = new ArrayList<>();
   private String more = "";
-  private long clockOffset;
+  private final AtomicLong clockOffset = new AtomicLong();
 
   /** Configures the nodes on free ports, with a folder for each under {@code folder}. */
   Members(Path folder) {
@@ -105,7 +97,7 @@ final class Members {
               .peers(all)
               .faultsEnabled(true)
               .documents(DOCUMENTS)
-              .entities(KEPT.withPlugins(plugins()))
+              .entities(entities(EntitiesConfig.DEFAULT.idleTime(), FOR_EVER))
               .httpAccess(new HttpAccess(4_096, Set.of(BrowserRelease.ORIGIN), Set.of()))
               .build());
     }
@@ -120,6 +112,23 @@ final class Members {
       Zip.unpack(release.file(name + ".zip"), folder);
     }
     return members;
+  }
+
+  private EntitiesConfig entities(Duration idleTime, Duration retention) {
+    return new EntitiesConfig(
+        idleTime,
+        EntitiesConfig.DEFAULT.maxLive(),
+        EntitiesConfig.DEFAULT.askTimeout(),
+        EntitiesConfig.DEFAULT.promiseInterval(),
+        retention,
+        EntitiesConfig.DEFAULT.archive(),
+        plugins(),
+        EntitiesConfig.DEFAULT.levels());
+  }
+
+  /** Sets how long all nodes keep idle entities in memory, and events in their journals. */
+  void keep(Duration idleTime, Duration retention) {
+    configs.replaceAll(config -> config.toBuilder().entities(entities(idleTime, retention)).build());
   }
 
   private static Endpoint endpoint(int port) {
@@ -161,11 +170,6 @@ final class Members {
         });
   }
 
-  /** Sets {@code converge.upgrade.hold} for later starts of a node. */
-  void holdUpgrade(int node, boolean holds) {
-    configs.set(node - 1, config(node).toBuilder().holdsUpgrade(holds).build());
-  }
-
   /** Adds settings in HOCON, for the nodes that {@link #start} starts. */
   void configure(String settings) {
     more += "\n" + settings;
@@ -183,7 +187,12 @@ final class Members {
             .mapToLong(time -> Long.parseLong(time.group(1)))
             .max()
             .orElseThrow();
-    clockOffset = Math.min(0, last + Duration.ofHours(1).toMillis() - System.currentTimeMillis());
+    clockOffset.set(Math.min(0, last + Duration.ofHours(1).toMillis() - System.currentTimeMillis()));
+  }
+
+  /** Moves the clocks of the nodes that {@link #start} starts, also while they run. */
+  void moveClocks(Duration by) {
+    clockOffset.updateAndGet(offset -> Math.min(0, offset + by.toMillis()));
   }
 
   /** Removes a node's peers, so that it is a cluster of one. */
@@ -237,7 +246,7 @@ final class Members {
     String settings = "pekko.fail-mixed-versions = off, converge.entities.offline-horizon = 36500d";
     return ConvergeNode.builder(config(node))
         .settings(ConfigFactory.parseString(settings + more))
-        .clock(() -> System.currentTimeMillis() + clockOffset);
+        .clock(() -> System.currentTimeMillis() + clockOffset.get());
   }
 
   /** Asks a node, from 1. */

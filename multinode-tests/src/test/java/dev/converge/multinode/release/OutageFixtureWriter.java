@@ -53,7 +53,6 @@ final class OutageFixtureWriter extends ClusterFixtureWriter {
 
     start(SETTINGS + SUSPENDS, 1, 2, 3);
     writeNewEntities();
-    awaitFormat(Forms.RETURNS);
     suspendWithTail(3, "returned");
     heal(3);
     Members.await(

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Replaces the workers of a region of release 3 one by one while clients write. The clients never
+ * Replaces the workers of a region of the latest release one by one while clients write. The clients never
  * retry, and leave a worker only when it is about to stop, as a load balancer does.
  */
 @Tag("full")
@@ -95,12 +95,12 @@ class RegionUpgradeTest {
   @Test
   void noWriteFailsWhileTheWorkersAreReplaced(@TempDir Path folder) throws Exception {
     Map<String, Process> released = new HashMap<>();
-    try (Workers workers = new Workers(Release.THIRD, folder)) {
+    try (Workers workers = new Workers(Release.LATEST, folder)) {
       try {
         for (String name : NAMES) {
           String config = workers.configFile(name, "").toString();
           List<String> command = List.of("dev.converge.node.cli.Main", "node", "--config", config);
-          released.put(name, Release.THIRD.java(folder.resolve(name + ".log"), List.of(), command));
+          released.put(name, Release.LATEST.java(folder.resolve(name + ".log"), List.of(), command));
           awaitReady(workers, name);
         }
         awaitBalance(workers);

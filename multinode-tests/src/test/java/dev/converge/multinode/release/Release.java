@@ -46,7 +46,7 @@ final class Release {
   private final Path folder;
   private final Path lib;
 
-  Release(String name) {
+  private Release(String name) {
     this(resources().resolve(name));
   }
 
@@ -71,11 +71,6 @@ final class Release {
   /** Returns the release that is kept in a folder. */
   static Release at(Path folder) {
     return new Release(folder);
-  }
-
-  /** Returns a version of which nothing is kept, but whose jars are in a folder. */
-  static Release in(Path lib) {
-    return new Release(lib, lib, lib);
   }
 
   /** Returns this release with the files of a subfolder, such as {@code region}. */

@@ -22,6 +22,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -77,25 +78,17 @@ class ReleasedClientsWithTokensTest {
     node.stop();
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"5a07fdc5", "bf356546", "2e80fa0c", "9c1ad218"})
-  void theJavaClientKeepsSyncing(String commit) throws Exception {
-    assertThat(new Release(commit).run(folder, TokenTour.class, URL, folder.toString()))
-        .contains("/" + commit + "/lib/converge-edge-client");
+  @Test
+  void theJavaClientKeepsSyncing() throws Exception {
+    assertThat(Release.LATEST.run(folder, TokenTour.class, URL, folder.toString()))
+        .contains("/" + Release.LATEST + "/lib/converge-edge-client");
   }
 
-  /** Release 3 keeps a connection's token for a new subscription, whatever the gateway does. */
-  @ParameterizedTest
-  @CsvSource({
-    "5a07fdc5, rotate widen",
-    "bf356546, rotate",
-    "2e80fa0c, rotate widen",
-    "9c1ad218, rotate widen"
-  })
-  void theJavaScriptClientKeepsSyncing(String commit, String steps) throws Exception {
+  @Test
+  void theJavaScriptClientKeepsSyncing() throws Exception {
     assumeTrue(BrowserRelease.isAvailable(), "needs Chromium, Node.js and 'npm ci'");
-    run("tar", "-xzf", new Release(commit).file("client.tgz").toString(), "-C", folder.toString());
-    run("node", "../edge/js/test/released-tokens.js", URL, folder.toString(), steps);
+    run("tar", "-xzf", Release.LATEST.client().toString(), "-C", folder.toString());
+    run("node", "../edge/js/test/released-tokens.js", URL, folder.toString(), "rotate widen");
   }
 
   private void run(String... command) throws Exception {

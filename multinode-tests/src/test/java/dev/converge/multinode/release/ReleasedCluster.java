@@ -77,7 +77,7 @@ abstract class ReleasedCluster {
   }
 
   /** Configures node 1 of another cluster, without data or peers. */
-  Members alone() throws IOException {
+  private Members alone() throws IOException {
     Members alone = new Members(folder);
     alone.configure(settings);
     alone.configure(FourthFeatures.settings(release, receiver, folder));

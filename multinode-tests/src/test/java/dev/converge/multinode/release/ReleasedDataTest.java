@@ -42,12 +42,11 @@ class ReleasedDataTest {
     members.returnTo(Release.FIRST);
     Databases databases = members.unpack(Release.FIRST);
     try (databases) {
-      members.use(1, DatabaseConfig.H2_FILE); // node 2 carries its files over by default
       for (int node = 1; node <= 3; node++) {
         running.add(members.start(node));
       }
       new RecordedAnswers(Release.FIRST).awaitAll(members);
-      assertThat(folder.resolve("node-1").resolve("journal.mv.db")).exists();
+      assertThat(folder.resolve("node-1").resolve("journal.db")).exists();
       assertThat(folder.resolve("node-2").resolve("journal.db")).exists();
       assertThat(members.addOnce(3).at("/state/value").asInt())
           .as("after a request that the release has counted already")
@@ -58,7 +57,7 @@ class ReleasedDataTest {
 
   static List<Release> releases() {
     return List.of(
-        Release.FIRST, Release.SECOND, Release.THIRD, Release.FOURTH, Release.FIFTH, Release.SIXTH);
+        Release.FIRST, Release.SECOND, Release.THIRD, Release.FOURTH, Release.FIFTH, Release.SIXTH, Release.SEVENTH);
   }
 
   @ParameterizedTest

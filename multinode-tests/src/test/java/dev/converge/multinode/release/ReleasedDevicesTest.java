@@ -15,7 +15,12 @@ import dev.converge.node.config.NodeConfig.OnDeleteUpdate;
 import dev.converge.node.config.NodeConfig.Resolver;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.List;
 import java.util.Random;
+import java.util.Set;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import dev.converge.node.config.HttpAccess;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -41,6 +46,7 @@ class ReleasedDevicesTest {
         .dataDir(folder.resolve("node"))
         .http(new Endpoint("127.0.0.1", port))
         .remote(new Endpoint("127.0.0.1", port + 1))
+        .httpAccess(new HttpAccess(4_096, Set.of(BrowserRelease.ORIGIN), Set.of()))
         .documents(
             Map.of(
                 "profile",
@@ -49,39 +55,74 @@ class ReleasedDevicesTest {
         .build();
   }
 
+  /** The oldest release whose clients are served, and the latest. */
+  static List<Release> served() {
+    return List.of(Release.FIFTH, Release.LATEST);
+  }
+
+  @ParameterizedTest
+  @MethodSource("served")
+  void releasedClientsWorkWithThisGatewayAndThisClientOpensTheirData(Release release)
+      throws Exception {
+    try (var _ = ConvergeNode.start(node(), MIXED)) {
+      String lib = release.requireJars().toRealPath().toString();
+      assertThat(release.run(folder, ClientTour.class, url, folder.toString()))
+          .contains(lib + "/converge-client", lib + "/converge-edge-client");
+      UpgradedDevices.assertVanGoesOn(url, folder);
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("served")
+  void aReleasedBrowserClientWorksWithThisGateway(Release release) throws Exception {
+    assumeTrue(BrowserRelease.isAvailable(), "needs Chromium, Node.js and 'npm ci'");
+    try (var _ = ConvergeNode.start(node(), MIXED)) {
+      new BrowserRelease(release, url, folder).tour();
+    }
+  }
+
   @Test
-  void aReleasedClientSyncsWithThisGatewayAndThisClientOpensItsData() throws Exception {
-    ConvergeNode gateway = ConvergeNode.start(node(), MIXED);
-    try (gateway) {
+  void bothCurrentClientsWorkWithANodeOfTheLatestRelease() throws Exception {
+    String origins = "converge.http.origins = [\"" + BrowserRelease.ORIGIN + "\"]";
+    try (var _ = ReleasedNode.start(Release.LATEST, node(), origins)) {
+      DeviceTour.run(url, folder);
+      UpgradedDevices.assertVanGoesOn(url, folder);
+
+      assumeTrue(BrowserRelease.isAvailable(), "needs Chromium, Node.js and 'npm ci'");
+      new BrowserRelease(Release.LATEST, url, folder).tourOfCurrentClient();
+    }
+  }
+
+  @Test
+  void anOlderClientIsToldToUpgradeAndItsWritesThenTakeEffectOnce() throws Exception {
+    try (var _ = ConvergeNode.start(node(), MIXED)) {
+      assertThat(Release.FOURTH.run(folder, QueuedWrites.class, url, folder.toString()))
+          .contains("upgrade-required")
+          .containsIgnoringCase("upgrade the ");
+      QueuedWrites.assertEachTakesEffectOnce(url, folder);
+    }
+  }
+
+  @Test
+  void thisClientKeepsItsWritesUntilAnOlderGatewayIsUpgraded() throws Exception {
+    try (var _ = ReleasedNode.start(Release.FOURTH, node())) {
+      assertThat(QueuedWrites.queueUntilRefused(url, folder))
+          .contains("upgrade-required")
+          .containsIgnoringCase("upgrade the ");
+    }
+    try (var _ = ConvergeNode.start(node(), MIXED)) {
+      QueuedWrites.assertEachTakesEffectOnce(url, folder);
+    }
+  }
+
+  @Test
+  void theDataOfTheFirstGatewayAndItsDevicesOpens() throws Exception {
+    try (var _ = ReleasedNode.start(Release.WITH_DEVICES, node())) {
       assertThat(Release.WITH_DEVICES.run(folder, DeviceTour.class, url, folder.toString()))
           .contains("/release/a01615c7/lib/converge-edge-client");
-      UpgradedDevices.assertVanGoesOn(url, folder);
     }
-  }
-
-  @Test
-  void bothCurrentClientsWorkWithANodeOfTheSecondRelease() throws Exception {
-    String origins = "converge.http.origins = [\"" + BrowserRelease.ORIGIN + "\"]";
-    ReleasedNode released = ReleasedNode.start(Release.SECOND, node(), origins);
-    try (released) {
-      DeviceTour.run(url, folder);
+    try (var _ = ConvergeNode.start(node(), MIXED)) {
       UpgradedDevices.assertVanGoesOn(url, folder);
-      assumeTrue(BrowserRelease.isAvailable(), "needs Chromium, Node.js and 'npm ci'");
-      new BrowserRelease(Release.SECOND, url, folder).tourOfCurrentClient();
-    }
-  }
-
-  @Test
-  void thisClientSyncsWithAReleasedGatewayAndGoesOnWhenThatIsUpgraded() throws Exception {
-    ReleasedNode released = ReleasedNode.start(Release.WITH_DEVICES, node());
-    try (released) {
-      DeviceTour.run(url, folder);
-    }
-    ConvergeNode upgraded = ConvergeNode.start(node(), MIXED);
-    try {
-      UpgradedDevices.assertVanGoesOn(url, folder);
-    } finally {
-      upgraded.stop();
     }
   }
 }

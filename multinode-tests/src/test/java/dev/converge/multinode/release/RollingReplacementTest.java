@@ -11,6 +11,7 @@ import dev.converge.pekko.wire.Forms;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.file.Path;
+import dev.converge.node.testkit.NodeGroup;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -18,6 +19,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import org.junit.jupiter.params.provider.ValueSource;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import java.nio.file.Files;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -27,17 +32,14 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Three nodes of a release are upgraded one by one while clients write. */
+/** Three nodes of the latest release are upgraded one by one while clients write. */
 @Tag("integration")
 class RollingReplacementTest {
   private static final String SUSPENDS = "converge.replicas.suspend-after = 10s";
 
-  /** Covers the detection of a failure, the setting, and the vote. */
-  private static final long SUSPENSION_OVERDUE_MILLIS = 25_000;
-
   private static final List<String> ENTITIES = List.of("counter/all", "cart/all", "profile/all");
 
-  private final List<ReleasedNode> released = new ArrayList<>();
+  private final Map<Integer, ReleasedNode> released = new ConcurrentHashMap<>();
   private final Map<Integer, RestartingNode> replaced = new HashMap<>();
 
   @TempDir private Path folder;
@@ -47,131 +49,140 @@ class RollingReplacementTest {
   @AfterEach
   void stop() {
     enough = true;
-    released.forEach(ReleasedNode::kill);
+    released.values().forEach(ReleasedNode::kill);
     replaced.values().forEach(RestartingNode::stop);
   }
 
-  /** The oldest release that can be in a cluster with this one, and the latest two. */
-  static List<Release> releases() {
-    return List.of(Release.SECOND, Release.FIFTH, Release.SIXTH);
+  @Test
+  void aClusterInFormatTwoLosesNothingThereAndBack() throws Exception {
+    Members members = new Members(folder);
+    startAll(Release.LATEST, members);
+    awaitFormat(members, 2);
+    CompletableFuture<Void> writes = CompletableFuture.runAsync(() -> write(members));
+    awaitRounds(5, writes);
+    upgrade(members, writes, 1);
+    awaitFormat(members, 6);
+    upgrade(members, writes, 2, 3);
+    for (int node = 1; node <= 3; node++) {
+      replaced.remove(node).stop();
+      released.put(node, start(Release.LATEST, members, node));
+      awaitFinality(members, node);
+      awaitRounds(5, writes);
+    }
+    assertEachWriteOnce(members, writes);
+  }
+
+  @Test
+  void nodesThatHoldTheirFormatBackFollowTheFirstUpgradedOne() throws Exception {
+    Members members = new Members(folder);
+    members.install(Release.LATEST.program());
+    startAll(Release.LATEST, members, "converge.upgrade.hold = on");
+    awaitFinality(members, 1);
+    awaitFormat(members, 1);
+    CompletableFuture<Void> writes = CompletableFuture.runAsync(() -> write(members));
+    awaitRounds(5, writes);
+    upgrade(members, writes, 3);
+    awaitFormat(members, 6);
+
+    // Both versions must set the second of these commands aside as a whole.
+    String wallet = "/v1/entities/wallet/ada";
+    Map<String, ?> deposit = Map.of("command", "deposit", "amount", 100);
+    members.http(1).post(wallet + "?write=final&timeout=30s", deposit).expectSuccess();
+    awaitState(members, wallet, "{\"current\":100,\"savings\":0}", 1);
+    isolateNodeThree(members);
+    for (int node : List.of(1, 3)) {
+      members.http(node).post(wallet, Map.of("command", "save", "amount", 70)).expectSuccess();
+    }
+    members.http(3).delete("/v1/faults").expectSuccess();
+    awaitState(members, wallet, "{\"current\":30,\"savings\":70}", 5);
+
+    upgrade(members, writes, 1, 2);
+    assertEachWriteOnce(members, writes);
   }
 
   @ParameterizedTest
-  @MethodSource("releases")
-  void nothingIsLostOrCountedTwiceThereAndBack(Release release) throws Exception {
+  @ValueSource(booleans = {true, false})
+  void aSuspendedMemberReturnsWithItsTail(boolean isUpgradedFirst) throws Exception {
     Members members = new Members(folder);
-    startAll(release, members);
-    CompletableFuture<Void> writes = CompletableFuture.runAsync(() -> write(members));
-
-    for (int node = 1; node <= 3; node++) {
-      awaitRounds(5, writes);
-      released.get(node - 1).close();
-      startCurrent(members, node, "");
-    }
-    for (int node = 1; node <= 3; node++) {
-      awaitRounds(5, writes);
-      replaced.get(node).stop();
-      released.add(start(release, members, node));
-      awaitConnected(members);
-    }
-    assertEachWriteOnce(members, writes);
-  }
-
-  @Test
-  void suspensionBeginsOnceEveryMemberIsUpgradedAndHasTheSetting() throws Exception {
-    Members members = new Members(folder);
-    startAll(Release.FOURTH, members);
-    CompletableFuture<Void> writes = CompletableFuture.runAsync(() -> write(members));
-    for (int node = 1; node <= 2; node++) {
-      awaitRounds(5, writes);
-      released.get(node - 1).close();
-      startCurrent(members, node, SUSPENDS);
-    }
-
-    assertNotSuspendedAfter(replaced.get(2)::stop, members, writes);
-    startCurrent(members, 2, SUSPENDS);
-    assertNotSuspendedAfter(released.get(2)::close, members, writes);
-    startCurrent(members, 3, "");
-    assertNotSuspendedAfter(replaced.get(3)::stop, members, writes);
-    startCurrent(members, 3, SUSPENDS);
-
-    Members.await(
-        "the format of suspensions",
-        () -> replicas(members).at("/forms/written").asInt() >= Forms.RETURNS);
-    awaitFinality(members);
-    replaced.get(3).stop();
-    awaitFinality(members);
-    assertThat(members.suspended(1)).containsExactly("node-3");
-    awaitRounds(5, writes);
-    replaced.put(
-        3, members.builder(3).settings(ConfigFactory.parseString(SUSPENDS)).startRestarting());
-    Members.await(
-        "node 3 has returned",
-        () ->
-            members.suspended(1).isEmpty()
-                && replaced.get(3).node().isReady()
-                && !replaced.get(3).node().over().toCompletableFuture().isDone());
-    assertEachWriteOnce(members, writes);
-  }
-
-  @Test
-  void anUpgradeWhileANodeIsSuspendedCanBeHeldBackAndRolledBack() throws Exception {
-    Members members = new Members(folder);
-
-    startAll(Release.FIFTH, members, SUSPENDS);
-    awaitFormat(members, Forms.RETURNS);
-    awaitFinality(members);
-    members
-        .http(3)
-        .post("/v1/faults/partition", Map.of("from", List.of("node-1", "node-2")))
-        .expectSuccess();
-    members
-        .http(3)
-        .post("/v1/entities/counter/tail", Map.of("command", "increment"))
-        .expectSuccess();
-    released.get(2).kill();
+    members.configure(SUSPENDS);
+    startAll(Release.LATEST, members, SUSPENDS);
+    awaitFormat(members, 5);
+    awaitFinality(members, 1);
+    isolateNodeThree(members);
+    increment(members, 3, "tail");
+    released.remove(3).kill();
     CompletableFuture<Void> writes = CompletableFuture.runAsync(() -> write(members));
     Members.await("the suspension", () -> members.suspended(1).equals(List.of("node-3")));
 
-    // The suspended node holds the format back, even without the setting.
     upgrade(members, writes, 1, 2);
     assertThat(members.suspended(1)).containsExactly("node-3");
-    rollBack(members, writes, 1, 2);
-    members.holdUpgrade(1, true);
-    upgrade(members, writes, 1, 2, 3);
-    awaitFormat(members, Forms.RETURNS);
-    rollBack(members, writes, 3, 2, 1);
-    members.holdUpgrade(1, false);
-    upgrade(members, writes, 1, 2, 3);
-    awaitFormat(members, Forms.CHECKPOINTS);
-    upgrade(members, writes, 3); // this restart writes the first checkpoint
-
-    assertEachWriteOnce(members, writes);
-    for (int node = 1; node <= 3; node++) {
-      assertThat(entity(members, node, "counter/tail").at("/state/value").asInt()).isOne();
+    if (!isUpgradedFirst) {
+      released.put(3, start(Release.LATEST, members, 3, SUSPENDS));
+      members.awaitCount(1, "/v1/entities/counter/tail", 1);
+      awaitFinality(members, 3);
     }
+    upgrade(members, writes, 3);
+    assertEachWriteOnce(members, writes);
+    awaitState(members, "/v1/entities/counter/tail", "{\"value\":1}", 1);
+  }
+
+  @Test
+  void anOlderReleaseIsRefusedWithTheRemedyAndLosesNothing() throws Exception {
+    Members members = new Members(folder);
+    startAll(Release.SIXTH, members);
+    awaitFinality(members, 1);
+    increment(members, 1, "all");
+    released.remove(1).close();
+    replaced.put(1, members.builder(1).startRestarting());
+    for (int node : List.of(1, 2)) {
+      Members.await(
+          "the remedy at node " + node,
+          () -> members.http(node).get("/v1/replicas").body().toString().contains("upgrade the"));
+      increment(members, node, "all");
+    }
+
+    replaced.remove(1).stop();
+    assertThatThrownBy(() -> start(Release.SIXTH, members, 1))
+        .hasMessageContaining("start the newer release again");
+
+    released.values().forEach(ReleasedNode::close);
+    for (int node = 1; node <= 3; node++) {
+      replaced.put(node, members.builder(node).startRestarting());
+    }
+    awaitState(members, "/v1/entities/counter/all", "{\"value\":3}", 3);
   }
 
   private void upgrade(Members members, CompletableFuture<Void> writes, int... nodes)
       throws Exception {
     for (int node : nodes) {
-      released.get(node - 1).close();
-      Optional.ofNullable(replaced.remove(node)).ifPresent(RestartingNode::stop);
-      replaced.put(
-          node,
-          members.builder(node).settings(ConfigFactory.parseString(SUSPENDS)).startRestarting());
+      Optional.ofNullable(released.remove(node)).ifPresent(ReleasedNode::close);
+      replaced.put(node, members.builder(node).startRestarting());
       awaitFinality(members, node);
       awaitRounds(5, writes);
     }
   }
 
-  private void rollBack(Members members, CompletableFuture<Void> writes, int... nodes)
+  private static void isolateNodeThree(Members members) {
+    Map<String, ?> others = Map.of("from", List.of("node-1", "node-2"));
+    members.http(3).post("/v1/faults/partition", others).expectSuccess();
+  }
+
+  private static void increment(Members members, int node, String id) {
+    members
+        .http(node)
+        .post("/v1/entities/counter/" + id, Map.of("command", "increment"))
+        .expectSuccess();
+  }
+
+  /** Waits until an entity has this many events at all nodes, and checks its state. */
+  private static void awaitState(Members members, String entity, String state, int events)
       throws Exception {
-    for (int node : nodes) {
-      replaced.remove(node).stop();
-      released.set(node - 1, start(Release.FIFTH, members, node, SUSPENDS));
-      awaitFinality(members, node);
-      awaitRounds(5, writes);
+    for (int node = 1; node <= 3; node++) {
+      JsonHttp http = members.http(node);
+      Members.await(
+          "the events of " + entity,
+          () -> http.get(entity + "/history").body().path("total").asInt() == events);
+      assertThat(http.get(entity).body().path("state")).hasToString(state);
     }
   }
 
@@ -182,23 +193,6 @@ class RollingReplacementTest {
           "format " + version,
           () -> http.get("/v1/replicas").body().at("/forms/written").asInt() == version);
     }
-  }
-
-  private void assertNotSuspendedAfter(
-      Runnable stop, Members members, CompletableFuture<Void> writes) throws Exception {
-    awaitFinality(members);
-    stop.run();
-    awaitRounds(5, writes);
-    Members.await(
-        "finality waits for the stopped node",
-        () -> {
-          assertThat(members.suspended(1)).isEmpty();
-          return replicas(members).path("finalityLagMillis").asLong() > SUSPENSION_OVERDUE_MILLIS;
-        });
-  }
-
-  private static void awaitFinality(Members members) throws Exception {
-    awaitFinality(members, 1);
   }
 
   private static void awaitFinality(Members members, int node) throws Exception {
@@ -218,24 +212,10 @@ class RollingReplacementTest {
         });
   }
 
-  private static JsonNode replicas(Members members) {
-    return members.http(1).get("/v1/replicas").expectSuccess().body();
-  }
-
   private void startAll(Release release, Members members, String... settings) {
     release.requireJars();
-    IntStream.rangeClosed(1, 3)
-        .mapToObj(
-            node -> CompletableFuture.supplyAsync(() -> start(release, members, node, settings)))
-        .toList()
-        .forEach(starting -> released.add(starting.join()));
-  }
-
-  private void startCurrent(Members members, int node, String settings) throws Exception {
-    replaced.put(
-        node,
-        members.builder(node).settings(ConfigFactory.parseString(settings)).startRestarting());
-    awaitConnected(members);
+    NodeGroup.inParallel(
+        List.of(1, 2, 3), node -> released.put(node, start(release, members, node, settings)));
   }
 
   private void assertEachWriteOnce(Members members, CompletableFuture<Void> writes)
@@ -276,24 +256,11 @@ class RollingReplacementTest {
   private static ReleasedNode start(
       Release release, Members members, int node, String... settings) {
     try {
-      return ReleasedNode.start(release, members.config(node), settings);
+      String plugins = "converge.entities.plugins = \"" + members.plugins() + "\"";
+      return ReleasedNode.start(
+          release, members.config(node), plugins, String.join("\n", settings));
     } catch (java.io.IOException e) {
       throw new UncheckedIOException(e);
-    }
-  }
-
-  /** Waits until every node reaches every replica, whichever version runs at either end. */
-  private static void awaitConnected(Members members) throws Exception {
-    for (int node = 1; node <= 3; node++) {
-      JsonHttp http = members.http(node);
-      Members.await(
-          "node " + node + " reaches all replicas",
-          () ->
-              http.get("/v1/replicas")
-                  .body()
-                  .path("members")
-                  .findValuesAsText("reachable")
-                  .equals(List.of("true", "true", "true")));
     }
   }
 

@@ -2,9 +2,9 @@ package dev.converge.multinode.release;
 
 import org.junit.jupiter.api.Tag;
 
-/** The nodes, devices and clients of release 2. */
+/** The nodes and devices of release 2. */
 @Tag("integration")
-class SecondReleaseTest extends ReleasedClusterWithClients {
+class SecondReleaseTest extends ReleasedClusterWithBrowser {
   SecondReleaseTest() {
     super(Release.SECOND, "");
   }

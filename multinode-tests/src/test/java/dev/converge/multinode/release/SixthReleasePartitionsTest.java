@@ -3,9 +3,9 @@ package dev.converge.multinode.release;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The nodes of release 6 with four partitions, their devices, and the release's clients. */
+/** The nodes of release 6 with four partitions, and their devices. */
 @Tag("integration")
-class SixthReleasePartitionsTest extends ReleasedClusterWithClients {
+class SixthReleasePartitionsTest extends ReleasedClusterWithBrowser {
   SixthReleasePartitionsTest() {
     super(Release.SIXTH.part("partitioned"), Features.SETTINGS + "converge.partitions.count = 4");
   }

@@ -2,9 +2,9 @@ package dev.converge.multinode.release;
 
 import org.junit.jupiter.api.Tag;
 
-/** The nodes of release 3 with four partitions, their devices, and the release's clients. */
+/** The nodes of release 3 with four partitions, and their devices. */
 @Tag("integration")
-class ThirdReleasePartitionsTest extends ReleasedClusterWithClients {
+class ThirdReleasePartitionsTest extends ReleasedClusterWithBrowser {
   ThirdReleasePartitionsTest() {
     super(Release.THIRD.part("partitioned"), Features.SETTINGS + "converge.partitions.count = 4");
   }

@@ -10,7 +10,7 @@ import java.util.Map;
 
 /**
  * A program whose devices are reopened with a rotated token, and then with a wider one. It runs on
- * the jars of a release, so it may use only what release 2 has.
+ * the jars of a release.
  */
 public final class TokenTour {
   private TokenTour() {}

@@ -11,22 +11,29 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
-/** The alarms that release 6 has stored after an operator's mistakes outlast the upgrade. */
+/** The alarms that a release has stored after an operator's mistakes outlast the upgrade. */
 @Tag("integration")
-class SixthReleaseAlarmsTest {
+class ReleasedAlarmsTest {
   private final List<RestartingNode> running = new ArrayList<>();
 
   @TempDir private Path folder;
+
+  static List<Release> releases() {
+    return List.of(Release.SIXTH, Release.SEVENTH);
+  }
 
   @AfterEach
   void stop() {
     running.forEach(RestartingNode::stop);
   }
 
-  @Test
-  void aForeignPeerAndUnrecoveredWritesAreKnownBeforeThatPeerStarts() throws Exception {
-    Release split = Release.SIXTH.part("split");
+  @ParameterizedTest
+  @MethodSource("releases")
+  void aForeignPeerAndUnrecoveredWritesAreKnownBeforeThatPeerStarts(Release release) throws Exception {
+    Release split = release.part("split");
     Members members = Members.onSqliteFixture(split, folder);
     running.add(members.builder(1).startRestarting());
     running.add(members.builder(3).startRestarting());
@@ -44,9 +51,10 @@ class SixthReleaseAlarmsTest {
     assertThat(members.alarms(3)).contains("the cluster may lack");
   }
 
-  @Test
-  void membersWithDifferentBranchesOfALogStillNameThemAndCanRejoin() throws Exception {
-    Release forked = Release.SIXTH.part("forked");
+  @ParameterizedTest
+  @MethodSource("releases")
+  void membersWithDifferentBranchesOfALogStillNameThemAndCanRejoin(Release release) throws Exception {
+    Release forked = release.part("forked");
     Members members = Members.onSqliteFixture(forked, folder);
     running.add(members.builder(1).startRestarting());
     running.add(members.builder(2).startRestarting());
