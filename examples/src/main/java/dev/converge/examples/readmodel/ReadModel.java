@@ -1,7 +1,6 @@
 package dev.converge.examples.readmodel;
 
 import dev.converge.examples.Await;
-import dev.converge.examples.FormerUrlOption;
 import dev.converge.examples.NodesInJvm;
 import dev.converge.node.ConvergeNode;
 import dev.converge.node.cli.ExampleMain;
@@ -16,7 +15,6 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -30,7 +28,6 @@ public final class ReadModel implements ExampleMain {
   private static final Duration LIMIT = Duration.ofSeconds(60);
 
   @Spec private CommandSpec spec = CommandSpec.create();
-  @Mixin FormerUrlOption url = new FormerUrlOption();
 
   @Option(names = "--baskets", paramLabel = "N", description = "Number of carts. Default: 10.")
   private int carts = 10;

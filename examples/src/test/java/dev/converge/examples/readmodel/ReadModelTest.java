@@ -20,12 +20,4 @@ class ReadModelTest {
     assertThat(run.exit()).isZero();
   }
 
-  @Test
-  void acceptsTheOptionsOfEarlierReleases() {
-    Run run =
-        Run.of(new ReadModel(), "--baskets", "3", "--kills", "0", "--url", "http://127.0.0.1:8551");
-
-    assertThat(run.lines()).endsWith("   The table has 6 of 6 items.");
-    assertThat(run.exit()).isZero();
-  }
 }

@@ -17,7 +17,6 @@ import picocli.CommandLine.Spec;
 /** Makes a node whose data is an old backup rejoin as a new incarnation. */
 @Command(
     name = "rejoin",
-    aliases = "restore",
     description = {
       "Rejoin a node whose data was rolled back.",
       "Use it after a node's files or database were replaced with an old backup. The"

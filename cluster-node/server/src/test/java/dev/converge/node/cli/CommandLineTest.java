@@ -129,7 +129,7 @@ class CommandLineTest {
     assertThat(run("repair")).isEqualTo(2);
     assertThat(err.toString()).contains("TYPE");
     assertThat(run("repair", "cart", "c", "d")).isEqualTo(2);
-    for (String command : List.of("retire", "rejoin", "restore", "repair")) {
+    for (String command : List.of("retire", "rejoin", "repair")) {
       assertThat(run(command, "--help")).isZero();
     }
     assertThat(out.toString().replaceAll("\\s+", " "))

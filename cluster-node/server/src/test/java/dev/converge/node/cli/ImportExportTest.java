@@ -178,22 +178,30 @@ class ImportExportTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"--id=id", "--generate-ids"})
-  void a_recurring_import_does_not_create_its_entities_again_under_other_ids(String ids)
-      throws IOException {
-    assertThat(run("import", "note", invoices(700, 703), ids, "--read-as=0.4.0"))
-        .contains("Created: 3,");
-    String next = invoices(400, 701);
-    assertThat(run("import", "note", next, ids))
-        .startsWith("1 ")
-        .contains("Row 302", "--read-as 0.4.0");
-    assertThat(run("import", "note", next, ids, "--read-as=0.4.0")).contains("Created: 300,");
+  @ValueSource(strings = {"--read-as=0.4.0", "--read-as 0.5.0"})
+  void the_removed_option_for_other_ids_names_the_remedy(String option) throws IOException {
+    String[] command =
+        Stream.concat(Stream.of("import", "note", invoices(700, 703)), Stream.of(option.split(" ")))
+            .toArray(String[]::new);
+    assertThat(run(command))
+        .startsWith("2 ")
+        .contains("--read-as was removed", "again under other ids", "delete the option");
+  }
 
-    // Imports that have the ids of 0.5.0 continue, also beside the former ones.
-    assertThat(run("import", "note", invoices(701, 703), ids, "--read-as=0.5.0"))
-        .contains("Created: 2,");
-    assertThat(run("import", "note", invoices(700, 703), ids)).contains("Created: 1,");
-    assertThat(run("import", "note", invoices(900, 902), ids)).contains("Created: 2,");
+  @Test
+  void an_interrupted_import_of_an_earlier_release_does_not_continue_under_other_ids()
+      throws IOException {
+    String file = invoices(800, 803);
+    Path progress = Path.of(file + ".progress");
+    String earlier = "{\"version\":1,\"fingerprint\":\"f\",\"batches\":1,\"finished\":false}";
+    Files.writeString(progress, earlier);
+    assertThat(run("import", "note", file))
+        .startsWith("1 ")
+        .contains(progress.toString(), "--read-as 0.4.0", "converge import of 0.7.0");
+    assertThat(progress).hasContent(earlier);
+
+    Files.writeString(progress, earlier.replace("}", ",\"standardReading\":true}"));
+    assertThat(run("import", "note", file)).contains("importing all rows", "Created: 3,");
   }
 
   @Test

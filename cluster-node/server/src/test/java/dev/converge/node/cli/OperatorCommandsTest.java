@@ -20,8 +20,6 @@ import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 /** The commands for operators, against servers that answer what a test has laid down. */
@@ -123,16 +121,22 @@ class OperatorCommandsTest {
         .contains("No remaining node is available", other.url(), "connection failed");
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"rejoin", "restore"})
-  void aRejoinGoesToTheNodeThatIsNamed(String command) {
+  @Test
+  void restoreIsNoCommandAndNamesBothThatItMayMean() {
+    assertThat(run("restore", "--url", one.url())).isEqualTo(2);
+    assertThat(err.toString()).contains("converge rejoin", "converge restore-from");
+    assertThat(one.requests).isEmpty();
+  }
+
+  @Test
+  void aRejoinGoesToTheNodeThatIsNamed() {
     one.status = 202;
     one.answers.put("POST /v1/replicas/restore", "{}");
-    assertThat(run(command, "--url", one.url())).isZero();
+    assertThat(run("rejoin", "--url", one.url())).isZero();
     assertThat(out.toString()).contains("Rejoin started", "converge status --url " + one.url());
     other.status = 409;
     other.answers.put("POST /v1/replicas/restore", "{\"detail\":\"there is no other member\"}");
-    assertThat(run(command, "--url", other.url())).isEqualTo(1);
+    assertThat(run("rejoin", "--url", other.url())).isEqualTo(1);
     assertThat(err.toString()).contains("Rejoin failed: there is no other member");
   }
 

@@ -265,11 +265,6 @@ final class CsvRows implements RowSource {
   }
 
   @Override
-  public boolean mayHaveFormerIds() {
-    return table instanceof SheetTable sheet && sheet.book().hasChangedFormats();
-  }
-
-  @Override
   public String extension() {
     return ".csv";
   }

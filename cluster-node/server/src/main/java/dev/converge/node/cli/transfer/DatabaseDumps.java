@@ -109,7 +109,7 @@ final class DatabaseDumps {
   }
 
   /** Returns a row without the wrappers of these databases. Changes its argument. */
-  static ObjectNode plain(ObjectNode row, boolean isFormerReading) throws InvalidRowException {
+  static ObjectNode plain(ObjectNode row) throws InvalidRowException {
     if (isListed(row)) {
       if (!(row.path("doc") instanceof ObjectNode document)) {
         throw new InvalidRowException(
@@ -124,21 +124,21 @@ final class DatabaseDumps {
       return document;
     }
     boolean isExported = row.size() == 2 && row.has("id") && row.has("state");
-    if (isFormerReading ? row.has("_id") : !isExported) {
-      unwrapped(row, isFormerReading ? "0?4" : "0?[34]");
+    if (!isExported) {
+      unwrapped(row);
     }
     return row;
   }
 
   /** Converts MongoDB's Extended JSON. Types that JSON cannot hold, such as binary data, stay. */
-  private static JsonNode unwrapped(JsonNode node, String uuidSubtypes) {
+  private static JsonNode unwrapped(JsonNode node) {
     if (node instanceof ArrayNode array) {
       for (int i = 0; i < array.size(); i++) {
-        array.set(i, unwrapped(array.get(i), uuidSubtypes));
+        array.set(i, unwrapped(array.get(i)));
       }
     }
     for (Map.Entry<String, JsonNode> field : node.properties()) {
-      field.setValue(unwrapped(field.getValue(), uuidSubtypes));
+      field.setValue(unwrapped(field.getValue()));
     }
     if (!node.isObject() || node.size() != 1) {
       return node;
@@ -147,7 +147,7 @@ final class DatabaseDumps {
     JsonNode value = only.getValue();
     return switch (only.getKey()) {
       case "$oid", "$uuid" -> value;
-      case "$binary" -> uuid(value, uuidSubtypes, node);
+      case "$binary" -> uuid(value, node);
       case "$date" ->
           value.isIntegralNumber() && value.canConvertToLong()
               ? Json.text(Instant.ofEpochMilli(value.asLong()).toString())
@@ -157,9 +157,9 @@ final class DatabaseDumps {
     };
   }
 
-  private static JsonNode uuid(JsonNode binary, String subtypes, JsonNode otherwise) {
+  private static JsonNode uuid(JsonNode binary, JsonNode otherwise) {
     String encoded = binary.path("base64").asText();
-    if (!binary.path("subType").asText().matches(subtypes)
+    if (!binary.path("subType").asText().matches("0?[34]")
         || !encoded.matches("[A-Za-z0-9+/]{22}==")) {
       return otherwise;
     }

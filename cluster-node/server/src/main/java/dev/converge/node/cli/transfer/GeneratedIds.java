@@ -59,11 +59,6 @@ record GeneratedIds(RowSource source, String prefix) implements RowSource {
   }
 
   @Override
-  public boolean mayHaveFormerIds() {
-    return source.mayHaveFormerIds();
-  }
-
-  @Override
   public String extension() {
     return source.extension();
   }

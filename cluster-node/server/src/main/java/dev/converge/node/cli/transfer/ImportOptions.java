@@ -182,14 +182,6 @@ public final class ImportOptions {
   @Nullable Integer footerRows;
 
   @Option(
-      names = "--read-as",
-      paramLabel = "VERSION",
-      description =
-          "0.4.0 or 0.5.0: the version whose ids and values a recurring import keeps. Default:"
-              + " 0.5.0, but stop if the rows exist under the ids of 0.4.0.")
-  @Nullable String readAs;
-
-  @Option(
       names = "--dry-run",
       description =
           "Check the file and show the first commands, but write nothing. The entities may still"
@@ -253,18 +245,10 @@ public final class ImportOptions {
     if (!generatesIds && !idPrefix.isEmpty()) {
       return Optional.of("--id-prefix requires --generate-ids");
     }
-    if (readAs != null && !List.of("0.4.0", "0.5.0").contains(readAs)) {
-      return Optional.of("--read-as must be 0.4.0 or 0.5.0");
-    }
     if (dateOrder != null && dates.isEmpty()) {
       return Optional.of("--date-order requires --date");
     }
     return Optional.empty();
-  }
-
-  /** Returns whether values are read as version 0.4.0 did. */
-  boolean isFormerReading() {
-    return "0.4.0".equals(readAs);
   }
 
   /** Returns the delimiters that the file may have. */

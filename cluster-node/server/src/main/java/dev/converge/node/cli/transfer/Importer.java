@@ -56,11 +56,6 @@ public final class Importer {
     InputFile file = InputFile.of(path, options.encoding, notices);
     try (RowSource source = RowSource.of(file, options, type, notices)) {
       Importer importer = new Importer(endpoint, file, type, source, options);
-      if (options.readAs == null && source.mayHaveFormerIds()) {
-        try (RowSource former = RowSource.formerOf(file, options, type)) {
-          new FormerIds(endpoint, type, importer.survey.rows()).requireUnused(source, former);
-        }
-      }
       importer.announceSideEffects();
       importer.survey.repeated().examples().forEach(notices);
       return options.dryRun ? importer.preview() : importer.write();
@@ -175,6 +170,13 @@ public final class Importer {
         terminal.notice("Resuming the import after batch " + number(earlier.batches()) + ".");
       }
       return earlier;
+    }
+    if (earlier != null && !earlier.isFinished() && !progressFile.hasStandardReading()) {
+      throw new TransferException(
+          (progressFile.path() + " records an interrupted import of an earlier release, with other")
+              + " rows or options. If it used --read-as 0.4.0, the rows may now get other ids, so"
+              + " finish it with converge import of 0.7.0. Otherwise restore the rows and options,"
+              + " or delete that file to import all rows as new.");
     }
     if (earlier != null && !isRepeatable()) {
       throw changed(earlier);

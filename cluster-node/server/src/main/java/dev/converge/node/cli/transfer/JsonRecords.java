@@ -21,14 +21,12 @@ import org.jspecify.annotations.Nullable;
  * @param isLines whether each line stands alone, so that invalid JSON rejects only its row
  * @param array the field that has the rows, or null
  * @param unit what positions count; elements if the rows share lines
- * @param readsViews whether a row of a CouchDB view stands for its document
  */
 record JsonRecords(
     InputFile file,
     boolean isLines,
     @Nullable String array,
     String unit,
-    boolean readsViews,
     Consumer<String> notices) {
 
   static JsonRecords of(InputFile file, ImportOptions options, Consumer<String> notices)
@@ -37,14 +35,14 @@ record JsonRecords(
     String array = options.array == null ? arrayOf(start, file, options, notices) : options.array;
     boolean isLines = array == null && !start.isArray() && !start.isMultiline();
     if (isLines && !isBackup(file)) {
-      return new JsonRecords(file, true, null, "line", !options.isFormerReading(), notices);
+      return new JsonRecords(file, true, null, "line", notices);
     }
     List<Long> lines = new ArrayList<>();
     JsonElements.read(
         file.path(), open(file), array, (line, json) -> lines.add(line) && lines.size() < 3);
     boolean shareLines = lines.stream().distinct().count() < lines.size();
     return new JsonRecords(
-        file, false, array, shareLines ? "element" : "line", !options.isFormerReading(), notices);
+        file, false, array, shareLines ? "element" : "line", notices);
   }
 
   private static Reader open(InputFile file) throws IOException {
@@ -168,7 +166,7 @@ record JsonRecords(
       heldRow = row;
     }
 
-    /** In JSON Lines, {@code _rev} is an ordinary field, as it has been in every release. */
+    /** In JSON Lines, {@code _rev} is an ordinary field. */
     private JsonNode listed(String json) {
       boolean isDocument = "docs".equals(records.array());
       try {
@@ -184,8 +182,7 @@ record JsonRecords(
     }
 
     private JsonNode parse(String json) throws InvalidRowException {
-      JsonNode row = ExactJson.parse(json);
-      return records.readsViews() ? DatabaseDumps.fromView(row, records.array() != null) : row;
+      return DatabaseDumps.fromView(ExactJson.parse(json), records.array() != null);
     }
 
     private Origin origin(long position, String json) {

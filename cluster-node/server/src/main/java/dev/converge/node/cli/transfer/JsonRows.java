@@ -54,7 +54,7 @@ final class JsonRows implements RowSource {
   @Override
   public Row parse(Origin origin) throws InvalidRowException {
     ObjectNode row = object(origin);
-    ObjectNode object = DatabaseDumps.plain(row, options.isFormerReading());
+    ObjectNode object = DatabaseDumps.plain(row);
     if (options.generatesIds) {
       return new Row(origin.id(), selected(object), false);
     }

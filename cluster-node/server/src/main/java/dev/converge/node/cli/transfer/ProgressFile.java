@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
 record ProgressFile(Path path) {
   static final int VERSION = 1;
 
+  /** The field whose absence means that the import may have run with {@code --read-as 0.4.0}. */
+  private static final String STANDARD_READING = "standardReading";
+
   private static final int MAX_BYTES = 1 << 20;
 
   /**
@@ -42,12 +45,7 @@ record ProgressFile(Path path) {
     if (!Files.exists(path)) {
       return null;
     }
-    JsonNode json;
-    try (InputStream in = Files.newInputStream(path)) {
-      json = Json.read(in.readNBytes(MAX_BYTES));
-    } catch (BadInputException e) {
-      json = Json.object();
-    }
+    JsonNode json = json();
     if (json.path("version").asInt() != VERSION || !json.path("fingerprint").isTextual()) {
       throw new TransferException(
           (path + " is not a progress file of this release. Delete it to start from the first row,")
@@ -61,6 +59,19 @@ record ProgressFile(Path path) {
         json.path("context").asText(),
         json.path("finished").asBoolean(),
         RowCounts.of(json.path("rows")));
+  }
+
+  /** Returns whether the file's import is known to have read the rows as this release does. */
+  boolean hasStandardReading() throws IOException {
+    return json().path(STANDARD_READING).asBoolean();
+  }
+
+  private JsonNode json() throws IOException {
+    try (InputStream in = Files.newInputStream(path)) {
+      return Json.read(in.readNBytes(MAX_BYTES));
+    } catch (BadInputException e) {
+      return Json.object();
+    }
   }
 
   /** Returns the time since the last batch. */
@@ -77,7 +88,8 @@ record ProgressFile(Path path) {
             .put("rejected", progress.rejected())
             .put("rejectsBytes", progress.rejectsBytes())
             .put("context", progress.context())
-            .put("finished", progress.isFinished());
+            .put("finished", progress.isFinished())
+            .put(STANDARD_READING, true);
     if (progress.counts().total() > 0) {
       json.set("rows", progress.counts().json());
     }

@@ -37,11 +37,6 @@ interface RowSource extends Closeable {
   /** Returns what a generated id derives from. No option and no order of columns changes it. */
   byte[] content(Origin origin);
 
-  /** Returns whether version 0.4.0 may have given the rows other ids. */
-  default boolean mayHaveFormerIds() {
-    return false;
-  }
-
   /** Returns the extension of a rejects file, with its dot. */
   String extension();
 
@@ -63,17 +58,7 @@ interface RowSource extends Closeable {
             notices.accept(notice);
           }
         };
-    return withIds(open(file, options, type, once), options);
-  }
-
-  /** Reads a workbook as version 0.4.0 did, without notices. */
-  static RowSource formerOf(InputFile file, ImportOptions options, TargetType type)
-      throws IOException {
-    Table table = SheetTable.open(file.path(), options, true, notice -> {});
-    return withIds(CsvRows.of(table, options, type, notice -> {}), options);
-  }
-
-  private static RowSource withIds(RowSource source, ImportOptions options) {
+    RowSource source = open(file, options, type, once);
     return options.generatesIds ? new GeneratedIds(source, options.idPrefix) : source;
   }
 
@@ -81,7 +66,7 @@ interface RowSource extends Closeable {
       InputFile file, ImportOptions options, TargetType type, Consumer<String> notices)
       throws IOException {
     if (options.format == Format.XLSX || Workbook.isWorkbook(file.path())) {
-      Table table = SheetTable.open(file.path(), options, options.isFormerReading(), notices);
+      Table table = SheetTable.open(file.path(), options, notices);
       return CsvRows.of(table, options, type, notices);
     }
     if (options.sheet != null) {

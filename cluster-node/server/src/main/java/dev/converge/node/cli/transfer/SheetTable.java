@@ -20,9 +20,9 @@ record SheetTable(Workbook book, Sheet sheet, CsvHeader header) implements Table
   private static final int HEAD_CHARACTERS = 1 << 18;
 
   static SheetTable open(
-      Path path, ImportOptions options, boolean isFormerReading, Consumer<String> notices)
+      Path path, ImportOptions options, Consumer<String> notices)
       throws IOException {
-    Workbook book = Workbook.open(path, isFormerReading);
+    Workbook book = Workbook.open(path);
     try {
       Sheet sheet = choose(book, path, options, notices);
       Sheet.Extent extent = sheet.scan();

@@ -208,7 +208,7 @@ class ImporterTest {
     Progress progress = new Progress("f", 3, 2, 90, "c", true, RowCounts.NONE);
     assertThat(file.read()).isEqualTo(progress);
     file.write(progress);
-    assertThat(file.path()).hasContent(fixture);
+    assertThat(file.path()).hasContent(fixture.replace("}", json(",'standardReading':true}")));
     String counts = json(",'rows':{'created':1,'changed':2,'unchanged':3,'skipped':4}}");
     Files.writeString(file.path(), fixture.replace("}", counts));
     assertThat(file.read())

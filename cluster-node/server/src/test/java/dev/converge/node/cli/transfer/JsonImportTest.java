@@ -163,11 +163,8 @@ class JsonImportTest {
         "{'_id':'j1','at':{'$binary':{'base64':'AAAAAAAAAAAAAAAAAAAAAA==','subType':'03'}}}",
         "{'id':'j1','key':5,'value':{'$':1},'doc':{'_id':'j1','_rev':'1-a','at':1}}"
       })
-  void the_former_reading_keeps_the_wrappers_that_it_did_not_know(String line) throws IOException {
-    Path file = Files.writeString(folder.resolve("former.jsonl"), json(line));
+  void wrappers_are_removed_from_every_kind_of_row(String line) throws IOException {
+    Path file = Files.writeString(folder.resolve("wrapped.jsonl"), json(line));
     assertThat(Fixtures.read(NOTE, file).steps().get(0)).startsWith("j1 ").doesNotContain("$");
-    assertThat(Fixtures.read(NOTE, file, "--read-as", "0.4.0").steps().get(0))
-        .startsWith("j1 ")
-        .contains("$");
   }
 }

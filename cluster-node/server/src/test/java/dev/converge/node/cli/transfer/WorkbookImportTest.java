@@ -389,24 +389,4 @@ class WorkbookImportTest {
     assertStops(Files.writeString(folder.resolve("c.csv"), table.replace('/', '\n')), option);
   }
 
-  @ParameterizedTest
-  @CsvSource(
-      delimiter = '|',
-      quoteCharacter = '`',
-      value = {
-        "\"INV-\"0000|42",
-        "###\\-####|42",
-        "00000_);\\(00000\\)|42",
-        "\\(000\\)\\ 00/0|'(000) 04/2'",
-        "00000;@|'00042'",
-        "@|'42'",
-        "yyyy-mm-dd|'1900-02-11'"
-      })
-  void the_former_reading_has_only_codes_of_zeros_and_separators(String format, String value)
-      throws IOException {
-    Stream<String> rows = Stream.of(row("id", "v"), row("a", "<c s='1'><v>42</v></c>"));
-    Path file = book(rows, Stream.of(), format, "");
-    assertThat(Fixtures.read(NOTE, file, "--read-as", "0.4.0").steps().get(0))
-        .endsWith(json("{'v':" + value + "}}"));
-  }
 }

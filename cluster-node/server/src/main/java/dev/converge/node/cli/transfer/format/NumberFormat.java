@@ -74,16 +74,6 @@ record NumberFormat(Meaning meaning, List<CodePattern> patterns) {
     return isText || !patterns.isEmpty() ? new NumberFormat(Meaning.CODE, patterns) : GENERAL;
   }
 
-  /** Reads a format as version 0.4.0 did, whose codes have only zeros and separators. */
-  static NumberFormat formerOf(String code) {
-    NumberFormat present = of(code);
-    if (present.meaning != Meaning.NUMBER && present.meaning != Meaning.CODE) {
-      return present;
-    }
-    String digits = code.replaceAll("\\[[^]]*]|[\\\\\"]|;@$", "");
-    return digits.matches("@|[(]?00(?:[0 ()/-]*0)?") ? of(digits) : GENERAL;
-  }
-
   /**
    * Returns the value of a numeric cell.
    *

@@ -34,14 +34,11 @@ public final class Workbook implements Closeable {
   private final SharedStrings strings;
   private final List<Sheet> sheets = new ArrayList<>();
   private final List<NumberFormat> styles = new ArrayList<>();
-  private final boolean isFormerReading;
-  private boolean hasChangedFormats;
   private boolean is1904;
   private boolean isUncalculated;
 
-  private Workbook(ZipFile zip, boolean isFormerReading) throws IOException {
+  private Workbook(ZipFile zip) throws IOException {
     this.zip = zip;
-    this.isFormerReading = isFormerReading;
     this.strings = new SharedStrings();
   }
 
@@ -59,10 +56,9 @@ public final class Workbook implements Closeable {
   /**
    * Opens a workbook, and copies its strings to temporary files.
    *
-   * @param isFormerReading whether number formats mean what they did in version 0.4.0
    * @throws FormatException if it has another format, is damaged or exceeds a limit
    */
-  public static Workbook open(Path path, boolean isFormerReading) throws IOException {
+  public static Workbook open(Path path) throws IOException {
     if (signature(path).equals(COMPOUND_FILE)) {
       // An encrypted workbook has the same container as the old format.
       throw new FormatException(
@@ -73,7 +69,7 @@ public final class Workbook implements Closeable {
     }
     Workbook book;
     try {
-      book = new Workbook(new ZipFile(path.toFile()), isFormerReading);
+      book = new Workbook(new ZipFile(path.toFile()));
     } catch (ZipException e) {
       throw new FormatException(
           (path + " is not a readable workbook: " + e.getMessage() + ".")
@@ -182,10 +178,7 @@ public final class Workbook implements Closeable {
       list = xml.depth() == 2 ? xml.name() : list;
       if (list.equals("numFmts") && xml.name().equals("numFmt")) {
         String code = name(xml, "formatCode", formats.size());
-        NumberFormat present = NumberFormat.of(code);
-        NumberFormat former = NumberFormat.formerOf(code);
-        hasChangedFormats |= !present.equals(former);
-        formats.put(xml.integer(xml.attribute("numFmtId")), isFormerReading ? former : present);
+        formats.put(xml.integer(xml.attribute("numFmtId")), NumberFormat.of(code));
       } else if (list.equals("cellXfs") && xml.name().equals("xf")) {
         int id = xml.integer("0" + name(xml, "numFmtId", styles.size()));
         styles.add(formats.computeIfAbsent(id, NumberFormat::builtIn));
@@ -237,11 +230,6 @@ public final class Workbook implements Closeable {
   SheetCell number(String stored, int style) {
     boolean isKnown = style >= 0 && style < styles.size();
     return (isKnown ? styles.get(style) : NumberFormat.GENERAL).cell(stored, is1904);
-  }
-
-  /** Returns whether version 0.4.0 read one of the number formats differently. */
-  public boolean hasChangedFormats() {
-    return hasChangedFormats;
   }
 
   /** Returns whether the program that wrote the workbook left its formulas to the next reader. */
