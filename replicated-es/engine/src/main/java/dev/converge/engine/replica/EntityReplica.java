@@ -18,14 +18,12 @@ import dev.converge.engine.fold.Folded;
 import dev.converge.engine.fold.IndexedFold;
 import dev.converge.engine.fold.TailNeeded;
 import dev.converge.engine.sync.AdmitResult;
-import dev.converge.engine.sync.GapAnswer;
 import dev.converge.engine.sync.SyncBatch;
 import dev.converge.engine.sync.SyncLimits;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -234,16 +232,7 @@ public final class EntityReplica<S, E> implements EntityView<S, E> {
    * batch again.
    */
   public AdmitResult<E> admit(List<ReplicatedEvent<E>> batch) {
-    return admit(batch, origin -> true);
-  }
-
-  /**
-   * Works like {@link #admit(List)}, and rejects events from unknown origins.
-   *
-   * @param origins selects the accepted replicas: current and former members
-   */
-  public AdmitResult<E> admit(List<ReplicatedEvent<E>> batch, Predicate<ReplicaId> origins) {
-    return incoming.admit(batch, origins);
+    return incoming.admit(batch);
   }
 
   /**
@@ -254,7 +243,7 @@ public final class EntityReplica<S, E> implements EntityView<S, E> {
    * replicas may resolve the event differently.
    */
   public AdmitResult<E> admitWithoutTail(List<ReplicatedEvent<E>> batch) {
-    return incoming.admitAnyway(batch, origin -> true);
+    return incoming.admitAnyway(batch);
   }
 
   /**
@@ -384,11 +373,6 @@ public final class EntityReplica<S, E> implements EntityView<S, E> {
    */
   public SyncBatch<E> missingFor(VersionVector theirs, SyncLimits<E> limits) {
     return held.log().missingFor(theirs, limits);
-  }
-
-  /** Returns the events that fill a peer's {@link #gaps}, up to the limits. */
-  public GapAnswer<E> within(List<DotRange> ranges, SyncLimits<E> limits) {
-    return held.log().within(ranges, limits);
   }
 
   /** Returns the ranges of missing dots on which waiting events depend. */

@@ -1,6 +1,5 @@
 package dev.converge.engine.replica;
 
-import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.causal.CausalBuffer;
 import dev.converge.engine.causal.Offered;
@@ -12,7 +11,6 @@ import dev.converge.engine.sync.SyncLimits;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.function.Predicate;
 
 /** Adds events that already exist to a replica: from its journal, and from peers. */
 final class IncomingEvents<S, E> {
@@ -61,10 +59,10 @@ final class IncomingEvents<S, E> {
     held.fold().insert(events);
   }
 
-  AdmitResult<E> admit(List<ReplicatedEvent<E>> batch, Predicate<ReplicaId> origins) {
+  AdmitResult<E> admit(List<ReplicatedEvent<E>> batch) {
     if (applier.faultsOfWhole(batch).isEmpty()) {
       for (ReplicatedEvent<E> event : batch) {
-        if (!buffer.vector().contains(event.dot()) && origins.test(event.replica())) {
+        if (!buffer.vector().contains(event.dot())) {
           TailNeeded lacked = held.lackedBy(event);
           if (lacked != null) {
             return AdmitResult.tailNeeded(lacked);
@@ -72,11 +70,11 @@ final class IncomingEvents<S, E> {
         }
       }
     }
-    return admitAnyway(batch, origins);
+    return admitAnyway(batch);
   }
 
-  AdmitResult<E> admitAnyway(List<ReplicatedEvent<E>> batch, Predicate<ReplicaId> origins) {
-    AdmitResult<E> result = applier.admit(batch, origins);
+  AdmitResult<E> admitAnyway(List<ReplicatedEvent<E>> batch) {
+    AdmitResult<E> result = applier.admit(batch);
     for (ReplicatedEvent<E> event : result.toPersist()) {
       inFlight.add(event);
       held.noteIfTailMissing(event);

@@ -1,7 +1,7 @@
 /**
  * The state machine of one entity on one replica ({@link
  * dev.converge.engine.replica.EntityReplica}), which combines the log, the causal buffer and the
- * fold, and its anti-entropy session with a peer ({@link dev.converge.engine.replica.SyncSession}).
+ * fold.
  * Separate components create local events, admit remote or stored events, and track which events
  * are in memory.
  */

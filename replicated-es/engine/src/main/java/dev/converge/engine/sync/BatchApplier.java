@@ -1,7 +1,6 @@
 package dev.converge.engine.sync;
 
 import dev.converge.crdt.clock.Dot;
-import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.engine.causal.CausalBuffer;
 import dev.converge.engine.causal.Offered;
 import dev.converge.engine.event.ReplicatedEvent;
@@ -9,7 +8,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Predicate;
 
 /**
  * The receiving side of replication: sorts received events into those to store now, those that must
@@ -34,10 +32,8 @@ public final class BatchApplier<E> {
 
   /**
    * Takes in a batch. Costs O(batch · (replicas + cloud)), and the same for events released.
-   *
-   * @param origins of which replicas events are taken in
    */
-  public AdmitResult<E> admit(List<ReplicatedEvent<E>> batch, Predicate<ReplicaId> origins) {
+  public AdmitResult<E> admit(List<ReplicatedEvent<E>> batch) {
     List<ReplicatedEvent<E>> toPersist = new ArrayList<>();
     Set<Dot> waiting = new LinkedHashSet<>();
     List<Dot> duplicates = new ArrayList<>();
@@ -46,11 +42,6 @@ public final class BatchApplier<E> {
       return new AdmitResult<>(List.of(), List.of(), List.of(), refused, null);
     }
     for (ReplicatedEvent<E> event : batch) {
-      if (!origins.test(event.replica())) {
-        String detail = event.dot() + " is from a replica that has never been a member";
-        refused.add(new Refusal<>(event, Refusal.Reason.WRONG_ORIGIN, detail, null));
-        continue;
-      }
       Offered<E> offered = buffer.offer(event);
       if (offered instanceof Offered.Delivered<E> delivered) {
         toPersist.addAll(delivered.events());

@@ -187,47 +187,6 @@ public final class EventLog<E> {
     return new SyncBatch<>(events, upTo, heads.isEmpty(), List.of());
   }
 
-  /**
-   * Returns the events that fill gaps, up to the limits. Costs O(events given · log of these),
-   * however wide the ranges are.
-   *
-   * @param ranges what is missing elsewhere
-   */
-  public GapAnswer<E> within(List<DotRange> ranges, SyncLimits<E> limits) {
-    List<ReplicatedEvent<E>> found = new ArrayList<>();
-    List<DotRange> fromJournal = new ArrayList<>();
-    boolean complete = true;
-    for (DotRange range : ranges) {
-      long gone = released.get(range.replica());
-      if (range.first() <= gone) {
-        fromJournal.add(new DotRange(range.replica(), range.first(), Math.min(range.last(), gone)));
-      }
-      long last = Math.min(range.last(), vector.get(range.replica()));
-      for (long sequence = Math.max(range.first(), gone + 1); sequence <= last; sequence++) {
-        if (found.size() == limits.maxEvents()) {
-          complete = false;
-          break;
-        }
-        ReplicatedEvent<E> event = get(new Dot(range.replica(), sequence));
-        if (event != null) {
-          found.add(event);
-        }
-      }
-    }
-    found.sort(ReplicatedEvent.TOTAL_ORDER);
-    int fits = 0;
-    long bytes = 0;
-    while (fits < found.size()) {
-      bytes = Math.addExact(bytes, limits.size().applyAsLong(found.get(fits)));
-      if (bytes > limits.maxBytes() && fits > 0) {
-        break;
-      }
-      fits++;
-    }
-    return new GapAnswer<>(
-        List.copyOf(found.subList(0, fits)), complete && fits == found.size(), fromJournal);
-  }
-
   private List<DotRange> releasedBeyond(VersionVector theirs) {
     List<DotRange> ranges = new ArrayList<>();
     released.forEach(

@@ -19,8 +19,6 @@ public record Refusal<E>(
   public enum Reason {
     /** A dependency is missing and the causal buffer is full. The event can be sent again later. */
     GAP,
-    /** The event's origin was never a member, so the event is forged or from another cluster. */
-    WRONG_ORIGIN,
     /** The batch is not strictly increasing in the total order. The whole batch is rejected. */
     UNSORTED,
     /** The batch exceeds the limits. The whole batch is rejected; send smaller batches. */

@@ -1,5 +1,5 @@
 /**
- * Anti-entropy based on version vectors: the protocol messages, the sender that batches the events
+ * Anti-entropy based on version vectors: the sender that batches the events
  * that a peer is missing, and the receiver, which ignores duplicate batches and rejects invalid
  * ones with a reason.
  */
