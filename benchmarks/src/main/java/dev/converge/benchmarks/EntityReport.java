@@ -1,6 +1,5 @@
 package dev.converge.benchmarks;
 
-import dev.converge.pekko.journal.DatabaseAddress;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,7 +19,7 @@ import java.util.stream.Stream;
  * sides=converge,actors,pekko,tuned}, {@code events=20000}, {@code idle=10000}, {@code
  * pekkoIdle=1000}, {@code seconds=30}, {@code folder=} for the databases (a temporary one), {@code
  * postgresql=jdbc:postgresql://host:port/} with {@code user=} and {@code password=} for a server
- * instead of files. In files Converge uses SQLite, or H2 with {@code embedded=h2}; Pekko uses H2.
+ * instead of files. In files Converge uses SQLite, and Pekko uses H2.
  */
 public final class EntityReport {
   private final SideBySide<EntitySide.Factory> report;
@@ -106,12 +105,12 @@ public final class EntityReport {
   private ReportDatabases open(String side) throws Exception {
     String server = report.option("postgresql");
     String name = "report_" + opened.incrementAndGet();
-    boolean isH2 = !isConverge(side) || report.option("embedded", "sqlite").equals("h2");
-    return server == null
-        ? ReportDatabases.embedded(
-            folder.resolve(name), isH2 ? DatabaseAddress::h2 : DatabaseAddress::sqlite)
-        : ReportDatabases.postgresql(
-            server, report.option("user", "postgres"), report.option("password", ""), name);
+    if (server != null) {
+      return ReportDatabases.postgresql(
+          server, report.option("user", "postgres"), report.option("password", ""), name);
+    }
+    Path files = folder.resolve(name);
+    return isConverge(side) ? ReportDatabases.sqlite(files) : ReportDatabases.h2(files);
   }
 
   private void cleanUp() throws IOException {

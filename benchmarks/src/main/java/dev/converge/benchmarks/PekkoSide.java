@@ -2,7 +2,6 @@ package dev.converge.benchmarks;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import dev.converge.pekko.journal.DatabaseAddress;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -60,12 +59,12 @@ final class PekkoSide implements EntitySide {
     this.arrivals = arrivals;
     this.tuning = tuning;
     for (int i = 0; i < Arrivals.REPLICAS; i++) {
-      createTables(databases.of(i));
+      createTables(databases.login(i));
     }
     this.system = start();
   }
 
-  private void createTables(DatabaseAddress address) throws SQLException, IOException {
+  private void createTables(ReportDatabases.Login login) throws SQLException, IOException {
     String script =
         databases.isH2()
             ? "/schema/h2/h2-create-schema.sql"
@@ -74,7 +73,7 @@ final class PekkoSide implements EntitySide {
             org.apache.pekko.persistence.jdbc.journal.JdbcAsyncWriteJournal.class
                 .getResourceAsStream(script);
         Connection connection =
-            DriverManager.getConnection(address.url(), address.user(), address.password());
+            DriverManager.getConnection(login.url(), login.user(), login.password());
         Statement statement = connection.createStatement()) {
       for (String ddl : new String(in.readAllBytes(), StandardCharsets.UTF_8).split(";")) {
         if (!ddl.isBlank()) {
@@ -88,14 +87,14 @@ final class PekkoSide implements EntitySide {
     Map<String, Object> settings = new HashMap<>();
     StringBuilder journals = new StringBuilder();
     for (int i = 0; i < Arrivals.REPLICAS; i++) {
-      DatabaseAddress address = databases.of(i);
+      ReportDatabases.Login login = databases.login(i);
       String shared = DB + "replica-" + i;
       settings.put(
           shared + ".profile",
           databases.isH2() ? "slick.jdbc.H2Profile$" : "slick.jdbc.PostgresProfile$");
-      settings.put(shared + ".db.url", address.url());
-      settings.put(shared + ".db.user", address.user());
-      settings.put(shared + ".db.password", address.password());
+      settings.put(shared + ".db.url", login.url());
+      settings.put(shared + ".db.user", login.user());
+      settings.put(shared + ".db.password", login.password());
       settings.put(
           shared + ".db.driver", databases.isH2() ? "org.h2.Driver" : "org.postgresql.Driver");
       journals

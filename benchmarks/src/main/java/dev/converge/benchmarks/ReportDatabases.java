@@ -1,5 +1,7 @@
 package dev.converge.benchmarks;
 
+import java.util.stream.Stream;
+import java.util.stream.IntStream;
 import dev.converge.pekko.journal.DatabaseAddress;
 import dev.converge.pekko.journal.Dialect;
 import java.io.IOException;
@@ -12,32 +14,53 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Function;
 
 /**
  * Three databases, one for each replica, with the settings that Converge uses itself. They count
  * what is asked of them: H2 the statements, PostgreSQL the transactions; SQLite does not.
  */
 final class ReportDatabases {
+  /** Each commit reaches the file before it returns, as with SQLite. */
+  private static final String H2_SETTINGS =
+      ";WRITE_DELAY=0;MAX_COMPACT_TIME=0;REUSE_SPACE=FALSE;DB_CLOSE_ON_EXIT=FALSE;ANALYZE_AUTO=0"
+          + ";MAX_LENGTH_INPLACE_LOB=1073741824";
+
+  /** What a JDBC connection needs. */
+  record Login(String url, String user, String password) {}
+
+  private final List<Login> logins;
+
+  /** Empty for H2, which only Pekko's plugin can use. */
   private final List<DatabaseAddress> addresses;
 
-  private ReportDatabases(List<DatabaseAddress> addresses) {
+  private ReportDatabases(List<Login> logins, List<DatabaseAddress> addresses) {
+    this.logins = logins;
     this.addresses = addresses;
   }
 
-  /**
-   * Creates databases in files.
-   *
-   * @param kind makes the address of a file
-   */
-  static ReportDatabases embedded(Path folder, Function<Path, DatabaseAddress> kind)
-      throws IOException {
-    Files.createDirectories(folder);
-    List<DatabaseAddress> addresses = new ArrayList<>();
-    for (int i = 0; i < Arrivals.REPLICAS; i++) {
-      addresses.add(kind.apply(folder.resolve("replica-" + i)));
-    }
-    return new ReportDatabases(addresses);
+  private static ReportDatabases at(List<DatabaseAddress> addresses) {
+    return new ReportDatabases(
+        addresses.stream().map(it -> new Login(it.url(), it.user(), it.password())).toList(),
+        addresses);
+  }
+
+  /** Creates SQLite databases. */
+  static ReportDatabases sqlite(Path folder) throws IOException {
+    return at(files(folder).map(DatabaseAddress::sqlite).toList());
+  }
+
+  /** Creates H2 databases. */
+  static ReportDatabases h2(Path folder) throws IOException {
+    return new ReportDatabases(
+        files(folder)
+            .map(file -> new Login("jdbc:h2:file:" + file + H2_SETTINGS, "converge", ""))
+            .toList(),
+        List.of());
+  }
+
+  private static Stream<Path> files(Path folder) throws IOException {
+    Path created = Files.createDirectories(folder).toAbsolutePath();
+    return IntStream.range(0, Arrivals.REPLICAS).mapToObj(i -> created.resolve("replica-" + i));
   }
 
   /**
@@ -58,24 +81,24 @@ final class ReportDatabases {
         addresses.add(DatabaseAddress.postgresql(server + database, user, password));
       }
     }
-    return new ReportDatabases(addresses);
+    return at(addresses);
   }
 
   DatabaseAddress of(int replica) {
     return addresses.get(replica);
   }
 
-  boolean isH2() {
-    return is(Dialect.H2);
+  Login login(int replica) {
+    return logins.get(replica);
   }
 
-  private boolean is(Dialect dialect) {
-    return addresses.get(0).dialect() == dialect;
+  boolean isH2() {
+    return addresses.isEmpty();
   }
 
   private Connection connect(int replica) throws SQLException {
-    DatabaseAddress address = addresses.get(replica);
-    return DriverManager.getConnection(address.url(), address.user(), address.password());
+    Login login = login(replica);
+    return DriverManager.getConnection(login.url(), login.user(), login.password());
   }
 
   /** Begins to count. */
@@ -95,7 +118,7 @@ final class ReportDatabases {
    * transactions ever; 0 for SQLite.
    */
   long counted() throws SQLException {
-    if (is(Dialect.SQLITE)) {
+    if (!isH2() && of(0).dialect() == Dialect.SQLITE) {
       return 0;
     }
     String question =

@@ -1,5 +1,6 @@
 package dev.converge.embedding;
 
+import java.nio.file.Files;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -50,7 +51,6 @@ class MissingLibraryTest {
           documents.job.schema { type = object } | dev.converge:converge-node-access
           database { kind = postgresql, url = "jdbc:postgresql://UNUSED/a", user = a }, region { name = eu, shared-dir = . } | dev.converge:converge-sharding
           http.http2 = on | io.netty:netty-codec-http2
-          database.kind = h2 | com.h2database:h2
           database { kind = postgresql, url = "jdbc:postgresql://UNUSED/a", user = a } | org.postgresql:postgresql
           """)
   void aSettingFailsTheStart(String settings, String artifact, @TempDir Path directory)
@@ -60,6 +60,18 @@ class MissingLibraryTest {
     assertThatThrownBy(() -> node.start().close())
         .isInstanceOf(StartupException.class)
         .hasMessageContaining(artifact);
+  }
+
+  @Test
+  void anH2FileFailsTheStartAndIsKept(@TempDir Path directory) throws Exception {
+    Path file = Files.createFile(directory.resolve("journal.mv.db"));
+    NodeBuilder node = node(directory, "");
+
+    assertThatThrownBy(() -> node.start().close())
+        .isInstanceOf(StartupException.class)
+        .hasMessageContaining("com.h2database:h2");
+    assertThat(file).exists();
+    assertThat(directory.resolve("journal.db")).doesNotExist();
   }
 
   @Test

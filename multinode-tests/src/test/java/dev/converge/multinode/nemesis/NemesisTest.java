@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Three nodes, each on a PostgreSQL of its own where one can run, else on SQLite; {@code
- * -Dconverge.database=sqlite} says so, or {@code h2}. {@code -Dconverge.nemesis=300} for so many
+ * -Dconverge.database=sqlite} says so. {@code -Dconverge.nemesis=300} for so many
  * seconds a seed, {@code -Dconverge.seeds=6} for so many seeds, {@code -Dconverge.seed=N} for the
  * first.
  */
@@ -89,7 +89,7 @@ class NemesisTest {
   }
 
   private String place() {
-    return databases != null ? "PostgreSQL" : KIND.equals("h2") ? "H2" : "SQLite";
+    return databases != null ? "PostgreSQL" : "SQLite";
   }
 
   private MultiNode group() {

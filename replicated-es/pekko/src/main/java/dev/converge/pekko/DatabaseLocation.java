@@ -3,7 +3,6 @@ package dev.converge.pekko;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.pekko.journal.DatabaseAddress;
 import dev.converge.pekko.journal.DatabaseFile;
-import dev.converge.pekko.journal.Dialect;
 import dev.converge.pekko.journal.FormerIncarnationName;
 import dev.converge.pekko.journal.FormerSchemas;
 import dev.converge.pekko.journal.JournalException;
@@ -65,7 +64,7 @@ interface DatabaseLocation {
   /**
    * A database file in a directory. Each former incarnation has a subdirectory of {@code attic}.
    */
-  record Folder(Path folder, Dialect dialect, boolean flushed) implements DatabaseLocation {
+  record Folder(Path folder, boolean flushed) implements DatabaseLocation {
     private static final String NAME = "journal";
     private static final String DONE = "done-" + NAME;
 
@@ -78,7 +77,7 @@ interface DatabaseLocation {
     }
 
     private DatabaseFile file(Path directory, String name) {
-      return new DatabaseFile(dialect, directory, name);
+      return new DatabaseFile(directory, name);
     }
 
     private DatabaseAddress in(Path directory) {

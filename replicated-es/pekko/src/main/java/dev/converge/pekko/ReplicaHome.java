@@ -4,7 +4,6 @@ import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.pekko.entity.hooks.HookMarks;
 import dev.converge.pekko.journal.ActorDataTransfer;
 import dev.converge.pekko.journal.DatabaseAddress;
-import dev.converge.pekko.journal.Dialect;
 import dev.converge.pekko.journal.JournalDatabase;
 import dev.converge.pekko.journal.JournalException;
 import dev.converge.pekko.journal.JournalGroup;
@@ -91,29 +90,18 @@ public final class ReplicaHome implements AutoCloseable {
    */
   public static ReplicaHome open(
       Path folder, String name, boolean flushed, LongSupplier newIncarnation) {
-    return open(folder, Dialect.SQLITE, name, flushed, newIncarnation);
-  }
-
-  /**
-   * Opens a replica's directory with the given kind of database files.
-   *
-   * @param dialect SQLite or H2
-   */
-  public static ReplicaHome open(
-      Path folder, Dialect dialect, String name, boolean flushed, LongSupplier newIncarnation) {
-    DatabaseLocation place = new DatabaseLocation.Folder(folder, dialect, flushed);
+    DatabaseLocation place = new DatabaseLocation.Folder(folder, flushed);
     return openAlone(group -> place, name, newIncarnation);
   }
 
   /** Opens a replica's directory in a group, which the caller closes later. Internal. */
   public static ReplicaHome open(
       Path folder,
-      Dialect dialect,
       String name,
       boolean flushed,
       LongSupplier newIncarnation,
       JournalGroup group) {
-    DatabaseLocation place = new DatabaseLocation.Folder(folder, dialect, flushed);
+    DatabaseLocation place = new DatabaseLocation.Folder(folder, flushed);
     return open(place, name, newIncarnation, group, false);
   }
 

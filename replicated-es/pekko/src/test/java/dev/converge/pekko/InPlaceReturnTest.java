@@ -122,7 +122,7 @@ class InPlaceReturnTest {
 
   private ReplicaHome open() {
     return address.dialect().isFile()
-        ? ReplicaHome.open(folder, address.dialect(), SELF.name(), false, () -> 99)
+        ? ReplicaHome.open(folder, SELF.name(), false, () -> 99)
         : ReplicaHome.at(address, SELF.name(), () -> 99);
   }
 
@@ -290,7 +290,7 @@ class InPlaceReturnTest {
     try (JournalDatabase old = database.open()) {
       DatabaseLocation real =
           address.dialect().isFile()
-              ? new DatabaseLocation.Folder(folder, address.dialect(), false)
+              ? new DatabaseLocation.Folder(folder, false)
               : new DatabaseLocation.Server(address, old.group());
       DatabaseLocation place =
           (DatabaseLocation)

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.ConfigFactory;
 import dev.converge.crdt.clock.HybridTimestamp;
-import dev.converge.pekko.journal.Dialect;
 import dev.converge.pekko.membership.MembershipException;
 import dev.converge.pekko.memory.MemoryBudget;
 import dev.converge.pekko.partition.PartitionId;
@@ -70,7 +69,6 @@ class SharedResourcesTest {
       home =
           ReplicaHome.open(
               folder.resolve(name),
-              Dialect.SQLITE,
               name,
               false,
               INCARNATIONS::incrementAndGet,

@@ -19,13 +19,7 @@ public record DatabaseConfig(
   public static final DatabaseConfig DEFAULT =
       new DatabaseConfig(Kind.SQLITE, "", "", "", Durability.PROCESS);
 
-  /** Embedded H2. */
-  public static final DatabaseConfig H2_FILE =
-      new DatabaseConfig(Kind.H2, "", "", "", Durability.PROCESS);
-
   public enum Kind {
-    /** Embedded H2, with files in the data directory. */
-    H2,
     /** Embedded SQLite, with files in the data directory. Existing H2 data is migrated. */
     SQLITE,
     /** A PostgreSQL server, with a database that only this node uses. */
@@ -45,7 +39,6 @@ public record DatabaseConfig(
   public String toString() {
     return switch (kind) {
       case SQLITE -> "SQLite, durability " + durability;
-      case H2 -> "H2, durability " + durability;
       case POSTGRESQL ->
           "PostgreSQL at "
               + DatabaseAddress.shown(url)

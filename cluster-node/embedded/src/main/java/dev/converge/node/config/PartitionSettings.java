@@ -66,11 +66,6 @@ public final class PartitionSettings {
     if (!layout.isPartitioned()) {
       return Optional.empty();
     }
-    if (node.database().kind() == DatabaseConfig.Kind.H2) {
-      return Optional.of(
-          "must be 1 with converge.database.kind = h2, not %s; use sqlite or postgresql"
-              .formatted(layout.count()));
-    }
     PartitionId last = layout.id(layout.count() - 1);
     return Stream.concat(Stream.of(node.name()), node.peers().stream().map(NodeConfig.Peer::name))
         .map(last::replicaName)

@@ -39,10 +39,6 @@ public final class ProductionCheck {
             "database.durability = power",
             "a power loss or a crash of the machine can lose acknowledged writes"),
         new Rule(
-            node.database().kind() != DatabaseConfig.Kind.H2,
-            "database.kind to sqlite or postgresql",
-            "the node uses H2, which is larger and slower"),
-        new Rule(
             node.isStoreDurable(),
             "store.durability = on",
             "the key-value store is lost when all nodes restart"),

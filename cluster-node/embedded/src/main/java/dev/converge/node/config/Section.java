@@ -320,6 +320,12 @@ final class Section {
     return value(key) != null;
   }
 
+  /** Returns whether {@code key} has this string as its value. */
+  boolean is(String key, String expected) {
+    ConfigValue value = value(key);
+    return value != null && expected.equals(value.unwrapped());
+  }
+
   /** Returns whether {@code key} has the value off. */
   boolean isOff(String key) {
     ConfigValue value = value(key);

@@ -149,9 +149,20 @@ final class StorageKeys {
     return text.startsWith(POSTGRESQL_URL) && text.length() > POSTGRESQL_URL.length();
   }
 
+  private static Kind kind(Section section) {
+    if (!section.is("kind", "h2")) {
+      return section.choice("kind", Kind.values());
+    }
+    section.problem(
+        "kind",
+        "can no longer be h2; delete the setting, and the node migrates its H2 files to SQLite at"
+            + " its next start");
+    return Kind.SQLITE;
+  }
+
   /** Reads the database; {@code regionUrl} stands in for a missing URL. */
   static DatabaseConfig database(Section section, Optional<String> regionUrl) {
-    Kind kind = section.choice("kind", Kind.values());
+    Kind kind = kind(section);
     Durability durability = section.choice("durability", Durability.values());
     if (kind != Kind.POSTGRESQL) {
       for (String key : List.of("url", "user", "password", "password-file")) {

@@ -2,7 +2,6 @@ package dev.converge.node.derived;
 
 import dev.converge.pekko.journal.DatabaseAddress;
 import dev.converge.pekko.journal.DatabaseFile;
-import dev.converge.pekko.journal.Dialect;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,7 +23,7 @@ public record DerivedFile(Path directory, String name) {
   }
 
   private DatabaseFile database() {
-    return new DatabaseFile(Dialect.SQLITE, directory, name);
+    return new DatabaseFile(directory, name);
   }
 
   public Path path() {

@@ -2,7 +2,6 @@ package dev.converge.node.storage;
 
 import dev.converge.edge.platform.DurableFiles;
 import dev.converge.pekko.journal.DatabaseFile;
-import dev.converge.pekko.journal.Dialect;
 import dev.converge.pekko.journal.JournalException;
 import dev.converge.pekko.journal.JournalGroup;
 import dev.converge.pekko.partition.PartitionId;
@@ -11,7 +10,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /** A layout in the data directory, whose partitions are subdirectories. */
 record LayoutFile(Path dataDir) implements LayoutLocation {
@@ -56,13 +54,12 @@ record LayoutFile(Path dataDir) implements LayoutLocation {
   public boolean hasJournal(PartitionId partition) {
     Path directory = NodeStorage.below(dataDir, partition);
     return Files.isDirectory(directory.resolve("attic"))
-        || Stream.of(Dialect.SQLITE, Dialect.H2)
-            .anyMatch(dialect -> new DatabaseFile(dialect, directory, "journal").exists());
+        || new DatabaseFile(directory, "journal").exists();
   }
 
   @Override
   public boolean hasStore() {
-    return new DatabaseFile(Dialect.SQLITE, dataDir, "store").exists();
+    return new DatabaseFile(dataDir, "store").exists();
   }
 
   @Override

@@ -13,7 +13,6 @@ import dev.converge.pekko.ReplicaHome;
 import dev.converge.pekko.Replication;
 import dev.converge.pekko.journal.DatabaseAddress;
 import dev.converge.pekko.journal.DatabaseFile;
-import dev.converge.pekko.journal.Dialect;
 import dev.converge.pekko.journal.JournalDatabase;
 import dev.converge.pekko.journal.JournalException;
 import dev.converge.pekko.journal.JournalGroup;
@@ -26,7 +25,6 @@ import dev.converge.pekko.peer.LinkSettings;
 import dev.converge.pekko.wire.PublicIncarnations;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
@@ -82,7 +80,6 @@ public final class NodeStorage {
             group)
         : ReplicaHome.open(
             localDir(config, partition),
-            dialect(config),
             name,
             isFlushed(config),
             published,
@@ -108,7 +105,7 @@ public final class NodeStorage {
   private static DatabaseAddress root(NodeConfig config) {
     return isAtServer(config)
         ? server(config)
-        : new DatabaseFile(Dialect.SQLITE, config.dataDir(), "journal").address(isFlushed(config));
+        : new DatabaseFile(config.dataDir(), "journal").address(isFlushed(config));
   }
 
   private static String shownRoot(NodeConfig config) {
@@ -128,11 +125,6 @@ public final class NodeStorage {
   /** Returns the folder of the database files; empty if the databases are on a server. */
   public static Optional<Path> folder(NodeConfig config) {
     return isAtServer(config) ? Optional.empty() : Optional.of(config.dataDir());
-  }
-
-  /** Returns the directory of a partition's journal; empty if the databases are on a server. */
-  public static Optional<Path> folder(NodeConfig config, PartitionId partition) {
-    return folder(config).map(root -> below(root, partition));
   }
 
   /** Returns the directory of a partition's local files, whatever the database. */
@@ -162,17 +154,10 @@ public final class NodeStorage {
     if (isAtServer(config)) {
       return UnfinishedRestore.isPossibleAt(RegionDatabases.serverOf(config, PartitionId.WHOLE));
     }
-    for (Dialect dialect : List.of(Dialect.SQLITE, Dialect.H2)) {
-      DatabaseFile journal = new DatabaseFile(dialect, config.dataDir(), "journal");
-      if (journal.exists()) {
-        return dialect == dialect(config)
-            && UnfinishedRestore.isPossibleAt(journal.address(isFlushed(config)));
-      }
-      if (new DatabaseFile(dialect, config.dataDir(), "store").exists()) {
-        return false;
-      }
-    }
-    return true;
+    DatabaseFile journal = new DatabaseFile(config.dataDir(), "journal");
+    return journal.exists()
+        ? UnfinishedRestore.isPossibleAt(journal.address(isFlushed(config)))
+        : !new DatabaseFile(config.dataDir(), "store").exists();
   }
 
   /**
@@ -191,7 +176,7 @@ public final class NodeStorage {
     return UnfinishedRestore.isPossibleAt(
         isAtServer(config)
             ? RegionDatabases.serverOf(config, partition).ofPartition(partition)
-            : new DatabaseFile(Dialect.SQLITE, localDir(config, partition), "journal")
+            : new DatabaseFile(localDir(config, partition), "journal")
                 .address(isFlushed(config)));
   }
 
@@ -202,16 +187,7 @@ public final class NodeStorage {
     }
     return isAtServer(config)
         ? StoreDatabase.at(Servers.named(server(config), config.name()))
-        : StoreDatabase.open(config.dataDir(), dialect(config), isFlushed(config));
-  }
-
-  /** Returns the database dialect. A node that may have to be downgraded keeps its H2 files. */
-  private static Dialect dialect(NodeConfig config) {
-    boolean isHeld =
-        config.holdsUpgrade() && new DatabaseFile(Dialect.H2, config.dataDir(), "journal").exists();
-    return isHeld || config.database().kind() == DatabaseConfig.Kind.H2
-        ? Dialect.H2
-        : Dialect.SQLITE;
+        : StoreDatabase.open(config.dataDir(), isFlushed(config));
   }
 
   public static StoreExpiry expiry(NodeConfig config) {

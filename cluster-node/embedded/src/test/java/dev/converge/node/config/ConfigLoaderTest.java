@@ -327,6 +327,12 @@ class ConfigLoaderTest {
   }
 
   @Test
+  void h2IsRejectedWithTheStepThatMigratesItsFiles() {
+    assertThat(rejected("converge { node.name = a, database.kind = h2 }"))
+        .contains("converge.database.kind can no longer be h2; delete the setting", "to SQLite");
+  }
+
+  @Test
   void aMissingNameIsReportedByItsKey() {
     assertThat(rejected("converge.http.port = 9000"))
         .contains("converge.node.name is missing; it must be a name of 1 to 64 characters");

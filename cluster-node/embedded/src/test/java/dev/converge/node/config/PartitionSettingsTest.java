@@ -44,14 +44,11 @@ class PartitionSettingsTest {
   }
 
   @Test
-  void partitionsNeedRoomInTheNameAndAnotherDatabaseThanH2() {
+  void partitionsNeedRoomInTheName() {
     NodeConfig node = NodeConfig.builder("n".repeat(62)).build();
 
     assertThat(PartitionSettings.from(settings("partitions.count = 8"), node).count()).isEqualTo(8);
     assertThatThrownBy(() -> PartitionSettings.from(settings("partitions.count = 16"), node))
         .hasMessageContaining("n.15 would exceed 64 characters");
-    assertThatThrownBy(
-            () -> ConfigLoader.load(settings("partitions.count = 2, database.kind = h2")))
-        .hasMessageContaining("count must be 1 with converge.database.kind = h2");
   }
 }

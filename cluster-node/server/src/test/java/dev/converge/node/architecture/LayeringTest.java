@@ -124,7 +124,7 @@ class LayeringTest {
 
   @ParameterizedTest
   @CsvSource({
-    "org.h2.., pekko.journal.database.(H2Lock|H2RowCopier)",
+    "org.h2.., pekko.journal.database.H2RowCopier",
     "com.hivemq.., edge.mqtt.(BrokerClients|BrokerConnection|Publications)",
     "com.fasterxml.jackson.dataformat.csv.., node.cli.transfer.CsvRecords",
     "io.reactivex.., edge.mqtt.BrokerConnection",

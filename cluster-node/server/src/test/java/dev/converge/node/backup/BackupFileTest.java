@@ -212,9 +212,9 @@ class BackupFileTest {
     DatabaseAddress address =
         isServer
             ? DatabaseAddress.postgresql(TestPostgres.newDatabase(), "postgres", "")
-            : new DatabaseFile(dialect, folder, "journal").address(false);
+            : new DatabaseFile(folder, "journal").address(false);
     DatabaseAddress ofStore =
-        isServer ? address : new DatabaseFile(dialect, folder, "store").address(false);
+        isServer ? address : new DatabaseFile(folder, "store").address(false);
     try (JournalDatabase journal = JournalDatabase.open(address, "it", "node-1", () -> 9);
         StoreDatabase store = StoreDatabase.at(ofStore)) {
       BackupRestorer cut = BackupRestorer.prepare(damaged, contents, null);

@@ -72,7 +72,6 @@ class ProductionTest {
       textBlock =
           """
           database.durability = process         | database.durability = power
-          database.kind = h2                    | database.kind
           store.durability = off                | store.durability = on
           peers = []                            | peers to at least three
           replicas.suspend-after = off          | replicas.suspend-after

@@ -182,11 +182,11 @@ class RestoredNodeTest {
     assertThat(run("backup", "--check", file)).as(err.toString()).isZero();
     assertThat(out.toString())
         .contains("Backup is intact: ", " of 8 entities and 1 keys, taken from node-1 at ");
-    Path h2 = config(0, "second", "database.kind = h2, peers = [" + peer(1) + "]");
-    assertThat(run("restore-from", file, "--config", h2.toString(), "--until", moment.toString()))
+    Path restored = config(0, "second", "peers = [" + peer(1) + "]");
+    assertThat(run("restore-from", file, "--config", restored.toString(), "--until", moment.toString()))
         .as(err.toString())
         .isZero();
-    start(h2);
+    start(restored);
     for (Map.Entry<String, Long> counter : expected.entrySet()) {
       assertThat(count(0, counter.getKey())).isEqualTo(String.valueOf(counter.getValue()));
     }

@@ -15,7 +15,6 @@ import dev.converge.node.store.StoreLimits;
 import dev.converge.node.store.StoreType;
 import dev.converge.pekko.NodeClock;
 import dev.converge.pekko.journal.DatabaseFile;
-import dev.converge.pekko.journal.Dialect;
 import dev.converge.pekko.journal.JournalDatabase;
 import dev.converge.pekko.wire.EventRecord;
 import dev.converge.pekko.wire.EventRecordCodec;
@@ -52,13 +51,11 @@ final class DiskWriter {
   private static final long EPOCH = 1_000_000;
 
   private final Path folder;
-  private final Dialect dialect;
   private final boolean isFlushed;
   private final OutputStream said;
 
-  private DiskWriter(Path folder, Dialect dialect, boolean isFlushed, OutputStream said) {
+  private DiskWriter(Path folder, boolean isFlushed, OutputStream said) {
     this.folder = folder;
-    this.dialect = dialect;
     this.isFlushed = isFlushed;
     this.said = said;
   }
@@ -71,27 +68,27 @@ final class DiskWriter {
     int steps = Integer.parseInt(args[0]);
     int bytes = Integer.parseInt(args[1]);
     for (String folder : List.of(args).subList(2, args.length)) {
-      live(Path.of(folder), Dialect.SQLITE, false, steps, bytes);
-      live(Path.of(folder), Dialect.SQLITE, true, steps, bytes);
+      live(Path.of(folder), false, steps, bytes);
+      live(Path.of(folder), true, steps, bytes);
     }
   }
 
-  static void live(Path folder, Dialect dialect, boolean isFlushed, int steps, int bytes)
+  private static void live(Path folder, boolean isFlushed, int steps, int bytes)
       throws IOException {
     try (OutputStream said = new FileOutputStream(folder.resolve(SAID).toFile(), true)) {
-      new DiskWriter(folder, dialect, isFlushed, said).live(steps, bytes);
+      new DiskWriter(folder, isFlushed, said).live(steps, bytes);
     }
   }
 
-  static JournalDatabase openJournal(Path folder, Dialect dialect, boolean isFlushed) {
+  static JournalDatabase openJournal(Path folder, boolean isFlushed) {
     return JournalDatabase.open(
-        new DatabaseFile(dialect, folder, "journal").address(isFlushed),
+        new DatabaseFile(folder, "journal").address(isFlushed),
         "the database in " + folder,
         SELF.name(),
         SELF::incarnation);
   }
 
-  static ReplicatedStore openStore(Path folder, Dialect dialect, boolean isFlushed) {
+  static ReplicatedStore openStore(Path folder, boolean isFlushed) {
     return new ReplicatedStore(
         SELF.name(),
         () -> System.currentTimeMillis() << 20,
@@ -99,12 +96,12 @@ final class DiskWriter {
         1,
         StoreLimits.DEFAULT,
         Runnable::run,
-        StoreDatabase.open(folder, dialect, isFlushed));
+        StoreDatabase.open(folder, isFlushed));
   }
 
   private void live(int steps, int bytes) throws IOException {
-    try (JournalDatabase journal = openJournal(folder, dialect, isFlushed);
-        ReplicatedStore store = openStore(folder, dialect, isFlushed)) {
+    try (JournalDatabase journal = openJournal(folder, isFlushed);
+        ReplicatedStore store = openStore(folder, isFlushed)) {
       int first = lists(store).stream().mapToInt(Integer::intValue).max().orElse(0);
       for (int step = 1; step <= steps; step++) {
         writeRows(journal);

@@ -1,5 +1,7 @@
 package dev.converge.node.disk;
 
+import java.util.zip.ZipInputStream;
+import java.util.zip.ZipEntry;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.crdt.clock.HybridTimestamp;
@@ -8,7 +10,6 @@ import dev.converge.node.store.Consistency;
 import dev.converge.node.store.Key;
 import dev.converge.node.store.ReplicatedStore;
 import dev.converge.node.store.StoreType;
-import dev.converge.pekko.journal.Dialect;
 import dev.converge.pekko.journal.JournalDatabase;
 import dev.converge.pekko.journal.history.StoredSnapshot;
 import dev.converge.pekko.wire.LogRow;
@@ -63,6 +64,32 @@ class EveryMomentTest {
     look(50, 20_000, 40);
   }
 
+  @Test
+  void theH2FilesOfAKilledProcessHaveAllThatWasAcknowledged() throws Exception {
+    Path carried = Files.createDirectory(folder.resolve("carried"));
+    check(carried, unpackH2(carried), "after the migration");
+  }
+
+  /**
+   * Unpacks the files that {@link DiskWriter} of 0.7.0 left on H2 when it was killed after 12 steps.
+   *
+   * @return what it had acknowledged
+   */
+  private static Map<String, Long> unpackH2(Path target) throws IOException {
+    try (ZipInputStream zip =
+        new ZipInputStream(EveryMomentTest.class.getResourceAsStream("killed-on-h2.zip"))) {
+      for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
+        Files.copy(zip, target.resolve(entry.getName()));
+      }
+    }
+    Map<String, Long> acknowledged = new HashMap<>();
+    for (String line : Files.readAllLines(target.resolve(DiskWriter.SAID))) {
+      Trace.Said said = Trace.Said.read(line);
+      acknowledged.put(said.name(), said.value());
+    }
+    return acknowledged;
+  }
+
   /**
    * Looks at what is written to two folders: one is empty at first, the other has files of H2.
    *
@@ -72,12 +99,7 @@ class EveryMomentTest {
   private void look(int steps, int bytes, int moments) throws Exception {
     Path fresh = Files.createDirectory(folder.resolve("fresh"));
     Path carried = Files.createDirectory(folder.resolve("carried"));
-    DiskWriter.live(carried, Dialect.H2, false, steps, bytes);
-    Map<String, Long> ofH2 = new HashMap<>();
-    for (String line : Files.readAllLines(carried.resolve(DiskWriter.SAID))) {
-      Trace.Said said = Trace.Said.read(line);
-      ofH2.put(said.name(), said.value());
-    }
+    Map<String, Long> ofH2 = unpackH2(carried);
     Disk empty = Disk.of(fresh);
     Disk old = Disk.of(carried);
     Path trace = Trace.record(folder, DiskWriter.class, steps, bytes, fresh, carried);
@@ -128,10 +150,10 @@ class EveryMomentTest {
 
   private static void check(Path folder, Map<String, Long> least, String when) throws Exception {
     try {
-      try (JournalDatabase journal = DiskWriter.openJournal(folder, Dialect.SQLITE, false)) {
+      try (JournalDatabase journal = DiskWriter.openJournal(folder, false)) {
         check(journal, least);
       }
-      try (ReplicatedStore store = DiskWriter.openStore(folder, Dialect.SQLITE, false)) {
+      try (ReplicatedStore store = DiskWriter.openStore(folder, false)) {
         check(store, least);
       }
       for (String name : List.of("journal.db", "store.db")) {

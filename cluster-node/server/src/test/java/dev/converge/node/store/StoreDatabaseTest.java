@@ -8,7 +8,6 @@ import com.fasterxml.jackson.databind.node.TextNode;
 import dev.converge.crdt.CausalPNCounter;
 import dev.converge.crdt.ORSet;
 import dev.converge.pekko.NodeClock;
-import dev.converge.pekko.journal.Dialect;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -25,8 +24,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 @Tag("integration")
 class StoreDatabaseTest {
@@ -35,7 +32,7 @@ class StoreDatabaseTest {
 
   @TempDir Path folder;
 
-  private static ReplicatedStore open(Path folder, Dialect dialect) {
+  private static ReplicatedStore open(Path folder) {
     return new ReplicatedStore(
         "n1",
         () -> PROCESSES.incrementAndGet() << 30,
@@ -43,7 +40,7 @@ class StoreDatabaseTest {
         1,
         StoreLimits.DEFAULT,
         ForkJoinPool.commonPool(),
-        StoreDatabase.open(folder, dialect, false));
+        StoreDatabase.open(folder, false));
   }
 
   private static CompletableFuture<CausalPNCounter> increment(ReplicatedStore store, String key) {
@@ -72,13 +69,12 @@ class StoreDatabaseTest {
         .map(counter -> counter.value().longValueExact());
   }
 
-  @ParameterizedTest
-  @EnumSource(names = {"H2", "SQLITE"})
-  void whatWasWrittenRemovedAndWrittenAgainIsThereAfterEachRestart(Dialect dialect) {
+  @Test
+  void whatWasWrittenRemovedAndWrittenAgainIsThereAfterEachRestart() {
     Random random = new Random(7);
     long[] counts = new long[20];
     for (int life = 0; life < 6; life++) {
-      try (ReplicatedStore store = open(folder, dialect)) {
+      try (ReplicatedStore store = open(folder)) {
         for (int k = 0; k < counts.length; k++) {
           assertThat(count(store, "key-" + k).orElse(0L))
               .as("life %s, key %s", life, k)
@@ -100,27 +96,10 @@ class StoreDatabaseTest {
     }
   }
 
-  @Test
-  void aCopyOfTheH2FileOfARunningNodeHasAllThatWasSaidToBeDone() throws Exception {
-    try (ReplicatedStore store = open(folder, Dialect.H2)) {
-      for (int round = 1; round <= 5; round++) {
-        for (int i = 0; i < 200; i++) {
-          increment(store, "sum").join();
-        }
-        Path copy = folder.resolve("copy-" + round);
-        Files.createDirectories(copy);
-        Files.copy(folder.resolve("store.mv.db"), copy.resolve("store.mv.db"));
-        try (ReplicatedStore other = open(copy, Dialect.H2)) {
-          assertThat(count(other, "sum")).contains(200L * round);
-        }
-      }
-    }
-  }
-
   /** As the page on operations says: the file alone lacks what is in the log beside it. */
   @Test
   void whatVacuumIntoWritesWhileANodeRunsHasAllThatWasSaidToBeDone() throws Exception {
-    try (ReplicatedStore store = open(folder, Dialect.SQLITE)) {
+    try (ReplicatedStore store = open(folder)) {
       for (int round = 1; round <= 5; round++) {
         for (int i = 0; i < 200; i++) {
           increment(store, "sum").join();
@@ -131,7 +110,7 @@ class StoreDatabaseTest {
             Statement statement = connection.createStatement()) {
           statement.execute("VACUUM INTO '" + copy.resolve("store.db") + "'");
         }
-        try (ReplicatedStore other = open(copy, Dialect.SQLITE)) {
+        try (ReplicatedStore other = open(copy)) {
           assertThat(count(other, "sum")).contains(200L * round);
         }
       }
@@ -140,38 +119,21 @@ class StoreDatabaseTest {
 
   @Test
   void aDatabaseForLaterVersionsIsRefusedAndLeftAsItIs() throws Exception {
-    open(folder, Dialect.SQLITE).close();
+    open(folder).close();
     try (Connection connection =
             DriverManager.getConnection("jdbc:sqlite:" + folder.resolve("store.db"));
         Statement statement = connection.createStatement()) {
       statement.execute("UPDATE store_part SET body = x'0909' WHERE number = 0");
     }
-    assertThatThrownBy(() -> open(folder, Dialect.SQLITE))
+    assertThatThrownBy(() -> open(folder))
         .isInstanceOf(StoreDatabaseException.class)
         .hasMessageContaining("requires format version 9")
         .hasMessageContaining("upgrade this node");
   }
 
   @Test
-  void whatH2HasKeptIsThereOnSqlite() {
-    try (ReplicatedStore store = open(folder, Dialect.H2)) {
-      for (int i = 0; i < 100; i++) {
-        increment(store, "key-" + i % 7).join();
-      }
-      store.delete("key-3", Consistency.LOCAL).toCompletableFuture().join();
-    }
-    for (int start = 0; start < 2; start++) {
-      try (ReplicatedStore store = open(folder, Dialect.SQLITE)) {
-        assertThat(count(store, "key-0")).contains(15L);
-        assertThat(count(store, "key-3")).isEmpty();
-      }
-    }
-  }
-
-  @ParameterizedTest
-  @EnumSource(names = {"H2", "SQLITE"})
-  void aLargeSetIsKeptInPiecesAndTheFileFollowsWhatIsThere(Dialect dialect) throws Exception {
-    try (ReplicatedStore store = open(folder, dialect)) {
+  void aLargeSetIsKeptInPiecesAndTheFileFollowsWhatIsThere() throws Exception {
+    try (ReplicatedStore store = open(folder)) {
       List<CompletableFuture<?>> writes = new ArrayList<>();
       for (int i = 0; i < 30_000; i++) {
         writes.add(add(store, "an element of some length, number " + i));
@@ -181,7 +143,7 @@ class StoreDatabaseTest {
         add(store, "more " + i).join();
       }
     }
-    try (ReplicatedStore store = open(folder, dialect)) {
+    try (ReplicatedStore store = open(folder)) {
       assertThat(
               store
                   .get(Key.of("set", StoreType.ORSET), Consistency.LOCAL)
@@ -190,7 +152,7 @@ class StoreDatabaseTest {
                   .map(ORSet::size))
           .contains(30_300);
     }
-    Path file = folder.resolve(dialect == Dialect.H2 ? "store.mv.db" : "store.db");
+    Path file = folder.resolve("store.db");
     assertThat(Files.size(file)).isLessThan(100L << 20);
   }
 
@@ -212,13 +174,12 @@ class StoreDatabaseTest {
   }
 
   /** Enough for the log to be longer than it may be, some times over. */
-  @ParameterizedTest
-  @EnumSource(names = {"H2", "SQLITE"})
-  void theLogOfSmallWritesEndsAndNothingThatWasInItIsLostOrComesBack(Dialect dialect)
+  @Test
+  void theLogOfSmallWritesEndsAndNothingThatWasInItIsLostOrComesBack()
       throws Exception {
     String filler = "x".repeat(3_000);
-    int rounds = dialect == Dialect.SQLITE ? 60 : 5;
-    try (ReplicatedStore store = open(folder, dialect)) {
+    int rounds = 60;
+    try (ReplicatedStore store = open(folder)) {
       write(store, "once", "written once").join();
       write(store, "gone", filler).join();
       store.delete("gone", Consistency.LOCAL).toCompletableFuture().join();
@@ -231,7 +192,7 @@ class StoreDatabaseTest {
       }
     }
     for (int start = 0; start < 2; start++) {
-      try (ReplicatedStore store = open(folder, dialect)) {
+      try (ReplicatedStore store = open(folder)) {
         assertThat(text(store, "once")).hasValueSatisfying(t -> assertThat(t).contains("once"));
         assertThat(text(store, "gone")).isEmpty();
         for (int k = 0; k < 300; k++) {
@@ -240,9 +201,7 @@ class StoreDatabaseTest {
         write(store, "more", "after a start").join();
       }
     }
-    if (dialect == Dialect.SQLITE) { // H2 keeps what was deleted for a while
-      assertThat(Files.size(folder.resolve("store.db"))).as("of 54 MB").isLessThan(40L << 20);
-    }
+    assertThat(Files.size(folder.resolve("store.db"))).as("of 54 MB").isLessThan(40L << 20);
   }
 
   @Test

@@ -42,8 +42,8 @@ import org.apache.pekko.util.ByteString;
  * when the log is long and the bucket owns its oldest rows. Write amplification therefore stays
  * small regardless of the size of a value, and removed data does not accumulate.
  *
- * <p>On H2 and PostgreSQL there is no log, and small changes are also stored with their bucket, so
- * that the first release can still open these databases.
+ * <p>On PostgreSQL there is no log, and small changes are also stored with their bucket. So are
+ * those in a file that was migrated from H2.
  *
  * <p>Not thread-safe, except for {@link #close} and {@link #nextNumber}.
  */
@@ -85,9 +85,6 @@ public final class StoreDatabase implements AutoCloseable {
   /** The bytes of a context without gaps, in a cluster of several nodes. */
   private static final int SHORT_CONTEXT = 256;
 
-  /** The page cache is small, because the entire store is in memory anyway. */
-  private static final int CACHE_KIB = 4_096;
-
   private final TableAccess tables;
   private final boolean isLogging;
   private final LogWindow log = new LogWindow();
@@ -124,20 +121,14 @@ public final class StoreDatabase implements AutoCloseable {
     return idle;
   }
 
-  /** Works like {@link #open(Path, Dialect, boolean)} with SQLite. */
-  public static StoreDatabase open(Path folder, boolean isFlushed) {
-    return open(folder, Dialect.SQLITE, isFlushed);
-  }
-
   /**
    * Opens the database in the file {@code store} of {@code folder}, or a new one.
    *
-   * @param dialect SQLite or H2
    * @param isFlushed whether commits are forced to the disk, against loss of power
    * @throws StoreDatabaseException if it cannot be opened
    */
-  public static StoreDatabase open(Path folder, Dialect dialect, boolean isFlushed) {
-    return at(new DatabaseFile(dialect, folder, "store").address(isFlushed).caching(CACHE_KIB));
+  public static StoreDatabase open(Path folder, boolean isFlushed) {
+    return at(new DatabaseFile(folder, "store").address(isFlushed));
   }
 
   /**

@@ -3,8 +3,6 @@ package dev.converge.pekko.journal;
 import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
 import dev.converge.pekko.journal.database.Backend;
-import dev.converge.pekko.journal.database.FileBackend;
-import dev.converge.pekko.journal.database.H2Backend;
 import dev.converge.pekko.journal.database.PostgresqlBackend;
 import dev.converge.pekko.journal.database.SetupException;
 import dev.converge.pekko.journal.database.SqliteBackend;
@@ -43,10 +41,7 @@ public record DatabaseAddress(
 
   private static final Duration CONNECT = Duration.ofSeconds(5);
 
-  /**
-   * Creates an address with the database's default flushing; H2 leaves that to the operating
-   * system.
-   */
+  /** Creates an address with the database's default flushing. */
   DatabaseAddress(Dialect dialect, String url, String user, String password, Duration patience) {
     this(dialect, url, user, password, patience, false);
   }
@@ -57,27 +52,13 @@ public record DatabaseAddress(
   }
 
   /**
-   * Returns the address of the H2 database in {@code file}. Omit the file extension, which H2 adds.
-   * Committed data survives a process crash at any moment, provided that all writes go through
-   * Converge, which also determines when space in the file is reused. The file is not compacted on
-   * close, because a crash at that moment would revert it to its state when it was opened.
-   */
-  public static DatabaseAddress h2(Path file) {
-    return inFile(Dialect.H2, H2Backend.INSTANCE, H2Backend.url(file));
-  }
-
-  /**
    * Returns the address of the SQLite database {@code file}. Committed data survives a process
    * crash at any moment. It may be in the write-ahead log ({@code -wal}) next to the file, which is
    * part of the database. Do not use a network file system. The space of deleted rows is reclaimed
    * gradually.
    */
   public static DatabaseAddress sqlite(Path file) {
-    return inFile(Dialect.SQLITE, SqliteBackend.INSTANCE, SqliteBackend.url(file));
-  }
-
-  static DatabaseAddress inFile(Dialect dialect, FileBackend backend, String url) {
-    return new DatabaseAddress(dialect, url, backend.user(), "", LOCK_TIMEOUT);
+    return new DatabaseAddress(Dialect.SQLITE, SqliteBackend.url(file), "", "", LOCK_TIMEOUT);
   }
 
   /**
@@ -90,15 +71,6 @@ public record DatabaseAddress(
   public static DatabaseAddress postgresql(String url, String user, String password) {
     return new DatabaseAddress(
         Dialect.POSTGRESQL, PostgresqlBackend.url(url), user, password, LOCK_TIMEOUT);
-  }
-
-  /**
-   * Returns a copy with a cache of {@code kib} KiB, for data read only at start-up; H2 defaults to
-   * 64 MiB per GiB of heap. Other databases' addresses are returned unchanged.
-   */
-  public DatabaseAddress caching(int kib) {
-    return new DatabaseAddress(
-        dialect, backend().caching(url, kib), user, password, patience, flushed);
   }
 
   /** Returns the URL for display, without credentials and query options, which may be secret. */

@@ -1,46 +1,31 @@
 package dev.converge.pekko.journal;
 
-import dev.converge.pekko.journal.database.FileBackend;
 import dev.converge.pekko.journal.database.SetupException;
+import dev.converge.pekko.journal.database.SqliteBackend;
 import dev.converge.pekko.journal.history.JournalArchive;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.List;
 
 /**
- * An embedded database file.
+ * An SQLite database file.
  *
- * @param dialect SQLite or H2
  * @param folder its directory
  * @param name its name without an extension
  */
-public record DatabaseFile(Dialect dialect, Path folder, String name) {
+public record DatabaseFile(Path folder, String name) {
   /**
-   * Checks that the dialect is file-based.
-   *
-   * @throws IllegalArgumentException for a database that is no file
-   */
-  public DatabaseFile {
-    if (!dialect.isFile()) {
-      throw new IllegalArgumentException(dialect + " is not a file database");
-    }
-  }
-
-  /**
-   * Creates the directory and returns the database's address. When an SQLite file is opened, it
-   * migrates the data of an H2 file with the same name.
+   * Creates the directory and returns the database's address. When the file is opened, it migrates
+   * the data of an H2 file with the same name.
    *
    * @param isFlushed whether commits are flushed to disk
    * @throws JournalException if the directory cannot be created, its name is invalid in an address,
-   *     or a new H2 file would be created beside an SQLite one
+   *     or SQLite's native library cannot be loaded
    */
   public DatabaseAddress address(boolean isFlushed) {
-    char separator = backend().optionSeparator();
-    if (folder.toAbsolutePath().toString().indexOf(separator) >= 0) {
-      throw new JournalException(
-          "the data directory path must not contain '" + separator + "': " + folder, null);
+    if (folder.toAbsolutePath().toString().contains("?")) {
+      throw new JournalException("the data directory path must not contain '?': " + folder, null);
     }
     try {
       Files.createDirectories(folder);
@@ -48,24 +33,20 @@ public record DatabaseFile(Dialect dialect, Path folder, String name) {
       throw new JournalException("cannot create the data directory " + folder + ": " + e, e);
     }
     try {
-      return DatabaseAddress.inFile(dialect, backend(), backend().urlIn(folder, name))
-          .flushing(isFlushed);
+      SqliteBackend.loadLibrary(folder);
     } catch (SetupException e) {
       throw DatabaseAddress.failed(e);
     }
-  }
-
-  private FileBackend backend() {
-    return (FileBackend) dialect.backend();
+    return DatabaseAddress.sqlite(path()).flushing(isFlushed);
   }
 
   private Path path() {
-    return backend().path(folder, name);
+    return folder.resolve(name + ".db");
   }
 
   /** Returns whether the file exists, or an H2 file that it will migrate. */
   public boolean exists() {
-    return backend().exists(folder, name);
+    return SqliteBackend.exists(path());
   }
 
   /**
@@ -74,8 +55,7 @@ public record DatabaseFile(Dialect dialect, Path folder, String name) {
    * @throws IOException if that is not possible
    */
   public void moveTo(DatabaseFile target) throws IOException {
-    backend().finish(path());
-    Files.move(path(), target.path(), StandardCopyOption.ATOMIC_MOVE);
+    SqliteBackend.move(path(), target.path());
     for (Path entry : List.of(target.folder, target.path(), path())) {
       JournalArchive.flushDirectoryOf(entry);
     }

@@ -19,16 +19,12 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The access of a journal to its database: opens it, creates its tables and the replica's identity,
  * and replaces dead connections. Every write transaction checks the owner. Thread-safe.
  */
 public final class JournalConnections implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(JournalConnections.class);
-
   private final DatabaseAddress address;
   private final JournalPools pools;
   private final boolean isPartition;
@@ -97,7 +93,6 @@ public final class JournalConnections implements AutoCloseable {
   }
 
   private ReplicaTable setUp() throws SQLException {
-    // H2 uses no space again before the first turn of a writer, so this needs none.
     try (Connection connection = readers.getConnection()) {
       backend().unlimited(connection);
       FormerSchemas.createForPartition(address, connection);
@@ -188,10 +183,7 @@ public final class JournalConnections implements AutoCloseable {
         renew(pools.readers());
       }
       if (e instanceof SQLTransientException) {
-        if (!backend().canLockOutReaders()) {
-          throw failed(what, e);
-        }
-        renew(pools.writers());
+        throw failed(what, e);
       }
       return once(what, query);
     }
@@ -227,7 +219,7 @@ public final class JournalConnections implements AutoCloseable {
   }
 
   /**
-   * The pool does not see that a connection in steady use is dead: H2's errors mean nothing to it.
+   * The pool does not see that a connection in steady use is dead.
    */
   private static void renew(HikariDataSource pool) {
     HikariPoolMXBean bean = pool.getHikariPoolMXBean();
@@ -246,17 +238,9 @@ public final class JournalConnections implements AutoCloseable {
 
   @Override
   public void close() {
-    if (isClosed.getAndSet(true)) {
-      return;
+    if (!isClosed.getAndSet(true)) {
+      release();
     }
-    if (backend().isFile()) {
-      try (Connection connection = writers.getConnection()) {
-        writing.turns().closing(connection);
-      } catch (SQLException e) {
-        LOG.warn("the database was unavailable while it was being closed: {}", e.getMessage());
-      }
-    }
-    release();
   }
 
   private void release() {

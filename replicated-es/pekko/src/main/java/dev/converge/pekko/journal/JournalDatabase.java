@@ -154,7 +154,7 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
    */
   public static JournalDatabase open(Path folder, String name, LongSupplier newIncarnation) {
     return open(
-        new DatabaseFile(Dialect.SQLITE, folder, "journal").address(false),
+        new DatabaseFile(folder, "journal").address(false),
         "the database in " + folder,
         name,
         newIncarnation);

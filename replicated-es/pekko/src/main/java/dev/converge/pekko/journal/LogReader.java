@@ -59,7 +59,6 @@ final class LogReader {
 
   static final String RANGE = "\"position\" BETWEEN ? AND ? ORDER BY \"position\"";
 
-  // Ordered by all columns of the index, or H2 reads and sorts all that is left, for each page.
   static final String LOG_ROWS =
       "\"origin\" = ? AND \"lsn\" > ? ORDER BY \"origin\", \"lsn\" LIMIT ?";
 
@@ -142,7 +141,7 @@ final class LogReader {
    */
   Map<String, List<StoredRow>> rowsOfSmall(List<String> keys, long to) throws SQLException {
     Map<String, List<StoredRow>> small = new HashMap<>();
-    if (!backend.sortsByCodePoint() || keys.isEmpty()) {
+    if (keys.isEmpty()) {
       return small;
     }
     // First what is in memory: it may become runs meanwhile, and would then be missed.
@@ -421,7 +420,7 @@ final class LogReader {
   /** See {@link PersistenceIds#list}. */
   List<String> persistenceIds(String prefix, String after, int limit) throws SQLException {
     try (Connection connection = source.getConnection()) {
-      return PersistenceIds.list(connection, backend, index, prefix, after, limit);
+      return PersistenceIds.list(connection, index, prefix, after, limit);
     }
   }
 }

@@ -16,7 +16,6 @@ import javax.sql.DataSource;
  * on the database.
  */
 final class MessageRows {
-  // Ordered by all columns of the index, or H2 reads and sorts all that is left, for each page.
   static final String ROWS =
       "SELECT "
           + Columns.MESSAGE

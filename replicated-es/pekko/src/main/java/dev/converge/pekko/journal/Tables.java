@@ -11,7 +11,6 @@ import dev.converge.pekko.journal.database.UpkeepThreads;
 import dev.converge.pekko.journal.database.WriteAccess;
 import dev.converge.pekko.partition.PartitionLayout;
 import dev.converge.pekko.sql.ColumnTypes;
-import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
@@ -19,27 +18,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * Tables for node data other than the journal, with the same durability guarantees: on H2, only one
- * transaction writes at a time, and committed data survives a process crash at any moment. An H2
- * file must not be shared with a journal or with another instance, because their writes would not
- * be serialized.
+ * Tables for node data other than the journal, with the same durability guarantees. A file must not be
+ * shared with a journal or with another instance, because their writes would not be serialized.
  *
  * <p>Thread-safe. Every method blocks on the database.
  */
 public final class Tables implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(Tables.class);
-
-  /**
-   * A suffix for a table definition that clusters rows by primary key, so that rows with adjacent
-   * keys are written, read and deleted together. By default, SQLite keeps rows in insertion order
-   * with a separate key index.
-   */
-  public static final String BY_KEY = " /* by key */";
-
   private final @Nullable JournalGroup ownGroup;
   private final HikariDataSource pool;
 
@@ -71,19 +57,10 @@ public final class Tables implements AutoCloseable {
   }
 
   /**
-   * Opens a database and creates the tables.
+   * Opens a database and creates tables that are defined with its own column types.
    *
    * @param address a dedicated database file, or a PostgreSQL database
-   * @param ddl statements that create any missing tables, using H2's type names
-   * @throws JournalException if the database cannot be opened
-   */
-  public static Tables open(DatabaseAddress address, List<String> ddl) {
-    return openWith(address, ddl.stream().map(address.dialect()::ddl).toList());
-  }
-
-  /**
-   * Opens a database and creates tables that are defined with its own column types. Internal.
-   *
+   * @param ddl returns statements that create any missing tables
    * @throws JournalException if the database cannot be opened
    */
   public static Tables open(DatabaseAddress address, Function<ColumnTypes, List<String>> ddl) {
@@ -158,15 +135,6 @@ public final class Tables implements AutoCloseable {
       throw new JournalException(
           "cannot create tables in " + address + ": " + Standby.describe(e), e);
     }
-  }
-
-  /**
-   * Returns the address of the H2 file {@code name} in {@code folder}.
-   *
-   * @param isFlushed whether commits are flushed to disk
-   */
-  public static DatabaseAddress file(Path folder, String name, boolean isFlushed) {
-    return new DatabaseFile(Dialect.H2, folder, name).address(isFlushed);
   }
 
   private boolean isAtServer() {
@@ -250,11 +218,6 @@ public final class Tables implements AutoCloseable {
     scrubber.stop();
     if (readers != pool) {
       readers.close();
-    }
-    try (Connection connection = pool.getConnection()) {
-      writing.turns().closing(connection);
-    } catch (SQLException e) {
-      LOG.warn("the database was unavailable while it was being closed: {}", e.getMessage());
     }
     pool.close();
     scrubber.close();

@@ -226,11 +226,9 @@ class ErasureTest {
     }
   }
 
-  @ParameterizedTest
-  @EnumSource(names = {"H2", "SQLITE"})
-  void an_own_event_after_it_is_refused_and_one_from_a_peer_loses_its_contents(
-      TestDatabase.Kind kind) throws Exception {
-    TestDatabase tables = TestDatabase.create(kind, folder);
+  @Test
+  void an_own_event_after_it_is_refused_and_one_from_a_peer_loses_its_contents() throws Exception {
+    TestDatabase tables = TestDatabase.create(TestDatabase.Kind.SQLITE, folder);
     try (JournalDatabase database = tables.open()) {
       await(database.store(List.of(row(TWO, 1, KEY), erasure(TWO, 2))));
       awaitErased(database); // what comes now is not overwritten any more
@@ -254,11 +252,9 @@ class ErasureTest {
     assertThat(contents(tables)).isZero();
   }
 
-  @ParameterizedTest
-  @EnumSource(names = {"H2", "SQLITE"})
-  void an_erased_row_that_comes_before_the_record_shows_it_and_of_two_records_the_first_counts(
-      TestDatabase.Kind kind) {
-    try (JournalDatabase database = TestDatabase.create(kind, folder).open()) {
+  @Test
+  void an_erased_row_that_comes_before_the_record_shows_it_and_of_two_records_the_first_counts() {
+    try (JournalDatabase database = TestDatabase.create(TestDatabase.Kind.SQLITE, folder).open()) {
       await(submit(database, write(KEY, own(1, 1_000))).done());
       await(database.store(List.of(Erased.of(row(TWO, 1, KEY)))));
       assertThat(database.isErased(KEY)).isTrue();
@@ -270,10 +266,9 @@ class ErasureTest {
     }
   }
 
-  @ParameterizedTest
-  @EnumSource(names = {"H2", "SQLITE"})
-  void a_start_goes_on_with_an_erasure_that_was_cut_short(TestDatabase.Kind kind) throws Exception {
-    TestDatabase tables = TestDatabase.create(kind, folder);
+  @Test
+  void a_start_goes_on_with_an_erasure_that_was_cut_short() throws Exception {
+    TestDatabase tables = TestDatabase.create(TestDatabase.Kind.SQLITE, folder);
     try (JournalDatabase database = tables.open()) {
       await(database.store(List.of(row(TWO, 1, KEY), row(TWO, 2, KEY))));
     }
@@ -289,11 +284,10 @@ class ErasureTest {
     assertThat(contents(tables)).isZero();
   }
 
-  @ParameterizedTest
-  @EnumSource(names = {"H2", "SQLITE"})
-  void a_damaged_row_loses_its_bytes_and_is_repaired_by_a_peers_erased_one(TestDatabase.Kind kind)
+  @Test
+  void a_damaged_row_loses_its_bytes_and_is_repaired_by_a_peers_erased_one()
       throws Exception {
-    TestDatabase tables = TestDatabase.create(kind, folder);
+    TestDatabase tables = TestDatabase.create(TestDatabase.Kind.SQLITE, folder);
     try (JournalDatabase database = tables.open()) {
       await(database.store(List.of(row(TWO, 1, KEY), row(TWO, 2, KEY))));
     }

@@ -1,5 +1,7 @@
 package dev.converge.pekko.journal;
 
+import org.junit.jupiter.api.BeforeEach;
+import java.sql.SQLException;
 import static dev.converge.pekko.journal.Samples.NOTHING;
 import static dev.converge.pekko.journal.Samples.SELF;
 import static dev.converge.pekko.journal.Samples.TWO;
@@ -14,57 +16,60 @@ import java.util.concurrent.Callable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What an H2 file has on the disk, and not only in the file, when it is said to be stored. */
+/** What an SQLite file has on the disk, and not only in the file, when it is said to be stored. */
 class ForcedTest {
-  @TempDir Path folder;
+  /** The value of {@code PRAGMA synchronous} with which a commit is flushed. */
+  private static final int FULL = 2;
 
-  private JournalDatabase open(String name, boolean flushed) {
-    DatabaseAddress file = DatabaseAddress.h2(folder.resolve(name));
-    DatabaseAddress address =
-        new DatabaseAddress(
-            file.dialect(),
-            file.url().replace("jdbc:h2:file:", "jdbc:h2:points:"),
-            file.user(),
-            file.password(),
-            file.patience(),
-            flushed);
-    return JournalDatabase.open(address, "the test's database", "node-1", () -> 1L);
+  @TempDir Path folder;
+  private TestDatabase tables;
+
+  /** Makes each writing transaction record whether it is flushed. */
+  @BeforeEach
+  void recordCommits() throws SQLException {
+    tables = TestDatabase.create(TestDatabase.Kind.SQLITE, folder);
+    tables.open().close();
+    tables.run("CREATE TABLE seen (mode INTEGER)");
+    tables.run(
+        "CREATE TRIGGER seeing AFTER UPDATE ON log_head"
+            + " BEGIN INSERT INTO seen SELECT synchronous FROM pragma_synchronous; END");
   }
 
-  private static boolean forces(CrashPoints<Integer> points, Callable<?> work) throws Exception {
-    long before = points.forced();
+  private JournalDatabase open(boolean flushed) {
+    return JournalDatabase.open(
+        tables.address().flushing(flushed), "the test's database", "node-1", () -> 1L);
+  }
+
+  private boolean forces(Callable<?> work) throws Exception {
+    String after = " FROM seen WHERE rowid > " + tables.number("SELECT COUNT(*) FROM seen");
     work.call();
-    return points.forced() > before;
+    assertThat(tables.number("SELECT COUNT(*)" + after)).as("commits").isPositive();
+    return tables.number("SELECT MAX(mode)" + after) == FULL;
   }
 
   @Test
   void promisesRecordsAndVotesAreForcedWhereEventsAreNot() throws Exception {
-    try (CrashPoints<Integer> points = new CrashPoints<>(folder.resolve("a"), 1);
-        JournalDatabase database = open("a", false)) {
+    try (JournalDatabase database = open(false)) {
       Write event = Samples.write("cart|1", Samples.own(1, 1_000));
       assertThat(
-              forces(
-                  points,
-                  () -> {
+              forces(() -> {
                     await(Samples.submit(database, event));
                     return true;
                   }))
           .as("an event")
           .isFalse();
       assertThat(
-              forces(points, () -> await(database.store(List.of(Samples.row(TWO, 1, "cart|1"))))))
+              forces(() -> await(database.store(List.of(Samples.row(TWO, 1, "cart|1"))))))
           .as("a row of a peer")
           .isFalse();
-      assertThat(forces(points, () -> await(database.promise(Samples.time(2_000)))))
+      assertThat(forces(() -> await(database.promise(Samples.time(2_000)))))
           .as("a promise")
           .isTrue();
       assertThat(
-              forces(
-                  points,
-                  () -> await(database.append((promise, held) -> new LogEntry.Floor(NOTHING)))))
+              forces(() -> await(database.append((promise, held) -> new LogEntry.Floor(NOTHING)))))
           .as("a record")
           .isTrue();
-      assertThat(forces(points, () -> await(database.putState("vote", new byte[] {1}))))
+      assertThat(forces(() -> await(database.putState("vote", new byte[] {1}))))
           .as("a named value")
           .isTrue();
       assertThat(database.held().get(SELF)).isEqualTo(2);
@@ -73,23 +78,19 @@ class ForcedTest {
 
   @Test
   void theEndOfATransferIsForced() throws Exception {
-    try (CrashPoints<Integer> points = new CrashPoints<>(folder.resolve("b"), 1);
-        JournalDatabase database = open("b", false)) {
+    try (JournalDatabase database = open(false)) {
       await(database.importBegin());
-      assertThat(forces(points, () -> await(database.importEnd(NOTHING.with(TWO, 3), Map.of()))))
+      assertThat(forces(() -> await(database.importEnd(NOTHING.with(TWO, 3), Map.of()))))
           .isTrue();
     }
   }
 
   @Test
   void whereASettingSaysSoEverythingIs() throws Exception {
-    try (CrashPoints<Integer> points = new CrashPoints<>(folder.resolve("c"), 1);
-        JournalDatabase database = open("c", true)) {
+    try (JournalDatabase database = open(true)) {
       Write event = Samples.write("cart|1", Samples.own(1, 1_000));
       assertThat(
-              forces(
-                  points,
-                  () -> {
+              forces(() -> {
                     await(Samples.submit(database, event));
                     return true;
                   }))

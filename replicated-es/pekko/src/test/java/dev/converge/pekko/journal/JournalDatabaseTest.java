@@ -9,8 +9,6 @@ import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 class JournalDatabaseTest {
   @TempDir Path folder;
@@ -54,16 +52,10 @@ class JournalDatabaseTest {
     }
   }
 
-  private JournalDatabase open(Dialect dialect) {
-    DatabaseAddress address = new DatabaseFile(dialect, folder, "journal").address(false);
-    return JournalDatabase.open(address, "the database in " + folder, "node-1", () -> 1L);
-  }
-
-  @ParameterizedTest
-  @EnumSource(names = {"H2", "SQLITE"})
-  void tables_of_a_newer_release_are_refused_with_what_to_do(TestDatabase.Kind kind)
+  @Test
+  void tables_of_a_newer_release_are_refused_with_what_to_do()
       throws Exception {
-    TestDatabase tables = TestDatabase.create(kind, folder);
+    TestDatabase tables = TestDatabase.create(TestDatabase.Kind.SQLITE, folder);
     tables.open().close();
     tables.run("INSERT INTO \"converge_schema\" VALUES (99)");
     assertThatThrownBy(tables::open)
@@ -72,11 +64,10 @@ class JournalDatabaseTest {
         .hasMessageContaining("newer release");
   }
 
-  @ParameterizedTest
-  @EnumSource(names = {"H2", "SQLITE"})
-  void tables_from_before_the_first_release_are_refused_and_left_alone(TestDatabase.Kind kind)
+  @Test
+  void tables_from_before_the_first_release_are_refused_and_left_alone()
       throws Exception {
-    TestDatabase tables = TestDatabase.create(kind, folder);
+    TestDatabase tables = TestDatabase.create(TestDatabase.Kind.SQLITE, folder);
     tables.open().close();
     tables.run("UPDATE \"converge_schema\" SET \"version\" = 2");
     for (int start = 0; start < 2; start++) {
@@ -87,12 +78,11 @@ class JournalDatabaseTest {
     }
   }
 
-  @ParameterizedTest
-  @EnumSource(names = {"H2", "SQLITE"})
-  void a_file_that_is_no_database_is_refused_and_left_alone(Dialect dialect) throws Exception {
-    Path file = folder.resolve(dialect == Dialect.H2 ? "journal.mv.db" : "journal.db");
+  @Test
+  void a_file_that_is_no_database_is_refused_and_left_alone() throws Exception {
+    Path file = folder.resolve("journal.db");
     Files.writeString(file, "this is not a database");
-    assertThatThrownBy(() -> open(dialect))
+    assertThatThrownBy(() -> open("node-1"))
         .isInstanceOf(JournalException.class)
         .hasMessageContaining("cannot open the database in " + folder);
     assertThat(Files.readString(file)).isEqualTo("this is not a database");

@@ -1,5 +1,6 @@
 package dev.converge.pekko.journal;
 
+import dev.converge.pekko.journal.database.H2Journal;
 import static dev.converge.pekko.journal.Samples.SELF;
 import static dev.converge.pekko.journal.Samples.TWO;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -17,8 +18,6 @@ import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * A journal keeps all that it has acknowledged when its process is killed, also while it carries an
@@ -38,7 +37,7 @@ class JournalKillTest {
 
   private int kills;
 
-  private static Process start(Path folder, Dialect dialect, int size) throws IOException {
+  private static Process start(Path folder, int size) throws IOException {
     String classPath =
         System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));
     ProcessBuilder builder =
@@ -49,7 +48,6 @@ class JournalKillTest {
             "-XX:TieredStopAtLevel=1",
             KilledJournal.class.getName(),
             folder.toString(),
-            dialect.name(),
             Integer.toString(size));
     builder.environment().put("CLASSPATH", classPath);
     return builder
@@ -83,10 +81,10 @@ class JournalKillTest {
   }
 
   /** All rows are there and right, by the log and by entity. */
-  private void check(Dialect dialect) {
+  private void check() {
     try (JournalDatabase database =
         JournalDatabase.open(
-            new DatabaseFile(dialect, folder, "journal").address(false),
+            new DatabaseFile(folder, "journal").address(false),
             "it",
             SELF.name(),
             SELF::incarnation)) {
@@ -115,32 +113,31 @@ class JournalKillTest {
     }
   }
 
-  @ParameterizedTest
-  @EnumSource(names = {"H2", "SQLITE"})
-  void nothing_acknowledged_is_lost_by_kill_9(Dialect dialect) throws Exception {
+  @Test
+  void nothing_acknowledged_is_lost_by_kill_9() throws Exception {
     while (kills < KILLS) {
-      killAfter(start(folder, dialect, 1 + random.nextInt(20)), random.nextInt(300));
+      killAfter(start(folder, 1 + random.nextInt(20)), random.nextInt(300));
     }
-    check(dialect);
+    check();
   }
 
   @Test
   void what_h2_had_is_whole_however_often_carrying_it_over_is_killed() throws Exception {
-    killAfter(start(folder, Dialect.H2, 500), 60);
+    killAfter(start(folder, 500), 60);
+    H2Journal.replace(folder);
     Path old = folder.resolve("journal.mv.db");
-    check(Dialect.H2);
     Path kept = Files.copy(old, folder.resolve("kept"));
-    check(Dialect.SQLITE);
+    check();
     long size = size("journal.db");
     int finished = 0;
     for (int kill = 0; kill < KILLS; kill++) {
       if (!Files.exists(old)) {
-        check(Dialect.SQLITE);
+        check();
         finished++;
         Files.delete(folder.resolve("journal.db"));
         Files.copy(kept, old);
       }
-      Process process = start(folder, Dialect.SQLITE, 500);
+      Process process = start(folder, 500);
       // Sizes that it never has stand for the moments when all is copied.
       long most = (long) (size * random.nextDouble() * 1.3);
       while (process.isAlive() && size("journal.db.part") < most && Files.exists(old)) {
@@ -149,7 +146,7 @@ class JournalKillTest {
       assertThat(process.isAlive()).as(Files.readString(folder.resolve("errors"))).isTrue();
       process.destroyForcibly().waitFor();
     }
-    check(Dialect.SQLITE);
+    check();
     System.out.println(KILLS + " kills while a file was carried over, " + finished + " at the end");
   }
 

@@ -15,10 +15,10 @@ import java.util.List;
 final class KilledJournal {
   private KilledJournal() {}
 
-  /** Takes the folder, H2 or SQLITE, and how many rows go into a transaction. */
+  /** Takes the folder, and how many rows go into a transaction. */
   public static void main(String[] args) {
-    DatabaseFile file = new DatabaseFile(Dialect.valueOf(args[1]), Path.of(args[0]), "journal");
-    int size = Integer.parseInt(args[2]);
+    DatabaseFile file = new DatabaseFile(Path.of(args[0]), "journal");
+    int size = Integer.parseInt(args[1]);
     JournalDatabase database =
         JournalDatabase.open(file.address(false), "it", SELF.name(), SELF::incarnation);
     long last = database.held().get(TWO);

@@ -39,7 +39,7 @@ class OptionalDriversTest {
     List<String> output = run(without, "-Xshare:auto", OnAll.class);
 
     assertThat(output)
-        .anyMatch(line -> line.matches("h2: .*add the Maven artifact com.h2database:h2"))
+        .anyMatch(line -> line.matches("restore on h2: .*artifact com.h2database:h2"))
         .anyMatch(line -> line.matches("migration: migrating .*artifact com.h2database:h2"))
         .anyMatch(line -> line.matches("postgresql: .*artifact org.postgresql:postgresql"))
         .anyMatch(line -> line.matches("restore: .*artifact org.postgresql:postgresql"));
@@ -81,8 +81,8 @@ class OptionalDriversTest {
       try (JournalDatabase journal = JournalDatabase.open(folder, "a", () -> 1L)) {
         journal.putState("name", new byte[] {1}).toCompletableFuture().join();
       }
-      DatabaseAddress address = new DatabaseFile(Dialect.SQLITE, folder, "store").address(false);
-      try (Tables tables = Tables.open(address, List.of("CREATE TABLE t (n BIGINT)"))) {
+      DatabaseAddress address = new DatabaseFile(folder, "store").address(false);
+      try (Tables tables = Tables.open(address, types -> List.of("CREATE TABLE t (n BIGINT)"))) {
         tables.scrub().toCompletableFuture().join();
       }
       System.out.println("restorable: " + UnfinishedRestore.isPossibleAt(address));
@@ -98,7 +98,8 @@ class OptionalDriversTest {
       Path old = Files.createDirectory(Path.of(args[0], "old"));
       Files.createFile(old.resolve("journal.mv.db"));
       DatabaseAddress server = DatabaseAddress.postgresql("jdbc:none", "", "");
-      report("h2", () -> Tables.open(Tables.file(old, "store", false), List.of()).close());
+      DatabaseAddress waiting = new DatabaseFile(old, "journal").address(false);
+      report("restore on h2", () -> System.out.println(UnfinishedRestore.isPossibleAt(waiting)));
       report("migration", () -> JournalDatabase.open(old, "a", () -> 1L).close());
       report("postgresql", () -> JournalDatabase.open(server, "it", "a", () -> 1L).close());
       report("restore", () -> System.out.println(UnfinishedRestore.isPossibleAt(server)));

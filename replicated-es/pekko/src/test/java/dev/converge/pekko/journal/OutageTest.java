@@ -97,19 +97,6 @@ public class OutageTest {
     }
   }
 
-  @Test
-  void an_h2_database_that_is_closed_underneath_is_opened_again() throws Exception {
-    TestDatabase place = TestDatabase.create(TestDatabase.Kind.H2, folder);
-    try (JournalDatabase database = place.open()) {
-      for (int i = 0; i < 5; i++) {
-        writeUntil(database, true, 0);
-        place.run("SHUTDOWN IMMEDIATELY");
-        writeUntil(database, true, 0);
-      }
-      check(database);
-    }
-  }
-
   @ParameterizedTest
   @EnumSource(TestDatabase.Kind.class)
   void writes_fail_while_the_log_is_locked_and_go_on_afterwards(TestDatabase.Kind kind)

@@ -32,9 +32,8 @@ class ReplicaHomeTest {
   @TempDir Path folder;
 
   private ReplicaHome open(TestDatabase database) {
-    Dialect dialect = database.address().dialect();
-    return dialect.isFile()
-        ? ReplicaHome.open(folder, dialect, "node-1", false, incarnations::incrementAndGet)
+    return database.address().dialect().isFile()
+        ? ReplicaHome.open(folder, "node-1", false, incarnations::incrementAndGet)
         : ReplicaHome.at(database.address(), "node-1", incarnations::incrementAndGet);
   }
 

@@ -53,7 +53,7 @@ class ScrubbedFileTest {
   }
 
   private DatabaseAddress address() {
-    return new DatabaseFile(Dialect.SQLITE, folder, "journal").address(false);
+    return new DatabaseFile(folder, "journal").address(false);
   }
 
   /** Inserts rows of many sizes, of which those with an odd id are secret. */
@@ -102,7 +102,7 @@ class ScrubbedFileTest {
 
   @Test
   void what_secure_delete_leaves_in_rearranged_pages_goes_while_others_write() throws Exception {
-    try (Tables tables = Tables.open(address(), DDL)) {
+    try (Tables tables = Tables.open(address(), types -> DDL)) {
       tables.write(connection -> insert(connection, 0, 8_000));
       tables.write(ScrubbedFileTest::deleteSecrets);
       CompletableFuture<Void> done = tables.scrub().toCompletableFuture();
@@ -140,7 +140,7 @@ class ScrubbedFileTest {
       old.commit();
     }
     assertThat(hits(folder, "secret")).isPositive();
-    try (Tables tables = Tables.open(address(), DDL)) {
+    try (Tables tables = Tables.open(address(), types -> DDL)) {
       assertIntact(tables); // fills the writer's cache with the pages as they are
       assertThat(tables.scrub()).succeedsWithin(LIMIT);
       assertThat(hits(folder, "secret")).isZero();
@@ -156,7 +156,7 @@ class ScrubbedFileTest {
 
   @Test
   void a_reader_of_an_older_snapshot_keeps_its_rows_and_delays_the_end() throws Exception {
-    try (Tables tables = Tables.open(address(), DDL);
+    try (Tables tables = Tables.open(address(), types -> DDL);
         Connection reader = DriverManager.getConnection(address().url());
         Statement statement = reader.createStatement()) {
       tables.write(connection -> insert(connection, 0, 200));

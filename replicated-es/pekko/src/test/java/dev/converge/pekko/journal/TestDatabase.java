@@ -17,7 +17,6 @@ import org.jspecify.annotations.Nullable;
 public final class TestDatabase {
   /** The databases that are supported. */
   public enum Kind {
-    H2,
     SQLITE,
     POSTGRESQL
   }
@@ -34,11 +33,8 @@ public final class TestDatabase {
 
   /** Makes one; aborts the test where PostgreSQL cannot run. */
   public static TestDatabase create(Kind kind, Path folder) {
-    if (kind == Kind.H2) {
-      return new TestDatabase(DatabaseAddress.h2(folder.resolve("journal")));
-    }
     if (kind == Kind.SQLITE) {
-      return new TestDatabase(new DatabaseFile(Dialect.SQLITE, folder, "journal").address(false));
+      return new TestDatabase(new DatabaseFile(folder, "journal").address(false));
     }
     String name = "t" + NUMBERS.incrementAndGet();
     EmbeddedPostgres postgres = server();

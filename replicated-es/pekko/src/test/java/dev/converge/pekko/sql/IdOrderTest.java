@@ -52,26 +52,6 @@ class IdOrderTest {
     }
   }
 
-  @Test
-  void theFirstIdFromAnywhereIsFoundAmongIdsThatAreSortedByCodeUnit() {
-    Random random = new Random(2);
-    for (int round = 0; round < 2_000; round++) {
-      TreeSet<String> byUnit = new TreeSet<>();
-      TreeSet<String> sorted = new TreeSet<>(BY_CODE_POINT);
-      for (int i = random.nextInt(30); i > 0; i--) {
-        String id = random(random);
-        byUnit.add(id);
-        sorted.add(id);
-      }
-      for (int i = 0; i < 20; i++) {
-        String from = random(random);
-        assertThat(IdOrder.firstFrom(from, byUnit::ceiling))
-            .as("from %s in %s", from, sorted)
-            .isEqualTo(sorted.ceiling(from));
-      }
-    }
-  }
-
   /** Some have checkpoints, which are in a table, and the others are in memory. */
   @ParameterizedTest
   @EnumSource(TestDatabase.Kind.class)

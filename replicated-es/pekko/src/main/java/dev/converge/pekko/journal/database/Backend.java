@@ -54,11 +54,6 @@ public interface Backend {
   /** Adapts a configured pool for writing to committers that serve several partitions. */
   default void configureSharedCommits(HikariConfig pool) {}
 
-  /** Returns the URL with a cache of {@code kib} KiB, if the URL can set that. */
-  default String caching(String url, int kib) {
-    return url;
-  }
-
   /**
    * Creates the write lock for a database, which must have only one.
    *
@@ -97,13 +92,4 @@ public interface Backend {
     return connection.createArrayOf("bigint", Arrays.stream(numbers).boxed().toArray());
   }
 
-  /** Returns whether persistence ids are sorted by code point, not by UTF-16 code unit. */
-  default boolean sortsByCodePoint() {
-    return true;
-  }
-
-  /** Returns whether a reader that gets no connection may be locked out by the writer's one. */
-  default boolean canLockOutReaders() {
-    return false;
-  }
 }

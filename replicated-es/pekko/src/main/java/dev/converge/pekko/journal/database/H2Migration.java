@@ -49,7 +49,7 @@ final class H2Migration {
     String name = file.getFileName().toString();
     this.folder = folderOf(file.toAbsolutePath());
     this.file = folder.resolve(name);
-    this.old = folder.resolve(name.replaceFirst("\\.db$", "") + H2Backend.ENDING);
+    this.old = folder.resolve(name.replaceFirst("\\.db$", "") + H2RowCopier.ENDING);
     this.part = folder.resolve(name + ".part");
     this.complete = folder.resolve(name + ".new");
   }
@@ -76,22 +76,34 @@ final class H2Migration {
               + files.old
               + " to SQLite, and left it unchanged: "
               + e.getMessage()
-              + "; fix the cause and restart, or keep H2 with converge.database.kind = h2",
+              + "; fix the cause and restart",
           e);
     }
   }
 
-  /** Returns whether a file exists that will be migrated to this SQLite file when it is opened. */
+  /**
+   * Returns whether opening this SQLite file will find migrated data: an H2 file, or its complete
+   * copy that a kill has kept from being moved into place.
+   */
   static boolean isWaiting(Path file) {
-    return Files.exists(new H2Migration(file).old) || isMigrated(file);
+    H2Migration files = new H2Migration(file);
+    return Files.exists(files.old) || Files.exists(files.complete);
   }
 
-  /**
-   * Returns whether an H2 file was converted, but a kill prevented moving the result into place.
-   */
-  static boolean isMigrated(Path file) {
+  /** Returns the H2 file that this SQLite file replaces, whether or not it exists. */
+  static Path sourceOf(Path file) {
+    return new H2Migration(file).old;
+  }
+
+  /** Opens the H2 file that this SQLite file will replace, read-only. */
+  static Connection readSource(Path file) throws SetupException, SQLException {
     H2Migration files = new H2Migration(file);
-    return Files.exists(files.complete) && !Files.exists(files.old);
+    files.requireDriver();
+    return H2RowCopier.open(files.old);
+  }
+
+  private void requireDriver() throws SetupException {
+    OptionalDriver.H2.require("migrating " + old + " to SQLite");
   }
 
   private void prepare(Schema schema) throws IOException, SQLException, SetupException {
@@ -102,12 +114,12 @@ final class H2Migration {
                 + file
                 + " and "
                 + old
-                + " exist: an older release, or kind = h2, wrote to this directory after the"
+                + " exist: an older release wrote to this directory after the"
                 + " migration to SQLite. Move away the file whose writes are to be discarded"
                 + " (writes that other nodes have are recovered from them), and restart",
             null);
       }
-      OptionalDriver.H2.require("migrating " + old + " to SQLite");
+      requireDriver();
       copy(schema);
       Path aside = aside();
       Files.move(old, aside, StandardCopyOption.ATOMIC_MOVE);

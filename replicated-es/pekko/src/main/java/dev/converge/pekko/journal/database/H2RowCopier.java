@@ -1,5 +1,7 @@
 package dev.converge.pekko.journal.database;
 
+import org.h2.jdbc.JdbcConnection;
+import org.h2.engine.SessionLocal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,8 +21,14 @@ import org.h2.mvstore.FileStore;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Copies the rows of an H2 file, which is not changed, into the tables of a new SQLite file. */
+/**
+ * Copies the rows of an H2 file, which is not changed, into the tables of a new SQLite file. No
+ * other class refers to H2's classes, so that the driver is optional.
+ */
 final class H2RowCopier {
+  /** The extension that H2 adds to the name of a database. */
+  static final String ENDING = ".mv.db";
+
   private static final Logger LOG = LoggerFactory.getLogger(H2RowCopier.class);
   private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(10);
 
@@ -31,15 +39,16 @@ final class H2RowCopier {
     String name = h2.toAbsolutePath().toString();
     return DriverManager.getConnection(
         "jdbc:h2:file:"
-            + name.substring(0, name.length() - H2Backend.ENDING.length())
+            + name.substring(0, name.length() - ENDING.length())
             + ";ACCESS_MODE_DATA=r;IFEXISTS=TRUE;CACHE_SIZE=4096;LAZY_QUERY_EXECUTION=1",
-        H2Backend.INSTANCE.user(),
+        "converge",
         "");
   }
 
   /** Estimates the bytes in use in the file, which bound the size of the new one. */
   static long used(Path h2, Connection from) throws IOException, SQLException {
-    FileStore<?> store = H2Lock.store(from).getFileStore();
+    SessionLocal session = (SessionLocal) from.unwrap(JdbcConnection.class).getSession();
+    FileStore<?> store = session.getDatabase().getStore().getMvStore().getFileStore();
     return Files.size(h2) / 100 * store.getFillRate() / 100 * store.getChunksFillRate();
   }
 
@@ -48,7 +57,9 @@ final class H2RowCopier {
    * time.
    */
   static void copy(Connection from, Connection to) throws IOException, SQLException {
-    requireReleased(from);
+    if (isIn(from, "converge_schema") && knownVersion(from) == 0) {
+      return; // the first start was interrupted before it stored anything
+    }
     to.setAutoCommit(false);
     for (String table : tables(to)) {
       copy(from, to, table);
@@ -56,22 +67,13 @@ final class H2RowCopier {
     to.commit();
   }
 
-  private static void requireReleased(Connection from) throws IOException, SQLException {
-    if (!isIn(from, "converge_schema")) {
-      return;
-    }
+  private static int knownVersion(Connection from) throws IOException, SQLException {
     try (Statement statement = from.createStatement()) {
       int version = JournalSchema.version(statement);
-      try {
-        JournalSchema.requireKnown(version);
-      } catch (IllegalStateException e) {
-        throw new IOException(e.getMessage(), e);
-      }
-      if (version == 0) {
-        throw new IOException(
-            "its first start was interrupted; start once with converge.database.kind ="
-                + " h2 to finish it, then start without that setting to migrate it");
-      }
+      JournalSchema.requireKnown(version);
+      return version;
+    } catch (IllegalStateException e) {
+      throw new IOException(e.getMessage(), e);
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.converge.pekko.journal.database;
 
+import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 import com.zaxxer.hikari.HikariConfig;
 import dev.converge.pekko.sql.ColumnTypes;
 import java.io.IOException;
@@ -15,7 +16,7 @@ import java.util.stream.Collectors;
 import org.sqlite.JDBC;
 
 /** SQLite, the default database. */
-public final class SqliteBackend implements FileBackend {
+public final class SqliteBackend implements Backend {
   public static final SqliteBackend INSTANCE = new SqliteBackend();
 
   /** The size to which the write-ahead log is truncated after a larger transaction. */
@@ -92,35 +93,42 @@ public final class SqliteBackend implements FileBackend {
   }
 
   @Override
-  public String user() {
-    return "";
+  public boolean isFile() {
+    return true;
   }
 
-  @Override
-  public char optionSeparator() {
-    return '?';
-  }
-
-  @Override
-  public Path path(Path folder, String name) {
-    return folder.resolve(name + ".db");
-  }
-
-  @Override
-  public boolean exists(Path folder, String name) {
-    Path file = path(folder, name);
+  /** Returns whether opening the file would find data, possibly by migrating an H2 file. */
+  public static boolean exists(Path file) {
     return Files.exists(file) || H2Migration.isWaiting(file);
   }
 
-  @Override
-  public String urlIn(Path folder, String name) throws SetupException {
+  /** Returns whether the file's data is still in the H2 file that it will replace. */
+  public static boolean isInH2(Path file) {
+    return !Files.exists(file) && Files.exists(H2Migration.sourceOf(file));
+  }
+
+  /** Opens the data of a file that {@link #isInH2}, read-only and without migrating it. */
+  public static Connection readH2(Path file) throws SetupException, SQLException {
+    return H2Migration.readSource(file);
+  }
+
+  /** Loads the native library, by way of an existing directory that may hold a copy of it. */
+  public static void loadLibrary(Path folder) throws SetupException {
     SqliteLibrary.load(folder);
-    return url(path(folder, name));
+  }
+
+  /** Renames a closed database atomically, also one that has not been migrated yet. */
+  public static void move(Path file, Path target) throws IOException {
+    if (isInH2(file)) {
+      Files.move(H2Migration.sourceOf(file), H2Migration.sourceOf(target), ATOMIC_MOVE);
+    } else {
+      finish(file);
+      Files.move(file, target, ATOMIC_MOVE);
+    }
   }
 
   /** Checkpoints the write-ahead log, which remains if the database was not closed cleanly. */
-  @Override
-  public void finish(Path file) throws IOException {
+  private static void finish(Path file) throws IOException {
     Path log = file.resolveSibling(file.getFileName() + "-wal");
     if (!Files.exists(log)) {
       return;

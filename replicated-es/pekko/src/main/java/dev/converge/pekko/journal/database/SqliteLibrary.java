@@ -33,7 +33,7 @@ final class SqliteLibrary {
     try {
       LOADER.load(folder);
     } catch (IOException e) {
-      throw new SetupException(e.getMessage() + "; or set converge.database.kind = h2", e);
+      throw new SetupException(e.getMessage() + "; or set converge.database.kind = postgresql", e);
     }
   }
 

@@ -4,10 +4,8 @@ import java.sql.Connection;
 import java.sql.SQLException;
 
 /**
- * Lets one transaction at a time write to a database, and commits so that a kill at any moment
- * leaves all that was committed. H2 needs both (replicated-es/DESIGN.md, "The journal"). SQLite
- * needs the first: a transaction that has read fails when it writes after another. For PostgreSQL
- * nothing is done.
+ * Lets one transaction at a time write to a database. SQLite needs that, because a transaction
+ * that has read fails when it writes after another. For PostgreSQL nothing is done.
  *
  * <p>Whatever writes to a journal's database does it like this, also a single statement:
  *
@@ -79,6 +77,4 @@ public interface WriteLock {
     return take();
   }
 
-  /** Prepares for closing. Call it after the last write and before closing the last connection. */
-  default void closing(Connection connection) throws SQLException {}
 }

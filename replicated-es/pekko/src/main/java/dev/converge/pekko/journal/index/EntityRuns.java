@@ -118,8 +118,7 @@ public final class EntityRuns {
   }
 
   /**
-   * Returns all positions in runs for the first entities of a range of keys, with one query. Not
-   * for H2, which sorts keys differently.
+   * Returns all positions in runs for the first entities of a range of keys, with one query.
    *
    * @param keys in {@link IdOrder}
    * @return an entry for each key, up to the first that has a damaged run or does not fit

@@ -1,6 +1,5 @@
 package dev.converge.pekko.journal.index;
 
-import dev.converge.pekko.journal.database.Backend;
 import dev.converge.pekko.sql.IdOrder;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -30,7 +29,6 @@ public final class PersistenceIds {
    */
   public static List<String> list(
       Connection connection,
-      Backend backend,
       EntityIndex index,
       String prefix,
       String after,
@@ -41,22 +39,19 @@ public final class PersistenceIds {
     // First what is in memory: it may become runs meanwhile, and would then be missed.
     ids.addAll(index.keysFrom(prefix, from, limit));
     for (String table : List.of("entity_run", "snapshot", "message_log")) {
-      ids.addAll(distinct(connection, backend, table, prefix, from, limit));
+      ids.addAll(distinct(connection, table, prefix, from, limit));
     }
     return ids.stream().takeWhile(id -> id.startsWith(prefix)).limit(limit).toList();
   }
 
   private static List<String> distinct(
-      Connection connection, Backend backend, String table, String prefix, String from, int limit)
+      Connection connection, String table, String prefix, String from, int limit)
       throws SQLException {
     List<String> ids = new ArrayList<>();
     String next = from;
     while (ids.size() < limit) {
-      // An order by code unit takes a search for each id.
-      boolean isInOrder = backend.sortsByCodePoint();
-      int size = isInOrder ? Math.min(ids.isEmpty() ? FIRST_PAGE : PAGE, limit - ids.size()) : 1;
-      List<String> page =
-          isInOrder ? page(connection, table, next, size) : first(connection, table, next);
+      int size = Math.min(ids.isEmpty() ? FIRST_PAGE : PAGE, limit - ids.size());
+      List<String> page = page(connection, table, next, size);
       page.stream().distinct().forEach(ids::add);
       if (page.size() < size || !page.get(size - 1).startsWith(prefix)) {
         break;
@@ -64,14 +59,6 @@ public final class PersistenceIds {
       next = behind(page.get(size - 1));
     }
     return ids;
-  }
-
-  private static List<String> first(Connection connection, String table, String from)
-      throws SQLException {
-    String first =
-        IdOrder.firstFrom(
-            from, id -> page(connection, table, id, 1).stream().findFirst().orElse(null));
-    return first == null ? List.of() : List.of(first);
   }
 
   /** Returns the ids of a table's first rows from an id on, in the database's order. */

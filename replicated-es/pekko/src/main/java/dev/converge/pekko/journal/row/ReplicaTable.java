@@ -37,7 +37,7 @@ public final class ReplicaTable {
 
   /**
    * Reloads the table, possibly from another server, and drops the ids that it lacks. Waits for
-   * numbers that are being assigned, so do not call it with the write lock of an H2 file.
+   * numbers that are being assigned, so do not call it with the write lock of a file.
    */
   public synchronized void reload(Connection connection) throws SQLException {
     Set<ReplicaId> found = refresh(connection);

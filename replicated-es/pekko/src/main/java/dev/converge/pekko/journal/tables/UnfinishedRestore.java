@@ -1,7 +1,8 @@
 package dev.converge.pekko.journal.tables;
 
+import dev.converge.pekko.journal.database.SqliteBackend;
+import dev.converge.pekko.journal.database.SetupException;
 import dev.converge.pekko.journal.DatabaseAddress;
-import dev.converge.pekko.journal.Dialect;
 import dev.converge.pekko.journal.JournalException;
 import dev.converge.pekko.journal.ReplicaLog;
 import dev.converge.pekko.journal.Servers;
@@ -47,10 +48,13 @@ public final class UnfinishedRestore {
    * @throws JournalException if the database cannot be read
    */
   public static boolean isPossibleAt(DatabaseAddress address) {
-    if (address.dialect() == Dialect.SQLITE && !Files.exists(address.file())) {
-      return false; // an H2 file there awaits migration
+    boolean isFile = address.dialect().isFile();
+    boolean isInH2 = isFile && SqliteBackend.isInH2(address.file());
+    if (isFile && !isInH2 && !Files.exists(address.file())) {
+      return false; // a migration from H2 was interrupted, which the next start completes
     }
-    try (Connection connection = Servers.connect(address)) {
+    try (Connection connection =
+        isInH2 ? SqliteBackend.readH2(address.file()) : Servers.connect(address)) {
       if (address.schema() != null && connection.getSchema() == null) {
         return true; // the schema does not exist yet
       }
@@ -61,7 +65,7 @@ public final class UnfinishedRestore {
           ResultSet row = query.executeQuery()) {
         return row.next() && row.getBytes(1).length > 0;
       }
-    } catch (SQLException e) {
+    } catch (SetupException | SQLException e) {
       throw new JournalException("cannot read " + address + ": " + e.getMessage(), e);
     }
   }

@@ -1,5 +1,7 @@
 package dev.converge.pekko.journal.database;
 
+import dev.converge.pekko.journal.tables.UnfinishedRestore;
+import dev.converge.pekko.ReplicaHome;
 import static dev.converge.pekko.journal.Samples.NOTHING;
 import static dev.converge.pekko.journal.Samples.SELF;
 import static dev.converge.pekko.journal.Samples.TWO;
@@ -14,14 +16,12 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.converge.pekko.journal.DatabaseAddress;
 import dev.converge.pekko.journal.DatabaseFile;
-import dev.converge.pekko.journal.Dialect;
 import dev.converge.pekko.journal.JournalDatabase;
 import dev.converge.pekko.journal.JournalException;
 import dev.converge.pekko.journal.OutageTest;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
-import java.sql.DriverManager;
 import java.sql.Statement;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -33,17 +33,12 @@ import org.junit.jupiter.api.io.TempDir;
 class H2MigrationTest {
   @TempDir Path folder;
 
-  private DatabaseAddress file(Dialect dialect) {
-    return new DatabaseFile(dialect, folder, "journal").address(false);
+  private JournalDatabase open() {
+    return JournalDatabase.open(folder, SELF.name(), SELF::incarnation);
   }
 
-  private JournalDatabase open(Dialect dialect) {
-    return JournalDatabase.open(
-        file(dialect), "the test's database", SELF.name(), SELF::incarnation);
-  }
-
-  private void fill() {
-    try (JournalDatabase database = open(Dialect.H2)) {
+  private void fill() throws Exception {
+    try (JournalDatabase database = open()) {
       for (int lsn = 1; lsn <= 600; lsn++) {
         database.store(List.of(row(TWO, lsn, "cart|" + lsn % 5)));
       }
@@ -51,10 +46,11 @@ class H2MigrationTest {
       await(database.putState("vote", new byte[] {7, 0, -1}));
       await(database.saveCheckpoint("cart|2", 12, new byte[100_000]));
     }
+    H2Journal.replace(folder);
   }
 
   private void checkAllIsThere() {
-    try (JournalDatabase database = open(Dialect.SQLITE)) {
+    try (JournalDatabase database = open()) {
       assertThat(database.self()).isEqualTo(SELF);
       assertThat(database.held()).isEqualTo(NOTHING.with(TWO, 600).with(SELF, 1));
       assertThat(database.log(TWO, 0, 1_000, Long.MAX_VALUE)).hasSize(600);
@@ -91,20 +87,9 @@ class H2MigrationTest {
   }
 
   @Test
-  void h2_does_not_begin_anew_before_a_finished_copy_has_taken_its_place() throws Exception {
-    fill();
-    checkAllIsThere();
-    Files.move(folder.resolve("journal.db"), folder.resolve("journal.db.new"));
-    assertThatThrownBy(() -> open(Dialect.H2))
-        .isInstanceOf(JournalException.class)
-        .hasMessageContaining("remove the setting converge.database.kind = h2");
-    checkAllIsThere();
-  }
-
-  @Test
   void what_was_copied_in_part_never_takes_the_place_of_the_whole() throws Exception {
     Files.write(folder.resolve("journal.db.part"), new byte[5_000]);
-    try (JournalDatabase database = open(Dialect.SQLITE)) {
+    try (JournalDatabase database = open()) {
       assertThat(database.held()).isEqualTo(NOTHING);
     }
   }
@@ -115,8 +100,9 @@ class H2MigrationTest {
     checkAllIsThere();
     byte[] first = Files.readAllBytes(folder.resolve("carried-journal.mv.db"));
     Files.delete(folder.resolve("journal.db"));
-    open(Dialect.H2).close();
-    open(Dialect.SQLITE).close();
+    open().close();
+    H2Journal.replace(folder);
+    open().close();
     assertThat(folder.resolve("carried-2-journal.mv.db")).exists();
     assertThat(Files.readAllBytes(folder.resolve("carried-journal.mv.db"))).isEqualTo(first);
   }
@@ -140,7 +126,7 @@ class H2MigrationTest {
       Files.copy(present, disk.resolve("attic").resolve("1").resolve("journal.mv.db"));
       Path other = disk.resolve("other");
       Files.write(other, new byte[(int) (disk.toFile().getUsableSpace() - used * 3 / 2)]);
-      DatabaseFile file = new DatabaseFile(Dialect.SQLITE, disk, "journal");
+      DatabaseFile file = new DatabaseFile(disk, "journal");
       assertThatThrownBy(
               () -> JournalDatabase.open(file.address(false), "it", SELF.name(), SELF::incarnation))
           .isInstanceOf(JournalException.class)
@@ -159,30 +145,99 @@ class H2MigrationTest {
     fill();
     checkAllIsThere();
     Files.copy(folder.resolve("carried-journal.mv.db"), folder.resolve("journal.mv.db"));
-    assertThatThrownBy(() -> open(Dialect.SQLITE))
+    assertThatThrownBy(this::open)
         .isInstanceOf(JournalException.class)
         .hasMessageContaining("journal.mv.db")
         .hasMessageContaining("Move away the file");
   }
 
   @Test
-  void h2_does_not_begin_anew_where_sqlite_has_the_data() {
-    open(Dialect.SQLITE).close();
-    assertThatThrownBy(() -> open(Dialect.H2))
-        .isInstanceOf(JournalException.class)
-        .hasMessageContaining("remove the setting converge.database.kind = h2");
+  void a_file_left_by_a_kill_has_its_commits_and_no_part_of_an_open_transaction() throws Exception {
+    fill();
+    Path file = folder.resolve("journal.mv.db");
+    byte[] killed;
+    try (Connection connection = H2Journal.connect(folder);
+        Statement statement = connection.createStatement()) {
+      statement.execute("INSERT INTO \"converge_state\" VALUES ('committed', X'01')");
+      connection.setAutoCommit(false);
+      statement.execute("INSERT INTO \"converge_state\" VALUES ('open', X'01')");
+      statement.execute("DELETE FROM \"event_log\" WHERE \"lsn\" > 300");
+      try (Connection other = H2Journal.connect(folder);
+          Statement flush = other.createStatement()) {
+        flush.execute("CHECKPOINT"); // also writes the open transaction
+        flush.execute("SHUTDOWN IMMEDIATELY");
+      }
+      killed = Files.readAllBytes(file);
+    }
+    checkAllIsThere();
+    try (JournalDatabase database = open()) {
+      assertThat(database.state("committed")).isPresent();
+      assertThat(database.state("open")).isEmpty();
+    }
+    assertThat(Files.readAllBytes(folder.resolve("carried-journal.mv.db"))).isEqualTo(killed);
+  }
+
+  @Test
+  void a_file_whose_first_start_was_interrupted_becomes_an_empty_journal() throws Exception {
+    try (Connection connection = H2Journal.connect(folder);
+        Statement statement = connection.createStatement()) {
+      JournalSchema.createIfMissing(connection, H2Journal.TYPES);
+      statement.execute("DELETE FROM \"converge_schema\"");
+      statement.execute("DELETE FROM \"log_head\"");
+    }
+    try (JournalDatabase database = open()) {
+      assertThat(database.held()).isEqualTo(NOTHING);
+      await(submit(database, write("cart|1", own(1, 10))));
+    }
+  }
+
+  @Test
+  void a_former_incarnation_in_the_attic_is_carried_over() throws Exception {
+    fill();
+    Path attic = Files.createDirectories(folder.resolve("attic").resolve("1"));
+    Files.move(folder.resolve("journal.mv.db"), attic.resolve("journal.mv.db"));
+    try (ReplicaHome home = ReplicaHome.open(folder, SELF.name(), false, () -> 99)) {
+      assertThat(home.attics()).hasSize(1);
+      assertThat(home.attics().getFirst().held()).isEqualTo(NOTHING.with(TWO, 600).with(SELF, 1));
+    }
+  }
+
+  @Test
+  void a_successor_that_was_about_to_take_its_place_does_so() throws Exception {
+    fill();
+    Path next = Files.createDirectory(folder.resolve("next-journal"));
+    Files.move(folder.resolve("journal.mv.db"), next.resolve("ready-journal.mv.db"));
+    ReplicaHome.open(folder, SELF.name(), false, () -> 99).close();
+    checkAllIsThere();
+  }
+
+  @Test
+  void only_an_unfinished_restore_may_be_repeated_before_and_after_the_migration()
+      throws Exception {
+    fill();
+    DatabaseAddress address = new DatabaseFile(folder, "journal").address(false);
+    assertThat(UnfinishedRestore.isPossibleAt(address)).isFalse();
+    try (JournalDatabase database = open()) {
+      await(UnfinishedRestore.begin(database));
+    }
+    H2Journal.replace(folder);
+    assertThat(UnfinishedRestore.isPossibleAt(address)).isTrue();
+    assertThat(folder.resolve("journal.db")).doesNotExist();
+    try (JournalDatabase database = open()) {
+      assertThat(UnfinishedRestore.isIn(database)).isTrue();
+    }
+    assertThat(UnfinishedRestore.isPossibleAt(address)).isTrue();
   }
 
   @Test
   void a_file_from_before_the_first_release_is_refused_and_left_alone() throws Exception {
     fill();
-    DatabaseAddress h2 = file(Dialect.H2);
-    try (Connection connection = DriverManager.getConnection(h2.url(), h2.user(), h2.password());
+    try (Connection connection = H2Journal.connect(folder);
         Statement statement = connection.createStatement()) {
       statement.execute("UPDATE \"converge_schema\" SET \"version\" = 2");
     }
     byte[] before = Files.readAllBytes(folder.resolve("journal.mv.db"));
-    assertThatThrownBy(() -> open(Dialect.SQLITE))
+    assertThatThrownBy(this::open)
         .isInstanceOf(JournalException.class)
         .hasMessageContaining("journal.mv.db")
         .hasMessageContaining("version 2, which predates release 1");
@@ -193,7 +248,7 @@ class H2MigrationTest {
   void a_file_that_is_no_database_is_refused_and_left_alone() throws Exception {
     Path file = folder.resolve("journal.mv.db");
     Files.writeString(file, "this is not a database");
-    assertThatThrownBy(() -> open(Dialect.SQLITE))
+    assertThatThrownBy(this::open)
         .isInstanceOf(JournalException.class)
         .hasMessageContaining("cannot migrate " + file + " to SQLite");
     assertThat(Files.readString(file)).isEqualTo("this is not a database");

@@ -1,10 +1,9 @@
 package dev.converge.pekko.journal.database;
 
+import dev.converge.pekko.sql.ColumnTypes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.crdt.platform.Sha256;
-import dev.converge.pekko.journal.Dialect;
-import dev.converge.pekko.journal.Tables;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -14,35 +13,28 @@ class JournalSchemaTest {
   @Test
   void the_tables_of_h2_are_the_released_ones() {
     check(
-        H2Backend.INSTANCE,
-        Dialect.H2,
+        H2Journal.TYPES,
         "4ad10083d0f4b2729fb548dafdf98d885d9ccda8bd33bed5a5d7198b4d83c908");
   }
 
   @Test
   void the_tables_of_sqlite_are_the_released_ones() {
     check(
-        SqliteBackend.INSTANCE,
-        Dialect.SQLITE,
+        SqliteBackend.INSTANCE.types(),
         "1e9b864f16872e99d604e5798476053dd92834f175e540f3fb9dea52c51b7f84");
   }
 
   @Test
   void the_tables_of_postgresql_are_the_released_ones() {
     check(
-        PostgresqlBackend.INSTANCE,
-        Dialect.POSTGRESQL,
+        PostgresqlBackend.INSTANCE.types(),
         "9fa5cd93319998302923adb2d8bcdf90efbafc34dd59c36267879acebbf7a53c");
   }
 
-  private static void check(Backend backend, Dialect dialect, String releasedHash) {
-    List<String> definitions = JournalSchema.definitions(backend.types());
+  private static void check(ColumnTypes types, String releasedHash) {
+    List<String> definitions = JournalSchema.definitions(types);
     assertThat(Sha256.hex(String.join("\n", definitions).getBytes(StandardCharsets.UTF_8)))
         .as("the hash of %s", definitions)
         .isEqualTo(releasedHash);
-    assertThat(JournalSchema.definitions(H2Backend.INSTANCE.types()).stream().map(dialect::ddl))
-        .as("applications' tables get the same types")
-        .containsExactlyElementsOf(definitions);
-    assertThat(dialect.ddl(Tables.BY_KEY)).isEqualTo(backend.types().byKey());
   }
 }

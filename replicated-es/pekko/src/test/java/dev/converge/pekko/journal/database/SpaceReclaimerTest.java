@@ -66,7 +66,7 @@ class SpaceReclaimerTest {
     try (Tables tables =
         Tables.open(
             DatabaseAddress.sqlite(folder.resolve("t.db")),
-            List.of("CREATE TABLE IF NOT EXISTS \"t\" (\"body\" BLOB)"))) {
+            types -> List.of("CREATE TABLE IF NOT EXISTS \"t\" (\"body\" BLOB)"))) {
       run(tables, "INSERT INTO \"t\" VALUES (zeroblob(" + LARGE + "))");
       assertThat(bytes()).isGreaterThan(LARGE);
       run(tables, "DELETE FROM \"t\"");
@@ -78,14 +78,14 @@ class SpaceReclaimerTest {
   void of_nearly_all_of_a_large_file_also_after_a_kill_on_the_way() throws Exception {
     DatabaseAddress address = DatabaseAddress.sqlite(folder.resolve("t.db"));
     List<String> table = List.of("CREATE TABLE IF NOT EXISTS \"t\" (\"body\" BLOB)");
-    try (Tables tables = Tables.open(address, table)) {
+    try (Tables tables = Tables.open(address, types -> table)) {
       run(tables, "INSERT INTO \"t\" VALUES (zeroblob(" + 2 * LARGE + "))");
       run(tables, "INSERT INTO \"t\" VALUES (zeroblob(1000000))");
       run(tables, "DELETE FROM \"t\" WHERE LENGTH(\"body\") > 1000000");
       awaitSmall();
     }
     setMode("FULL");
-    try (Tables tables = Tables.open(address, table)) {
+    try (Tables tables = Tables.open(address, types -> table)) {
       run(tables, "UPDATE \"t\" SET \"body\" = zeroblob(1000001)");
       long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
       while (tables.read(connection -> mode(connection)) != INCREMENTAL) {
