@@ -17,13 +17,15 @@ import java.util.zip.ZipFile;
 
 /**
  * Checks that api.txt is closed: every type in a listed signature is listed or marked internal.
- * Also checks that no listed record has gained a component since a release.
+ * Also checks that the last release had what it records as removed, and that no listed record has
+ * changed its components since then, unless its constructor is recorded so.
  *
  * <p>Arguments: api.txt, the current jars, and the jars of the release; jars are separated by ";".
  * It reads the output of javap, so it needs none of the jars' dependencies.
  */
 final class ApiBoundary {
   private static final String INTERNAL = "internal ";
+  private static final String REMOVED = "removed ";
   private static final Pattern OWN_TYPE =
       Pattern.compile("dev\\.converge(\\.[a-z]\\w*)*\\.[A-Z][\\w$]*");
 
@@ -39,6 +41,10 @@ final class ApiBoundary {
       return all;
     }
 
+    boolean hasMember(String name) {
+      return members.stream().anyMatch(line -> line.matches(".*[ .]\\Q" + name + "\\E[(;].*"));
+    }
+
     List<String> recordComponents() {
       return header.contains(" extends java.lang.Record")
           ? members.stream().filter(line -> line.matches("private final [^(]*")).toList()
@@ -48,6 +54,7 @@ final class ApiBoundary {
 
   private final Set<String> listed = new TreeSet<>();
   private final Set<String> internal = new TreeSet<>();
+  private final Set<String> removed = new TreeSet<>();
   private final Set<String> problems = new TreeSet<>();
 
   public static void main(String[] args) throws IOException {
@@ -55,7 +62,9 @@ final class ApiBoundary {
     Map<String, Type> current = read(args[1]);
     api.checkEntries(current);
     api.checkSignatures(current);
-    api.checkRecords(current, read(args[2]));
+    Map<String, Type> released = read(args[2]);
+    api.checkRemovals(released);
+    api.checkRecords(current, released);
     api.problems.forEach(problem -> System.err.println("api: " + problem));
     System.exit(api.problems.isEmpty() ? 0 : 1);
   }
@@ -64,6 +73,8 @@ final class ApiBoundary {
     for (String line : lines) {
       if (line.startsWith(INTERNAL)) {
         internal.add(line.substring(INTERNAL.length()));
+      } else if (line.startsWith(REMOVED)) {
+        removed.add(line.substring(REMOVED.length()));
       } else if (!line.isBlank() && !line.startsWith("#")) {
         listed.add(line);
       }
@@ -103,24 +114,41 @@ final class ApiBoundary {
                     + "; list it in api.txt, or mark it internal there"));
   }
 
+  private void checkRemovals(Map<String, Type> released) {
+    for (String entry : removed) {
+      String[] parts = entry.split("[#(]");
+      Type type = released.get(parts[0]);
+      if (type == null || (parts.length > 1 && !type.hasMember(parts[1]))) {
+        problems.add(entry + " is not in the last release; correct or delete its line in api.txt");
+      }
+    }
+  }
+
+  private boolean hasRemovedConstructor(String name) {
+    String constructor = name + "#" + name.substring(name.lastIndexOf('.') + 1) + "(";
+    return removed.stream().anyMatch(entry -> entry.startsWith(constructor));
+  }
+
   private void checkRecords(Map<String, Type> current, Map<String, Type> released) {
     released.forEach(
         (name, old) -> {
           Type now = current.get(name);
           if (now != null
               && isApi(name, released)
+              && !hasRemovedConstructor(name)
               && !now.recordComponents().equals(old.recordComponents())) {
             problems.add(
                 "the record "
                     + name
                     + " has changed components since the last release; use a builder or a new"
-                    + " type");
+                    + " type, or record its constructor as removed in api.txt");
           }
         });
   }
 
   private boolean isApi(String name, Map<String, Type> types) {
-    return isIn(listed, name) && isVisible(name, types);
+    boolean isListed = listed.contains(name) || (isIn(listed, name) && !isIn(internal, name));
+    return isListed && isVisible(name, types);
   }
 
   private static boolean isVisible(String name, Map<String, Type> types) {
