@@ -140,7 +140,7 @@ final class FeedNode implements AutoCloseable {
     }
     return parameter.equals("type")
         ? "Correct " + Settings.TYPES + ", or deploy the type and restart the task"
-        : "Check that " + Settings.URLS + " lists nodes of release 3 or newer";
+        : "Check that " + Settings.URLS + " lists Converge nodes of the same release as this connector";
   }
 
   private static ConnectException refusal(String type, String problem, String remedy) {

@@ -62,7 +62,7 @@ final class DataClient {
       if (body.has("writeOutcome")) {
         return body.path("writeOutcome").asText().equals("unknown");
       }
-      // Nodes up to 0.6.0 and proxies do not state the outcome.
+      // Proxies do not state the outcome.
       return status >= 500 && status != 501 && status != 507 && !NOT_EXECUTED.contains(type());
     }
 

@@ -47,14 +47,9 @@ public class CausalBuffer<E> {
    *
    * @param capacity how many events may wait, not negative
    * @param vector what has been delivered already
+   * @param latest the time of the latest event delivered already
    * @param delivered finds a delivered event by its dot; null where it is no longer held
    */
-  public CausalBuffer(
-      int capacity, VersionVector vector, Function<Dot, @Nullable ReplicatedEvent<E>> delivered) {
-    this(capacity, vector, HybridTimestamp.ofPacked(Long.MAX_VALUE), delivered);
-  }
-
-  /** Creates an empty buffer that knows the time of the latest event delivered already. */
   public CausalBuffer(
       int capacity,
       VersionVector vector,

@@ -1,6 +1,5 @@
 package dev.converge.engine.fold;
 
-import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.event.ReplicatedEvent;
@@ -110,11 +109,6 @@ public final class Eviction<S, E> {
       count++;
     }
     return count;
-  }
-
-  /** Returns the dot of an event in memory, by its index in the total order. */
-  public Dot dotAt(int index) {
-    return tail.get(index).event.dot();
   }
 
   /** Returns the released events that no event in memory has as a rival. O(events in memory). */

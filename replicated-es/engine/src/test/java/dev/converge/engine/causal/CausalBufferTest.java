@@ -1,5 +1,6 @@
 package dev.converge.engine.causal;
 
+import dev.converge.crdt.clock.HybridTimestamp;
 import static dev.converge.engine.support.Events.R1;
 import static dev.converge.engine.support.Events.R2;
 import static dev.converge.engine.support.Events.event;
@@ -20,6 +21,8 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class CausalBufferTest {
+  private static final HybridTimestamp LATEST = HybridTimestamp.ofPacked(Long.MAX_VALUE);
+
   private static final Note NOTE = Note.on("a", "x");
   private static final ReplicatedEvent<Note> A1 = event("node-1:1", 1, NOTE);
   private static final ReplicatedEvent<Note> A2 = event("node-1:2", 2, NOTE, "node-1:1");
@@ -28,7 +31,7 @@ class CausalBufferTest {
   private final Map<Dot, ReplicatedEvent<Note>> held = new HashMap<>();
 
   private CausalBuffer<Note> buffer(int capacity) {
-    return new CausalBuffer<>(capacity, VersionVector.empty(), held::get);
+    return new CausalBuffer<>(capacity, VersionVector.empty(), LATEST, held::get);
   }
 
   private Offered<Note> offer(CausalBuffer<Note> buffer, ReplicatedEvent<Note> event) {
@@ -144,7 +147,7 @@ class CausalBufferTest {
           copies.addAll(events);
           Collections.shuffle(copies, random);
           Map<Dot, ReplicatedEvent<Note>> delivered = new HashMap<>();
-          CausalBuffer<Note> buffer = new CausalBuffer<>(40, VersionVector.empty(), delivered::get);
+          CausalBuffer<Note> buffer = new CausalBuffer<>(40, VersionVector.empty(), LATEST, delivered::get);
           for (ReplicatedEvent<Note> copy : copies) {
             if (buffer.offer(copy) instanceof Offered.Delivered<Note> fresh) {
               for (ReplicatedEvent<Note> one : fresh.events()) {

@@ -13,8 +13,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The differences that version 0.5.0 overlooked. Programs that have them must keep working, so they
- * cause a warning instead of a failure. These rules can never become stricter.
+ * The differences between a value and its decoded copy that cause a warning instead of a failure.
+ * Version 0.5.0 overlooked them, so stored events and states may have them.
  */
 final class Tolerance {
   private static final Pattern LIVE_VIEW =

@@ -47,17 +47,9 @@ public final class JdbcOldEvents implements OldEvents {
   }
 
   /**
-   * Creates a reader for the table {@code event_journal}.
+   * Creates a reader for a journal table, which Pekko names {@code event_journal} by default.
    *
    * @param source the data source of the old database
-   */
-  public JdbcOldEvents(DataSource source, PayloadReader payloads) {
-    this(source, payloads, "event_journal");
-  }
-
-  /**
-   * Creates a reader for a table with a custom name.
-   *
    * @param table the table name, consisting of letters, digits and underscores
    */
   public JdbcOldEvents(DataSource source, PayloadReader payloads, String table) {

@@ -49,17 +49,6 @@ public final class Migration<E> {
     /** Converts an old event; empty skips it. Must be deterministic. */
     Optional<E> event(OldEvent old);
 
-    /**
-     * Extracts the id after the type and the {@code |} separator, in the format of Pekko's {@code
-     * PersistenceId}.
-     *
-     * @param type the part before the separator
-     */
-    static Optional<String> idBehind(String type, String persistenceId) {
-      return persistenceId.startsWith(type + "|") && persistenceId.length() > type.length() + 1
-          ? Optional.of(persistenceId.substring(type.length() + 1))
-          : Optional.empty();
-    }
   }
 
   /**

@@ -133,7 +133,7 @@ public final class Importer {
     if (accepted > counts.total()) {
       terminal.notice(
           ("Rows with an unknown effect: " + number(accepted - counts.total()) + ". They were")
-              + " applied before a retry or an interruption, or by a node of an earlier release.");
+              + " applied before a retry or an interruption.");
     }
     if (counts.skipped() > 0) {
       terminal.notice(

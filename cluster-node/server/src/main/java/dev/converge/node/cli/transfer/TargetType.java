@@ -202,7 +202,7 @@ final class TargetType {
 
   private String customRemedy() {
     return commandRemedy()
-        + ". To import its export, override onRestore in the entity, which needs nodes of release 4";
+        + ". To import its export, override onRestore in the entity";
   }
 
   private String commandRemedy() {
