@@ -1,7 +1,5 @@
 package dev.converge.benchmarks;
 
-import java.util.stream.Stream;
-import java.util.stream.IntStream;
 import dev.converge.pekko.journal.DatabaseAddress;
 import dev.converge.pekko.journal.Dialect;
 import java.io.IOException;
@@ -14,6 +12,8 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Three databases, one for each replica, with the settings that Converge uses itself. They count

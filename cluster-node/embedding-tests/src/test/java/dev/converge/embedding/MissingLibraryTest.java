@@ -1,6 +1,5 @@
 package dev.converge.embedding;
 
-import java.nio.file.Files;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -12,6 +11,7 @@ import dev.converge.node.config.InvalidConfigException;
 import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.lifecycle.StartupException;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

@@ -140,7 +140,9 @@ final class FeedNode implements AutoCloseable {
     }
     return parameter.equals("type")
         ? "Correct " + Settings.TYPES + ", or deploy the type and restart the task"
-        : "Check that " + Settings.URLS + " lists Converge nodes of the same release as this connector";
+        : "Check that "
+            + Settings.URLS
+            + " lists Converge nodes of the same release as this connector";
   }
 
   private static ConnectException refusal(String type, String problem, String remedy) {

@@ -19,5 +19,4 @@ class ReadModelTest {
             "   The table has 30 of 30 items.");
     assertThat(run.exit()).isZero();
   }
-
 }

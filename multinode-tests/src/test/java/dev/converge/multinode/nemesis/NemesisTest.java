@@ -30,9 +30,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Three nodes, each on a PostgreSQL of its own where one can run, else on SQLite; {@code
- * -Dconverge.database=sqlite} says so. {@code -Dconverge.nemesis=300} for so many
- * seconds a seed, {@code -Dconverge.seeds=6} for so many seeds, {@code -Dconverge.seed=N} for the
- * first.
+ * -Dconverge.database=sqlite} says so. {@code -Dconverge.nemesis=300} for so many seconds a seed,
+ * {@code -Dconverge.seeds=6} for so many seeds, {@code -Dconverge.seed=N} for the first.
  */
 @Tag("integration")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)

@@ -96,11 +96,7 @@ public final class ReplicaHome implements AutoCloseable {
 
   /** Opens a replica's directory in a group, which the caller closes later. Internal. */
   public static ReplicaHome open(
-      Path folder,
-      String name,
-      boolean flushed,
-      LongSupplier newIncarnation,
-      JournalGroup group) {
+      Path folder, String name, boolean flushed, LongSupplier newIncarnation, JournalGroup group) {
     DatabaseLocation place = new DatabaseLocation.Folder(folder, flushed);
     return open(place, name, newIncarnation, group, false);
   }

@@ -68,11 +68,7 @@ class SharedResourcesTest {
       String name = id.replicaName(node);
       home =
           ReplicaHome.open(
-              folder.resolve(name),
-              name,
-              false,
-              INCARNATIONS::incrementAndGet,
-              shared.journals());
+              folder.resolve(name), name, false, INCARNATIONS::incrementAndGet, shared.journals());
       NodeClock clock = new NodeClock(System::currentTimeMillis);
       replication =
           new Replication(

@@ -114,10 +114,12 @@ class ScopeIndexTest {
   void readsAFileOfTheFirstForm() throws SQLException {
     Tables.open(
             ScopeIndex.file(folder).address(),
-            types -> List.of("CREATE TABLE latest (origin TEXT, entity TEXT, lsn BIGINT, PRIMARY KEY (origin, entity))",
-                "CREATE TABLE progress (replica TEXT PRIMARY KEY, since TEXT, up_to TEXT)",
-                "INSERT INTO latest VALUES ('a~1', 't|x', 7)",
-                "INSERT INTO progress VALUES ('a~1', 'AQA', 'AQEBYQEH')"))
+            types ->
+                List.of(
+                    "CREATE TABLE latest (origin TEXT, entity TEXT, lsn BIGINT, PRIMARY KEY (origin, entity))",
+                    "CREATE TABLE progress (replica TEXT PRIMARY KEY, since TEXT, up_to TEXT)",
+                    "INSERT INTO latest VALUES ('a~1', 't|x', 7)",
+                    "INSERT INTO progress VALUES ('a~1', 'AQA', 'AQEBYQEH')"))
         .close();
     held = held.with(A, 7);
     try (ScopeIndex index = open(A)) {

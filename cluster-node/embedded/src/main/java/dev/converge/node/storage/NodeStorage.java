@@ -78,12 +78,7 @@ public final class NodeStorage {
             name,
             published,
             group)
-        : ReplicaHome.open(
-            localDir(config, partition),
-            name,
-            isFlushed(config),
-            published,
-            group);
+        : ReplicaHome.open(localDir(config, partition), name, isFlushed(config), published, group);
   }
 
   /**
@@ -176,8 +171,7 @@ public final class NodeStorage {
     return UnfinishedRestore.isPossibleAt(
         isAtServer(config)
             ? RegionDatabases.serverOf(config, partition).ofPartition(partition)
-            : new DatabaseFile(localDir(config, partition), "journal")
-                .address(isFlushed(config)));
+            : new DatabaseFile(localDir(config, partition), "journal").address(isFlushed(config)));
   }
 
   /** Opens the store's database; returns null if the store is not durable. */

@@ -60,5 +60,4 @@ class NodeStorageTest {
     run();
     assertThat(files()).containsExactly("journal.db", "store.db");
   }
-
 }

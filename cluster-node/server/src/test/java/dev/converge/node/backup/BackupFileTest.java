@@ -213,8 +213,7 @@ class BackupFileTest {
         isServer
             ? DatabaseAddress.postgresql(TestPostgres.newDatabase(), "postgres", "")
             : new DatabaseFile(folder, "journal").address(false);
-    DatabaseAddress ofStore =
-        isServer ? address : new DatabaseFile(folder, "store").address(false);
+    DatabaseAddress ofStore = isServer ? address : new DatabaseFile(folder, "store").address(false);
     try (JournalDatabase journal = JournalDatabase.open(address, "it", "node-1", () -> 9);
         StoreDatabase store = StoreDatabase.at(ofStore)) {
       BackupRestorer cut = BackupRestorer.prepare(damaged, contents, null);

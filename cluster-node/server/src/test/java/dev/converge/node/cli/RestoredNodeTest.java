@@ -183,7 +183,14 @@ class RestoredNodeTest {
     assertThat(out.toString())
         .contains("Backup is intact: ", " of 8 entities and 1 keys, taken from node-1 at ");
     Path restored = config(0, "second", "peers = [" + peer(1) + "]");
-    assertThat(run("restore-from", file, "--config", restored.toString(), "--until", moment.toString()))
+    assertThat(
+            run(
+                "restore-from",
+                file,
+                "--config",
+                restored.toString(),
+                "--until",
+                moment.toString()))
         .as(err.toString())
         .isZero();
     start(restored);

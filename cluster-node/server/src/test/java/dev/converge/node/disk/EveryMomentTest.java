@@ -1,7 +1,5 @@
 package dev.converge.node.disk;
 
-import java.util.zip.ZipInputStream;
-import java.util.zip.ZipEntry;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.crdt.clock.HybridTimestamp;
@@ -28,6 +26,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -71,7 +71,8 @@ class EveryMomentTest {
   }
 
   /**
-   * Unpacks the files that {@link DiskWriter} of 0.7.0 left on H2 when it was killed after 12 steps.
+   * Unpacks the files that {@link DiskWriter} of 0.7.0 left on H2 when it was killed after 12
+   * steps.
    *
    * @return what it had acknowledged
    */

@@ -175,8 +175,7 @@ class StoreDatabaseTest {
 
   /** Enough for the log to be longer than it may be, some times over. */
   @Test
-  void theLogOfSmallWritesEndsAndNothingThatWasInItIsLostOrComesBack()
-      throws Exception {
+  void theLogOfSmallWritesEndsAndNothingThatWasInItIsLostOrComesBack() throws Exception {
     String filler = "x".repeat(3_000);
     int rounds = 60;
     try (ReplicatedStore store = open(folder)) {

@@ -30,9 +30,7 @@ public final class BatchApplier<E> {
     this.limits = limits;
   }
 
-  /**
-   * Takes in a batch. Costs O(batch · (replicas + cloud)), and the same for events released.
-   */
+  /** Takes in a batch. Costs O(batch · (replicas + cloud)), and the same for events released. */
   public AdmitResult<E> admit(List<ReplicatedEvent<E>> batch) {
     List<ReplicatedEvent<E>> toPersist = new ArrayList<>();
     Set<Dot> waiting = new LinkedHashSet<>();

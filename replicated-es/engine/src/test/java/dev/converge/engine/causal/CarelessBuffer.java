@@ -1,6 +1,7 @@
 package dev.converge.engine.causal;
 
 import dev.converge.crdt.clock.Dot;
+import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.event.ReplicatedEvent;
 import java.util.function.Function;
@@ -10,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 public final class CarelessBuffer<E> extends CausalBuffer<E> {
   /** Creates an empty buffer. */
   public CarelessBuffer(int capacity, Function<Dot, @Nullable ReplicatedEvent<E>> delivered) {
-    super(capacity, VersionVector.empty(), delivered);
+    super(capacity, VersionVector.empty(), HybridTimestamp.ofPacked(Long.MAX_VALUE), delivered);
   }
 
   @Override

@@ -1,12 +1,12 @@
 package dev.converge.engine.causal;
 
-import dev.converge.crdt.clock.HybridTimestamp;
 import static dev.converge.engine.support.Events.R1;
 import static dev.converge.engine.support.Events.R2;
 import static dev.converge.engine.support.Events.event;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.crdt.clock.Dot;
+import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.event.ReplicatedEvent;
 import dev.converge.engine.support.Note;
@@ -147,7 +147,8 @@ class CausalBufferTest {
           copies.addAll(events);
           Collections.shuffle(copies, random);
           Map<Dot, ReplicatedEvent<Note>> delivered = new HashMap<>();
-          CausalBuffer<Note> buffer = new CausalBuffer<>(40, VersionVector.empty(), LATEST, delivered::get);
+          CausalBuffer<Note> buffer =
+              new CausalBuffer<>(40, VersionVector.empty(), LATEST, delivered::get);
           for (ReplicatedEvent<Note> copy : copies) {
             if (buffer.offer(copy) instanceof Offered.Delivered<Note> fresh) {
               for (ReplicatedEvent<Note> one : fresh.events()) {

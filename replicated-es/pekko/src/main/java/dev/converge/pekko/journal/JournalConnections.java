@@ -218,9 +218,7 @@ public final class JournalConnections implements AutoCloseable {
     return !isPartition || backend().isFile() || isOfServer(why);
   }
 
-  /**
-   * The pool does not see that a connection in steady use is dead.
-   */
+  /** The pool does not see that a connection in steady use is dead. */
   private static void renew(HikariDataSource pool) {
     HikariPoolMXBean bean = pool.getHikariPoolMXBean();
     if (bean != null) {

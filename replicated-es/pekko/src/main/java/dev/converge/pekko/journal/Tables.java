@@ -20,8 +20,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tables for node data other than the journal, with the same durability guarantees. A file must not be
- * shared with a journal or with another instance, because their writes would not be serialized.
+ * Tables for node data other than the journal, with the same durability guarantees. A file must not
+ * be shared with a journal or with another instance, because their writes would not be serialized.
  *
  * <p>Thread-safe. Every method blocks on the database.
  */

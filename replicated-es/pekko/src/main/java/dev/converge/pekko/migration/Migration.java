@@ -48,7 +48,6 @@ public final class Migration<E> {
 
     /** Converts an old event; empty skips it. Must be deterministic. */
     Optional<E> event(OldEvent old);
-
   }
 
   /**

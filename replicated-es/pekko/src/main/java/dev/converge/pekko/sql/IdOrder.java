@@ -4,9 +4,9 @@ import java.util.Comparator;
 
 /**
  * The order of ids and keys in all lists, at every node and on every database: by code point, as
- * the bytes of UTF-8 sort, and PostgreSQL's collation "C". {@link String#compareTo} sorts by
- * UTF-16 code unit: there characters beyond U+FFFF, such as emoji, stand before U+E000 to U+FFFF,
- * such as half-width kana.
+ * the bytes of UTF-8 sort, and PostgreSQL's collation "C". {@link String#compareTo} sorts by UTF-16
+ * code unit: there characters beyond U+FFFF, such as emoji, stand before U+E000 to U+FFFF, such as
+ * half-width kana.
  */
 public final class IdOrder implements Comparator<String> {
   /** The only one. */
@@ -27,5 +27,4 @@ public final class IdOrder implements Comparator<String> {
     }
     return a.length() - b.length();
   }
-
 }

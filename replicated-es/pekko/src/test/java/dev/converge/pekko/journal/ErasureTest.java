@@ -285,8 +285,7 @@ class ErasureTest {
   }
 
   @Test
-  void a_damaged_row_loses_its_bytes_and_is_repaired_by_a_peers_erased_one()
-      throws Exception {
+  void a_damaged_row_loses_its_bytes_and_is_repaired_by_a_peers_erased_one() throws Exception {
     TestDatabase tables = TestDatabase.create(TestDatabase.Kind.SQLITE, folder);
     try (JournalDatabase database = tables.open()) {
       await(database.store(List.of(row(TWO, 1, KEY), row(TWO, 2, KEY))));

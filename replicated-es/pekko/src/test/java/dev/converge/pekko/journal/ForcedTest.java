@@ -1,7 +1,5 @@
 package dev.converge.pekko.journal;
 
-import org.junit.jupiter.api.BeforeEach;
-import java.sql.SQLException;
 import static dev.converge.pekko.journal.Samples.NOTHING;
 import static dev.converge.pekko.journal.Samples.SELF;
 import static dev.converge.pekko.journal.Samples.TWO;
@@ -10,9 +8,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.pekko.wire.LogEntry;
 import java.nio.file.Path;
+import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -52,14 +52,14 @@ class ForcedTest {
     try (JournalDatabase database = open(false)) {
       Write event = Samples.write("cart|1", Samples.own(1, 1_000));
       assertThat(
-              forces(() -> {
+              forces(
+                  () -> {
                     await(Samples.submit(database, event));
                     return true;
                   }))
           .as("an event")
           .isFalse();
-      assertThat(
-              forces(() -> await(database.store(List.of(Samples.row(TWO, 1, "cart|1"))))))
+      assertThat(forces(() -> await(database.store(List.of(Samples.row(TWO, 1, "cart|1"))))))
           .as("a row of a peer")
           .isFalse();
       assertThat(forces(() -> await(database.promise(Samples.time(2_000)))))
@@ -80,8 +80,7 @@ class ForcedTest {
   void theEndOfATransferIsForced() throws Exception {
     try (JournalDatabase database = open(false)) {
       await(database.importBegin());
-      assertThat(forces(() -> await(database.importEnd(NOTHING.with(TWO, 3), Map.of()))))
-          .isTrue();
+      assertThat(forces(() -> await(database.importEnd(NOTHING.with(TWO, 3), Map.of())))).isTrue();
     }
   }
 
@@ -90,7 +89,8 @@ class ForcedTest {
     try (JournalDatabase database = open(true)) {
       Write event = Samples.write("cart|1", Samples.own(1, 1_000));
       assertThat(
-              forces(() -> {
+              forces(
+                  () -> {
                     await(Samples.submit(database, event));
                     return true;
                   }))

@@ -53,8 +53,7 @@ class JournalDatabaseTest {
   }
 
   @Test
-  void tables_of_a_newer_release_are_refused_with_what_to_do()
-      throws Exception {
+  void tables_of_a_newer_release_are_refused_with_what_to_do() throws Exception {
     TestDatabase tables = TestDatabase.create(TestDatabase.Kind.SQLITE, folder);
     tables.open().close();
     tables.run("INSERT INTO \"converge_schema\" VALUES (99)");
@@ -65,8 +64,7 @@ class JournalDatabaseTest {
   }
 
   @Test
-  void tables_from_before_the_first_release_are_refused_and_left_alone()
-      throws Exception {
+  void tables_from_before_the_first_release_are_refused_and_left_alone() throws Exception {
     TestDatabase tables = TestDatabase.create(TestDatabase.Kind.SQLITE, folder);
     tables.open().close();
     tables.run("UPDATE \"converge_schema\" SET \"version\" = 2");

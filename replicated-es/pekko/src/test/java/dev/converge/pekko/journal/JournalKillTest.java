@@ -1,10 +1,10 @@
 package dev.converge.pekko.journal;
 
-import dev.converge.pekko.journal.database.H2Journal;
 import static dev.converge.pekko.journal.Samples.SELF;
 import static dev.converge.pekko.journal.Samples.TWO;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.converge.pekko.journal.database.H2Journal;
 import dev.converge.pekko.wire.LogEntry;
 import dev.converge.pekko.wire.LogRow;
 import java.io.BufferedReader;

@@ -55,5 +55,4 @@ class QueryPlanTest {
     }
     return steps;
   }
-
 }

@@ -138,7 +138,9 @@ class JdbcOldEventsTest {
       say("a", "a" + i);
       say("b", "b" + i);
     }
-    OldEvents old = new JdbcOldEvents(source, JdbcOldEvents.serializersOf(system.classicSystem()), "event_journal");
+    OldEvents old =
+        new JdbcOldEvents(
+            source, JdbcOldEvents.serializersOf(system.classicSystem()), "event_journal");
     assertThat(old.persistenceIds("Talk|", "", 1)).containsExactly("Talk|a");
     assertThat(old.persistenceIds("Talk|", "Talk|a", 10)).containsExactly("Talk|b");
     assertThat(old.persistenceIds("Other|", "", 10)).isEmpty();
@@ -160,7 +162,8 @@ class JdbcOldEventsTest {
             source,
             (serializer, manifest, payload) -> {
               throw new NotSerializableException("no serializer");
-            }, "event_journal");
+            },
+            "event_journal");
     assertThatThrownBy(() -> old.events("Talk|a", 0, 5))
         .isInstanceOf(MigrationException.class)
         .hasMessageContaining("event 1 of Talk|a")

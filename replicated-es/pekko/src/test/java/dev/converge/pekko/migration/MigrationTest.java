@@ -99,7 +99,9 @@ class MigrationTest {
       new Migration.Mapping<>() {
         @Override
         public Optional<String> id(String persistenceId) {
-          return Optional.of(persistenceId).filter(id -> id.matches("Cart\\|.+")).map(id -> id.substring("Cart|".length()));
+          return Optional.of(persistenceId)
+              .filter(id -> id.matches("Cart\\|.+"))
+              .map(id -> id.substring("Cart|".length()));
         }
 
         @Override

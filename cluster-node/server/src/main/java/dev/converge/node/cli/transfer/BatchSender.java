@@ -9,7 +9,6 @@ import dev.converge.node.cli.transfer.Outcome.Result;
 import dev.converge.node.json.Json;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -17,8 +16,8 @@ import java.util.function.Function;
 
 /** Sends batches until each command is either committed or rejected. */
 final class BatchSender {
-  /** Release 3 knows only the first preference; with neither, each result has a whole state. */
-  private static final Map<String, String> BRIEF = Map.of("Prefer", "return=minimal, outcomes");
+  /** Without this preference, each result has a whole state. */
+  private static final Map<String, String> BRIEF = Map.of("Prefer", "outcomes");
 
   private final Endpoint endpoint;
   private final String query;
@@ -94,10 +93,7 @@ final class BatchSender {
         isRetry |= response.isRetry();
         if (response.isSuccess()) {
           context = response.context().isEmpty() ? context : response.context();
-          List<JsonNode> replies =
-              status == 204
-                  ? Collections.nCopies(steps.size(), Json.object())
-                  : replies(response, steps.size());
+          List<JsonNode> replies = replies(response, steps.size());
           for (int i = 0; i < steps.size(); i++) {
             JsonNode reply = replies.get(i);
             boolean isTemporary = Endpoint.isTemporary(reply.path("status").asInt(), reply);
@@ -160,8 +156,7 @@ final class BatchSender {
         Set.of("results"),
         (field, result) -> {
           if (field.equals("results")) {
-            // Release 3 sends states if any command has failed.
-            replies.add(result.has("status") || result.has("outcome") ? result : Json.object());
+            replies.add(result);
           }
         });
     if (replies.size() != expected) {

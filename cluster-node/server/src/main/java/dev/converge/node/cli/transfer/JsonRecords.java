@@ -41,8 +41,7 @@ record JsonRecords(
     JsonElements.read(
         file.path(), open(file), array, (line, json) -> lines.add(line) && lines.size() < 3);
     boolean shareLines = lines.stream().distinct().count() < lines.size();
-    return new JsonRecords(
-        file, false, array, shareLines ? "element" : "line", notices);
+    return new JsonRecords(file, false, array, shareLines ? "element" : "line", notices);
   }
 
   private static Reader open(InputFile file) throws IOException {

@@ -19,8 +19,7 @@ import java.util.stream.Collectors;
 record SheetTable(Workbook book, Sheet sheet, CsvHeader header) implements Table {
   private static final int HEAD_CHARACTERS = 1 << 18;
 
-  static SheetTable open(
-      Path path, ImportOptions options, Consumer<String> notices)
+  static SheetTable open(Path path, ImportOptions options, Consumer<String> notices)
       throws IOException {
     Workbook book = Workbook.open(path);
     try {

@@ -201,8 +201,7 @@ final class TargetType {
   }
 
   private String customRemedy() {
-    return commandRemedy()
-        + ". To import its export, override onRestore in the entity";
+    return commandRemedy() + ". To import its export, override onRestore in the entity";
   }
 
   private String commandRemedy() {

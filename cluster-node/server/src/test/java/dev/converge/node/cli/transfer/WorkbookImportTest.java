@@ -388,5 +388,4 @@ class WorkbookImportTest {
       throws IOException {
     assertStops(Files.writeString(folder.resolve("c.csv"), table.replace('/', '\n')), option);
   }
-
 }

@@ -91,5 +91,4 @@ public interface Backend {
   default Object array(Connection connection, long[] numbers) throws SQLException {
     return connection.createArrayOf("bigint", Arrays.stream(numbers).boxed().toArray());
   }
-
 }

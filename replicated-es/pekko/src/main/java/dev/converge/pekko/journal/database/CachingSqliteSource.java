@@ -13,8 +13,8 @@ import org.sqlite.jdbc4.JDBC4Connection;
 import org.sqlite.jdbc4.JDBC4PreparedStatement;
 
 /**
- * A source of SQLite connections that cache their prepared statements, as the driver of
- * PostgreSQL does by itself. Compiling a statement costs more than running a look-up by key.
+ * A source of SQLite connections that cache their prepared statements, as the driver of PostgreSQL
+ * does by itself. Compiling a statement costs more than running a look-up by key.
  */
 public final class CachingSqliteSource extends SQLiteDataSource {
   /** The most statements cached for each connection; more than the code has. */

@@ -1,6 +1,7 @@
 package dev.converge.pekko.journal.database;
 
 import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
+
 import com.zaxxer.hikari.HikariConfig;
 import dev.converge.pekko.sql.ColumnTypes;
 import java.io.IOException;

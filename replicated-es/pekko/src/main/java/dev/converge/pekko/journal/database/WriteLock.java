@@ -4,8 +4,8 @@ import java.sql.Connection;
 import java.sql.SQLException;
 
 /**
- * Lets one transaction at a time write to a database. SQLite needs that, because a transaction
- * that has read fails when it writes after another. For PostgreSQL nothing is done.
+ * Lets one transaction at a time write to a database. SQLite needs that, because a transaction that
+ * has read fails when it writes after another. For PostgreSQL nothing is done.
  *
  * <p>Whatever writes to a journal's database does it like this, also a single statement:
  *
@@ -76,5 +76,4 @@ public interface WriteLock {
   default Turn takeBriefly() throws SQLException {
     return take();
   }
-
 }

@@ -28,11 +28,7 @@ public final class PersistenceIds {
    * IdOrder}. O(limit · log rows), however many events they have.
    */
   public static List<String> list(
-      Connection connection,
-      EntityIndex index,
-      String prefix,
-      String after,
-      int limit)
+      Connection connection, EntityIndex index, String prefix, String after, int limit)
       throws SQLException {
     String from = IdOrder.BY_CODE_POINT.compare(after, prefix) < 0 ? prefix : behind(after);
     TreeSet<String> ids = new TreeSet<>(IdOrder.BY_CODE_POINT);

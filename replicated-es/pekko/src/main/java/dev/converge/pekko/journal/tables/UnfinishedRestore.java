@@ -1,11 +1,11 @@
 package dev.converge.pekko.journal.tables;
 
-import dev.converge.pekko.journal.database.SqliteBackend;
-import dev.converge.pekko.journal.database.SetupException;
 import dev.converge.pekko.journal.DatabaseAddress;
 import dev.converge.pekko.journal.JournalException;
 import dev.converge.pekko.journal.ReplicaLog;
 import dev.converge.pekko.journal.Servers;
+import dev.converge.pekko.journal.database.SetupException;
+import dev.converge.pekko.journal.database.SqliteBackend;
 import java.nio.file.Files;
 import java.sql.Connection;
 import java.sql.PreparedStatement;

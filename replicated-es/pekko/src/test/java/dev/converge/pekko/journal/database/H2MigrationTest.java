@@ -1,7 +1,5 @@
 package dev.converge.pekko.journal.database;
 
-import dev.converge.pekko.journal.tables.UnfinishedRestore;
-import dev.converge.pekko.ReplicaHome;
 import static dev.converge.pekko.journal.Samples.NOTHING;
 import static dev.converge.pekko.journal.Samples.SELF;
 import static dev.converge.pekko.journal.Samples.TWO;
@@ -14,11 +12,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.converge.pekko.ReplicaHome;
 import dev.converge.pekko.journal.DatabaseAddress;
 import dev.converge.pekko.journal.DatabaseFile;
 import dev.converge.pekko.journal.JournalDatabase;
 import dev.converge.pekko.journal.JournalException;
 import dev.converge.pekko.journal.OutageTest;
+import dev.converge.pekko.journal.tables.UnfinishedRestore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;

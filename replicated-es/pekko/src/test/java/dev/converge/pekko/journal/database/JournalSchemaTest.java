@@ -1,9 +1,9 @@
 package dev.converge.pekko.journal.database;
 
-import dev.converge.pekko.sql.ColumnTypes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.crdt.platform.Sha256;
+import dev.converge.pekko.sql.ColumnTypes;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -12,9 +12,7 @@ import org.junit.jupiter.api.Test;
 class JournalSchemaTest {
   @Test
   void the_tables_of_h2_are_the_released_ones() {
-    check(
-        H2Journal.TYPES,
-        "4ad10083d0f4b2729fb548dafdf98d885d9ccda8bd33bed5a5d7198b4d83c908");
+    check(H2Journal.TYPES, "4ad10083d0f4b2729fb548dafdf98d885d9ccda8bd33bed5a5d7198b4d83c908");
   }
 
   @Test
