@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.ConfigFactory;
 import dev.converge.crdt.clock.HybridTimestamp;
-import dev.converge.pekko.journal.Dialect;
 import dev.converge.pekko.membership.MembershipException;
 import dev.converge.pekko.memory.MemoryBudget;
 import dev.converge.pekko.partition.PartitionId;
@@ -69,12 +68,7 @@ class SharedResourcesTest {
       String name = id.replicaName(node);
       home =
           ReplicaHome.open(
-              folder.resolve(name),
-              Dialect.SQLITE,
-              name,
-              false,
-              INCARNATIONS::incrementAndGet,
-              shared.journals());
+              folder.resolve(name), name, false, INCARNATIONS::incrementAndGet, shared.journals());
       NodeClock clock = new NodeClock(System::currentTimeMillis);
       replication =
           new Replication(
