@@ -23,7 +23,6 @@ import org.apache.pekko.cluster.Cluster;
 import org.apache.pekko.cluster.ClusterEvent.CurrentClusterState;
 import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.MemberStatus;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The members of one cluster, with the reports that they send to each other. A report stays
@@ -33,19 +32,10 @@ final class Directory {
   /** Begins the cluster role that carries a worker's name. */
   static final String ROLE = "converge-node-";
 
-  /** The cluster role of workers that read batches and reports, unlike those of release 3. */
-  static final String PROTOCOL = "converge-protocol-3";
-
-  /** The cluster role of workers that read cluster format 6, unlike those up to release 6. */
-  static final String FORMAT = "converge-format-6";
-
   private static final String INBOX = "converge-reports";
 
   private final ActorSystem system;
   private final Cluster cluster;
-
-  /** Null until a worker of release 3 is a member, since its replicator gossips even when idle. */
-  private volatile @Nullable ReleaseThreeReports releaseThree;
 
   /** By the member's unique number, so that a restarted worker does not inherit a report. */
   private final Map<Long, Report> reports = new ConcurrentHashMap<>();
@@ -78,15 +68,11 @@ final class Directory {
     boolean isForAll = isRepeated || !report.equals(own);
     own = report;
     Reported message = new Reported(cluster.selfUniqueAddress().longUid(), report);
-    CurrentClusterState state = cluster.state();
     Set<Long> present = new HashSet<>();
-    boolean hasReleaseThree = false;
-    for (Member member : state.getMembers()) {
+    for (Member member : cluster.state().getMembers()) {
       long id = idOf(member);
       present.add(id);
-      if (!member.hasRole(PROTOCOL)) {
-        hasReleaseThree = true;
-      } else if (id != message.member() && (isForAll || !informed.contains(id))) {
+      if (id != message.member() && (isForAll || !informed.contains(id))) {
         system
             .actorSelection(member.address() + "/system/" + INBOX)
             .tell(message, ActorRef.noSender());
@@ -96,21 +82,6 @@ final class Directory {
     if (isRepeated) {
       reports.keySet().retainAll(present);
     }
-    ReleaseThreeReports older = releaseThree;
-    if (hasReleaseThree) {
-      if (older == null) {
-        older = new ReleaseThreeReports(system);
-        releaseThree = older;
-      }
-      older.publish(report);
-    }
-    if (older != null && cluster.selfAddress().equals(state.getLeader())) {
-      older.retain(present);
-    }
-  }
-
-  boolean allHave(String role) {
-    return cluster.state().members().forall(member -> member.hasRole(role));
   }
 
   List<WorkerState> workers() {
@@ -185,17 +156,14 @@ final class Directory {
     if (member.uniqueAddress().equals(cluster.selfUniqueAddress())) {
       return own;
     }
-    ReleaseThreeReports older = releaseThree;
-    return member.hasRole(PROTOCOL) || older == null
-        ? reports.getOrDefault(idOf(member), Report.NONE)
-        : older.of(idOf(member));
+    return reports.getOrDefault(idOf(member), Report.NONE);
   }
 
   private static long idOf(Member member) {
     return member.uniqueAddress().longUid();
   }
 
-  private static String nameOf(Member member) {
+  static String nameOf(Member member) {
     return member.getRoles().stream()
         .filter(role -> role.startsWith(ROLE))
         .map(role -> role.substring(ROLE.length()))

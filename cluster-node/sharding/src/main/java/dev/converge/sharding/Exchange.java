@@ -14,10 +14,8 @@ import dev.converge.sharding.Routes.Route;
 import dev.converge.sharding.Services.Result;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -47,7 +45,7 @@ final class Exchange {
   /** That of remoting, so that messages pass to and from the endpoint without waking a thread. */
   static final String DISPATCHER = "pekko.remote.default-remote-dispatcher";
 
-  /** Belongs to one actor system, unlike {@link Services}. Release 3 responds with a failure. */
+  /** Belongs to one actor system, unlike {@link Services}. */
   private static final String LEAVING = "leaving/1";
 
   private static final long LOCATE_PAUSE_NANOS = Duration.ofMillis(50).toNanos();
@@ -165,19 +163,19 @@ final class Exchange {
   CompletionStage<Result> call(Address worker, String service, byte[] request, Duration timeout) {
     long id = ids.incrementAndGet();
     CompletableFuture<Result> result = expect(id, worker, -1, Delivery.ONCE, timeout);
+    Call call =
+        new Call(
+            id,
+            -1,
+            service,
+            ends.worker(),
+            false,
+            timeout.toNanos(),
+            null,
+            Payloads.pack(request, system));
     system
         .actorSelection(worker + "/system/" + ENDPOINT)
-        .tell(
-            new Call(
-                id,
-                -1,
-                service,
-                ends.worker(),
-                false,
-                timeout.toNanos(),
-                null,
-                Payloads.pack(request, system)),
-            endpoint);
+        .tell(new Batch(List.of(call), List.of()), endpoint);
     return result;
   }
 
@@ -296,7 +294,7 @@ final class Exchange {
    * thread was busy, and never waits for more.
    */
   private final class Endpoint extends AbstractActor {
-    private final Set<Address> readingBatches = new HashSet<>();
+
     private final Map<ActorRef, Outbox> outboxes = new HashMap<>();
 
     @Override
@@ -305,7 +303,7 @@ final class Exchange {
           .subscribe(
               getSelf(),
               ClusterEvent.initialStateAsEvents(),
-              ClusterEvent.MemberEvent.class,
+              ClusterEvent.MemberRemoved.class,
               ClusterEvent.UnreachableMember.class);
     }
 
@@ -315,32 +313,20 @@ final class Exchange {
           .match(Send.class, this::enqueue)
           .matchEquals(Flush.NOW, now -> flush())
           .match(Batch.class, this::unpack)
+          // A worker of 0.7.0 also sends calls and replies singly.
           .match(Call.class, call -> received(call, getSender()))
           .match(Reply.class, Exchange.this::received)
           .match(Located.class, located -> located(located, getSender()))
           .match(
               ClusterEvent.UnreachableMember.class,
               event -> routes.forget(event.member().address()))
-          .match(ClusterEvent.MemberEvent.class, this::changed)
+          .match(ClusterEvent.MemberRemoved.class, event -> removed(event.member().address()))
           .matchAny(other -> {})
           .build();
     }
 
-    private void changed(ClusterEvent.MemberEvent event) {
-      Address address = event.member().address();
-      if (event instanceof ClusterEvent.MemberRemoved) {
-        readingBatches.remove(address);
-        removed(address);
-      } else if (event.member().hasRole(Directory.PROTOCOL)) {
-        readingBatches.add(address);
-      }
-    }
-
     private void enqueue(Send send) {
-      if (!readingBatches.contains(send.to().path().address())) {
-        send.to().tell(send.message(), getSelf());
-        return;
-      }
+
       if (outboxes.isEmpty()) {
         getSelf().tell(Flush.NOW, getSelf());
       }

@@ -17,22 +17,19 @@ sealed interface Message {
    * The response to {@link Locate}; its sender is the host's endpoint.
    *
    * @param hostTime the host's monotonic clock
-   * @param served all partitions that the host serves; null from release 3
+   * @param served all partitions that the host serves
    */
-  record Located(
-      int partition, long sentAt, long hostTime, boolean isServing, @Nullable List<Integer> served)
+  record Located(int partition, long sentAt, long hostTime, List<Integer> served)
       implements Message {}
 
   /**
-   * What a worker says about itself; only for members with {@link Directory#PROTOCOL}.
+   * What a worker says about itself.
    *
    * @param member the unique number of the sender's membership
    */
   record Reported(long member, Directory.Report report) implements Message {}
 
-  /**
-   * Independent calls and replies in one frame; only for members with {@link Directory#PROTOCOL}.
-   */
+  /** Independent calls and replies in one frame. */
   record Batch(List<Call> calls, List<Reply> replies) implements Message {}
 
   /**

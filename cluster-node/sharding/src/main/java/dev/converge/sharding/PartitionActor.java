@@ -4,7 +4,6 @@ import com.typesafe.config.Config;
 import dev.converge.pekko.threads.Scheduler;
 import dev.converge.sharding.Message.Locate;
 import dev.converge.sharding.Message.Located;
-import java.util.List;
 import java.util.Optional;
 import org.apache.pekko.actor.AbstractActor;
 import org.apache.pekko.actor.ActorRef;
@@ -76,9 +75,7 @@ final class PartitionActor extends AbstractActor {
   }
 
   private Located located(Locate locate) {
-    List<Integer> served = services.served();
-    return new Located(
-        partition, locate.sentAt(), clock.nanoTime(), served.contains(partition), served);
+    return new Located(partition, locate.sentAt(), clock.nanoTime(), services.served());
   }
 
   @Override

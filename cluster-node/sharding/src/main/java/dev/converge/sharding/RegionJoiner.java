@@ -141,6 +141,10 @@ final class RegionJoiner {
   }
 
   private void tick() {
+    if (workerSystem.refusal.isDone()) {
+      parts.ended().complete(new IllegalStateException(workerSystem.refusal.join()));
+      return;
+    }
     if (workerSystem.hasEnded()) {
       replaceSystem();
     }

@@ -30,10 +30,8 @@ final class Routes {
    * The way to a host.
    *
    * @param clockOffset at least what the host's monotonic clock is ahead of this worker's
-   * @param isListed whether the host lists all of its partitions in each response
    */
-  record Route(
-      ActorRef endpoint, long sentAt, long receivedAt, long clockOffset, boolean isListed) {}
+  record Route(ActorRef endpoint, long sentAt, long receivedAt, long clockOffset) {}
 
   /** Returns the host that serves a partition, if it has said so recently. */
   Optional<Route> find(int partition, long now) {
@@ -48,7 +46,6 @@ final class Routes {
     for (int partition = 0; partition < partitions; partition++) {
       Route route = routes.get(partition);
       if (route == null
-          || !route.isListed()
           || now - route.receivedAt() > OVERDUE_NANOS
           || asked.add(route.endpoint())) {
         due.add(partition);
@@ -64,20 +61,15 @@ final class Routes {
   List<Integer> learn(Located located, ActorRef endpoint, long now) {
     List<Integer> served = located.served();
     long offset = located.hostTime() - located.sentAt();
-    Route route = new Route(endpoint, located.sentAt(), now, offset, served != null);
-    if (served == null) {
-      served = located.isServing() ? List.of(located.partition()) : List.of();
-    }
+    Route route = new Route(endpoint, located.sentAt(), now, offset);
     Set<Integer> affected = new HashSet<>(served);
     affected.add(located.partition());
-    if (route.isListed()) {
-      routes.forEach(
-          (partition, known) -> {
-            if (known.endpoint().equals(endpoint)) {
-              affected.add(partition);
-            }
-          });
-    }
+    routes.forEach(
+        (partition, known) -> {
+          if (known.endpoint().equals(endpoint)) {
+            affected.add(partition);
+          }
+        });
     List<Integer> moved = new ArrayList<>();
     for (int partition : affected) {
       boolean wasThere = leadsTo(partition, endpoint, now);

@@ -11,6 +11,7 @@ import dev.converge.pekko.region.Region.Handler;
 import dev.converge.pekko.region.Region.Hold;
 import dev.converge.pekko.region.Region.Request;
 import dev.converge.pekko.region.Region.WorkerState;
+import dev.converge.pekko.remote.WorkerProbes;
 import dev.converge.pekko.threads.ThreadScheduler;
 import dev.converge.sharding.Message.Outcome;
 import dev.converge.sharding.Services.Result;
@@ -83,8 +84,8 @@ final class ShardedRegion implements RegionMember {
     Config config = ClusterSettings.of(settings, loader, parts.time());
     List<String> roles = new ArrayList<>(config.getStringList("pekko.cluster.roles"));
     roles.add(Directory.ROLE + worker());
-    roles.add(Directory.PROTOCOL);
-    roles.add(Directory.FORMAT);
+    roles.add(WorkerProbes.PROTOCOL_ROLE);
+    roles.add(WorkerProbes.FORMAT_ROLE);
     ActorSystemSetup setup =
         BootstrapSetup.create(
                 config.withValue("pekko.cluster.roles", ConfigValueFactory.fromIterable(roles)))
@@ -212,11 +213,6 @@ final class ShardedRegion implements RegionMember {
   @Override
   public List<WorkerState> workers() {
     return workerSystem().map(it -> it.directory.workers()).orElse(List.of());
-  }
-
-  @Override
-  public boolean readsWholeCommands() {
-    return workerSystem().map(it -> it.directory.allHave(Directory.FORMAT)).orElse(false);
   }
 
   @Override

@@ -35,6 +35,10 @@ final class WorkerSystem {
 
   final Exchange exchange;
   final Directory directory;
+
+  /** Completes with the reason if this worker must not be a member; see {@link ReleaseGuard}. */
+  final CompletableFuture<String> refusal;
+
   private final ActorSystem<Void> system;
   private final Cluster cluster;
   private final ActorRef proxy;
@@ -67,6 +71,7 @@ final class WorkerSystem {
       // A plugin that uses it on one worker needs a replica on the others.
       DistributedData.get(system.classicSystem());
     }
+    refusal = ReleaseGuard.start(system.classicSystem());
     directory = new Directory(system.classicSystem());
     proxy = PartitionActor.startProxy(system.classicSystem());
     exchange = new Exchange(system.classicSystem(), ends, proxy);

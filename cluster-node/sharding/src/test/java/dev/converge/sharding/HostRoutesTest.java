@@ -39,7 +39,7 @@ class HostRoutesTest {
   }
 
   private List<Integer> says(ActorRef host, long time, Integer... served) {
-    return routes.learn(new Located(served[0], time, time, true, List.of(served)), host, time);
+    return routes.learn(new Located(served[0], time, time, List.of(served)), host, time);
   }
 
   @Test
@@ -66,17 +66,5 @@ class HostRoutesTest {
     assertThat(says(A, SECOND, 0, 1)).as("overtaken").isEmpty();
 
     assertThat(routes.find(1, 2 * SECOND).map(Route::endpoint)).contains(B);
-  }
-
-  @Test
-  void aHostOfReleaseThreeIsAskedForEachPartition() {
-    routes.learn(new Located(0, 0, 0, true, null), A, 0);
-    routes.learn(new Located(1, 0, 0, true, null), A, 0);
-    assertThat(routes.toLocate(2, SECOND)).containsExactly(0, 1);
-
-    routes.learn(new Located(1, SECOND, SECOND, false, null), A, SECOND);
-
-    assertThat(routes.find(0, SECOND)).isPresent();
-    assertThat(routes.find(1, SECOND)).isEmpty();
   }
 }

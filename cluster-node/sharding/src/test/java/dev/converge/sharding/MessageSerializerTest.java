@@ -3,15 +3,18 @@ package dev.converge.sharding;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
 import dev.converge.sharding.Message.Batch;
 import dev.converge.sharding.Message.Call;
 import dev.converge.sharding.Message.Outcome;
 import dev.converge.sharding.Message.Payload;
 import dev.converge.sharding.Message.Reply;
+import java.io.IOException;
 import java.io.NotSerializableException;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -53,6 +56,35 @@ class MessageSerializerTest {
     assertThat(serializer.fromBinary(FIXTURE, MANIFEST))
         .usingRecursiveComparison()
         .isEqualTo(BATCH);
+  }
+
+  @Test
+  void theSingleMessagesOfTheLastReleaseAreRead() throws IOException {
+    Call call = BATCH.calls().getFirst();
+    Reply reply = BATCH.replies().getFirst();
+    CBORMapper cbor = new CBORMapper();
+    byte[] located =
+        cbor.writeValueAsBytes(
+            Map.of(
+                "partition",
+                1,
+                "sentAt",
+                2,
+                "hostTime",
+                3,
+                "isServing",
+                true,
+                "served",
+                List.of(1)));
+
+    assertThat(serializer.fromBinary(cbor.writeValueAsBytes(call), "call/1"))
+        .usingRecursiveComparison()
+        .isEqualTo(call);
+    assertThat(serializer.fromBinary(cbor.writeValueAsBytes(reply), "reply/1"))
+        .usingRecursiveComparison()
+        .isEqualTo(reply);
+    assertThat(serializer.fromBinary(located, "located/1"))
+        .isEqualTo(new Message.Located(1, 2, 3, List.of(1)));
   }
 
   @Test

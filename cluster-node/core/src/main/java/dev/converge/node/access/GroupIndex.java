@@ -26,7 +26,7 @@ interface GroupIndex extends AutoCloseable {
   /** Queries the index of a partition as it is. */
   <T> CompletionStage<T> read(int partition, GroupQuery<T> query);
 
-  /** Works like {@link #read}; empty also if the host is of a release without sort keys. */
+  /** Works like {@link #read}, for the sort keys. */
   CompletionStage<Optional<SortedCandidates>> sorted(int partition, SortedQuery query);
 
   @Override

@@ -28,7 +28,7 @@ final class GroupLag {
 
   /** Returns the failure of a request that the index has not caught up with, but will. */
   static EntityUnavailableException failure() {
-    // A worker of 0.5.0 cannot read a new class of failure, but ignores a new cause.
+
     String message = "this node's index of access groups lags behind its writes; retry";
     return new EntityUnavailableException(message, new LagException(message));
   }

@@ -68,7 +68,7 @@ public sealed interface GroupQuery<T> extends GroupFile.Query<T> {
         Comparator.comparing(Grant::group).thenComparing(Grant::user).thenComparing(Grant::source);
   }
 
-  /** See {@link GroupReads#grantsOf}. Only operators ask it, and release 3 refuses it. */
+  /** See {@link GroupReads#grantsOf}. Only operators ask it. */
   record OfGroups(Set<String> groups, int limit) implements GroupQuery<List<Grant>> {
     private static final Wire<OfGroups> REQUEST =
         Wire.of(OfGroups.class, TEXT_SET.at("groups"), COUNT.at("limit"));

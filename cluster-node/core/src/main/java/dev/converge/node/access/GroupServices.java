@@ -13,7 +13,6 @@ import dev.converge.node.index.SortedCandidates;
 import dev.converge.node.security.access.AccessRules;
 import dev.converge.pekko.Partition;
 import dev.converge.pekko.Partitions;
-import dev.converge.pekko.region.CallException;
 import dev.converge.pekko.region.Region;
 import dev.converge.pekko.region.Region.Delivery;
 import dev.converge.pekko.remote.Empty;
@@ -71,14 +70,12 @@ final class GroupServices {
           SortedCandidates.Scan.class,
           Wire.of(KeyRange.class, POSITION.at("after"), POSITION.at("before")).at("range"));
 
-  /** Fails with a {@link CallException} only if the host has refused it, as release 4 does. */
   static final Service<SortedQuery, Optional<SortedCandidates>> SORTED =
       SyncServices.query(
               "groups-sorted/1",
               Wire.of(SortedQuery.class, TEXT_SET.at("groups"), SCAN.at("scan")),
               Wire.of(SortedCandidates.class, POSITION.list().at("entries")).optional())
-          .withTimeout(CATCH_UP_TIMEOUT)
-          .withErrors(SyncServices.ERRORS_OF_NEW_QUERY);
+          .withTimeout(CATCH_UP_TIMEOUT);
 
   /** The components of the token, the page and its changes define the formats. */
   static final Service<GroupLog.Token, GroupLog.Page> CHANGES =

@@ -8,17 +8,14 @@ import dev.converge.node.changes.TimedPositions;
 import dev.converge.node.changes.remote.CoalescedCall;
 import dev.converge.node.changes.remote.SyncServices;
 import dev.converge.node.index.SortedCandidates;
-import dev.converge.pekko.region.CallException;
 import dev.converge.pekko.region.Region;
 import dev.converge.pekko.remote.Empty;
 import dev.converge.pekko.remote.Subscription;
-import dev.converge.pekko.threads.Failures;
 import dev.converge.pekko.threads.Scheduler;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
@@ -175,16 +172,7 @@ final class RegionGroups implements GroupIndex {
 
   @Override
   public CompletionStage<Optional<SortedCandidates>> sorted(int partition, SortedQuery query) {
-    return GroupServices.SORTED
-        .call(region, partition, query)
-        .exceptionally(
-            error -> {
-              Throwable cause = Failures.cause(error);
-              if (cause instanceof CallException) {
-                return Optional.empty();
-              }
-              throw new CompletionException(cause);
-            });
+    return GroupServices.SORTED.call(region, partition, query);
   }
 
   @Override

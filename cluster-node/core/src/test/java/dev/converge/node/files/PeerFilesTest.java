@@ -81,7 +81,7 @@ class PeerFilesTest {
   }
 
   @Test
-  void allShardsOfAnOlderReleaseNeedAList() throws Exception {
+  void allShardsNeedAListIfThePeerSendsNoDigests() throws Exception {
     assertThat(peers.differingShards("peer", new DirectoryStore(folder))).hasSize(FileStore.SHARDS);
   }
 }

@@ -137,7 +137,7 @@ class LayeringTest {
     "io.opentelemetry.sdk.., node.tracing.SdkExport",
     "org.apache.pekko.cluster.., (node.(actors.ActorCluster|extension.Members|store.sync.StoreActor)"
         + "|projection.JdbcProjections"
-        + "|sharding.(Directory|Exchange|PartitionActor|ReleaseThreeReports"
+        + "|sharding.(Directory|Exchange|PartitionActor|ReleaseGuard"
         + "|RolloutAllocation|WorkerSystem))",
     "org.apache.pekko.remote.., node.(security.RemotingTls|extension.Blackholes)"
   })

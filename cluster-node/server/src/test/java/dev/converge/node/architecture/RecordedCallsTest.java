@@ -29,16 +29,15 @@ import java.util.Map;
 import java.util.Set;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.api.Test;
 
 /**
- * Reads the messages that workers of each release exchanged with the declarations of their
- * services, and writes them again. A new component in a message's record fails here, without a
- * region.
+ * Reads the messages that workers of 0.7.0 exchanged with the declarations of their services, and
+ * writes them again. A new component in a message's record fails here, without a region.
  */
 class RecordedCallsTest {
-  private static final Path RELEASES = Path.of("../../multinode-tests/src/test/resources/release");
+  private static final Path CALLS =
+      Path.of("../../multinode-tests/src/test/resources/release/a7f59282/region/calls.jsonl");
 
   /** Their formats depend on a worker's entity types; {@code ReleasedRegion} calls them. */
   private static final String PER_WORKER = "entity-.*|feed-(lookup|state)/1|gateway-.*";
@@ -49,11 +48,10 @@ class RecordedCallsTest {
   private static final Map<String, Service<?, ?>> declared = new HashMap<>();
   private static final Set<String> withHeader = new HashSet<>();
 
-  @ParameterizedTest
-  @ValueSource(strings = {"bf356546", "64047ab4", "2e80fa0c", "9c1ad218"})
-  void the_declared_services_keep_the_bytes_of_a_release(String release) throws Exception {
+  @Test
+  void the_declared_services_keep_the_bytes_of_the_last_release() throws Exception {
     SoftAssertions softly = new SoftAssertions();
-    for (String line : Files.readAllLines(RELEASES.resolve(release + "/region/calls.jsonl"))) {
+    for (String line : Files.readAllLines(CALLS)) {
       JsonNode call = Json.read(line.getBytes(StandardCharsets.UTF_8));
       Service<?, ?> service = declared.get(call.path("service").asText());
       if (service == null) {

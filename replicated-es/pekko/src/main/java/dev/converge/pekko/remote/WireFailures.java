@@ -32,7 +32,7 @@ import java.util.stream.Stream;
 public final class WireFailures {
   private static final int MAX_CAUSES = 3;
 
-  /** The kinds of causes that state the outcome of a write. Older workers ignore them. */
+  /** The kinds of causes that state the outcome of a write. */
   private static final String NOT_RUN = "not-run";
 
   private static final String UNKNOWN = "unknown";

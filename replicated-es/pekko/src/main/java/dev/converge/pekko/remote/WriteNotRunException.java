@@ -8,8 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A host's proof that a write from another worker has no effect. A plain {@link
- * EntityUnavailableException} proves nothing there, because it also reports a lost host, and any
- * outcome at a host of 0.6.0.
+ * EntityUnavailableException} proves nothing there, because it also reports a lost host.
  *
  * <p>For Converge's own modules; not part of the API.
  */

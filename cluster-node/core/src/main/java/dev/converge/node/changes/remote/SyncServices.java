@@ -28,15 +28,6 @@ public final class SyncServices {
   public static final ErrorMapping ERRORS =
       ErrorMapping.flagged(WireFailures::write, WireFailures::read, SyncServices::lost);
 
-  /** Like {@link #ERRORS}, but a host that lacks the query causes a {@link CallException}. */
-  public static final ErrorMapping ERRORS_OF_NEW_QUERY =
-      new ErrorMapping(
-          ERRORS.outcome(),
-          (service, partition, cause) ->
-              cause instanceof CallException call && !call.isUnanswered()
-                  ? cause
-                  : unavailable(partition));
-
   private static final AtomicReference<String> LAST_WARNING = new AtomicReference<>("");
 
   private SyncServices() {}

@@ -58,10 +58,10 @@ record ForwardedWrite(
           FIXED64.at("tried"),
           Wire.constant("").at("sum"));
 
-  /** The format of release 3, which has no room for a user's claims. */
-  static final Wire<ForwardedWrite> WIRE = wire(Wire.constant(Map.of()));
+  /** The format in which 0.7.0 sends the writes of users without claims. */
+  static final Wire<ForwardedWrite> WITHOUT_CLAIMS = wire(Wire.constant(Map.of()));
 
-  static final Wire<ForwardedWrite> WITH_CLAIMS =
+  static final Wire<ForwardedWrite> WIRE =
       wire(TEXT.as(PrincipalJson::readClaims, PrincipalJson::writeClaims));
 
   private static final Wire<List<Violation>> VIOLATIONS =
@@ -75,10 +75,6 @@ record ForwardedWrite(
                 .nullableAt("user"),
             Wire.of(Refusal.class, TEXT.at("rule"), TEXT.at("why")).nullableAt("refusal"))
         .as(write -> write, ForwardedWrite::withoutRefusedCommand);
-  }
-
-  boolean hasClaims() {
-    return user != null && !user.claims().isEmpty();
   }
 
   /** Runs the attempt at the host. Never fails. */

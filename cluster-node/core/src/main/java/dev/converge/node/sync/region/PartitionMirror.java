@@ -10,17 +10,13 @@ import dev.converge.node.changes.remote.CoalescedCall;
 import dev.converge.node.changes.remote.SyncServices;
 import dev.converge.node.sync.partition.PartitionEvents;
 import dev.converge.node.sync.region.PartitionServices.Header;
-import dev.converge.node.sync.region.PartitionServices.Reply;
-import dev.converge.node.sync.region.PartitionStatus.Tails;
 import dev.converge.node.sync.region.PartitionStatus.WithTails;
 import dev.converge.node.sync.registry.DeviceEntity;
 import dev.converge.pekko.NodeClock;
 import dev.converge.pekko.partition.PartitionId;
-import dev.converge.pekko.region.CallException;
 import dev.converge.pekko.region.Region;
 import dev.converge.pekko.remote.Empty;
 import dev.converge.pekko.remote.Subscription;
-import dev.converge.pekko.threads.Failures;
 import dev.converge.pekko.threads.Scheduler;
 import dev.converge.pekko.wire.Keys;
 import java.util.LinkedHashSet;
@@ -46,7 +42,7 @@ final class PartitionMirror implements AutoCloseable {
   /** Devices choose the logs that they name, so only the latest are asked about. */
   private static final int MOST_ORIGINS = 200;
 
-  /** A status shows neither the cluster format version nor the retirement of a suspended member. */
+  /** A status does not show the retirement of a suspended member. */
   private static final long LINEAGE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private static final String DEVICES = Keys.key(DeviceEntity.TYPE.name(), "");
@@ -171,7 +167,8 @@ final class PartitionMirror implements AutoCloseable {
             ? new PartitionStatus.Request(0, new TimedPositions(none, 0), none, named, finality)
             : before.request(named, finality);
     long requestedAt = System.nanoTime();
-    return status(request)
+    return PartitionServices.STATUS
+        .call(region, id.number(), request)
         .thenCompose(
             reply -> fetchLineage(reply.body().status(), requestedAt).thenApply(done -> reply))
         .thenApply(reply -> apply(reply.header(), reply.body(), requestedAt))
@@ -187,7 +184,7 @@ final class PartitionMirror implements AutoCloseable {
     return lineage;
   }
 
-  /** Never fails: without a lineage, as from a host of 0.5.0, cursors merely stay long. */
+  /** Never fails: without a lineage, cursors merely stay long. */
   private CompletionStage<?> fetchLineage(PartitionStatus status, long now) {
     if (status.ends().values().stream().allMatch(end -> end.cutOff() == Long.MAX_VALUE)
         || (status.ends().equals(lineageLogs) && now - lineageAt < LINEAGE_NANOS)) {
@@ -201,35 +198,6 @@ final class PartitionMirror implements AutoCloseable {
         .handle((done, error) -> true);
   }
 
-  /**
-   * Uses the former status for a host of 0.5.0, also if the partition has only just moved there.
-   */
-  private CompletionStage<Reply<WithTails>> status(PartitionStatus.Request request) {
-    if (region.workers().stream()
-        .anyMatch(
-            it ->
-                it.partitions().contains(id.number())
-                    && !it.facts().containsKey(PartitionServices.STATUS_WITH_TAILS.name()))) {
-      return statusWithoutTails(request);
-    }
-    return PartitionServices.STATUS_WITH_TAILS
-        .call(region, id.number(), request)
-        .exceptionallyCompose(
-            error -> {
-              if (!(Failures.cause(error) instanceof CallException)) {
-                return CompletableFuture.failedFuture(error);
-              }
-
-              return statusWithoutTails(request);
-            });
-  }
-
-  private CompletionStage<Reply<WithTails>> statusWithoutTails(PartitionStatus.Request request) {
-    return PartitionServices.STATUS
-        .call(region, id.number(), request)
-        .thenApply(it -> new Reply<>(it.header(), new WithTails(it.body(), Tails.UNKNOWN)));
-  }
-
   private RemotePartition apply(Header header, WithTails body, long requestedAt) {
     PartitionStatus status = body.status();
     observe(header);
@@ -239,9 +207,7 @@ final class PartitionMirror implements AutoCloseable {
       return before;
     }
     RecentChanges recent = newRecent.apply(status.changes().upTo());
-    if (status.changes().batched() != null) {
-      recent.expectBatches();
-    }
+
     RemotePartition next =
         new RemotePartition(id, this, region, responseWires, recent, header, body, requestedAt);
     boolean isReopened = before != null || isDown;

@@ -39,6 +39,7 @@ import dev.converge.pekko.remote.Empty;
 import dev.converge.pekko.remote.Service;
 import dev.converge.pekko.remote.Wire;
 import dev.converge.pekko.remote.WireFailures;
+import dev.converge.pekko.remote.WorkerProbes;
 import dev.converge.pekko.threads.Failures;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -102,7 +103,8 @@ public final class PartitionServices {
               Wire.of(Erased.class, NOTICE.at("notice")).tagged(0, Erased.class),
               Wire.of(Found.class, Wire.REST.at("answer")).tagged(1, Found.class)));
 
-  static final Service<PartitionStatus.Request, Reply<PartitionStatus>> STATUS =
+  /** Only 0.7.0 calls it, until it has a report with {@link WorkerProbes#STATUS_FACT}. */
+  static final Service<PartitionStatus.Request, Reply<PartitionStatus>> STATUS_WITHOUT_TAILS =
       SyncServices.query(
           "sync-status/1", PartitionStatus.Request.WIRE, reply(PartitionStatus.WIRE));
 
@@ -117,9 +119,8 @@ public final class PartitionServices {
                       it -> new Lineage(it.starts(), Set.copyOf(it.retired()), Map.of()),
                       it -> new Starts(it.starts(), List.copyOf(it.retired())))));
 
-  static final Service<PartitionStatus.Request, Reply<WithTails>> STATUS_WITH_TAILS =
-      SyncServices.query("sync-status/2", PartitionStatus.Request.WIRE, reply(WithTails.WIRE))
-          .withErrors(SyncServices.ERRORS_OF_NEW_QUERY);
+  static final Service<PartitionStatus.Request, Reply<WithTails>> STATUS =
+      SyncServices.query("sync-status/2", PartitionStatus.Request.WIRE, reply(WithTails.WIRE));
 
   static final Service<NextChange, Reply<Empty>> NEXT_CHANGE =
       SyncServices.poll(
@@ -164,15 +165,15 @@ public final class PartitionServices {
       SyncServices.poll("sync-safe/1", Wire.of(Safe.class, MILLIS.at("limit")), reply(Wire.EMPTY))
           .withTimeout(GatewayPartition.SAFE_LIMIT.plusSeconds(5));
 
-  static final Service<List<ForwardedWrite>, Reply<List<Optional<Verdict>>>> WRITE =
-      writeService("sync-write/1", ForwardedWrite.WIRE);
+  /** Only 0.7.0 calls it. */
+  static final Service<List<ForwardedWrite>, Reply<List<Optional<Verdict>>>> WRITE_WITHOUT_CLAIMS =
+      writeService("sync-write/1", ForwardedWrite.WITHOUT_CLAIMS);
 
-  /** Used only for users with claims, so that other writes still reach a host of release 3. */
-  static final Service<List<ForwardedWrite>, Reply<List<Optional<Verdict>>>> WRITE_WITH_CLAIMS =
-      writeService("sync-write/2", ForwardedWrite.WITH_CLAIMS);
+  static final Service<List<ForwardedWrite>, Reply<List<Optional<Verdict>>>> WRITE =
+      writeService("sync-write/2", ForwardedWrite.WIRE);
 
   static final Service<List<ForwardedWrite>, Reply<List<Optional<Verdict>>>> WRITE_TOGETHER =
-      writeService("sync-batch/1", ForwardedWrite.WITH_CLAIMS);
+      writeService("sync-batch/1", ForwardedWrite.WIRE);
 
   /** A worker that has missed more changed entities than this finds them in the scope index. */
   private static final int MOST_CHANGES = 20_000;
@@ -208,11 +209,11 @@ public final class PartitionServices {
 
   /** Registers the services. */
   public void start(EntityCommands commands) {
-    region.publish(STATUS_WITH_TAILS.name(), () -> "served");
-    serve(STATUS, this::status);
+    region.publish(WorkerProbes.STATUS_FACT, () -> "served");
+    serve(STATUS_WITHOUT_TAILS, this::status);
     serve(LINEAGE, (local, none) -> CompletableFuture.completedFuture(local.lineage()));
     serve(
-        STATUS_WITH_TAILS,
+        STATUS,
         (local, request) ->
             status(local, request)
                 .thenApply(it -> new WithTails(it, Tails.of(local, it.ends().keySet()))));
@@ -223,7 +224,7 @@ public final class PartitionServices {
     serve(READ, (local, it) -> read(local, typeOf(it.type()), it));
     serve(SAFE, (local, it) -> local.safe(it.rows(), it.limit()).thenApply(done -> Empty.VALUE));
     serve(WRITE, (local, writes) -> write(commands, writes));
-    serve(WRITE_WITH_CLAIMS, (local, writes) -> write(commands, writes));
+    serve(WRITE_WITHOUT_CLAIMS, (local, writes) -> write(commands, writes));
     serve(WRITE_TOGETHER, (local, parts) -> ForwardedWrite.runTogether(parts, types, commands));
     serve(READ_AT, (local, it) -> readAt(local, typeOf(it.type()), it));
   }
@@ -285,7 +286,7 @@ public final class PartitionServices {
   private static CompletionStage<RecentChanges.Delta> changes(
       LocalPartition local, PartitionStatus.Request request, boolean isContinuous) {
     if (!isContinuous) {
-      // The worker starts afresh, and takes only the position and whether there are batches.
+      // The worker starts afresh, and takes only the position.
       VersionVector upTo = local.recent().upTo();
       return CompletableFuture.completedFuture(local.recent().delta(upTo, upTo, Map.of()));
     }

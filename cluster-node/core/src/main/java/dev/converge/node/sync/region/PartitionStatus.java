@@ -46,8 +46,8 @@ record PartitionStatus(
               .at("changes"));
 
   /**
-   * A delta in the format of release 3. Batches travel as entries without positions, which such a
-   * worker ignores: {@link #BATCHED} by itself, and before each key that a batch has changed.
+   * A delta as it is sent. Batches travel as entries without positions: {@link #BATCHED} by itself,
+   * and before each key that a batch has changed.
    */
   record Changes(VersionVector upTo, @Nullable Map<String, VersionVector> newest) {
     /** No key starts with it. */
@@ -108,8 +108,6 @@ record PartitionStatus(
    * @param pending the logs whose tail can still return
    */
   record Tails(VersionVector stable, List<ReplicaId> pending) {
-    /** Of a host of an earlier release. Any tail may then contain a batch. */
-    static final Tails UNKNOWN = new Tails(VersionVector.empty(), List.of());
 
     static Tails of(GatewayPartition partition, Set<ReplicaId> origins) {
       return new Tails(

@@ -151,8 +151,8 @@ final class RemotePartition implements GatewayPartition {
 
   /** Runs writes in their order, and returns the result of each. */
   CompletionStage<List<Optional<Verdict>>> write(List<ForwardedWrite> writes) {
-    boolean hasClaims = writes.stream().anyMatch(ForwardedWrite::hasClaims);
-    return call(hasClaims ? PartitionServices.WRITE_WITH_CLAIMS : PartitionServices.WRITE, writes);
+
+    return call(PartitionServices.WRITE, writes);
   }
 
   /** Works like {@code Commands.runTogether}. */

@@ -37,7 +37,7 @@ final class HookLedger {
    * The stored and sent form. 5a07fdc5 reads and writes only {@code done}.
    *
    * @param done {origin → LSN} up to which no event waits
-   * @param targets the entity types that the group sends commands to; release 3 ignores them
+   * @param targets the entity types that the group sends commands to
    */
   record Report(
       Map<String, Long> done,

@@ -7,7 +7,6 @@ import dev.converge.pekko.SessionToken;
 import dev.converge.pekko.entity.EntityRuntime;
 import dev.converge.pekko.entity.hooks.HookLedger.Report;
 import dev.converge.pekko.replication.PeerRequests;
-import dev.converge.pekko.threads.Failures;
 import dev.converge.pekko.wire.CborRecords;
 import dev.converge.pekko.wire.LogEntry;
 import dev.converge.pekko.wire.LogRow;
@@ -21,7 +20,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -83,7 +81,7 @@ final class Hooks {
     logs.put(runtime.self(), own);
     runtime.parts().peers().handle(topic, this::respond);
     if (group.isNamed()) {
-      runtime.parts().peers().handle(entityTopic(), bytes -> encoded(reportOn(bytes).entity()));
+
       runtime.parts().peers().handle(turnTopic(), bytes -> encoded(reportOn(bytes)));
       notices.serve();
     }
@@ -106,10 +104,6 @@ final class Hooks {
 
   private String turnTopic() {
     return "reaction-turn/" + group.id();
-  }
-
-  private String entityTopic() {
-    return "reactions-of-entity/" + group.id();
   }
 
   HookLedger ledger() {
@@ -135,8 +129,8 @@ final class Hooks {
   }
 
   /**
-   * Works like {@link #progressOf}, but asks the log's runner. If that is down or runs release 3,
-   * the result is its last report, which may show calls as open that are done.
+   * Works like {@link #progressOf}, but asks the log's runner. If that is down, the result is its
+   * last report, which may show calls as open that are done.
    */
   CompletionStage<TurnReport> requestProgressOf(ReplicaId origin, String key) {
     ReplicaId runner = presentRunner(origin);
@@ -144,21 +138,11 @@ final class Hooks {
       return CompletableFuture.completedFuture(new TurnReport(known(origin, key), null));
     }
     byte[] request = CborRecords.write(new EntityRequest(origin.toString(), key));
-    PeerRequests peers = runtime.parts().peers();
-    return peers
+    return runtime
+        .parts()
+        .peers()
         .ask(runner.name(), turnTopic(), request, ENTITY_LIMIT)
         .thenApply(bytes -> CborRecords.readPartial(bytes, TurnReport.class))
-        .exceptionallyCompose(
-            error ->
-                // Release 4 refuses the topic.
-                Failures.cause(error) instanceof TimeoutException
-                    ? CompletableFuture.failedFuture(error)
-                    : peers
-                        .ask(runner.name(), entityTopic(), request, ENTITY_LIMIT)
-                        .thenApply(
-                            bytes ->
-                                new TurnReport(
-                                    CborRecords.read(bytes, EntityProgress.class), null)))
         .thenApply(
             report -> {
               ledger.addTargets(report.entity().targets());

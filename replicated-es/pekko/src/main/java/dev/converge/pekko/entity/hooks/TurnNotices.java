@@ -55,7 +55,7 @@ final class TurnNotices {
 
   /**
    * Yields true as soon as a call is done. Yields false after {@link #WAIT}, or at once if its
-   * runner will send no notice, as one of release 4 does not.
+   * runner will send no notice.
    */
   CompletionStage<Boolean> await(String runner, Call call, String key) {
     Watch watch = new Watch(call, key, self);
