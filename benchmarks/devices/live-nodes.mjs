@@ -13,7 +13,7 @@ const JVM =
   '-XX:G1HeapRegionSize=4m -XX:FreqInlineSize=70 -XX:InlineSmallCode=500 -XX:MaxInlineLevel=6 ' +
   '-XX:Tier4InvocationThreshold=3000 -XX:Tier4LoadFeedback=20';
 const REGION_BYTES = 4 << 20;
-const CAPABILITIES = ['batches', 'delta', 'groups', 'history', 'patch', 'problems'];
+const CAPABILITIES = ['batches', 'delta', 'groups', 'held', 'history', 'patch', 'problems'];
 const BATCH = 200;
 const DOCUMENTS = {
   member: { resolver: 'field-merge', 'on-create-create': 'first-wins' },

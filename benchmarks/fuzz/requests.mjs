@@ -35,7 +35,8 @@ const filters = (random) =>
   ])();
 
 export function hello(random, device, want = filters(random)) {
-  const can = ['gzip', 'history', 'patch', 'problems'].filter(() => random.below(3) > 0);
+  const ofDevice = ['batches', 'groups', 'held', 'history', 'patch', 'problems'];
+  const can = [['gzip'], ofDevice].filter(() => random.below(3) > 0).flat();
   const run = random.below(1e9).toString(36);
   return { frame: 'hello', protocol: [1, 1], device, run, now: 1, types: { note: 1 }, want, can };
 }

@@ -63,7 +63,7 @@ export async function sessionOf(node, device, filter, credentials) {
     device,
     run: 'r',
     now: Date.now(),
-    can: ['groups', 'patch', 'where'],
+    can: ['batches', 'groups', 'held', 'history', 'patch', 'problems'],
   };
   headers['x-session-id'] = (await ask({ ...hello, want: [{ prefix: '', ...filter }] }, 'welcome')).sync;
   let [page, asks] = [{}, 0];

@@ -333,7 +333,7 @@ class AgedClusterTest {
                   0,
                   0,
                   0,
-                  Set.of(Capabilities.HISTORY, Capabilities.BATCHES),
+                  Capabilities.DEVICE,
                   history))
           .next(Frame.Welcome.class);
       for (boolean hasMore = true; hasMore; ) {

@@ -6,7 +6,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.converge.edge.protocol.Capabilities;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.Verdict;
 import dev.converge.edge.protocol.Verdict.Is;
@@ -137,9 +136,6 @@ class DevicesAcrossFailoverTest {
 
   private RuledDevice device(String name, String node) throws Exception {
     RuledDevice device = new RuledDevice(name, route(node), "job");
-    device.can =
-        Set.of(
-            Capabilities.BATCHES, Capabilities.GROUPS, Capabilities.HISTORY, Capabilities.PROBLEMS);
     await()
         .atMost(RuledNode.LIMIT)
         .ignoreExceptions()

@@ -3,7 +3,6 @@ package dev.converge.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.converge.edge.protocol.Capabilities;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.Verdict;
 import dev.converge.edge.protocol.Verdict.Is;
@@ -14,7 +13,6 @@ import dev.converge.pekko.wire.Forms;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -66,27 +64,6 @@ class DevicesOfSuspendedRegionTest {
     }
   }
 
-  @Test
-  void aHostOfAnEarlierReleaseStillServesDevices() throws Exception {
-    try (RuledRegion eu = new RuledRegion(folder, "eu")) {
-      eu.workers.start(1).awaitBalanced();
-      eu.workers
-          .partitions(1)
-          .region()
-          .orElseThrow()
-          .serve(
-              "sync-status/2",
-              call -> CompletableFuture.failedFuture(new IllegalStateException("no such service")));
-      eu.invite("ann", "t", 0);
-      eu.assign("k%2Fold", "t");
-      RuledDevice device = device("phone", eu);
-      assertThat(device.write(batch(device, "k/")))
-          .extracting(Verdict::is)
-          .containsOnly(Is.APPLIED);
-      device.awaitKeys("job|k/old", "job|k/1", "job|k/2");
-    }
-  }
-
   private static WriteItem[] batch(RuledDevice device, String prefix) {
     return RuledDevice.batch(
         device.patch("job", prefix + 1, "'team':'t'"),
@@ -95,9 +72,6 @@ class DevicesOfSuspendedRegionTest {
 
   private static RuledDevice device(String name, RuledRegion region) throws Exception {
     RuledDevice device = new RuledDevice(name, region.at(1, region.tokenOf("ann")), "job");
-    device.can =
-        Set.of(
-            Capabilities.BATCHES, Capabilities.GROUPS, Capabilities.HISTORY, Capabilities.PROBLEMS);
     await()
         .atMost(RuledNode.LIMIT)
         .pollInSameThread()

@@ -33,7 +33,7 @@ final class PagedTransfer {
         .extracting(Verdict::is)
         .containsExactly(Verdict.Is.APPLIED, Verdict.Is.APPLIED);
     writer.awaitKeys("job|" + prefix + "a", "job|" + prefix + "b");
-    reader.withBatches().room = 1;
+    reader.room = 1;
     await()
         .atMost(LIMIT)
         .pollInSameThread()

@@ -45,7 +45,7 @@ final class RuledDevice {
   /** The keys that were sent as {@code holds}. */
   final List<String> checked = new ArrayList<>();
 
-  Set<String> can = Set.of(Capabilities.GROUPS, Capabilities.PROBLEMS);
+  Set<String> can = Capabilities.DEVICE;
   List<String> groups = List.of();
   int room;
 
@@ -201,13 +201,6 @@ final class RuledDevice {
         .mapToObj(
             i -> items[i].withCommand(new BatchPart(i, items.length, items[i].command()).wrapper()))
         .toArray(WriteItem[]::new);
-  }
-
-  /** Announces the capability {@code batches} in a new session. */
-  RuledDevice withBatches() throws Exception {
-    can = Set.of(Capabilities.BATCHES, Capabilities.GROUPS, Capabilities.PROBLEMS);
-    assertThat(hello()).isInstanceOf(Frame.Welcome.class);
-    return this;
   }
 
   List<Verdict> send(WriteItem... items) throws Exception {

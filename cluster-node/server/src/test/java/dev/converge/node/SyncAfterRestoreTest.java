@@ -4,6 +4,7 @@ import static dev.converge.node.testing.Requests.HTTP;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
+import dev.converge.edge.protocol.Capabilities;
 import dev.converge.edge.protocol.EntityState;
 import dev.converge.edge.protocol.Filter;
 import dev.converge.edge.protocol.Frame;
@@ -24,7 +25,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -89,7 +89,7 @@ class SyncAfterRestoreTest {
             0,
             0,
             0,
-            Set.of("history"),
+            Capabilities.DEVICE,
             seen);
     return phone.connect(AT, hello);
   }
@@ -174,7 +174,7 @@ class SyncAfterRestoreTest {
   }
 
   @Test
-  void afterARestoreLaterWritesAreLostAndOlderDevicesStop() throws Exception {
+  void afterARestoreLaterWritesAreLostAndReadersStop() throws Exception {
     restore("restored", null);
     assertThat(resetKeeping(1).removed()).isFalse();
     bothCountOnceWhenSentAgain();

@@ -15,6 +15,7 @@ import java.io.ByteArrayOutputStream;
 import java.net.URI;
 import java.net.http.WebSocket;
 import java.nio.ByteBuffer;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -47,20 +48,10 @@ final class SyncSocketClient implements WebSocket.Listener, AutoCloseable {
   }
 
   static Frame.Hello hello(String device, Filter... want) {
+    Set<String> can = new HashSet<>(Capabilities.DEVICE);
+    can.addAll(Set.of(Capabilities.GZIP, Capabilities.PATCH));
     return new Frame.Hello(
-        1,
-        1,
-        device,
-        "run",
-        "test 1.0",
-        Map.of(),
-        List.of(want),
-        new TreeSet<>(),
-        0,
-        0,
-        7,
-        0,
-        Set.of(Capabilities.GZIP, Capabilities.PATCH));
+        1, 1, device, "run", "test 1.0", Map.of(), List.of(want), new TreeSet<>(), 0, 0, 7, 0, can);
   }
 
   SyncSocketClient say(Frame... frames) {

@@ -10,7 +10,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.edge.client.EdgeClient;
 import dev.converge.edge.client.Query;
 import dev.converge.edge.client.SyncReport;
-import dev.converge.edge.protocol.Capabilities;
 import dev.converge.edge.protocol.EntityState;
 import dev.converge.edge.protocol.Filter;
 import dev.converge.edge.protocol.Frame;
@@ -181,7 +180,7 @@ class SyncUnderRulesTest {
     invite("uli", "uli");
     invite("ugo", "uli");
     RuledDevice writer = device("ugo");
-    RuledDevice reader = device("uli").withBatches();
+    RuledDevice reader = device("uli");
     for (boolean hasNewGroups : List.of(false, true)) {
       reader.sync();
       writer.sync();
@@ -211,12 +210,11 @@ class SyncUnderRulesTest {
     put(0, "job/zoe%2Fc", "'team':'others','title':'secret'");
     RuledDevice operator =
         new RuledDevice(
-                "ops-desk",
-                (body, headers) -> cluster.ask(0, OPERATOR, "/v1/sync", body, headers),
-                "job")
-            .withBatches();
+            "ops-desk",
+            (body, headers) -> cluster.ask(0, OPERATOR, "/v1/sync", body, headers),
+            "job");
     operator.write(RuledDevice.batch(operator.patch("job", "zoe/a", "'count':1")));
-    RuledDevice zoe = device("zoe").withBatches();
+    RuledDevice zoe = device("zoe");
     zoe.room = 1;
     await()
         .atMost(LIMIT)
@@ -613,8 +611,7 @@ class SyncUnderRulesTest {
   @Test
   void aWriteThatWaitsForOtherNodesKeepsItsOrderOnlyWithRelatedOnes() throws Exception {
     RuledDevice wilma = memberWithJob("wilma");
-    wilma.can = Set.of(Capabilities.GROUPS, Capabilities.PROBLEMS, Capabilities.HELD);
-    wilma.hello();
+
     cut();
     WriteItem doubtful =
         wilma

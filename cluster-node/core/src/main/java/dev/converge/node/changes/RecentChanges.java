@@ -34,8 +34,7 @@ public final class RecentChanges implements RowListener {
    * The changes between two positions, for a worker that follows the partition.
    *
    * @param newest the positions of each changed entity's newest events; null if they are unknown
-   * @param batched those of the entities that a batch may have changed; null if the partition has
-   *     never had a batch
+   * @param batched those of the entities that a batch may have changed; null for none
    */
   public record Delta(
       VersionVector upTo,
@@ -69,8 +68,6 @@ public final class RecentChanges implements RowListener {
   /** The positions up to which commits have been applied. */
   private VersionVector upTo;
 
-  private volatile boolean hasBatches;
-
   /** Covers the rows of batches, and the rows that this instance has not seen. */
   private VersionVector batchesUpTo;
 
@@ -100,28 +97,17 @@ public final class RecentChanges implements RowListener {
     return upTo;
   }
 
-  /** Notes that the partition may have had batches that this instance has not seen. */
-  public void expectBatches() {
-    hasBatches = true;
-  }
-
-  /** Returns whether the partition has ever had a batch. */
-  public boolean hasBatches() {
-    return hasBatches;
-  }
-
   /** Returns positions that cover every batch among these rows. */
   public synchronized VersionVector batchesWithin(VersionVector rows) {
     if (!upTo.covers(rows)) {
       return rows;
     }
-    return hasBatches ? batchesUpTo.meet(rows) : VersionVector.empty();
+    return batchesUpTo.meet(rows);
   }
 
   /** Returns false only if no batch up to {@link #upTo} has changed an entity after a position. */
   public synchronized boolean mayHaveBatch(String key, VersionVector position) {
-    return hasBatches
-        && !(position.covers(since) && position.covers(batched.getOrDefault(key, position)));
+    return !(position.covers(since) && position.covers(batched.getOrDefault(key, position)));
   }
 
   /**
@@ -216,11 +202,9 @@ public final class RecentChanges implements RowListener {
     return new Delta(
         to,
         changed,
-        hasBatches
-            ? changed.keySet().stream()
-                .filter(key -> mayHaveBatch(key, from))
-                .collect(Collectors.toSet())
-            : null);
+        changed.keySet().stream()
+            .filter(key -> mayHaveBatch(key, from))
+            .collect(Collectors.toSet()));
   }
 
   /** Takes in what another instance has returned {@link #after} this one's {@link #upTo}. */
@@ -233,7 +217,7 @@ public final class RecentChanges implements RowListener {
     List<Runnable> woken = new ArrayList<>();
     synchronized (this) {
       Set<String> byBatches = Objects.requireNonNullElse(delta.batched(), Set.of());
-      hasBatches |= delta.batched() != null;
+
       byBatches.forEach(key -> batches.add(delta.upTo(), key));
       changed.forEach(
           (key, rows) -> rows.forEach((log, lsn) -> note(key, log, lsn, byBatches.contains(key))));
@@ -261,8 +245,7 @@ public final class RecentChanges implements RowListener {
       upTo = upTo.with(row.origin(), row.lsn());
     }
     if (row.entry() instanceof LogEntry.Event event) {
-      // Nothing is decoded for an application without batches.
-      BatchMark mark = hasBatches || event.known() != null ? BatchMark.of(row) : null;
+      BatchMark mark = BatchMark.of(row);
       if (mark != null) {
         batches.add(
             VersionVector.empty().with(row.origin(), row.lsn() + mark.following()), event.key());
@@ -276,7 +259,7 @@ public final class RecentChanges implements RowListener {
   private void note(String key, ReplicaId origin, long lsn, boolean isInBatch) {
     if (isInBatch) {
       VersionVector position = VersionVector.empty().with(origin, lsn);
-      hasBatches = true;
+
       batched.merge(key, position, VersionVector::merge);
       batchesUpTo = batchesUpTo.merge(position);
     }

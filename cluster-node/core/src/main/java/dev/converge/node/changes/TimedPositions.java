@@ -39,7 +39,7 @@ public record TimedPositions(VersionVector rows, long time) {
 
   /**
    * Works like {@link #text(TimedPositions, List)}, and marks the stamps that {@code batchless}
-   * covers. Older nodes read the mark as the sign of the time.
+   * covers.
    */
   public static String text(
       TimedPositions known, List<TimedPositions> pending, VersionVector batchless) {

@@ -176,7 +176,7 @@ class LostAccessUnderRulesTest {
 
   /** Returns the response to a frame in a new session. */
   private Frame sync(Frame frame) {
-    Set<String> can = Set.of(Capabilities.GROUPS, Capabilities.PROBLEMS);
+    Set<String> can = Capabilities.DEVICE;
     List<Filter> want = List.of(Filter.all("memo", ""));
     Frame hello =
         new Frame.Hello(1, 1, me, "r", "", Map.of(), want, new TreeSet<>(), 0, 0, 0, 0, can);

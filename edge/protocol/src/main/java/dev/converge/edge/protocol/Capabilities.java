@@ -1,6 +1,9 @@
 package dev.converge.edge.protocol;
 
-/** Optional parts of the protocol, as {@code hello.can} and {@code welcome.can} name them. */
+import java.util.Set;
+import java.util.TreeSet;
+
+/** Parts of the protocol, as {@code hello.can} and {@code welcome.can} name them. */
 public final class Capabilities {
   /** Either side reads compressed messages, see {@link Compression}. */
   public static final String GZIP = "gzip";
@@ -45,7 +48,6 @@ public final class Capabilities {
 
   /**
    * Access rules apply, and the gateway names each type that grants groups as {@code grants:TYPE}.
-   * Without this, a device must assume that every type does.
    */
   public static final String GRANTS = "grants";
 
@@ -54,7 +56,7 @@ public final class Capabilities {
 
   /**
    * The caller is authenticated, and {@link Frame.Welcome#user} is present only if it is a JWT's
-   * subject. Gateways of release 3 also report the name of a static token there.
+   * subject.
    */
   public static final String SUBJECTS = "subjects";
 
@@ -67,10 +69,23 @@ public final class Capabilities {
   /** The device takes {@link Frame.Changes#continues} on a WebSocket. */
   public static final String PUSH = "push";
 
+  /** What every device announces. A client without these is a reader, or is refused. */
+  public static final Set<String> DEVICE = Set.of(BATCHES, GROUPS, HELD, HISTORY, PROBLEMS);
+
+  /** What a device requires of its gateway. */
+  public static final Set<String> GATEWAY = Set.of(BATCHES, HISTORY, PARTS, PRESENCE, RUNS);
+
   /** The name of this protocol in {@code Sec-WebSocket-Protocol}. */
   public static final String SUBPROTOCOL = "converge-sync.1";
 
   private Capabilities() {}
+
+  /** Returns the required capabilities that were not announced, sorted and joined by commas. */
+  public static String missing(Set<String> required, Set<String> announced) {
+    Set<String> missing = new TreeSet<>(required);
+    missing.removeAll(announced);
+    return String.join(", ", missing);
+  }
 
   /** Returns the capability that names a type as one that {@linkplain #GRANTS grants groups}. */
   public static String grants(String type) {

@@ -157,7 +157,7 @@ public sealed interface Frame {
    * @param ask a number that is given back
    * @param strong whether a majority of nodes is to be asked
    * @param after a token that the state has to cover; null for none
-   * @param linearizable whether the state must be final and current; older gateways ignore it
+   * @param linearizable whether the state must be final and current; gateways up to 0.6.0 ignore it
    */
   record Read(
       long ask,
@@ -356,19 +356,6 @@ public sealed interface Frame {
         long remember,
         Set<String> can) {
       this(protocol, node, sync, now, types, want, limits, remember, can, List.of(), null);
-    }
-
-    /** Creates the welcome of a gateway without capabilities. */
-    public Welcome(
-        int protocol,
-        String node,
-        String sync,
-        long now,
-        Map<String, Versions> types,
-        List<Filter> want,
-        Limits limits,
-        long remember) {
-      this(protocol, node, sync, now, types, want, limits, remember, Set.of());
     }
 
     /** Returns whether the device has asked for an entity that it may not read. */

@@ -3,7 +3,6 @@ package dev.converge.node.sync.gateway;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.converge.crdt.clock.VersionVector;
-import dev.converge.edge.protocol.Capabilities;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.node.access.GroupCheck;
 import dev.converge.node.access.UserGroups;
@@ -67,10 +66,6 @@ final class ChangeLists {
       Frame.Got got,
       SyncCursor from,
       @Nullable GroupCursor held) {
-    /** Returns whether there may be batches, and the device shows them together. */
-    boolean hasBatches() {
-      return wanted.hasBatches() && open.can(Capabilities.BATCHES);
-    }
 
     /** Returns a response that makes no progress. */
     Frame.Changes unchanged(long finalTo) {
@@ -138,7 +133,7 @@ final class ChangeLists {
   private CompletionStage<Page> page(Request request) {
     SelectedPartitions wanted = request.wanted();
     // The empty list of a joining node would tell a device that it is fully loaded.
-    if (!wanted.isCurrent() || (request.open().can(Capabilities.BATCHES) && wanted.isJoining())) {
+    if (!wanted.isCurrent() || (request.open().isDevice() && wanted.isJoining())) {
       return completedFuture(new Page(request.unchanged(0), false, true, false, 0, null, null));
     }
     // Read first, so that the listings include all events up to it.
@@ -168,12 +163,12 @@ final class ChangeLists {
     ListMemory lists = request.open().lists();
     Set<String> known = lists.groups();
     // Unlike the position of the index, this never lies inside a batch.
-    VersionVector cut = request.hasBatches() ? request.wanted().upTo() : null;
+    VersionVector cut = request.open().isDevice() ? request.wanted().upTo() : null;
     return UserPage.begin(node, request.open(), request.wanted(), held)
         .thenCompose(
             user -> {
               // States from before the user joined a group must not be sent.
-              if (request.hasBatches() && (cut == null || !known.equals(user.user().groups()))) {
+              if (request.open().isDevice() && !known.equals(user.user().groups())) {
                 lists.regroup(user.user().groups());
                 return userPage(request, finalTo, held);
               }
@@ -196,16 +191,16 @@ final class ChangeLists {
     // With another fingerprint the list restarts, since it may have skipped what is lacking now.
     String after = page != null && page.fingerprint().equals(fingerprint) ? page.last() : "";
     SyncCursor from = isCompleting && after.isEmpty() ? given.withoutPage() : given;
-    boolean hasBatches = user == null ? request.hasBatches() : cut != null;
+
     SessionToken upTo = user == null ? wanted.upTo(from) : user.cap(wanted.upTo(from), cut);
     Start start =
         from.page() == null ? new Start(upTo, presentFinalTo) : open.lists().startAt(upTo);
     ConsistentPage consistent =
-        hasBatches
+        open.isDevice()
             ? new ConsistentPage(
                 node, states, open, from, upTo, start != null, user != null && user.hasNewGroups())
             : null;
-    long finalTo = hasBatches && start != null ? start.finalTo() : presentFinalTo;
+    long finalTo = open.isDevice() && start != null ? start.finalTo() : presentFinalTo;
     CompletionStage<KeyPage> listed = completedFuture(KeyPage.EMPTY);
     for (SelectedPartitions.Part whole : wanted.parts()) {
       SelectedPartitions.Part part = isCompleting ? whole.withoutLacking() : whole;

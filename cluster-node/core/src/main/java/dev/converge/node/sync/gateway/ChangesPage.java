@@ -2,7 +2,6 @@ package dev.converge.node.sync.gateway;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import dev.converge.edge.protocol.Capabilities;
 import dev.converge.edge.protocol.EntityState;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.engine.fold.UserCodeException;
@@ -171,7 +170,7 @@ final class ChangesPage {
    */
   private boolean isolate(List<CompletableFuture<Encoded>> reads) {
     int listed = next + reads.size() - Math.max(next, behind.keys().size());
-    if (!open.can(Capabilities.PROBLEMS)
+    if (!open.isDevice()
         || (listed >= MANY
             && reads.stream().allMatch(CompletableFuture::isCompletedExceptionally))) {
       return false;
@@ -278,7 +277,7 @@ final class ChangesPage {
     }
     EntityState state = encoded.state();
     if (state.problem() != null) {
-      if (open.can(Capabilities.PROBLEMS)) {
+      if (open.isDevice()) {
         items.add(state);
         size += ENVELOPE + key.length() + encoded.size();
       }

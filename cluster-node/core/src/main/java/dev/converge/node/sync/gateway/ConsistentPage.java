@@ -143,7 +143,6 @@ final class ConsistentPage {
     SessionToken seen = SessionToken.parse(latest.state().seen());
     RecentChanges recent = recent(key);
     return !upTo.covers(seen)
-        && recent.hasBatches()
         && (!recent.upTo().covers(seen.positions()) || recent.mayHaveBatch(key, upTo.positions()));
   }
 

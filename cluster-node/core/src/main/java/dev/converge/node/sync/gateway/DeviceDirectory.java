@@ -92,7 +92,7 @@ public final class DeviceDirectory {
           List<JsonNode> reports = new ArrayList<>(responses);
           reports.add(own);
           ObjectNode report = Json.object().put("node", name).put("online", online(reports));
-          latest(reports, Optional.empty()).values().stream()
+          latest(reports).values().stream()
               .limit(Math.min(query.path("limit").asInt(), MAX_PAGE + 1))
               .forEach(report.putArray("devices")::add);
           return report;
@@ -145,7 +145,7 @@ public final class DeviceDirectory {
             reports ->
                 registry
                     .names(prefix, after, names)
-                    .thenCompose(registered -> page(reports, registered, user, limit)));
+                    .thenCompose(registered -> page(reports, registered, limit)));
   }
 
   private JsonNode local(JsonNode query) {
@@ -173,23 +173,19 @@ public final class DeviceDirectory {
   }
 
   /** Returns the latest session of each device, by name. */
-  private static Map<String, ObjectNode> latest(List<JsonNode> reports, Optional<String> user) {
+  private static Map<String, ObjectNode> latest(List<JsonNode> reports) {
     Map<String, ObjectNode> devices = new TreeMap<>();
     for (JsonNode report : reports) {
       for (JsonNode one : report.path("devices")) {
-        // An older node ignores the user in the query.
-        if (user.isEmpty() || user.get().equals(one.path("user").asText())) {
-          devices.merge(
-              one.path("device").asText(), (ObjectNode) one, BinaryOperator.maxBy(LATEST));
-        }
+        devices.merge(one.path("device").asText(), (ObjectNode) one, BinaryOperator.maxBy(LATEST));
       }
     }
     return devices;
   }
 
   private CompletionStage<ObjectNode> page(
-      List<JsonNode> reports, List<String> registered, Optional<String> user, int limit) {
-    Map<String, ObjectNode> devices = latest(reports, user);
+      List<JsonNode> reports, List<String> registered, int limit) {
+    Map<String, ObjectNode> devices = latest(reports);
     registered.forEach(
         name -> devices.putIfAbsent(name, Json.object().put("device", name).put("online", false)));
     List<ObjectNode> shown = devices.values().stream().limit(limit).toList();

@@ -360,11 +360,7 @@ public final class Gateway implements AutoCloseable {
       return handshakes.respond(exchange, hello).thenApply(List::of);
     }
     OpenSession open = exchange.session;
-    // A long poll shows that the device is idle, so no transfer is interrupted.
-    boolean isIdle = frame instanceof Frame.Got got && got.delay() > 0;
-    if (open != null && isIdle && open.needsNewToken(node.now())) {
-      sessions.end(open, Sessions.UNKNOWN);
-    }
+
     return open == null || open.state().end() != null
         ? reply(exchange.noSession)
         : frames.respond(exchange, open, frame);

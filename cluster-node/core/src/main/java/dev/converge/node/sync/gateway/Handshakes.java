@@ -18,6 +18,7 @@ import dev.converge.node.sync.session.ScopedFilters;
 import dev.converge.node.sync.session.SessionStatistics;
 import dev.converge.pekko.PartitionUnavailableException;
 import dev.converge.pekko.threads.Failures;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.Objects;
 import java.util.Optional;
@@ -47,6 +48,15 @@ final class Handshakes {
           Capabilities.RUNS,
           Capabilities.WEBSOCKET,
           Capabilities.WHERE);
+
+  /** A client that announces one of these stores states, and must be a complete device. */
+  private static final Set<String> ONLY_FOR_DEVICES =
+      Set.of(
+          Capabilities.BATCHES,
+          Capabilities.HELD,
+          Capabilities.HISTORY,
+          Capabilities.PATCH,
+          Capabilities.PROBLEMS);
 
   private final GatewayNode node;
   private final Sessions sessions;
@@ -110,6 +120,7 @@ final class Handshakes {
                 GatewaySession.refusal(hello),
                 record.refusal(hello.device(), who),
                 GatewaySession.outdated(hello, lowestClients),
+                incompleteDevice(hello),
                 cannotRemove(who, hello))
             .filter(Objects::nonNull)
             .findFirst();
@@ -123,7 +134,21 @@ final class Handshakes {
     return refusal;
   }
 
-  /** A device that cannot remove states must get none. A reader of a stream stores none. */
+  private static Frame.@Nullable Problem incompleteDevice(Frame.Hello hello) {
+    String missing = Capabilities.missing(Capabilities.DEVICE, hello.can());
+    return missing.isEmpty() || Collections.disjoint(hello.can(), ONLY_FOR_DEVICES)
+        ? null
+        : new Frame.Problem(
+            Frame.Problem.UPGRADE_REQUIRED,
+            "This application is too old for its servers: it does not support "
+                + missing
+                + ". Install the latest version; your changes are kept.",
+            "can",
+            0,
+            Frame.PROTOCOL);
+  }
+
+  /** A client that cannot remove states must get none. A reader of a stream stores none. */
   private static Frame.@Nullable Problem cannotRemove(Principal who, Frame.Hello hello) {
     return who.user().isEmpty()
             || hello.can().contains(Capabilities.GROUPS)

@@ -43,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  * them. See "Lost history" in {@code edge/protocol/PROTOCOL.md}. Thread-safe.
  */
 final class HistoryVerifier {
-  /** The response to a device that cannot be reset, and would never take an older state. */
+  /** The response to a reader, which cannot be reset and would never take an older state. */
   private static final Frame.Problem RESTORED =
       Frame.Problem.of(
           Frame.Problem.REVOKED,
@@ -189,7 +189,7 @@ final class HistoryVerifier {
    * tells, and its sync cursor does not, because a lagging gateway shortens that.
    */
   private void reloadIfCut(OpenSession open, HistoryCheck check) {
-    if (open.can(Capabilities.BATCHES) && open.history().dropBatches(check.cutOff())) {
+    if (open.isDevice() && open.history().dropBatches(check.cutOff())) {
       reload(open, "it may have a batch that only a suspended or retired node has");
     }
   }
@@ -244,7 +244,7 @@ final class HistoryVerifier {
       OpenSession open, Frame frame, VersionVector named) {
     SessionHistory history = open.history();
     boolean isGivenUp = isGivenUp(named);
-    if (!open.can(Capabilities.HISTORY)) {
+    if (!open.isDevice()) {
       return completedFuture(isGivenUp ? Optional.of(RESTORED) : Optional.empty());
     }
     if (history.reset() == null && isGivenUp && frame instanceof Frame.Read read) {
@@ -373,7 +373,7 @@ final class HistoryVerifier {
       }
       marked = marked.verifiedIn(id);
       long time = given.timeOf(id);
-      if (time == 0) { // of an older node
+      if (time == 0) {
         if (isLost(open, partition, rows.getValue())) {
           return completedFuture(SyncCursor.AGAIN);
         }
@@ -388,9 +388,9 @@ final class HistoryVerifier {
           if (!check.isLost()) {
             return from;
           }
-          // A device that cannot be reset may hold lost states, which only others can replace.
+          // A reader cannot be reset, and may hold lost states, which only others can replace.
           VersionVector left = check.cut(from.token().positions());
-          return open.can(Capabilities.HISTORY) && !left.isEmpty()
+          return open.isDevice() && !left.isEmpty()
               ? new SyncCursor(SessionToken.of(left), null)
               : SyncCursor.AGAIN;
         });
@@ -401,14 +401,14 @@ final class HistoryVerifier {
    * only with the next status of their partition.
    */
   CompletionStage<List<Frame>> whenMarkable(OpenSession open, List<Frame> response) {
-    if (!node.isMirror() || !open.can(Capabilities.HISTORY) || !open.can(Capabilities.BATCHES)) {
+    if (!node.isMirror() || !open.isDevice()) {
       return completedFuture(response);
     }
     Set<Integer> behind = new TreeSet<>();
     inOpenPartitions(givenBy(open, response))
         .forEach(
             (partition, rows) -> {
-              if (partition.recent().hasBatches() && !partition.recent().upTo().covers(rows)) {
+              if (!partition.recent().upTo().covers(rows)) {
                 behind.add(partition.id().number());
               }
             });
@@ -426,7 +426,7 @@ final class HistoryVerifier {
 
   /** Prepends a mark to a response that gives the device positions, or that is for a write. */
   List<Frame> marked(OpenSession open, Frame request, List<Frame> response) {
-    if (!open.can(Capabilities.HISTORY)) {
+    if (!open.isDevice()) {
       return response;
     }
     VersionVector given = givenBy(open, response);

@@ -27,7 +27,7 @@ import java.util.Set;
 record RelayedMessage(long id, String node, String session, Principal who, byte[] message) {
   private static final int FORMAT = 1;
 
-  /** Adds a user under access rules. An older node rejects it, since it would not apply them. */
+  /** Adds a user under access rules. */
   private static final int WITH_USER = 2;
 
   byte[] encode() {
@@ -47,7 +47,7 @@ record RelayedMessage(long id, String node, String session, Principal who, byte[
       user.groups().forEach(out::writeString);
     }
     out.writeBytes(message);
-    // These parts are at the end, where release 3 ignores them.
+    // These parts are optional.
     Map<String, Object> claims = who.user().map(User::claims).orElse(Map.of());
     if (who.isSubject() || !claims.isEmpty()) {
       out.writeByte(who.isSubject() ? 1 : 0);

@@ -355,7 +355,7 @@ final class RoutedPoll {
     if (state.state().state() == null || !state.meetsConditions(open)) {
       return false;
     }
-    if (!wanted.hasBatches() || !open.can(Capabilities.BATCHES)) {
+    if (!open.isDevice()) {
       return true;
     }
     RecentChanges recent = node.findFor(Keys.idOf(key)).map(GatewayPartition::recent).orElse(null);

@@ -2,7 +2,6 @@ package dev.converge.node.sync.gateway;
 
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
-import dev.converge.edge.protocol.Capabilities;
 import dev.converge.node.changes.KeySelection;
 import dev.converge.node.changes.LogPositions;
 import dev.converge.node.sync.partition.GatewayNode;
@@ -102,23 +101,10 @@ final class SelectedPartitions {
     return false;
   }
 
-  /** Returns whether any of the open partitions has ever had a batch. */
-  boolean hasBatches() {
-    for (Part part : parts) {
-      if (part.partition().recent().hasBatches()) {
-        return true;
-      }
-    }
-    return false;
-  }
-
-  /**
-   * Returns whether a device that shows batches together has events of the open partitions beyond a
-   * token. Ignores {@link #hasBatches}, because a lagging node may not know of the first batch.
-   */
+  /** Returns whether a device has events of the open partitions beyond a token. */
   boolean isLaggingFor(OpenSession open, SessionToken token) {
     VersionVector rows = open.history().lastChecked();
-    if (token.positions().covers(rows) || !open.can(Capabilities.BATCHES)) {
+    if (token.positions().covers(rows) || !open.isDevice()) {
       return false;
     }
     Map<Integer, VersionVector> divided = LogPositions.byPartition(node.layout(), rows);

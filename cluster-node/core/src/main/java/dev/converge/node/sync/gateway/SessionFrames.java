@@ -2,7 +2,6 @@ package dev.converge.node.sync.gateway;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import dev.converge.edge.protocol.Capabilities;
 import dev.converge.edge.protocol.Digest;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.WriteName;
@@ -183,7 +182,7 @@ final class SessionFrames {
     // A digest would be compared with entities that the user may not read.
     return digest == null
             || !got.behind().isEmpty()
-            || !open.can(Capabilities.HISTORY)
+            || !open.isDevice()
             || open.who().user().isPresent()
         ? completedFuture(false)
         : downstream.differs(open, from, digest);

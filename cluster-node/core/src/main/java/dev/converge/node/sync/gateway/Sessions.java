@@ -102,7 +102,7 @@ public final class Sessions {
     return node;
   }
 
-  /** Returns the gateway that a session's id names; empty for the id of an older node. */
+  /** Returns the gateway that a session's id names; empty if the id is malformed. */
   static String nodeOf(String id) {
     int dot = id.indexOf('.');
     return dot < 0 ? "" : id.substring(dot + 1);

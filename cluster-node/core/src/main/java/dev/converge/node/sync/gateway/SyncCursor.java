@@ -23,18 +23,15 @@ import org.jspecify.annotations.Nullable;
  *
  * @param token all changes up to these positions were sent
  * @param page where a longer list of changes was interrupted; null between lists
- * @param time a time at which these positions existed, see {@code TimedPositions}; 0 if an older
- *     node created the cursor
+ * @param time a time at which these positions existed, see {@code TimedPositions}; 0 if the cursor
+ *     has none, like those that devices stored under 0.2.0
  * @param scopes the fingerprint of the token's scopes if they excluded anything; otherwise 0
  */
 public record SyncCursor(SessionToken token, @Nullable Page page, long time, int scopes) {
   /** Nothing was sent. */
   public static final SyncCursor START = new SyncCursor(SessionToken.EMPTY, null);
 
-  /**
-   * Time and scopes travel as an entry of the token, with an incarnation that no replica has, since
-   * older nodes refuse any other addition. They ignore the entry.
-   */
+  /** Time and scopes travel as an entry of the token, with an incarnation that no replica has. */
   private static final long NO_REPLICA = 1L << 62;
 
   private static final String STAMP = "_";
@@ -45,7 +42,7 @@ public record SyncCursor(SessionToken token, @Nullable Page page, long time, int
   /** Names the entry that marks a token as short; see {@link Lineage}. */
   private static final ReplicaId SHORT = new ReplicaId("_s", NO_REPLICA);
 
-  /** Nodes and Java devices of 0.5.0 parse no token with more entries. */
+  /** Java devices of 0.5.0, which are still served, parse no token with more entries. */
   static final int MAX_ENTRIES = 1_000;
 
   /** Names the entries whose incarnations hold the hashes of {@link WaitingParts}. */
@@ -192,7 +189,7 @@ public record SyncCursor(SessionToken token, @Nullable Page page, long time, int
   /** Returns how many hashes fit beside the positions and the stamp. */
   int roomForWaiting() {
     int room = MAX_ENTRIES - 1 - without(token, SyncCursor::isWaiting).positions().entries().size();
-    return room < 0 ? MAX_ENTRIES : room; // an older node could not read it anyway
+    return room < 0 ? MAX_ENTRIES : room; // the limit is exceeded anyway
   }
 
   /** Returns a copy with other hashes, which have at most 62 bits. */

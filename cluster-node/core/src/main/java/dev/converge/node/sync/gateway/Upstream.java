@@ -2,7 +2,6 @@ package dev.converge.node.sync.gateway;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import dev.converge.edge.protocol.Capabilities;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.Verdict;
 import dev.converge.edge.protocol.WriteItem;
@@ -102,7 +101,7 @@ final class Upstream {
       OpenSession open, Frame.Write write, int size, boolean isDuplicate) {
     List<WriteItem> items = write.items();
     if (!isDuplicate) {
-      open.held().uploading(items, open.can(Capabilities.HELD));
+      open.held().uploading(items, open.isDevice());
     }
     CallerQuota.Holding reservation = bytes.holding(open.who().name());
     if (!reservation.growTo(size)) {

@@ -1,6 +1,5 @@
 package dev.converge.node.sync.gateway;
 
-import dev.converge.edge.protocol.Capabilities;
 import dev.converge.edge.protocol.EntityState;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.node.security.access.Token;
@@ -43,8 +42,7 @@ final class WaitingParts {
     Set<Long> waiting = request.from().waiting();
     if ((waiting.isEmpty() && changes.items().stream().noneMatch(WaitingParts::isUnavailable))
         || request.from().token().equals(SessionToken.EMPTY)
-        || !request.open().can(Capabilities.BATCHES)
-        || !request.open().can(Capabilities.PROBLEMS)) {
+        || !request.open().isDevice()) {
       return changes;
     }
     Set<Long> listed = new HashSet<>();

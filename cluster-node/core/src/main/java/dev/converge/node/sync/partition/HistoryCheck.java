@@ -180,7 +180,7 @@ public record HistoryCheck(
         List.of(),
         Map.of(),
         false,
-        partition.recent().hasBatches() ? cutOff.rows() : VersionVector.empty(),
+        cutOff.rows(),
         partition.awaitsTail(cutOff.rows()) ? cutOff : NO_TAIL);
   }
 

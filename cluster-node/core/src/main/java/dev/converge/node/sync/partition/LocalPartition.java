@@ -22,7 +22,6 @@ import dev.converge.pekko.journal.JournalException;
 import dev.converge.pekko.journal.ReplicaLog;
 import dev.converge.pekko.membership.Replicas;
 import dev.converge.pekko.partition.PartitionId;
-import dev.converge.pekko.wire.BatchMark;
 import dev.converge.pekko.wire.EventRecordCodec;
 import dev.converge.pekko.wire.LogEntry;
 import dev.converge.pekko.wire.LogRow;
@@ -148,7 +147,7 @@ public final class LocalPartition implements HostedPartition {
 
   /** Follows the partition's commits from now on. Call it once. */
   void track() {
-    noteBatches();
+
     log.addRowListener(recent);
     if (!id.isWhole()) {
       log.addRowListener(this::noteTimes);
@@ -159,7 +158,7 @@ public final class LocalPartition implements HostedPartition {
 
   /** Accounts for rows of which no listener was notified; returns whether there were any. */
   boolean catchUp() {
-    noteBatches();
+
     boolean isBehind = !recent.upTo().covers(heldBefore);
     if (isBehind) {
       noteUnseenRows();
@@ -167,13 +166,6 @@ public final class LocalPartition implements HostedPartition {
     }
     heldBefore = log.held();
     return isBehind;
-  }
-
-  /** No batch is written below its cluster format version. */
-  private void noteBatches() {
-    if (replicas.level() >= BatchMark.FORMAT_VERSION) {
-      recent.expectBatches();
-    }
   }
 
   private void noteUnseenRows() {
@@ -272,7 +264,7 @@ public final class LocalPartition implements HostedPartition {
   @Override
   public boolean isJoining() {
     if (isJoining && replicas.refusesWrites() == null && recent.upTo().covers(log.held())) {
-      noteBatches();
+
       isJoining = false;
     }
     return isJoining;

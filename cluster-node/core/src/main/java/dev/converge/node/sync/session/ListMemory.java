@@ -5,9 +5,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a session remembers of its lists of changes once there are batches. A device can forge its
- * cursor, so old states are read only at a position that the session itself has chosen.
- * Thread-safe.
+ * What a session remembers of its lists of changes. A device can forge its cursor, so old states
+ * are read only at a position that the session itself has chosen. Thread-safe.
  */
 public final class ListMemory {
   /**

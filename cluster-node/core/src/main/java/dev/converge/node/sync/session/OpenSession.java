@@ -18,8 +18,6 @@ import org.jspecify.annotations.Nullable;
  * a single atomic value. Thread-safe.
  */
 public final class OpenSession {
-  /** See {@link #needsNewToken}. */
-  private static final long TOKEN_AGE_MILLIS = 10_000;
 
   private final String id;
   private final Principal who;
@@ -97,6 +95,14 @@ public final class OpenSession {
     return hello().can().contains(capability);
   }
 
+  /**
+   * Returns whether the client has all of {@link Capabilities#DEVICE}. Otherwise it is a reader,
+   * which gets no marks, resets, or problems in place of states, and sees batches in parts.
+   */
+  public boolean isDevice() {
+    return can(Capabilities.HISTORY); // the handshake admits it only with the others
+  }
+
   public boolean hasCode(String type) {
     return state.hasCode(type);
   }
@@ -111,17 +117,6 @@ public final class OpenSession {
 
   public void denies(boolean something) {
     denies.set(something);
-  }
-
-  /**
-   * Returns whether the device should reconnect, in case its application has a token with wider
-   * scopes by now. A client of release 2 does not notice denials, so it would never do so itself.
-   */
-  public boolean needsNewToken(long now) {
-    return denies.get()
-        && now - since >= TOKEN_AGE_MILLIS
-        && !can(Capabilities.PROBLEMS)
-        && !DeviceRecord.isReader(device(), who);
   }
 
   /** Returns the fingerprint of the scopes that this session's cursors carry; 0 for none. */

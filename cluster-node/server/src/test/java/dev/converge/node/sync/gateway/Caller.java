@@ -13,6 +13,7 @@ import dev.converge.node.json.Json;
 import dev.converge.node.security.access.Principal;
 import dev.converge.node.security.access.Role;
 import dev.converge.node.security.access.Scopes;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 /** A device that sends the frames of a test to a gateway, and keeps its session and history. */
 final class Caller {
   Principal who = Principal.anybody(Role.WRITE);
-  Set<String> can = Set.of(Capabilities.HISTORY, Capabilities.PROBLEMS);
+  Set<String> can = Capabilities.DEVICE;
   @Nullable String session;
   @Nullable String history;
 
@@ -36,6 +37,13 @@ final class Caller {
 
   Caller(Supplier<Gateway> gateway) {
     this.gateway = gateway;
+  }
+
+  /** Returns the capabilities of a device with one option. */
+  static Set<String> deviceWith(String option) {
+    Set<String> can = new HashSet<>(Capabilities.DEVICE);
+    can.add(option);
+    return can;
   }
 
   static Principal user(String name, Role role, String... types) {

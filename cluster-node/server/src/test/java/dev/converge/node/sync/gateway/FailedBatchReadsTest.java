@@ -12,7 +12,6 @@ import dev.converge.pekko.EntityUnavailableException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
@@ -39,7 +38,7 @@ class FailedBatchReadsTest {
 
   @BeforeEach
   void load() {
-    phone.can = Set.of(Capabilities.PROBLEMS, Capabilities.BATCHES, Capabilities.PATCH);
+    phone.can = Caller.deviceWith(Capabilities.PATCH);
     writeBatch();
     phone.hello(Filter.all("tags", ""));
     Frame.Changes loaded = phone.changes(null);

@@ -19,7 +19,10 @@ import org.junit.jupiter.api.Test;
 
 class FailedResponsesTest {
   /** More than one round of reads, so that the response has states before it fails. */
-  private static final int ENTITIES = 70;
+  private static final int ENTITIES = 80;
+
+  /** The reads that a page makes at once. It fails if all of a later round do. */
+  private static final int FIRST_ROUND = 64;
 
   private final SimulatedNode node =
       new SimulatedNode("node-1", () -> 1_000_000, new ArrayList<>());
@@ -48,7 +51,7 @@ class FailedResponsesTest {
 
   @Test
   void patchesBuildOnTheLastResponseThatWasSent() {
-    phone.can = Set.of(Capabilities.PATCH);
+    phone.can = Caller.deviceWith(Capabilities.PATCH);
     tagAll("x".repeat(250));
     phone.hello(Filter.all("tags", ""));
     Frame.Changes loaded = phone.changes(null);
@@ -56,12 +59,13 @@ class FailedResponsesTest {
     AtomicInteger reads = new AtomicInteger();
     node.readGate =
         () ->
-            reads.incrementAndGet() == ENTITIES
+            reads.incrementAndGet() > FIRST_ROUND
                 ? CompletableFuture.failedFuture(new EntityUnavailableException("timeout", null))
                 : CompletableFuture.allOf();
     assertThat(phone.ask(new Frame.Got(1, loaded.from(), List.of(), 0)))
         .isInstanceOf(Frame.Problem.class);
 
+    node.readGate = CompletableFuture::allOf;
     List<EntityState> again = phone.changes(loaded.from()).items();
 
     Map<String, String> held =

@@ -18,9 +18,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** A problem with one entity or write affects only that one. */
@@ -50,7 +48,7 @@ class IsolatedProblemsTest {
   }
 
   @Test
-  void aDeviceWithoutTheCapabilitiesSyncsWhatIsAllowedAndGetsNothingElse() {
+  void aReaderSyncsWhatIsAllowedAndGetsNothingElse() {
     List.of("north/a", "south/a").forEach(server::write);
     phone.can = Set.of();
     phone.who = user("ada", Role.WRITE, "tags:north/");
@@ -60,31 +58,6 @@ class IsolatedProblemsTest {
             answer ->
                 answer.size() == 1
                     && items((Frame.Changes) answer.get(0)).equals(List.of("north/a")));
-  }
-
-  @Test
-  void anIdleDeviceThatCannotNoticeADenialIsMadeToReconnect() {
-    AtomicLong now = new AtomicLong(1_000_000);
-    SimulatedGateway clocked = new SimulatedGateway(now::get);
-    List<Caller> phones =
-        Stream.generate(() -> new Caller(() -> clocked.gateway)).limit(3).toList();
-    phones.forEach(each -> each.who = user("ada", Role.WRITE, "tags:north/"));
-    Caller unaware = phones.get(0);
-    Caller granted = phones.get(1);
-    Caller aware = phones.get(2);
-    unaware.can = Set.of();
-    granted.can = Set.of();
-    unaware.hello(ALL);
-    granted.hello(Filter.all("tags", "north/"));
-    aware.hello(ALL);
-    Frame.Got poll = new Frame.Got(1, null, List.of(), 1);
-    assertThat(unaware.ask(poll)).isInstanceOf(Frame.Changes.class);
-
-    now.addAndGet(10_000);
-    assertThat(unaware.changes(null).items()).isEmpty();
-    assertThat(unaware.ask(poll)).isEqualTo(Sessions.UNKNOWN);
-    assertThat(granted.ask(poll)).isInstanceOf(Frame.Changes.class);
-    assertThat(aware.ask(poll)).isInstanceOf(Frame.Changes.class);
   }
 
   @Test

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
-import dev.converge.edge.protocol.Capabilities;
 import dev.converge.edge.protocol.Digest;
 import dev.converge.edge.protocol.EntityState;
 import dev.converge.edge.protocol.Filter;
@@ -158,7 +157,6 @@ class LostHistoryTest {
 
   /** Gives the device a batch that only node-1 has, and moves it to node-2; returns its cursor. */
   private String moveWithBatchToLaggingGateway() {
-    phone.can = Set.of(Capabilities.HISTORY, Capabilities.PROBLEMS, Capabilities.BATCHES);
     SimulatedGateway other = new SimulatedGateway(node("node-2"));
     server.node.writeBatch(Map.of("first", "tags|a", "second", "tags|b"));
     other.node.pull(server.node, Integer.MAX_VALUE);
@@ -284,7 +282,7 @@ class LostHistoryTest {
   }
 
   @Test
-  void aCheckpointKeepsItsTimeAndStaysATokenForOlderNodes() {
+  void aCheckpointKeepsItsTimeAndStaysAToken() {
     SessionToken token = SessionToken.parse(upTo(7));
     assertThat(SyncCursor.parse("AQIBX4WAgICAgICAQGQGbm9kZS0xAAc"))
         .isEqualTo(new SyncCursor(token, null, 100, 5));

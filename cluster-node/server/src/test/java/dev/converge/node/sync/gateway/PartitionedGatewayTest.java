@@ -196,7 +196,7 @@ class PartitionedGatewayTest {
 
   @Test
   void noPatchBuildsOnAResponseThatAClosingPartitionHasDiscarded() {
-    phone.can = Set.of(Capabilities.PROBLEMS, Capabilities.PATCH);
+    phone.can = Caller.deviceWith(Capabilities.PATCH);
     phone.hello(ALL);
     write("north/a");
     String from = phone.changes(null).from();

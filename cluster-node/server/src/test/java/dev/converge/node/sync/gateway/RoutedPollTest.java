@@ -26,7 +26,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -70,9 +69,7 @@ class RoutedPollTest {
   }
 
   private static Caller device(Gateway at) {
-    Caller device = new Caller(() -> at);
-    device.can = Set.of(Capabilities.HISTORY, Capabilities.PROBLEMS, Capabilities.BATCHES);
-    return device;
+    return new Caller(() -> at);
   }
 
   private void write(SimulatedHost at, String id) {
@@ -280,7 +277,7 @@ class RoutedPollTest {
 
   /** Opens a socket whose device takes pushed pages, and sends a long poll. */
   private SyncLink.Responses pushing(int room) {
-    phone.can = Set.of(Capabilities.BATCHES, Capabilities.PUSH);
+    phone.can = Caller.deviceWith(Capabilities.PUSH);
     String from = connect(phone, NORTH);
     socket = gateway.link(Optional.of(phone.session), phone.who, "websocket");
     return request(new Frame.Got(7, from, List.of(), 50_000, room));

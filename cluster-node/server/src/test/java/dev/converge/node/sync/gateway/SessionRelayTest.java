@@ -119,7 +119,7 @@ class SessionRelayTest {
   }
 
   @Test
-  void claimsFollowWhatRelease3Reads() {
+  void claimsFollowTheMessage() {
     User plain = User.of("ann", List.of("email:ann@example.com"));
     User user = plain.withClaims(Map.of("org", Map.of("levels", List.of(1, 2.5, "é\ud800"))));
     byte[] before = new RelayedMessage(7, "n", "s", callerOf(plain), new byte[0]).encode();

@@ -142,9 +142,6 @@ final class SimulatedNode implements HostedPartition {
   /** Forgets the recent changes, as when the partition opens. */
   void restart() {
     recent = new RecentChanges(recentKeys, vector, Runnable::run);
-    if (journal.stream().anyMatch(row -> row.mark() != null)) {
-      recent.expectBatches();
-    }
   }
 
   @Override

@@ -15,7 +15,6 @@ import dev.converge.edge.client.core.value.DeviceIdentity;
 import dev.converge.edge.client.core.value.Moment;
 import dev.converge.edge.client.store.MemoryStore;
 import dev.converge.edge.protocol.BatchPart;
-import dev.converge.edge.protocol.Capabilities;
 import dev.converge.edge.protocol.EntityState;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.node.json.Json;
@@ -34,7 +33,7 @@ final class SimulatedPhone {
   /** The network between a phone and the gateways. */
   interface Network {
     default Set<String> capabilities() {
-      return Set.of(Capabilities.BATCHES, Capabilities.HISTORY, Capabilities.PROBLEMS);
+      return Set.of();
     }
 
     void open(SimulatedPhone phone, long link, long gateway);

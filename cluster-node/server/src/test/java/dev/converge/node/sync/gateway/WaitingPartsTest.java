@@ -40,7 +40,7 @@ class WaitingPartsTest {
   private void connectToNewGateway() {
     simulated = new SimulatedGateway(node);
     phone = new Caller(() -> simulated.gateway);
-    phone.can = Set.of(Capabilities.PROBLEMS, Capabilities.BATCHES, Capabilities.PATCH);
+    phone.can = Caller.deviceWith(Capabilities.PATCH);
     phone.hello(Filter.all("tags", ""));
   }
 
