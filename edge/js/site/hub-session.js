@@ -112,10 +112,10 @@ export class Session {
     const { tab, sessions, authenticate } = this.#site;
     this.#hasGreeted = true;
     demand(kind === 'hello' && Array.isArray(protocol), 'the first message must be hello');
-    const version = Math.min(PROTOCOL, protocol[1]);
+    const remedy = protocol[0] > PROTOCOL ? 'upgrade the hub' : 'upgrade the terminal and reload it';
     demand(
-      version >= Math.max(1, protocol[0]),
-      `the hub speaks protocols 1 to ${PROTOCOL}; upgrade it or the terminal`,
+      protocol[0] <= PROTOCOL && PROTOCOL <= protocol[1],
+      `the hub speaks protocol ${PROTOCOL}; ${remedy}`,
       'upgrade-required',
     );
     demand(typeof token === 'string' && typeof key === 'string' && key.length >= 16, 'hello needs a token and a key');
@@ -128,17 +128,17 @@ export class Session {
     this.terminal = terminal;
     // The earlier connection may have left a write in flight, whose receipt decides about the one that is resent.
     await Promise.allSettled([tab.writer.saved]);
-    if (this.#isOpen) await this.#welcome(revision, version);
+    if (this.#isOpen) await this.#welcome(revision);
   }
 
-  /** Sends the database as of this moment. Later commits go out between its pages. @param {unknown} known a revision @param {number} protocol */
-  async #welcome(known, protocol) {
+  /** Sends the database as of this moment. Later commits go out between its pages. @param {unknown} known a revision */
+  async #welcome(known) {
     const { tab, heartbeat } = this.#site;
     const { revision, seq, progress, queue, states } = tab.mirror;
     const tables = known === revision ? {} : { writes: queue.all(), states: [...states.values()] };
     const head = { device: tab.self.device, revision, seq, progress };
     this.#calls = new Calls(tab, this.terminal);
-    this.send(encode({ kind: 'welcome', protocol, terminal: this.terminal, heartbeat, head }));
+    this.send(encode({ kind: 'welcome', protocol: PROTOCOL, terminal: this.terminal, heartbeat, head }));
     for (const [table, rows] of Object.entries(tables)) {
       for (let at = 0; at < rows.length && this.#isOpen;) {
         let page = encode(rows[at++]);

@@ -45,7 +45,8 @@ export class TerminalLink {
       if (attempt !== this.#attempt) return;
       const socket = new WebSocket(this.#url);
       this.#socket = socket;
-      socket.onopen = () => this.send({ kind: 'hello', protocol: [1, PROTOCOL], token, ...this.#handlers.hello() });
+      socket.onopen = () =>
+        this.send({ kind: 'hello', protocol: [PROTOCOL, PROTOCOL], token, ...this.#handlers.hello() });
       // Browsers hide the cause, such as an untrusted certificate. Other runtimes give it in the error event.
       socket.onerror = socket.onclose = (/** @type {Json} */ event) =>
         lose(event?.message || 'the connection failed or was closed');

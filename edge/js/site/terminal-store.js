@@ -4,17 +4,17 @@
 import { demand, failure, guarded } from '../client/errors.js';
 import { commandOf, numberOf } from '../client/queue.js';
 import { randomName } from '../client/tab.js';
-import { changeOf, encode, MAX_MESSAGE, MAX_WRITES, PROTOCOL, RECEIPT_TIME } from './protocol.js';
+import { changeOf, encode, MAX_MESSAGE, MAX_WRITES, RECEIPT_TIME } from './protocol.js';
 import { TerminalLink } from './terminal-link.js';
 
 /** A character takes up to three bytes, and the rest is for the envelope. */
 const MAX_CHARACTERS = MAX_MESSAGE / 4;
 
 /** Returns what a hub takes from a write. @param {Write} write */
-function requestOf(write, protocol = PROTOCOL) {
+function requestOf(write) {
   const { type, id, seen, version, needs, priority, basis, creation, name } = write;
-  const context = protocol > 1 && { basis, creates: creation === name };
-  return { n: numberOf(write), type, id, command: commandOf(write), seen, version, needs, priority, ...context };
+  const creates = creation === name;
+  return { n: numberOf(write), type, id, command: commandOf(write), seen, version, needs, priority, basis, creates };
 }
 
 /** Divides writes into messages, and those into single writes and batches. @param {Write[]} writes */
@@ -24,7 +24,7 @@ function* messagesOf(writes) {
   let [count, length] = [0, 0];
   for (let at = 0; at < writes.length;) {
     const group = writes.slice(at, at + (writes[at]?.batch?.size ?? 1));
-    const size = encode(group.map((write) => requestOf(write))).length;
+    const size = encode(group.map(requestOf)).length;
     if (count && (count + group.length > MAX_WRITES || length + size > MAX_CHARACTERS)) {
       yield { groups, length };
       [groups, count, length] = [[], 0, 0];
@@ -55,7 +55,7 @@ export class TerminalStore {
   refusesLazy = true;
   /** @readonly */
   isRemote = true;
-  #protocol = PROTOCOL;
+
   /** @type {((message: TabMessage) => void) | undefined} passes a message to the terminal's tab */
   #listener;
   /** @type {TabMessage[]} messages that wait for the contents, for the response to a resent write, or for the tab */
@@ -158,7 +158,7 @@ export class TerminalStore {
   #transmit(groups) {
     this.#link.send({
       kind: 'write',
-      groups: groups.map((group) => group.map((write) => requestOf(write, this.#protocol))),
+      groups: groups.map((group) => group.map(requestOf)),
     });
   }
 
@@ -189,7 +189,7 @@ export class TerminalStore {
   }
 
   /** @param {Json} welcome */
-  #welcome({ terminal, head, protocol }) {
+  #welcome({ terminal, head }) {
     const { device, revision } = this.#known;
     // The hub may have signed out while this terminal was disconnected, so its data must go too.
     if (device && (head.device !== device || head.revision < revision))
@@ -198,7 +198,7 @@ export class TerminalStore {
         reason: "the hub's database was replaced or restored; open the terminal again",
       });
     this.#terminal = terminal;
-    this.#protocol = protocol;
+
     this.#contents = { head, writes: [], states: [] };
   }
 

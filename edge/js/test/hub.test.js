@@ -22,10 +22,10 @@ import { fill, increment, openTerminal, startHub, TOKEN } from './site.js';
 import { newFile, openSqlite } from './sqlite.js';
 
 const OFFLINE = { gateways: ['http://hub.invalid'], paused: true };
-const HELLO = { kind: 'hello', protocol: [1, 1], token: TOKEN, key: 'a-key-of-16-characters', revision: -1 };
+const HELLO = { kind: 'hello', protocol: [2, 2], token: TOKEN, key: 'a-key-of-16-characters', revision: -1 };
 const WRITE = { n: 1, type: 'profile', id: 'a', command: increment('n'), seen: 'AQA', version: 1 };
 /** @type {{ hub?: Json, terminal?: Json }[]} */
-const FIXTURE = JSON.parse(readFileSync(new URL('hub-protocol-1.json', import.meta.url), 'utf8'));
+const FIXTURE = JSON.parse(readFileSync(new URL('hub-protocol-2.json', import.meta.url), 'utf8'));
 
 /** @template {{ close(): unknown }} T @param {TestContext} t @param {Promise<T>} opening */
 async function closing(t, opening) {
@@ -420,7 +420,7 @@ async function scriptedHub(t, change) {
   return { received, origin: `http://127.0.0.1:${Object(server.address()).port}` };
 }
 
-test('the hub speaks protocol 1', async (t) => {
+test('the hub speaks protocol 2', async (t) => {
   const store = new MemoryStore();
   await fill(store, 1, () => ({ id: 'a', name: 'earlier.1' }));
   const { client, origin } = await closing(t, startHub(store));
@@ -432,20 +432,37 @@ test('the hub speaks protocol 1', async (t) => {
   }
 });
 
-test('a terminal speaks protocol 1', async (t) => {
+test('a terminal speaks protocol 2', async (t) => {
   const { origin, received } = await scriptedHub(t);
   const till = await closing(t, openTerminal(origin));
   await till.document('profile', 'a').patch({ big: 9007199254740993n });
   assert.deepEqual(till.document('profile', 'a').view().value.fields, { n: 1, big: 9007199254740993n });
   await assert.rejects(till.pause(), { code: 'not-allowed' });
-  const [hello, ...others] = FIXTURE.flatMap((step) => step.terminal ?? []);
-  assert.deepEqual(normalized(received), normalized([{ ...hello, protocol: [1, 2] }, ...others]));
+  assert.deepEqual(normalized(received), normalized(FIXTURE.flatMap((step) => step.terminal ?? [])));
 });
 
-test('the hub speaks protocol 2', async (t) => {
+test('the hub tells a terminal of another protocol which side to upgrade', async (t) => {
+  const { origin } = await siteOf(t);
+  for (const [version, remedy] of Object.entries({ 1: 'upgrade the terminal and reload it', 3: 'upgrade the hub' })) {
+    const { send, next, closed } = await connect(t, origin, null);
+    send({ ...HELLO, protocol: [+version, +version] });
+    const error = `the hub speaks protocol 2; ${remedy}`;
+    assert.deepEqual(await next(), { kind: 'problem', code: 'upgrade-required', error });
+    await closed;
+  }
+});
+
+test('a terminal reports the refusal of a hub of protocol 1', async (t) => {
+  const error = 'the hub speaks protocol 1; upgrade it or the terminal';
+  const { origin, received } = await scriptedHub(t, () => ({ kind: 'problem', code: 'upgrade-required', error }));
+  await assert.rejects(openTerminal(origin), { code: 'upgrade-required', message: error });
+  assert.deepEqual(received[0].protocol, [2, 2]);
+});
+
+test('the hub keeps writes apart from those that their terminal has missed', async (t) => {
   const { client, origin } = await siteOf(t);
   await client.document('profile', 'a').write(increment('n'));
-  const [hello, write] = JSON.parse(readFileSync(new URL('hub-protocol-2.json', import.meta.url), 'utf8'));
+  const [hello, write] = JSON.parse(readFileSync(new URL('hub-missed-writes.json', import.meta.url), 'utf8'));
   const { send, next } = await connect(t, origin, hello);
   send(write);
   await next('stored');

@@ -50,13 +50,13 @@ async function openSite(api, other, device) {
 }
 
 /** Sends the same write each time, as a terminal that missed the acknowledgment does. @param {string} url */
-const resend = (url) => send(url, 'k', 1, { type: 'counter', id: 'site/resent', command: { command: 'increment' } });
+const resend = (url) => send(url, 'k', { type: 'counter', id: 'site/resent', command: { command: 'increment' } });
 
-/** Sends a terminal's first write. @param {string} url @param {string} letter @param {number} protocol @param {object} fields */
-async function send(url, letter, protocol, fields) {
+/** Sends a terminal's first write. @param {string} url @param {string} letter @param {object} fields */
+async function send(url, letter, fields) {
   const socket = new WebSocket(url);
   const write = { n: 1, seen: 'AQA', version: 1, ...fields };
-  const hello = { kind: 'hello', protocol: [protocol, protocol], token: 'till', key: letter.repeat(16), revision: -1 };
+  const hello = { kind: 'hello', protocol: [1, 2], token: 'till', key: letter.repeat(16), revision: -1 };
   await once(socket, 'open');
   socket.send(JSON.stringify(hello));
   for await (const [message] of on(socket, 'message')) {
@@ -94,7 +94,7 @@ const steps = {
     // The second terminal has missed the first one's write, so the hub stores its `basis`.
     const raced = { type: 'profile', id: 'raced' };
     for (const by of ['a', 'b'])
-      await send(url, by, 2, { ...raced, command: { command: 'patch', fields: { by } }, basis: 0, creates: true });
+      await send(url, by, { ...raced, command: { command: 'patch', fields: { by } }, basis: 0, creates: true });
     writeFileSync(
       snapshotFile,
       JSON.stringify({ at: Date.now(), file, receipt, raced, phone: snapshot(phone), hub: snapshot(hub) }),
