@@ -12,7 +12,7 @@ export const MAX_HOLDS = 1000;
 const GONE = { ...UNLOADED, state: null, isGone: true, problem: undefined };
 
 /** Tells whether access rules apply to the session's user. @param {Session} session */
-export const isGoverned = ({ welcome }) => !!welcome.can?.includes('groups');
+export const isGoverned = ({ welcome }) => welcome.can.includes('groups');
 
 /** Computes 32-bit FNV-1a over UTF-16 units. @param {string} text */
 export function hash(text) {

@@ -9,6 +9,8 @@ import { own } from './json.js';
 import { hasPrefixOf } from './ledger.js';
 import { isHeld, keyOf, lacksVerdict } from './queue.js';
 
+/** The capabilities that a device requires of its gateway. */
+const REQUIRED = ['batches', 'history', 'parts', 'presence', 'runs'];
 const DENIED = { code: 'not-allowed', detail: 'access denied for this token' };
 
 /** @param {Machine} machine @returns {Frame} */
@@ -30,6 +32,12 @@ export function helloOf({ ledger, now, self }) {
     oldest: pending.reduce((age, write) => Math.max(age, now.wall - write.at), 0),
     history: ledger.progress.history,
   };
+}
+
+/** Tells why a gateway is too old, if it is. @param {Frame} welcome */
+export function outdated({ can = [] }) {
+  const missing = REQUIRED.filter((it) => !can.includes(it)).join(', ');
+  if (missing) return `the node does not support ${missing}; upgrade it, and the writes are kept until then`;
 }
 
 /** @param {Frame} welcome @returns {Session} */
@@ -60,7 +68,7 @@ export const newSession = (welcome) => ({
   heardAt: 0,
   probedAt: 0,
   reads: 0,
-  abandoned: 0,
+
   fullAt: 0,
   uploads: 0,
   turnAt: 0,
@@ -68,7 +76,7 @@ export const newSession = (welcome) => ({
 });
 
 /** @param {Session} session @param {string} capability */
-export const offers = ({ welcome }, capability) => !!welcome.can?.includes(capability);
+export const offers = ({ welcome }, capability) => welcome.can.includes(capability);
 
 /** Returns a test for the entities that filters name, whatever their conditions. @param {Filter[]} filters */
 export function namedBy(filters = []) {
@@ -103,10 +111,10 @@ export function takeWelcome(ledger, session) {
   if (isSubject) ledger.advance({ subject: user });
 }
 
-/** Tells why a gateway cannot read a write. @param {Session} session @param {Pick<Write, 'type' | 'version' | 'batch'>} write */
-export function versionProblem(session, { type, version, batch }) {
+/** Tells why a gateway cannot read a write. @param {Session} session @param {Pick<Write, 'type' | 'version'>} write */
+export function versionProblem(session, { type, version }) {
   const [lowest, present] = own(session.welcome.types, type) ?? [];
-  if (batch && !offers(session, 'batches')) return 'the node does not support batches; upgrade it';
+
   if (version < lowest || version > present)
     return `the node supports versions ${lowest} to ${present} of '${type}', not ${version}`;
 }

@@ -2,7 +2,7 @@
 import { blocks, takeItem } from './download.js';
 import { guarded } from './errors.js';
 import { isGoverned, MAX_HOLDS, review, takeAccess } from './groups.js';
-import { helloOf, newSession, offers, setAsideOf, takeWelcome } from './handshake.js';
+import { helloOf, newSession, offers, outdated, setAsideOf, takeWelcome } from './handshake.js';
 import { joinedPatch } from './joins.js';
 import { byType, isProvisional, Ledger, MAX_IDS } from './ledger.js';
 import { awaitedBy, mayMerge, resendPermissions } from './order.js';
@@ -19,8 +19,7 @@ const RESEND_UNSAFE_AFTER = 60_000;
 const DIGEST_INTERVAL = 3_600_000;
 /** After so many messages and milliseconds of uploads, states get a turn. */
 const TURN = { uploads: 3, time: 2000 };
-/** Older gateways do not end a long poll at a new `hello`, and work on few messages of a socket at once. */
-const MAX_ABANDONED = 3;
+
 /** After so many blocked responses, states no longer wait for writes that need the application or an upgrade. */
 const MAX_BLOCKED = 3;
 const NO_RESULT = { uploaded: 0, downloaded: 0, conflicts: 0, refused: 0 };
@@ -228,7 +227,6 @@ export class Machine {
 
   /** Tells the gateway of an open session what the device wants now. @param {Session} session */
   #greet(session) {
-    if (session.poll && ++session.abandoned > MAX_ABANDONED) return this.connect();
     session.poll = 0;
     this.opened();
   }
@@ -341,6 +339,8 @@ export class Machine {
   /** @param {Frame} welcome */
   #welcome(welcome) {
     const { ledger } = this;
+    const detail = outdated(welcome);
+    if (detail) return this.#problem({ ...welcome, code: 'upgrade-required', detail });
     const { user = welcome.user } = ledger.progress;
     if (welcome.user && welcome.user !== user) {
       const why = `the database belongs to '${user}', not '${welcome.user}'; sign out, or use another name`;
@@ -398,7 +398,7 @@ export class Machine {
     // A download that makes progress keeps its short pauses, however often the link breaks.
     if (isAsked && more && items.length) this.failures = 0;
     if (isAsked) Object.assign(session, { asked: 0, isThrough: !more || isBlocked, uploads: 0, turnAt: now.steady });
-    else if (ask !== session.poll && session.abandoned) session.abandoned--;
+
     // The first time, the round sends what is in the way and asks again. Later it ends, and the next one backs off.
     if (isBlocked && !session.blocked++) session.isThrough = false;
     if (advances) session.blocked = 0;
@@ -487,25 +487,20 @@ export class Machine {
   #download(session) {
     const { ledger, now } = this;
     const lacking = ledger.behind(session.deferred).filter((it) => !session.named.has(keyOf(it)));
-    const ids = lacking.slice(0, this.#room(session) ? this.pages.names(MAX_IDS) : MAX_IDS);
+    const ids = lacking.slice(0, this.pages.size ? this.pages.names(MAX_IDS) : MAX_IDS);
     const behind = [...byType(ids), ...ledger.unlisted()];
     const from = ledger.progress.checkpoint;
     const holds = byType(session.suspects.slice(0, MAX_HOLDS));
     if (this.#isQuick && session.poll && !behind.length && !holds.length && !session.conflicts.length)
       return this.#finish(session);
     this.#isQuick = false;
-    const isDue = from && offers(session, 'history') && !isGoverned(session) && now.steady >= this.#digestAt;
+    const isDue = from && !isGoverned(session) && now.steady >= this.#digestAt;
     if (isDue && !this.recovery) this.effects.push({ kind: 'audit' });
     const digest = isDue ? this.recovery?.sampleDigest(ledger, session, now.chance) : undefined;
     if (digest) this.#digestAt = now.steady + DIGEST_INTERVAL;
     const naming = ids.length < lacking.length ? ids : [];
     Object.assign(session, { asked: ++this.counter, askedAt: now.steady, naming });
-    this.request({ frame: 'got', ask: session.asked, from, behind, room: this.#room(session), digest, holds });
-  }
-
-  /** Gateways without any capability are older than `room`. @param {Session} session */
-  #room({ welcome }) {
-    return welcome.can && this.pages.size;
+    this.request({ frame: 'got', ask: session.asked, from, behind, room: this.pages.size, digest, holds });
   }
 
   /** @param {Session} session */
@@ -548,7 +543,7 @@ export class Machine {
       ask: session.poll,
       from: this.ledger.progress.checkpoint,
       delay: poll,
-      room: this.#room(session),
+      room: this.pages.size,
     });
   }
 }

@@ -7,10 +7,10 @@ import { isEqual } from './json.js';
 import { keyOf, lacksVerdict, resend } from './queue.js';
 
 /** Tells whether a write is to a type that grants groups, or is a parent. @param {Session} session @param {Write} write */
-const grants = (session, { type }) => !offers(session, 'grants') || offers(session, `grants:${type}`);
+const grants = (session, { type }) => offers(session, `grants:${type}`);
 
 /**
- * Has the writes that another gateway has applied sent before the later ones that they may permit. An older gateway that
+ * Has the writes that another gateway has applied sent before the later ones that they may permit. A gateway up to 0.5.0 that
  * lacks a parent or a membership would refuse those.
  * @param {Machine} machine @param {Session} session
  */

@@ -33,7 +33,7 @@ function withoutDenials(session, frame) {
   /** @param {JsonObject} verdict */
   const isDenied = ({ rule }) => rule === 'not-allowed';
   // An access rule may deny one write to an entity and accept the next, which must not pass it.
-  const hasRules = session.welcome.can?.includes('groups');
+  const hasRules = session.welcome.can.includes('groups');
   if (frame.frame !== 'verdicts' || hasRules || !frame.items.some(isDenied)) return [frame];
   const items = frame.items.map((/** @type {JsonObject} */ it) => (isDenied(it) ? { n: it.n, is: 'wait' } : it));
   return [{ ...frame, items }];

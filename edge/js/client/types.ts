@@ -528,8 +528,7 @@ export interface Session {
   probedAt: number;
   /** The number of reads without a response. */
   reads: number;
-  /** Long polls from before the last `hello` that are still open. */
-  abandoned: number;
+
   /** The time from which a round is a regular sync again. */
   fullAt: number;
   /** The messages that went up since the last states came, at `turnAt`. */

@@ -1,7 +1,7 @@
 /** @import { Machine } from './machine.js' */
 /** @import { Session, Write } from './types.js' */
 import { backlogOf } from './backlog.js';
-import { offers, versionProblem } from './handshake.js';
+import { versionProblem } from './handshake.js';
 import { stringify } from './json.js';
 import { awaitedBy, Waiting } from './order.js';
 import { LARGE_COMMAND, sendPiece } from './parts.js';
@@ -56,7 +56,7 @@ function pick(machine, session, due, isLater, horizon = machine.horizon) {
     }
     const length = parts.reduce((sum, part) => sum + lengthOf(machine, part), 0);
     if (hasFailed(write)) continue;
-    if (length < LARGE_COMMAND || write.batch || !offers(session, 'parts')) left -= length;
+    if (length < LARGE_COMMAND || write.batch) left -= length;
     else if (!(upload?.write === write && upload.isWhole)) {
       // Later ones wait for the next round, or a stream of them would never let this one end.
       if (write.seq <= machine.goal) large ??= write;
@@ -154,17 +154,16 @@ function sendBatch(machine, session, batch, run) {
 
 /** Returns the earlier writes on which a write was made and which its token does not cover. @param {Machine} machine @param {Session} session @param {Write} write */
 function madeOn({ ledger }, session, write) {
-  // With the capability `runs`, a name stands for the lower numbers of its run too.
-  const groupOf = offers(session, 'runs') ? runOf : (/** @type {Write} */ it) => it.name;
+  // A name stands for the lower numbers of its run too.
   /** @type {Map<string, Write>} */
   const earlier = new Map();
   const isBeyond = beyond(write.seen);
   let inherited = 0;
   for (const other of ledger.queue.before(write)) {
     if (other.seq <= inherited) break;
-    const named = earlier.size && earlier.get(groupOf(other));
+    const named = earlier.size && earlier.get(runOf(other));
     if ((named && numberOf(named) > numberOf(other)) || hasMissed(write, other) || !isBeyond(other)) continue;
-    earlier.set(groupOf(other), other);
+    earlier.set(runOf(other), other);
     // That one names those that it saw, unless its token covers more, as after a reset.
     if (session.flying.has(other) && covers(write.seen, other.seen))
       inherited = Math.max(inherited, other.basis ?? other.seq);

@@ -1,6 +1,6 @@
 /** @import { Machine } from './machine.js' */
 /** @import { Frame, JsonObject, Session, Write } from './types.js' */
-import { offers } from './handshake.js';
+
 import { isDenied, isProvisional } from './ledger.js';
 import { isBeyond, keyOf, resend, UNSENT } from './queue.js';
 import { covers, NOTHING } from './tokens.js';
@@ -85,8 +85,6 @@ function postpone(machine, session, write, { is, rule, why, after = 0 }, wasAlon
   ledger.update(write, { status, tried, rule, why, notBefore });
   if (rule === 'held') session.passed.set(write, machine.round);
   else if (rule === 'late-batch') {
-    // Older gateways tell their time only in `welcome`.
-    if (times && !offers(session, 'history')) ledger.isStale = true;
     if (times && wasAlone) countFailure(machine, write, 'too-slow', why);
   } else if (rule === 'own') {
     for (const other of ledger.queue.of(write)) {

@@ -50,7 +50,7 @@ const idsOf = (client) => client.query({ type: 'profile' }).map(({ id }) => id.s
 /** @param {Storage} store */
 const contentsOf = async (store) => inspect(await store.load(), { depth: null });
 
-/** Returns a `fetch` that welcomes a device as a gateway of release 3 does. @param {string} user @returns {typeof fetch} */
+/** Returns a `fetch` that makes a device store its user as under a gateway of 0.3.0. @param {string} user @returns {typeof fetch} */
 const asRelease3 = (user) => async (url, request) => {
   /** @type {Json[]} */
   const frames = await (await fetch(url, request)).json();

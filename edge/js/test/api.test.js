@@ -1,8 +1,8 @@
-// Programs written for a released client keep working: the package loses no entry point, export, member or type.
+// Programs written for the client of 0.7.0 keep working: the package loses no entry point, export, member or type.
 import './phone/resolve.js';
 import assert from 'node:assert/strict';
 import { execFileSync, spawnSync } from 'node:child_process';
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
@@ -10,7 +10,7 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 
 const CURRENT = fileURLToPath(new URL('..', import.meta.url));
 const ROOT = join(CURRENT, '../..');
-const RELEASES = join(ROOT, 'multinode-tests/src/test/resources/release');
+const RELEASED = join(ROOT, 'multinode-tests/src/test/resources/release/a7f59282/client.tgz');
 
 // The options and results that applications handle. The other types of `types.ts` belong to the protocol machine.
 const INPUTS = 'Command Edit Filter Model Options Query Settings'.split(' ');
@@ -43,7 +43,7 @@ function typeChecks(folder) {
     `import type * as Old from './package/${exports['./types'].types.replace('.d.ts', '.js')}';`,
     `import type * as New from ${JSON.stringify(join(CURRENT, 'client/types.js'))};`,
     'type Fits<A extends B, B> = A;',
-    ...(exports['./sqlite'] ? SQLITE_INPUTS : []).map((name) => {
+    ...SQLITE_INPUTS.map((name) => {
       const [old, current] = ['./package/target', CURRENT].map((root) => JSON.stringify(`${root}/sqlite/types.js`));
       return `export type Accepts${name} = Fits<import(${old}).${name}, import(${current}).${name}>;`;
     }),
@@ -63,45 +63,39 @@ function exportedTypes(file) {
   );
 }
 
-const releases = readdirSync(RELEASES).filter((name) => existsSync(join(RELEASES, name, 'client.tgz')));
-assert.notEqual(releases.length, 0, `no release in ${RELEASES} has a client.tgz`);
+const folder = mkdtempSync(join(tmpdir(), 'converge-api-'));
+after(() => rmSync(folder, { recursive: true }));
+execFileSync('tar', ['-xzf', RELEASED, '-C', folder]);
+symlinkSync(join(ROOT, 'node_modules'), join(folder, 'node_modules')); // for the optional peers
 
-for (const release of releases) {
-  const folder = mkdtempSync(join(tmpdir(), 'converge-api-'));
-  after(() => rmSync(folder, { recursive: true }));
-  execFileSync('tar', ['-xzf', join(RELEASES, release, 'client.tgz'), '-C', folder]);
-  symlinkSync(join(ROOT, 'node_modules'), join(folder, 'node_modules')); // for the optional peers
+test('the client has every export and member of 0.7.0', async () => {
+  const current = new Set(await surface(CURRENT));
+  const released = await surface(join(folder, 'package'));
+  assert.ok(released.includes('. EdgeClient#sync'));
+  assert.deepEqual(
+    released.filter((name) => !current.has(name)),
+    [],
+  );
+});
 
-  test(`the client has every export and member of ${release}`, async () => {
-    const current = new Set(await surface(CURRENT));
-    const released = await surface(join(folder, 'package'));
-    assert.ok(released.includes('. EdgeClient#sync'));
+for (const [entry, sample] of Object.entries({ client: 'FileRef', sqlite: 'Driver' })) {
+  const declarations = join(folder, `package/target/${entry}/exports.d.ts`);
+
+  test(`the entry point in ${entry}/ exports every type of 0.7.0`, () => {
+    const released = exportedTypes(declarations);
+    const current = exportedTypes(join(CURRENT, entry, 'exports.ts'));
+    assert.ok(released.includes(sample));
     assert.deepEqual(
-      released.filter((name) => !current.has(name)),
+      released.filter((name) => !current.includes(name)),
       [],
     );
   });
-
-  for (const [entry, sample] of Object.entries({ client: 'FileRef', sqlite: 'Driver' })) {
-    const declarations = join(folder, `package/target/${entry}/exports.d.ts`);
-    // Release 2 exports its types only from `./types`, and `./sqlite` is new in release 4.
-    if (existsSync(declarations))
-      test(`the entry point in ${entry}/ exports every type of ${release}`, () => {
-        const released = exportedTypes(declarations);
-        const current = exportedTypes(join(CURRENT, entry, 'exports.ts'));
-        assert.ok(released.includes(sample));
-        assert.deepEqual(
-          released.filter((name) => !current.includes(name)),
-          [],
-        );
-      });
-  }
-
-  test(`the client's types have every property of ${release}, and accept its options`, () => {
-    writeFileSync(join(folder, 'check.mts'), typeChecks(folder));
-    const compilerOptions = { strict: true, noEmit: true, module: 'preserve', target: 'es2022', types: [] };
-    writeFileSync(join(folder, 'tsconfig.json'), JSON.stringify({ compilerOptions, files: ['check.mts'] }));
-    const { status, stdout } = spawnSync(join(ROOT, 'node_modules/.bin/tsc'), ['-p', folder], { encoding: 'utf8' });
-    assert.equal(status, 0, stdout);
-  });
 }
+
+test("the client's types have every property of 0.7.0, and accept its options", () => {
+  writeFileSync(join(folder, 'check.mts'), typeChecks(folder));
+  const compilerOptions = { strict: true, noEmit: true, module: 'preserve', target: 'es2022', types: [] };
+  writeFileSync(join(folder, 'tsconfig.json'), JSON.stringify({ compilerOptions, files: ['check.mts'] }));
+  const { status, stdout } = spawnSync(join(ROOT, 'node_modules/.bin/tsc'), ['-p', folder], { encoding: 'utf8' });
+  assert.equal(status, 0, stdout);
+});

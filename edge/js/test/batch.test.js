@@ -252,21 +252,21 @@ test('a batch in a rejected message is isolated whole, and set aside whole', asy
   assert.equal(refused.length, 1);
 });
 
-test('a batch waits for a gateway that supports batches, while other writes pass', async (t) => {
+test('a device stops at an outdated gateway, and keeps its writes for the upgrade', async (t) => {
   const { world, cluster, client, messages } = await online(t);
-  Object.assign(cluster, { hasBatches: false }).restart();
+  const { can } = cluster;
+  Object.assign(cluster, { can: can.filter((it) => it !== 'batches') }).restart();
   await world.pass(5000);
   await addTags(client, { a: 'x', b: 'x' });
-  const unwanted = await addTags(client, { c: 'x', d: 'x' });
-  await addTag(client, 'b', 'later');
-  await addTag(client, 'e', 'x');
-  assert.match(`${(await world.until(client.sync())).error}`, /does not support batches/);
-  await client.drop(unwanted);
+  await addTag(client, 'c', 'x');
   await world.pass(5000);
-  assert.deepEqual(messages(), ['e']);
-  Object.assign(cluster, { hasBatches: true }).restart();
+  assert.deepEqual([client.status.phase, client.status.code], ['stopped', 'upgrade-required']);
+  assert.match(`${client.status.error}`, /the node does not support batches; upgrade it/);
+  assert.deepEqual([messages(), queueOf(client)], [[], ['a pending', 'b pending', 'c pending']]);
+  Object.assign(cluster, { can }).restart();
+  await world.until(client.resume());
   await world.pass(5000);
-  assert.deepEqual(messages(), ['e', 'abb']);
+  assert.deepEqual(messages(), ['abc']);
 });
 
 test('an erased part loses its command, and leaves the queue with its batch', async (t) => {

@@ -18,6 +18,7 @@ const WELCOME = {
   types: {},
   limits: { items: 500, item: 1 << 20, message: 1 << 22 },
   remember: 1e9,
+  can: ['batches', 'history', 'parts', 'presence', 'runs'],
 };
 const CONNECT = [{ pass: 1000 }, { connected: true }, { in: [WELCOME] }];
 const INCREMENT = { write: 'c', command: { command: 'increment' } };
@@ -87,11 +88,11 @@ test('a gateway that says slow gets fewer writes, later', async () => {
 
 test('a batch that did not get through is followed by a smaller one', async () => {
   const device = new ScriptedDevice();
-  const write = { write: 'n', command: { command: 'patch', fields: { a: 'x'.repeat(30_000) } } };
-  await device.play(...Array(8).fill(write), ...CONNECT, { lost: 'cut' }, ...CONNECT);
+  const write = { write: 'n', command: { command: 'patch', fields: { a: 'x'.repeat(7500) } } };
+  await device.play(...Array(32).fill(write), ...CONNECT, { lost: 'cut' }, ...CONNECT);
   assert.deepEqual(
     device.said.flatMap((frame) => frame.items?.length ?? []),
-    [8, 2],
+    [32, 8],
   );
 });
 
@@ -181,7 +182,7 @@ test('a late patch does not hide that a newer one was skipped', async () => {
 test('a response that a removal has overtaken does not bring the state back', async () => {
   const device = new ScriptedDevice(25_000, 'counter');
   const state = { seen: TWO, state: { value: 2 }, groups: ['a'] };
-  const welcome = { in: [{ ...WELCOME, can: ['groups'] }] };
+  const welcome = { in: [{ ...WELCOME, can: [...WELCOME.can, 'groups'] }] };
   await device.play({ wantAll: '' }, { pass: 1000 }, { connected: true }, welcome, changes(1, state), { pass: 30_000 });
   await device.play(changes(3, { seen: THREE, gone: true }), changes(2, state));
   assert.equal(device.machine.ledger.states.size, 0);
@@ -190,7 +191,7 @@ test('a response that a removal has overtaken does not bring the state back', as
 test('a state that a gateway has not seen is removed only once its time is final', async () => {
   const device = new ScriptedDevice(25_000, 'counter');
   const state = { seen: TWO, time: 9, state: { value: 2 }, groups: ['a'] };
-  const welcome = { in: [{ ...WELCOME, can: ['groups'] }] };
+  const welcome = { in: [{ ...WELCOME, can: [...WELCOME.can, 'groups'] }] };
   await device.play({ wantAll: '' }, { pass: 1000 }, { connected: true }, welcome, changes(1, state));
   const gone = changes(2, { seen: ONE, gone: true });
   await device.play(gone);

@@ -86,7 +86,7 @@ export class FailoverCluster extends ModelCluster {
       want,
       limits: { items: 500, item: 1 << 18, message: 1 << 20 },
       remember: 1e12,
-      can: ['delta', 'grants', 'grants:folder', 'groups', 'history'],
+      can: ['batches', 'history', 'parts', 'presence', 'runs', 'delta', 'grants', 'grants:folder', 'groups'],
     };
   }
 

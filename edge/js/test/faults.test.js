@@ -71,32 +71,26 @@ test('a photo on a slow link arrives in pieces, while other writes and states pa
   assert.ok((await world.until(photo, 60_000)).place);
 });
 
-for (const isCurrent of [true, false]) {
-  const gateway = isCurrent ? 'a current' : 'an older';
+test('after a suspend that no clock shows, a write soon arrives', async (t) => {
+  const world = new World(t);
+  const client = await synced(world);
+  world.offsets.cluster += 20_000;
+  assert.ok((await world.until(client.verdict(await addTag(client, 'a', 'x')), 10_000)).place);
+  assert.equal(world.count('write'), 2);
+});
 
-  test(`after a suspend that no clock shows, a write soon arrives at ${gateway} gateway`, async (t) => {
-    const world = new World(t);
-    world.cluster.isCurrent = isCurrent;
-    const client = await synced(world);
-    world.offsets.cluster += 20_000;
-    assert.ok((await world.until(client.verdict(await addTag(client, 'a', 'x')), 10_000)).place);
-    assert.equal(world.count('write'), isCurrent ? 2 : 3);
-  });
-
-  test(`entities that are opened one by one share few sessions at ${gateway} gateway`, async (t) => {
-    const world = new World(t);
-    world.cluster.isCurrent = isCurrent;
-    let connections = 0;
-    const client = await world.open({ token: () => `token-${++connections}` });
-    for (let id = 0; id < 10; id++) {
-      client.entity('tags', `${id}`).watch(Boolean);
-      assert.ok(await world.pass(1000, () => client.entity('tags', `${id}`).view().isLoaded));
-    }
-    world.cluster.add('9', 'live');
-    assert.ok(await world.pass(1000, () => tagsOf(client, '9').length));
-    assert.equal(connections, isCurrent ? 1 : 3);
-  });
-}
+test('entities that are opened one by one share few sessions', async (t) => {
+  const world = new World(t);
+  let connections = 0;
+  const client = await world.open({ token: () => `token-${++connections}` });
+  for (let id = 0; id < 10; id++) {
+    client.entity('tags', `${id}`).watch(Boolean);
+    assert.ok(await world.pass(1000, () => client.entity('tags', `${id}`).view().isLoaded));
+  }
+  world.cluster.add('9', 'live');
+  assert.ok(await world.pass(1000, () => tagsOf(client, '9').length));
+  assert.equal(connections, 1);
+});
 
 test('a malformed token is not quoted in the error, and a final newline is ignored', async (t) => {
   const world = new World(t);

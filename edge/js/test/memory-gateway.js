@@ -96,7 +96,7 @@ export class MemoryGateway {
       want: hello.want,
       limits: { items: 500, item: 1 << 18, message: 1 << 20 },
       remember: 1e12,
-      can: this.groups ? ['groups', 'presence'] : ['presence'],
+      can: ['batches', 'history', 'parts', 'presence', 'runs', ...(this.groups ? ['groups'] : [])],
     };
   }
 

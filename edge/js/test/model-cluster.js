@@ -10,7 +10,6 @@ import { positions } from '../client/tokens.js';
 
 const GATEWAYS = [0, 1, 2];
 const PAGE = 4;
-const CAN = ['delta', 'history', 'parts', 'runs'];
 
 /** @param {Vector} vector */
 export function tokenOf(vector) {
@@ -40,10 +39,8 @@ export class ModelCluster {
   version = 1;
   /** True while gateways neither replicate nor forward. */
   isPartitioned = false;
-  /** False for gateways that tell their time only in `welcome`, and do not end a long poll at a `hello`. */
-  isCurrent = true;
-  /** False for gateways that do not know batches. */
-  hasBatches = true;
+  /** The capabilities in a `welcome`. */
+  can = ['delta', 'batches', 'history', 'parts', 'presence', 'runs'];
   /** True if a page ends at `room`, as at a node, instead of after a few states. */
   hasRealPages = false;
   /** @type {Set<string>} entities that the gateways cannot load */
@@ -145,7 +142,7 @@ export class ModelCluster {
     if (this.#sessions.get(id ?? '') !== session) return [{ frame: 'problem', code: 'hello-first' }];
     session.told = each(Math.max, session.told, this.#heldBy(session.home));
     const now = frame.frame === 'write' ? this.now() : undefined;
-    return this.isCurrent ? [{ frame: 'mark', history: this.#history(session.told), now }, ...frames] : frames;
+    return [{ frame: 'mark', history: this.#history(session.told), now }, ...frames];
   }
 
   /** @param {Vector} told */
@@ -182,7 +179,7 @@ export class ModelCluster {
       denied,
       limits: { items: 500, item: 1 << 18, message: 1 << 20 },
       remember: 1e12,
-      can: this.isCurrent ? [...CAN, ...(this.hasBatches ? ['batches'] : [])] : ['parts'],
+      can: this.can,
     };
   }
 
@@ -229,7 +226,6 @@ export class ModelCluster {
     };
     /** @param {JsonObject[]} parts @returns {JsonObject[]} */
     const judgeBatch = (parts) => {
-      assert.ok(this.hasBatches, 'a batch was sent to a gateway without the capability');
       assert.deepEqual(
         parts.map(({ c }) => [c.i, c.of]),
         Array.from({ length: parts[0]?.c.of }, (_, index) => [index, parts.length]),
@@ -277,7 +273,7 @@ export class ModelCluster {
     for (;;) {
       const changes = this.#changes(session.home, want, got);
       const safe = this.#takeSafe(session);
-      const isOver = ![...this.#sessions.values()].includes(session) || (this.isCurrent && hello !== session.hello);
+      const isOver = ![...this.#sessions.values()].includes(session) || hello !== session.hello;
       if (changes.items.length || safe.length || isOver || this.now() >= end)
         return [...(safe.length ? [{ frame: 'verdicts', run: hello.run, safe }] : []), changes];
       await new Promise((resolve) => {

@@ -86,7 +86,7 @@ export class RuledCluster extends ModelCluster {
       want: hello.want,
       limits: { items: 500, item: 1 << 18, message: 1 << 20 },
       remember: 1e12,
-      can: ['delta', 'groups', 'history', 'patch'],
+      can: ['batches', 'history', 'parts', 'presence', 'runs', 'delta', 'grants', 'grants:tags', 'groups', 'patch'],
     };
   }
 

@@ -37,6 +37,7 @@ export class ScriptedDevice {
       device: 'phone',
       run,
       client: 'vectors',
+      can: ['batches', 'groups', 'held', 'history', 'problems'],
       models: this.mirror.models,
       nextName: () => `${run}.${++number}`,
     };
@@ -92,7 +93,11 @@ export class ScriptedDevice {
         this.machine = this.#start();
       },
       in: (frames) => machine.receive(decode(stringify(frames))),
-      out: async (frames) => assert.equal(await encode(this.said.splice(0)), stringify(frames)),
+      out: async (frames) => {
+        // Each client decides itself when to send a digest.
+        const said = this.said.splice(0).map((frame) => ({ ...frame, digest: undefined }));
+        assert.equal(await encode(said), stringify(frames));
+      },
       phase: (phase) => assert.equal(machine.phase, phase),
       queue: (writes) =>
         assert.deepEqual(

@@ -103,7 +103,11 @@ test('one socket of the given class serves all entities that are opened one by o
   const world = new World(t);
   world.cluster.answer = new Proxy(world.cluster.answer, {
     // Without deltas, all messages are text.
-    apply: async (...call) => (await Reflect.apply(...call)).map((/** @type {Json} */ it) => ({ ...it, can: [] })),
+    apply: async (...call) =>
+      (await Reflect.apply(...call)).map((/** @type {Json} */ it) => ({
+        ...it,
+        can: ['batches', 'history', 'parts', 'presence', 'runs'],
+      })),
   });
   /** @type {Json[]} */
   const sockets = [];

@@ -108,14 +108,7 @@ public final class EdgeClient implements AutoCloseable {
                 config.client(),
                 schemas,
                 new TreeSet<>(schemas.keySet()),
-                Set.of(
-                    Capabilities.BATCHES,
-                    Capabilities.HELD,
-                    Capabilities.GROUPS,
-                    Capabilities.GZIP,
-                    Capabilities.HISTORY,
-                    Capabilities.PATCH,
-                    Capabilities.PROBLEMS));
+                Set.of(Capabilities.GZIP, Capabilities.PATCH));
     this.loop =
         new Loop(config, types, self, store, transport, supplied, this::onNews, this::onGroups);
     ViewCache views = new ViewCache(loop);

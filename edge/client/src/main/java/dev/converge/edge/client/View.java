@@ -34,15 +34,4 @@ public record View(
     problems = List.copyOf(problems);
     unreadable = Map.copyOf(unreadable);
   }
-
-  /** Creates a view without unreadable fields. */
-  public View(
-      JsonNode value,
-      int pending,
-      boolean isKnown,
-      boolean isFinal,
-      @Nullable Duration age,
-      List<String> problems) {
-    this(value, pending, isKnown, isFinal, age, problems, Map.of());
-  }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.converge.edge.client.core.News;
+import dev.converge.edge.client.core.Phase;
 import dev.converge.edge.client.core.Priority;
 import dev.converge.edge.client.core.Status;
 import dev.converge.edge.client.crypto.AesGcm;
@@ -21,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -37,7 +39,6 @@ class EdgeBatchTest {
 
   private EdgeClient open(EdgeConfig config) {
     gateway = new ScriptedGateway(item -> verdicts.apply(item));
-    gateway.can = Set.of(Capabilities.BATCHES);
     gateway.isThere = false;
     EdgeClient phone = EdgeClient.open(config.device("phone").documents("note"), gateway);
     phone.pause();
@@ -183,20 +184,31 @@ class EdgeBatchTest {
   }
 
   @Test
-  void a_batch_waits_for_a_gateway_that_supports_it_and_says_why() throws Exception {
+  void a_device_stops_at_an_outdated_gateway_and_keeps_its_writes_for_the_upgrade()
+      throws Exception {
     try (EdgeClient phone = open()) {
-      gateway.can = Set.of();
+      gateway.can =
+          Set.of(
+              Capabilities.HISTORY, Capabilities.PARTS, Capabilities.PRESENCE, Capabilities.RUNS);
       Written batch = transfer(phone);
-      phone.document("note", "b").increment("count", 1);
       phone.document("note", "c").increment("count", 1);
-      assertThat(sync(phone).error()).contains("waiting", "does not support batches");
-      assertThat(sent()).containsExactly("c");
+      CompletableFuture<SyncStatus> stopped = new CompletableFuture<>();
+      phone.watchStatus(
+          status -> {
+            if (status.phase() == Phase.STOPPED) {
+              stopped.complete(status);
+            }
+          });
+      phone.resume();
+      assertThat(stopped.get(30, TimeUnit.SECONDS).toString())
+          .contains("upgrade-required", "do not support batches. Your changes are kept");
+      assertThat(sent()).isEmpty();
+      assertThat(phone.queue().all()).extracting(QueuedWrite::id).containsExactly("a", "b", "c");
 
-      phone.pause();
-      gateway.can = Set.of(Capabilities.BATCHES);
+      gateway.can = Capabilities.GATEWAY;
       sync(phone);
       assertThat(batch.verdict().get(30, TimeUnit.SECONDS).status()).isEqualTo(Status.APPLIED);
-      assertThat(sent()).containsSequence("a:0/2", "b:1/2");
+      assertThat(sent()).containsExactly("a:0/2", "b:1/2", "c");
     }
   }
 

@@ -8,7 +8,8 @@ import dev.converge.edge.protocol.Verdict;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,7 +32,9 @@ class FragmentsTest {
                   : Verdict.waits(item.name(), "not yet", 60_000));
 
   private EdgeClient open(EntityState... states) {
-    gateway.can = Set.of(Capabilities.GROUPS);
+    gateway.can =
+        Stream.concat(Capabilities.GATEWAY.stream(), Stream.of(Capabilities.GROUPS))
+            .collect(Collectors.toSet());
     EdgeClient phone = EdgeClient.open(EdgeConfig.in(folder.toFile()).documents("card"), gateway);
     phone.want("card", "");
     receive(phone, states);

@@ -1,6 +1,7 @@
 package dev.converge.edge.client;
 
 import dev.converge.edge.client.shell.Transport;
+import dev.converge.edge.protocol.Capabilities;
 import dev.converge.edge.protocol.EntityState;
 import dev.converge.edge.protocol.Filter;
 import dev.converge.edge.protocol.Frame;
@@ -28,7 +29,7 @@ final class ScriptedGateway implements Transport {
   volatile boolean isSilent;
   volatile List<EntityState> states = List.of();
   volatile Map<String, Frame.Versions> types = Map.of();
-  volatile Set<String> can = Set.of();
+  volatile Set<String> can = Capabilities.GATEWAY;
   volatile Limits limits = Limits.DEFAULT;
   volatile @Nullable String refusal;
 

@@ -1,7 +1,6 @@
 package dev.converge.edge.client.core;
 
 import dev.converge.edge.protocol.BatchPart;
-import dev.converge.edge.protocol.Capabilities;
 import dev.converge.edge.protocol.Frame;
 import java.util.HashSet;
 import java.util.List;
@@ -12,8 +11,6 @@ import java.util.Set;
  * its states. Each part of an own batch is a write in the queue, and their numbers are consecutive.
  */
 public final class Batches {
-  private static final String UNSUPPORTED =
-      "the gateway does not support batches; upgrade the nodes";
 
   private static final int MAX_BLOCKED = 3;
 
@@ -73,23 +70,10 @@ public final class Batches {
             isStuck[0] |=
                 !Planner.isRead(write, session)
                     || step.pacing.restricts(write)
-                    || isUnsupported(step, session, write)
                     || (needed != null && needed.status() == Status.ASKED);
           });
     }
     return isStuck[0];
-  }
-
-  /** Returns whether a write is a part that this session's gateway would not run. */
-  static boolean isUnsupported(SyncStep step, Session session, Queued write) {
-    return step.queue.position(write) != null && !session.can(Capabilities.BATCHES);
-  }
-
-  /** Tells the application why a part waits, if that is because of the gateway. */
-  static void explain(SyncStep step, Session session, Queued write) {
-    if (write.place() == null && !write.isDone() && isUnsupported(step, session, write)) {
-      step.put(write.later(write.notBefore(), write.tries(), UNSUPPORTED));
-    }
   }
 
   /** Makes the other parts fail with each that has failed in this step, for whatever reason. */

@@ -129,9 +129,7 @@ final class Divergence {
   }
 
   private static boolean isDigestDue(SyncStep step, Session session) {
-    return session.can(Capabilities.HISTORY)
-        && !session.can(Capabilities.GROUPS)
-        && step.self.can().contains(Capabilities.HISTORY)
+    return !session.can(Capabilities.GROUPS)
         && step.now.steady() >= step.health.digestAt()
         && step.connection.isCaughtUp()
         && !step.isStale

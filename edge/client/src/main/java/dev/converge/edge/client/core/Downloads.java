@@ -63,7 +63,7 @@ final class Downloads {
                 step.checkpoint,
                 Filters.of(names, step.ranges, true),
                 0,
-                room(step, session),
+                step.pacing.down().size(),
                 Divergence.digest(step, session),
                 Groups.holds(step, ask))));
   }
@@ -120,13 +120,8 @@ final class Downloads {
       step.send(
           new Effect.Send(
               step.link,
-              new Frame.Got(ask, step.checkpoint, List.of(), most, room(step, session))));
+              new Frame.Got(ask, step.checkpoint, List.of(), most, step.pacing.down().size())));
     }
-  }
-
-  /** Gateways without any capability are older than {@link Frame.Got#room}. */
-  private static int room(SyncStep step, Session session) {
-    return session.welcome().can().isEmpty() ? 0 : step.pacing.down().size();
   }
 
   /**

@@ -3,8 +3,10 @@ package dev.converge.edge.client.core;
 import dev.converge.edge.client.core.value.DeviceIdentity;
 import dev.converge.edge.protocol.Capabilities;
 import dev.converge.edge.protocol.Frame;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
@@ -13,6 +15,8 @@ final class Messages {
   private Messages() {}
 
   static void hello(SyncStep step) {
+    Set<String> can = new HashSet<>(Capabilities.DEVICE);
+    can.addAll(step.self.can());
     step.go(Phase.HANDSHAKE);
     step.expect();
     step.isStale = false;
@@ -50,16 +54,16 @@ final class Messages {
                 step.lastSync,
                 pending[0],
                 step.now.wall() - oldest[0],
-                self.can(),
+                can,
                 step.facts.history())));
   }
 
   /**
    * Sends the device's current subscriptions to the gateway. That needs a new session where an
-   * earlier hello could overtake this one, or where the gateway would keep earlier long polls open.
+   * earlier hello could overtake this one.
    */
   static void helloAgain(SyncStep step, Session session) {
-    if (step.connection.keepsOrder() && session.can(Capabilities.HISTORY)) {
+    if (step.connection.keepsOrder()) {
       step.connection = step.connection.afterHello(step.counter + 1);
       step.session = session.polling(0, 0);
       hello(step);
@@ -95,6 +99,17 @@ final class Messages {
   }
 
   private static void welcome(SyncStep step, Frame.Welcome welcome) {
+    String missing = Capabilities.missing(Capabilities.GATEWAY, welcome.can());
+    if (!missing.isEmpty()) {
+      DeviceSync.stop(
+          step,
+          Frame.Problem.of(
+              Frame.Problem.UPGRADE_REQUIRED,
+              "The servers are older than this application: they do not support "
+                  + missing
+                  + ". Your changes are kept until the servers are upgraded."));
+      return;
+    }
     String owner = step.facts.user();
     if (owner != null && welcome.user() != null && !owner.equals(welcome.user())) {
       DeviceSync.stop(
@@ -121,7 +136,7 @@ final class Messages {
       step.startUntil = DeviceSync.until(session, step.now);
     }
     if (!isSameSession) {
-      Rooms.rejoin(step, session);
+      Rooms.rejoin(step);
     }
     GatewayReads.resend(step, false);
     SyncRound.start(step, Objects.requireNonNull(step.session));

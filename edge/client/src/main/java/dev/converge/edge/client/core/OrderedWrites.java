@@ -33,7 +33,7 @@ final class OrderedWrites {
 
   /**
    * Has the writes that another gateway has applied sent before the later ones that they may
-   * permit. An older gateway that lacks a parent or a membership would refuse those.
+   * permit. A gateway up to 0.5.0 that lacks a parent or a membership would refuse those.
    */
   static void resendPermissions(SyncStep step) {
     OrderedWrites order = new OrderedWrites(step);
@@ -93,14 +93,11 @@ final class OrderedWrites {
         || isolated.contains(write.entity())
         || !governed.welcome().types().containsKey(write.entity().type())
         || !Planner.isRead(write, governed)
-        || Batches.isUnsupported(step, governed, write)
         || (needed != null
             && (needed.status() == Status.ASKED || isolated.contains(needed.entity())));
   }
 
   private boolean grants(Queued write) {
-    return governed != null
-        && (!governed.can(Capabilities.GRANTS)
-            || governed.can(Capabilities.grants(write.entity().type())));
+    return governed != null && governed.can(Capabilities.grants(write.entity().type()));
   }
 }

@@ -95,11 +95,7 @@ final class Planner {
       return batch;
     }
     List<Queued> others =
-        next(
-            step,
-            session,
-            first.handling().priority(),
-            write -> Uploads.isLarge(step, session, write));
+        next(step, session, first.handling().priority(), write -> Uploads.isLarge(step, write));
     return others.isEmpty() ? batch : others;
   }
 
@@ -290,14 +286,13 @@ final class Planner {
         || write.status().isLeft() // the other parts are about to fail with it
         || (write.notBefore() > step.now.steady() && !write.isDone() && !write.isHeld())
         || !isRead(write, session)
-        || Batches.isUnsupported(step, session, write)
         || (!isUrgent && step.pacing.restricts(write))
         || isHeld.test(write);
   }
 
   /** Adds a unit to the batch if there is room for it, or if it is the first. */
   private void take(List<Queued> unit) {
-    boolean goesAlone = Uploads.isLarge(step, session, unit.get(0));
+    boolean goesAlone = Uploads.isLarge(step, unit.get(0));
     int added = unit.stream().mapToInt(Queued::size).sum();
     isFull |=
         !batch.isEmpty() && (goesAlone || size + added > room || batch.size() + unit.size() > most);

@@ -1,7 +1,6 @@
 package dev.converge.edge.client.core;
 
 import dev.converge.edge.client.core.value.TrackedEntity;
-import dev.converge.edge.protocol.Capabilities;
 import dev.converge.edge.protocol.EntityState;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.Verdict;
@@ -81,7 +80,7 @@ final class ResponseHandler {
         Queued later = postponed(step, waiting, verdict.after(), verdict.why());
         step.put(isHeld ? later.held() : later);
       }
-      case AGAIN -> again(step, session, write.notTaken(tried), verdict);
+      case AGAIN -> again(step, write.notTaken(tried), verdict);
     }
   }
 
@@ -128,11 +127,8 @@ final class ResponseHandler {
     return verdict.is() == Verdict.Is.AGAIN && "own".equals(verdict.rule());
   }
 
-  private static void again(SyncStep step, Session session, Queued write, Verdict verdict) {
-    boolean isLate = Frame.Problem.LATE_BATCH.equals(verdict.rule());
-    if (isLate || lacksOwn(verdict)) {
-      // An older gateway reports the time only in its welcome.
-      step.isStale |= isLate && write.tries() > 0 && !session.can(Capabilities.HISTORY);
+  private static void again(SyncStep step, Queued write, Verdict verdict) {
+    if (Frame.Problem.LATE_BATCH.equals(verdict.rule()) || lacksOwn(verdict)) {
       step.put(postponed(step, write, verdict.after(), verdict.why()));
     } else if (write.tries() + 1 >= step.settings.maxTries()) {
       step.put(write.left(Status.ASKED, verdict.rule(), verdict.why()));

@@ -1,6 +1,5 @@
 package dev.converge.edge.client.core;
 
-import dev.converge.edge.protocol.Capabilities;
 import dev.converge.edge.protocol.Frame;
 import java.util.List;
 
@@ -13,18 +12,16 @@ final class Rooms {
     step.rooms =
         presence.state() == null ? step.rooms.remove(room) : step.rooms.put(room, presence);
     if (step.session != null) {
-      send(step, step.session, presence);
+      send(step, presence);
     }
   }
 
-  static void rejoin(SyncStep step, Session session) {
-    step.rooms.forEach((room, presence) -> send(step, session, presence));
+  static void rejoin(SyncStep step) {
+    step.rooms.forEach((room, presence) -> send(step, presence));
   }
 
-  private static void send(SyncStep step, Session session, Frame.Presence presence) {
-    if (session.can(Capabilities.PRESENCE)) {
-      step.send(new Effect.Send(step.link, presence));
-    }
+  private static void send(SyncStep step, Frame.Presence presence) {
+    step.send(new Effect.Send(step.link, presence));
   }
 
   static void disconnected(SyncStep step) {

@@ -1,7 +1,6 @@
 package dev.converge.edge.client.core;
 
 import dev.converge.crdt.persistent.PersistentSet;
-import dev.converge.edge.protocol.Capabilities;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -96,8 +95,7 @@ final class SyncRound {
 
   /** Returns whether the open long poll will bring all that a request for states would. */
   private static boolean isLeftToPoll(SyncStep step, Session session) {
-    return session.can(Capabilities.HISTORY)
-        && !step.schedule.isRequested()
+    return !step.schedule.isRequested()
         && step.transfers.uploaded() > 0
         && session.open().isEmpty()
         && step.connection.isCaughtUp()
@@ -186,8 +184,7 @@ final class SyncRound {
               && !step.pacing.restricts(write);
       isHeld |= waiting.includes(write);
       if (session != null) {
-        isHeld |= !Planner.isRead(write, session) || Batches.isUnsupported(step, session, write);
-        Batches.explain(step, session, write);
+        isHeld |= !Planner.isRead(write, session);
       }
     }
     if (notBefore > step.now.steady()) {

@@ -1,7 +1,6 @@
 package dev.converge.edge.client.core;
 
 import dev.converge.crdt.persistent.PersistentMap;
-import dev.converge.edge.protocol.Capabilities;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.Parts;
 import dev.converge.edge.protocol.Verdict;
@@ -24,11 +23,10 @@ final class Uploads {
   private Uploads() {}
 
   /** Returns whether a command is sent in pieces, which have no deadline. */
-  static boolean isLarge(SyncStep step, Session session, Queued write) {
+  static boolean isLarge(SyncStep step, Queued write) {
     return (write.size() >= Parts.THRESHOLD
             || step.pacing.up().isTooSlowFor(write.size())
             || isInPieces(step, write))
-        && session.can(Capabilities.PARTS)
         && step.queue.position(write) == null;
   }
 
@@ -42,7 +40,7 @@ final class Uploads {
     step.pacing = step.pacing.up(step.pacing.up().sent(step.now));
     Queued first = batch.get(0);
     Transfers.Large large = step.transfers.large();
-    if (!isLarge(step, session, first)) {
+    if (!isLarge(step, first)) {
       if (large != null) {
         step.transfers =
             step.transfers.large(
@@ -100,11 +98,7 @@ final class Uploads {
               : queued;
       DeviceClock made = DeviceClock.of(write, step.self.run(), session, step.now);
       List<WriteName> own =
-          own(
-              write,
-              byEntity.computeIfAbsent(write.entity(), step.queue::of),
-              inFlight,
-              session.can(Capabilities.RUNS));
+          own(write, byEntity.computeIfAbsent(write.entity(), step.queue::of), inFlight);
       drafts.add(
           new Effect.Draft(
               write,
@@ -124,12 +118,11 @@ final class Uploads {
   }
 
   /**
-   * Finds {@link dev.converge.edge.protocol.WriteItem#own} among the writes to the same entity.
-   *
-   * @param byRuns whether a name also stands for the lower numbers of its run
+   * Finds {@link dev.converge.edge.protocol.WriteItem#own} among the writes to the same entity. A
+   * name also stands for the lower numbers of its run.
    */
   private static List<WriteName> own(
-      Queued write, List<Queued> same, PersistentMap<Long, Long> batch, boolean byRuns) {
+      Queued write, List<Queued> same, PersistentMap<Long, Long> batch) {
     List<WriteName> own = new ArrayList<>();
     // A renamed write has a higher number than later writes, so their names do not cover it.
     Map<String, Long> highest = new HashMap<>();
@@ -144,9 +137,7 @@ final class Uploads {
         if (batch.containsKey(other.seq()) && write.seen().covers(other.seen())) {
           break; // which names those before it
         }
-        if (byRuns) {
-          highest.putIfAbsent(name.run(), name.number());
-        }
+        highest.putIfAbsent(name.run(), name.number());
       }
     }
     Collections.reverse(own);

@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The transport over one WebSocket, which saves the HTTP headers of each message. If no WebSocket
- * can be opened, as at an older gateway or behind some proxies, it falls back to HTTP. HTTP also
- * gives the most precise reason when a device is rejected.
+ * can be opened, as behind some proxies, it falls back to HTTP. HTTP also gives the most precise
+ * reason when a device is rejected.
  */
 public final class WebSocketTransport implements Transport {
   /** A handshake that is abandoned sooner has not timed out; the application has paused. */

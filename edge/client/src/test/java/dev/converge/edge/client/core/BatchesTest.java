@@ -10,6 +10,7 @@ import dev.converge.edge.protocol.Limits;
 import dev.converge.edge.protocol.Verdict;
 import dev.converge.edge.protocol.WriteItem;
 import dev.converge.node.json.Json;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -24,9 +25,21 @@ class BatchesTest extends DrivenDevice {
     take(new Input.Batch(Stream.of(ids).map(id -> new Input.Command(note(id), 1, 128)).toList()));
   }
 
-  private void connectWithBatches() {
+  private void queueBatchOfNewerSchema(String... ids) {
+    take(new Input.Batch(Stream.of(ids).map(id -> new Input.Command(note(id), 2, 128)).toList()));
+  }
+
+  private void welcomeWithFirstSchema(String... further) {
+    Set<String> can = new HashSet<>(Capabilities.GATEWAY);
+    can.addAll(List.of(further));
+    Map<String, Frame.Versions> types = Map.of("note", new Frame.Versions(1, 1));
+    hear(
+        new Frame.Welcome(1, "node-1", "s", time, types, List.of(), Limits.DEFAULT, 1L << 40, can));
+  }
+
+  private void connectAndWelcome() {
     hello();
-    welcome(Set.of(Capabilities.BATCHES), List.of(), null);
+    welcome(Set.of(), List.of(), null);
   }
 
   private static EntityState state(String id, String seen) {
@@ -44,7 +57,7 @@ class BatchesTest extends DrivenDevice {
   @Test
   void a_state_that_a_write_blocks_holds_back_its_batch_until_the_writes_pause() {
     take(new Input.WantAll(new EntityRange("note", "")));
-    connectWithBatches();
+    connectAndWelcome();
     states(state("a", PLACE), state("b", PLACE));
     long poll = last(Frame.Got.class).ask();
     write("a", Priority.NORMAL, 0);
@@ -72,13 +85,13 @@ class BatchesTest extends DrivenDevice {
   void a_batch_goes_whole_beyond_a_slow_down_and_again_with_a_part_that_had_no_effect() {
     queueBatch("a", "b", "c");
     write("d", Priority.NORMAL, 0);
-    connectWithBatches();
+    connectAndWelcome();
     hear(new Frame.Slow(1, 2));
     answer(name -> name.number() == 2 ? Verdict.none(name) : Verdict.applied(name, PLACE));
     take(new Input.Lost(state.link(), "cut", 0));
     time += 10;
 
-    connectWithBatches();
+    connectAndWelcome();
 
     assertThat(sent).filteredOn(Frame.Write.class::isInstance).hasSize(2);
     assertThat(batch()).containsExactly(1L, 2L, 3L);
@@ -87,14 +100,14 @@ class BatchesTest extends DrivenDevice {
   @Test
   void a_write_that_waits_for_an_upgrade_does_not_block_the_states_for_ever() {
     take(new Input.WantAll(new EntityRange("note", "")));
-    connectWithBatches();
+    connectAndWelcome();
     states(state("a", PLACE), state("b", PLACE));
-    queueBatch("a", "c");
+    queueBatchOfNewerSchema("a", "c");
     wakeWhenDue();
     take(new Input.Lost(state.link(), "cut", 0));
     time += 10;
     hello();
-    welcome(Set.of(), List.of(), null);
+    welcomeWithFirstSchema();
 
     for (int blocked = 0; blocked <= 4; blocked++) {
       assertThat(seen("b")).isEqualTo(PLACE);
@@ -110,23 +123,13 @@ class BatchesTest extends DrivenDevice {
 
   @Test
   void under_access_rules_a_batch_that_waits_for_an_upgrade_holds_up_only_its_entities() {
-    queueBatch("a", "b");
+    queueBatchOfNewerSchema("a", "b");
     write("b", Priority.NORMAL, 0);
     write("c", Priority.NORMAL, 0);
     hello();
 
-    // Without the capability "grants", every write keeps its order with all others.
-    hear(
-        new Frame.Welcome(
-            1,
-            "node-1",
-            "s",
-            time,
-            Map.of("note", new Frame.Versions(1, 1)),
-            List.of(),
-            Limits.DEFAULT,
-            1L << 40,
-            Set.of(Capabilities.GROUPS)));
+    // Writes to a type that grants groups keep their order with all others.
+    welcomeWithFirstSchema(Capabilities.GROUPS, Capabilities.GRANTS, Capabilities.grants("note"));
 
     assertThat(batch()).containsExactly(4L);
   }
@@ -134,7 +137,7 @@ class BatchesTest extends DrivenDevice {
   @Test
   void a_rollback_holds_every_part() {
     queueBatch("a", "b");
-    connectWithBatches();
+    connectAndWelcome();
     answer(name -> name.number() == 2 ? Verdict.none(name) : Verdict.applied(name, LATER));
 
     hear(new Frame.Reset("", PLACE, true));
@@ -145,7 +148,7 @@ class BatchesTest extends DrivenDevice {
   @Test
   void an_erasure_refuses_an_unsent_batch_and_leaves_a_sent_one_to_the_gateway() {
     queueBatch("a", "b");
-    connectWithBatches();
+    connectAndWelcome();
     queueBatch("a", "c");
 
     hear(
@@ -155,7 +158,7 @@ class BatchesTest extends DrivenDevice {
     assertThat(statuses())
         .containsExactly(Status.SENDING, Status.SENDING, Status.REFUSED, Status.REFUSED);
     take(new Input.Lost(state.link(), "cut", 0));
-    connectWithBatches();
+    connectAndWelcome();
     assertThat(last(Frame.Write.class).items())
         .extracting(WriteItem::command)
         .containsExactly(
@@ -167,12 +170,12 @@ class BatchesTest extends DrivenDevice {
   @Test
   void a_part_that_is_refused_for_its_emptied_command_names_the_erasure() {
     queueBatch("a", "b");
-    connectWithBatches();
+    connectAndWelcome();
     hear(
         new Frame.Changes(
             99, List.of(EntityState.erased("note", "a", PLACE, 0, "asked")), PLACE, 0, false));
     take(new Input.Lost(state.link(), "cut", 0));
-    connectWithBatches();
+    connectAndWelcome();
 
     answer(name -> Verdict.refused(name, name.number() == 1 ? "command" : "batch", "no command"));
 
@@ -185,7 +188,7 @@ class BatchesTest extends DrivenDevice {
     queueBatch("a", "b", "c");
     for (int i = 0; i < Settings.DEFAULT.maxTries(); i++) {
       time += 600_000;
-      connectWithBatches();
+      connectAndWelcome();
       if (sent.get(sent.size() - 1) instanceof Frame.Got) {
         states(); // it fetches first after several failed uploads
       }

@@ -15,6 +15,7 @@ import dev.converge.edge.protocol.WriteItem;
 import dev.converge.edge.protocol.WriteName;
 import dev.converge.node.json.Json;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -38,8 +39,7 @@ abstract class DrivenDevice {
   DeviceState start(String run) {
     return DeviceState.of(
         Settings.DEFAULT,
-        new DeviceIdentity(
-            "phone", run, "test", Map.of(), new TreeSet<>(), Set.of(Capabilities.HISTORY)),
+        new DeviceIdentity("phone", run, "test", Map.of(), new TreeSet<>(), Set.of()),
         store.load(),
         0,
         new Moment(time + clockError, time, 0.5));
@@ -106,13 +106,15 @@ abstract class DrivenDevice {
             List.of(),
             Limits.DEFAULT,
             1L << 40,
-            Set.of(Capabilities.PATCH)));
+            Capabilities.GATEWAY));
   }
 
-  /** Answers a hello as a gateway with these capabilities, denials and user. */
+  /** Answers a hello as a gateway with these further capabilities, denials and user. */
   void welcome(Set<String> can, List<Filter> denied, @Nullable String user) {
     List<Filter> granted = new ArrayList<>(last(Frame.Hello.class).want());
     granted.removeAll(denied);
+    Set<String> all = new HashSet<>(Capabilities.GATEWAY);
+    all.addAll(can);
     hear(
         new Frame.Welcome(
             1,
@@ -123,7 +125,7 @@ abstract class DrivenDevice {
             granted,
             Limits.DEFAULT,
             1L << 40,
-            can,
+            all,
             denied,
             user));
   }

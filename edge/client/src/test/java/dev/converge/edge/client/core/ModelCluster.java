@@ -17,9 +17,6 @@ final class ModelCluster {
 
   final List<ModelNode> nodes = new ArrayList<>();
 
-  /** Whether the gateways have the protocol of the last release, without histories or denials. */
-  final boolean isOld;
-
   /** The number of restores so far names the history. */
   final List<Restore> restores = new ArrayList<>();
 
@@ -40,10 +37,6 @@ final class ModelCluster {
   boolean hasOmitted;
 
   private List<ModelNode.Row> backup = List.of();
-
-  ModelCluster(boolean isOld) {
-    this.isOld = isOld;
-  }
 
   void backUp(ModelNode node) {
     backup = List.copyOf(node.journal());

@@ -7,7 +7,6 @@ import dev.converge.edge.client.core.value.DeviceIdentity;
 import dev.converge.edge.client.core.value.Moment;
 import dev.converge.edge.client.core.value.TrackedEntity;
 import dev.converge.edge.client.store.MemoryStore;
-import dev.converge.edge.protocol.Capabilities;
 import dev.converge.edge.protocol.EntityState;
 import dev.converge.edge.protocol.Frame;
 import java.util.ArrayDeque;
@@ -100,12 +99,7 @@ final class ModelDevice {
         DeviceState.of(
             Settings.DEFAULT,
             new DeviceIdentity(
-                name,
-                run,
-                "model",
-                Map.of("note", typeVersion),
-                new TreeSet<>(),
-                Set.of(Capabilities.HISTORY)),
+                name, run, "model", Map.of("note", typeVersion), new TreeSet<>(), Set.of()),
             new Contents(
                 name,
                 writes,

@@ -66,10 +66,8 @@ final class ModelGateway {
       return List.of(Frame.Problem.of(Frame.Problem.HELLO_FIRST, "who are you?"));
     }
     List<Frame> answer = new ArrayList<>();
-    if (!cluster.isOld) {
-      answer.add(
-          new Frame.Mark(cluster.history(), frame instanceof Frame.Write ? node.time(now) : 0));
-    }
+    answer.add(
+        new Frame.Mark(cluster.history(), frame instanceof Frame.Write ? node.time(now) : 0));
     if (frame instanceof Frame.Write write) {
       if (write.items().stream().anyMatch(item -> kind(item).equals("poison"))) {
         return List.of(Frame.Problem.of(Frame.Problem.BAD_FRAME, "not JSON"));
@@ -120,7 +118,7 @@ final class ModelGateway {
         granted,
         Limits.DEFAULT,
         REMEMBER,
-        cluster.isOld ? Set.of() : Set.of(Capabilities.HISTORY, Capabilities.RUNS),
+        Capabilities.GATEWAY,
         refused,
         null);
   }
@@ -193,9 +191,7 @@ final class ModelGateway {
           return Verdict.again(item.name(), "own", own + " is not here", 0);
         }
         context = context.with(dot.get());
-        if (!cluster.isOld) {
-          highest.merge(own.run(), own.number(), Math::max);
-        }
+        highest.merge(own.run(), own.number(), Math::max);
       }
     }
     for (Map.Entry<String, Long> run : highest.entrySet()) {

@@ -3,7 +3,6 @@ package dev.converge.edge.client.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.edge.client.core.value.Moment;
-import dev.converge.edge.protocol.Capabilities;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,7 +22,7 @@ class PlannerTest extends DrivenDevice {
     }
     writeMany(3_000);
     hello();
-    welcome(Set.of(Capabilities.BATCHES), List.of(), null);
+    welcome(Set.of(), List.of(), null);
     SyncStep step = new SyncStep(state, new Moment(time, time, 0.5));
 
     List<Queued> plan =

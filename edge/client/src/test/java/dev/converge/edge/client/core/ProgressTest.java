@@ -3,7 +3,6 @@ package dev.converge.edge.client.core;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
-import dev.converge.edge.protocol.Capabilities;
 import dev.converge.edge.protocol.EntityState;
 import dev.converge.edge.protocol.Filter;
 import dev.converge.edge.protocol.Frame;
@@ -23,13 +22,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Neither direction starves the other, no retry runs without back-off, and every read ends. */
 class ProgressTest extends DrivenDevice {
-  private static final Set<String> CURRENT =
-      Set.of(Capabilities.HISTORY, Capabilities.PARTS, Capabilities.RUNS);
 
-  private void connectToCurrent() {
+  private void connectInOrder() {
     take(new Input.Wake(true));
     take(new Input.Opened(state.link(), true));
-    welcome(CURRENT, List.of(), null);
+    welcome(Set.of(), List.of(), null);
   }
 
   @ParameterizedTest
@@ -140,7 +137,7 @@ class ProgressTest extends DrivenDevice {
   void small_writes_go_between_the_pieces_of_a_large_one() {
     take(new Input.Command(note("photo"), 1, 150_000));
     write("small", Priority.NORMAL, 0);
-    connectToCurrent();
+    connectInOrder();
     hear(new Frame.Have(last(Frame.Piece.class).ask(), 0, 150_000));
     assertThat(batch()).containsExactly(2L);
     applyAfter(10);
@@ -151,19 +148,19 @@ class ProgressTest extends DrivenDevice {
   void a_write_that_a_slow_link_cannot_carry_in_time_goes_in_pieces() {
     take(new Input.Command(note("scan"), 1, 12_000));
     for (int i = 0; i < 2; i++) {
-      connectToCurrent();
+      connectInOrder();
       assertThat(batch()).containsExactly(1L);
       wakeWhenDue();
       assertThat(state.error()).extracting(SyncError::code).isEqualTo("timeout");
     }
-    connectToCurrent();
+    connectInOrder();
     assertThat(last(Frame.class)).isInstanceOf(Frame.Piece.class);
   }
 
   @Test
   void pieces_that_a_gateway_does_not_keep_are_retried_with_back_off() {
     take(new Input.Command(note("photo"), 1, 150_000));
-    connectToCurrent();
+    connectInOrder();
     for (int i = 0; i < 3; i++) {
       hear(new Frame.Have(last(Frame.Piece.class).ask(), 0, 150_000));
     }
@@ -182,7 +179,7 @@ class ProgressTest extends DrivenDevice {
               default -> Verdict.again(name, rule, "no", 0);
             };
     writeMany(1);
-    connectToCurrent();
+    connectInOrder();
     answer(verdict);
     for (long pause : List.of(1_000L, 2_000L, 4_000L)) {
       answer(verdict);
@@ -193,20 +190,9 @@ class ProgressTest extends DrivenDevice {
   }
 
   @Test
-  void an_older_gateway_is_asked_for_the_time_again_after_two_late_batches() {
-    writeMany(1);
-    connect();
-    answer(name -> Verdict.again(name, "late-batch", "late", 0));
-    answer(name -> Verdict.again(name, "late-batch", "late", 0));
-    states();
-    wakeWhenDue();
-    assertThat(state.phase()).isEqualTo(Phase.CONNECTING);
-  }
-
-  @Test
   void after_a_suspend_the_time_is_learned_before_a_write_is_dated() {
     take(new Input.WantAll(new EntityRange("note", "")));
-    connectToCurrent();
+    connectInOrder();
     states();
     clockError += 20_000;
     writeMany(1);
@@ -216,14 +202,14 @@ class ProgressTest extends DrivenDevice {
 
   @Test
   void a_new_want_is_announced_on_the_open_socket_and_the_old_poll_is_ignored() {
-    connectToCurrent();
+    connectInOrder();
     states();
     long link = state.link();
     long poll = last(Frame.Got.class).ask();
     take(new Input.Want(Set.of(note("n"))));
     wakeWhenDue();
     assertThat(last(Frame.Hello.class).want()).containsExactly(Filter.of("note", "n"));
-    welcome(CURRENT, List.of(), null);
+    welcome(Set.of(), List.of(), null);
     states(EntityState.shown("note", "n", PLACE, 1, COMMAND));
     hear(new Frame.Changes(poll, List.of(), "skips-n", 0, false));
     assertThat(state.link()).isEqualTo(link);
@@ -233,7 +219,7 @@ class ProgressTest extends DrivenDevice {
   @Test
   void the_open_poll_brings_the_state_of_a_write_unless_a_sync_is_requested() {
     take(new Input.WantAll(new EntityRange("note", "")));
-    connectToCurrent();
+    connectInOrder();
     states();
     writeMany(1);
     wakeWhenDue();
@@ -286,7 +272,7 @@ class ProgressTest extends DrivenDevice {
     for (int i = 0; i < 300; i++) {
       write("n", Priority.NORMAL, 0);
     }
-    connectToCurrent();
+    connectInOrder();
     applyAfter(10);
     assertThat(last(Frame.Write.class).items())
         .isNotEmpty()
@@ -298,7 +284,7 @@ class ProgressTest extends DrivenDevice {
   void a_retried_write_is_named_beside_a_later_one_with_a_lower_number() {
     write("n", Priority.NORMAL, 0);
     write("n", Priority.NORMAL, 0);
-    connectToCurrent();
+    connectInOrder();
     answer(
         name ->
             name.number() == 1 ? Verdict.refused(name, "x", "no") : Verdict.applied(name, PLACE));

@@ -33,7 +33,11 @@ final class RuledModel {
           Capabilities.GROUPS,
           Capabilities.GRANTS,
           Capabilities.grants("folder"),
-          Capabilities.HISTORY);
+          Capabilities.BATCHES,
+          Capabilities.HISTORY,
+          Capabilities.PARTS,
+          Capabilities.PRESENCE,
+          Capabilities.RUNS);
 
   /** Whether the gateways are those of 0.5.0, which refuse although they lag. */
   final boolean isOld;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.edge.client.core.value.DeviceIdentity;
 import dev.converge.edge.client.core.value.Moment;
 import dev.converge.edge.client.store.MemoryStore;
@@ -93,6 +94,9 @@ final class SessionVector {
     } else if (step.has("out")) {
       JsonNode message = FrameCodec.json(FrameCodec.write(said));
       said.clear();
+      // Each client decides itself when to send one.
+      message.forEach(frame -> ((ObjectNode) frame).remove("digest"));
+
       assertThat(message).hasToString(step.get("out").toString());
     } else if (step.has("phase")) {
       assertThat(state.phase().name().toLowerCase(java.util.Locale.ROOT))

@@ -72,14 +72,14 @@ final class World {
   World(long seed, Set<Fault> faults) {
     random = new Random(seed);
     trouble = random.nextDouble() * 0.4;
-    cluster = new ModelCluster(random.nextInt(4) == 0);
+    cluster = new ModelCluster();
     nodes = cluster.nodes;
     hasOperators =
         faults.isEmpty()
             ? random.nextInt(3) > 0
             : faults.contains(Fault.GATEWAY_HIDES_RESTORES)
                 || faults.contains(Fault.GATEWAY_IGNORES_DIGESTS);
-    isRoundRobin = hasOperators && !cluster.isOld && random.nextInt(3) == 0;
+    isRoundRobin = hasOperators && random.nextInt(3) == 0;
     int size = 1 + random.nextInt(3);
     for (int i = 1; i <= size; i++) {
       nodes.add(new ModelNode("node-" + i, random.nextInt(100)));
@@ -303,8 +303,7 @@ final class World {
     int what = random.nextInt(8);
     if (what == 0) {
       upgradeNodes();
-    } else if (cluster.isOld) {
-      return;
+
     } else if (what <= 2) {
       EntityName entity = ENTITIES.get(random.nextInt(ENTITIES.size()));
       if (cluster.denied.remove(device.name) == null) {

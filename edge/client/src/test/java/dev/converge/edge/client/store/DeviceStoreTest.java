@@ -20,6 +20,7 @@ import dev.converge.edge.client.core.value.ClusterFacts;
 import dev.converge.edge.client.core.value.DeviceIdentity;
 import dev.converge.edge.client.core.value.Moment;
 import dev.converge.edge.client.crypto.AesGcm;
+import dev.converge.edge.protocol.Capabilities;
 import dev.converge.edge.protocol.EntityState;
 import dev.converge.edge.protocol.Filter;
 import dev.converge.edge.protocol.Frame;
@@ -72,7 +73,15 @@ class DeviceStoreTest {
     Input write = new Input.Command(NOTE, 2, command.toString().length());
     Frame.Welcome welcome =
         new Frame.Welcome(
-            1, "n", "s", 9, Map.of(), List.of(Filter.of("note", "n1")), Limits.DEFAULT, 1L << 40);
+            1,
+            "n",
+            "s",
+            9,
+            Map.of(),
+            List.of(Filter.of("note", "n1")),
+            Limits.DEFAULT,
+            1L << 40,
+            Capabilities.GATEWAY);
     for (Input input :
         List.of(
             write,

@@ -15,7 +15,8 @@ import java.util.TreeSet;
  * @param client name and version of its program
  * @param types the versions of the types that it knows
  * @param code the types whose code it has
- * @param can the {@link dev.converge.edge.protocol.Capabilities} of its shell
+ * @param can the {@link dev.converge.edge.protocol.Capabilities} of its shell, besides those of
+ *     every device
  */
 public record DeviceIdentity(
     String device,
@@ -35,7 +36,7 @@ public record DeviceIdentity(
     return device + "." + run;
   }
 
-  /** Creates a device without capabilities. */
+  /** Creates a device whose shell has no capabilities. */
   public DeviceIdentity(
       String device,
       String run,
