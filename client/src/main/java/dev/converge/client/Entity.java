@@ -28,12 +28,6 @@ public record Entity(
     version = Map.copyOf(version);
   }
 
-  /** Creates an entity that did not come from a node. */
-  public Entity(
-      String type, String id, JsonNode state, Map<String, Long> version, boolean isFinal) {
-    this(type, id, state, version, isFinal, "");
-  }
-
   /** Parses an entity from a subscription event. */
   static Entity of(JsonNode node) {
     return of(node, node.path("context").asText(""));

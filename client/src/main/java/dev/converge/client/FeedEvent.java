@@ -35,26 +35,11 @@ public record FeedEvent(
     boolean isDuplicate,
     boolean hasEffect,
     @Nullable String by) {
-  /** Creates an event without a caller name. */
-  public FeedEvent(
-      String cursor,
-      String type,
-      String id,
-      String replica,
-      long sequence,
-      String time,
-      JsonNode event,
-      String decision,
-      boolean isDuplicate,
-      boolean hasEffect) {
-    this(cursor, type, id, replica, sequence, time, event, decision, isDuplicate, hasEffect, null);
-  }
-
   static FeedEvent of(JsonNode node) {
     boolean isReplaced = node.hasNonNull("replacement");
     String decision = node.path("decision").asText();
     boolean isDuplicate = node.hasNonNull("duplicateOf");
-    boolean isApplied = isReplaced || decision.equals("applied");
+
     return new FeedEvent(
         node.path("cursor").asText(),
         node.path("type").asText(),
@@ -65,7 +50,7 @@ public record FeedEvent(
         isReplaced ? node.path("replacement") : node.path("event"),
         decision,
         isDuplicate,
-        node.path("hasEffect").asBoolean(isApplied && !isDuplicate), // older nodes do not say it
+        node.path("hasEffect").asBoolean(),
         node.path("by").textValue());
   }
 

@@ -92,7 +92,7 @@ public final class ProblemException extends RuntimeException {
     if (outcome.isTextual()) {
       return outcome.asText().equals("unknown");
     }
-    // Nodes up to 0.6.0 and proxies do not state the outcome.
+    // Proxies do not state the outcome.
     return status >= 500
         && status != 501
         && status != 507

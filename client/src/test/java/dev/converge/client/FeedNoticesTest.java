@@ -48,7 +48,7 @@ class FeedNoticesTest {
         data: {"cursor":"s1.a","type":"bill","id":"b","event":null,"decision":"state","state":1}
 
         id: c2
-        data: {"cursor":"c2","type":"bill","id":"b","event":1,"decision":"applied","state":2}
+        data: {"cursor":"c2","type":"bill","id":"b","event":1,"decision":"applied","hasEffect":true,"state":2}
 
         """;
     FeedQuery query = FeedQuery.from("states").type("bill").partition(1).withStates();
