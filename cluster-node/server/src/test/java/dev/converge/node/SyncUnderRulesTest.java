@@ -213,6 +213,7 @@ class SyncUnderRulesTest {
             "ops-desk",
             (body, headers) -> cluster.ask(0, OPERATOR, "/v1/sync", body, headers),
             "job");
+    assertThat(operator.hello()).isInstanceOf(Frame.Welcome.class);
     operator.write(RuledDevice.batch(operator.patch("job", "zoe/a", "'count':1")));
     RuledDevice zoe = device("zoe");
     zoe.room = 1;
