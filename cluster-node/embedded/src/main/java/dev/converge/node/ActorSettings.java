@@ -149,7 +149,7 @@ final class ActorSettings {
       NodeConfig config, NetworkConfig network, Config raw, String host) {
     Endpoint remote = config.remote();
     String bindHost = host.equals(remote.host()) ? LinkAddresses.bindHost(config, raw) : host;
-    List<Integer> taken = List.of(config.http().port(), remote.port(), network.linkBindPort());
+    List<Integer> taken = List.of(config.http().port(), remote.port());
     int port = taken.contains(network.actorsPort()) ? 0 : network.actorsPort();
     // The node's pekko.remote settings describe the link's port.
     Config shared = raw.withOnlyPath("pekko").withoutPath("pekko.remote");

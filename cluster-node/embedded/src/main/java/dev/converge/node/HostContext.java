@@ -8,7 +8,6 @@ import dev.converge.pekko.connection.PeerConnections;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BiPredicate;
-import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 
@@ -19,7 +18,6 @@ import org.apache.pekko.actor.typed.ActorSystem;
  * @param departure how long a stopping partition may wait for its suspension; zero if the node does
  *     not announce its stop
  * @param release decides whether an entity's rows up to a position may be compacted; may block
- * @param readableFormat the highest cluster format version that every possible host reads
  */
 record HostContext(
     NodeSetup setup,
@@ -30,5 +28,4 @@ record HostContext(
     DocumentSettings documents,
     NodeClock clock,
     Supplier<Duration> departure,
-    BiPredicate<String, Long> release,
-    IntSupplier readableFormat) {}
+    BiPredicate<String, Long> release) {}

@@ -82,7 +82,6 @@ final class PartitionHost implements Partition {
             NodeStorage.settings(config, node.setup().raw()),
             node.shared());
     parts.add("replication", replication::close);
-    replication.replicas().limitFormat(node.readableFormat());
     if (node.setup().region().isEmpty()) {
       // A worker's partitions come and go, and each judges the clock only for itself.
       node.clock().shareLimitOf(clock);

@@ -1,7 +1,6 @@
 package dev.converge.node;
 
 import dev.converge.node.cluster.LinkAddresses;
-import dev.converge.node.cluster.ReleaseWatch;
 import dev.converge.node.config.NetworkConfig;
 import dev.converge.node.lifecycle.StartupException;
 import dev.converge.pekko.Entities;
@@ -12,9 +11,7 @@ import dev.converge.pekko.connection.ConnectionSettings;
 import dev.converge.pekko.connection.PeerConnections;
 import dev.converge.pekko.connection.Secret;
 import dev.converge.pekko.entity.command.WaitingLimit;
-import dev.converge.pekko.region.Region;
 import dev.converge.pekko.threads.ThreadScheduler;
-import dev.converge.pekko.wire.Forms;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -57,7 +54,6 @@ public record ReplicationWiring(
     BiPredicate<String, Long> release = features.beforePartitions(storage, types, clock);
     // The wall clock may have been set back since the last run.
     partitions.onOpen(partition -> clock.observe(partition.database().promise().time()));
-    partitions.onOpen(ReleaseWatch::start);
     lifetime.add("partitions", partitions::stop);
     partitions.start(
         new HostContext(
@@ -70,11 +66,7 @@ public record ReplicationWiring(
             clock,
             // A worker's partitions only move to another worker.
             () -> setup.region().isEmpty() && run.isLeaving ? run.departureLeft() : Duration.ZERO,
-            release,
-            () ->
-                partitions.region().map(Region::readsWholeCommands).orElse(true)
-                    ? Forms.NEWEST
-                    : Forms.WHOLE_COMMANDS - 1));
+            release));
     // A thread of its own, because a shared directory can stall.
     ThreadScheduler thread = new ThreadScheduler("converge-witness", 1, lifetime.ended());
     lifetime.add("commit witnesses", thread::shutdown);

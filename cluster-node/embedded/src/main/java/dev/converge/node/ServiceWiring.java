@@ -57,7 +57,6 @@ public record ServiceWiring(
         new ClusterRuntime(
             config,
             setup.hasHttp(),
-            replication.secret(),
             worker
                 .map(it -> ClusterPlacement.inRegion(config, partitions, it.member()))
                 .orElseGet(() -> ClusterPlacement.local(config, partitions)),

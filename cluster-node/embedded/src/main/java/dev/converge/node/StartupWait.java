@@ -3,7 +3,6 @@ package dev.converge.node;
 import dev.converge.node.cluster.ClusterRuntime;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.lifecycle.StartupException;
-import dev.converge.pekko.Partition;
 import dev.converge.pekko.Partitions;
 import dev.converge.pekko.connection.LayoutMismatch;
 import dev.converge.pekko.connection.PeerConnections;
@@ -104,17 +103,10 @@ final class StartupWait {
     }
   }
 
-  /**
-   * Returns whether a new cluster is about to reach its format version. Events that are written
-   * earlier record neither their author nor the hash of their command.
-   */
+  /** Returns whether a replica set is about to form, because all peers are connected. */
   static boolean isForming(NodeConfig config, Partitions partitions, PeerConnections connections) {
     return partitions.open().stream()
-        .map(Partition::replicas)
-        .anyMatch(
-            replicas ->
-                replicas.set() == null
-                    ? config.peers().stream().allMatch(peer -> connections.isUp(peer.name()))
-                    : replicas.isLevelRising());
+        .anyMatch(partition -> partition.replicas().set() == null)
+ && config.peers().stream().allMatch(peer -> connections.isUp(peer.name()));
   }
 }

@@ -74,11 +74,6 @@ final class StoreWiring {
                   storage.partitions().open().stream()
                       .anyMatch(it -> it.replicas().isCheckingForLostCommits()));
     }
-    store.olderMembersFrom(
-        () ->
-            storage.partitions().open().stream()
-                .flatMap(partition -> partition.replicas().olderMembers().stream())
-                .toList());
     Partitions partitions = storage.partitions();
     store
         .condition()

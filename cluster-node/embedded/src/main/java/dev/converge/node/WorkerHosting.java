@@ -47,7 +47,7 @@ final class WorkerHosting implements Hosting {
     }
     // Without other regions, a replica may refuse writes for long, and can still be read.
     boolean isSettled =
-        (partition.replicas().membershipRefusal() == null && !partition.replicas().isLevelRising())
+        partition.replicas().membershipRefusal() == null
             || isTimeUp.getAsBoolean();
     if (isSettled) {
       settling.remove(number, isTimeUp);

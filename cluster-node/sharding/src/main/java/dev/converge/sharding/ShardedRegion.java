@@ -215,11 +215,6 @@ final class ShardedRegion implements RegionMember {
   }
 
   @Override
-  public boolean readsWholeCommands() {
-    return workerSystem().map(it -> it.directory.allHave(Directory.FORMAT)).orElse(false);
-  }
-
-  @Override
   public void publish(String fact, Supplier<String> value) {
     suppliers.put(fact, value);
   }

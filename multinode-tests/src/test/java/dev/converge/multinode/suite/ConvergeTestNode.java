@@ -84,8 +84,6 @@ public final class ConvergeTestNode implements TestNode {
     text.append(", data-dir = \"").append(context.dataFolder()).append("\" }\n");
     text.append("  http ").append(endpoint(context.servicePort(name))).append('\n');
     text.append("  remote ").append(endpoint(context.remotePort(name))).append('\n');
-    text.append("  link { port = ").append(context.linkPort());
-    text.append(", bind-port = ").append(context.linkBindPort()).append(" }\n");
     text.append("  faults.enabled = on\n  peers = [\n");
     boolean isAlone = Files.exists(withoutPeers(context.dataFolder()));
     for (String peer : isAlone ? List.<String>of() : context.names()) {

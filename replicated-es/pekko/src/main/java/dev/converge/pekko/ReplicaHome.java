@@ -1,5 +1,6 @@
 package dev.converge.pekko;
 
+import dev.converge.pekko.membership.StoredFormatVersion;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.pekko.entity.hooks.HookMarks;
 import dev.converge.pekko.journal.ActorDataTransfer;
@@ -140,12 +141,14 @@ public final class ReplicaHome implements AutoCloseable {
     JournalDatabase database = present.get();
     List<JournalDatabase> attics = new ArrayList<>();
     try {
+      StoredFormatVersion.raise(database);
       InPlaceReturn.discardAttempt(database, place);
       if (Replicas.isOver(database)) {
         ReplicaId former = database.self();
         database.close();
         place.moveUp(former);
         database = present.get();
+        StoredFormatVersion.raise(database);
         LOG.info(
             "incarnation {} has ended; starting with an empty database as {}",
             former,

@@ -290,11 +290,6 @@ public final class Replication implements AutoCloseable {
     }
 
     @Override
-    public int partitions() {
-      return home.database().group().partitions();
-    }
-
-    @Override
     public void imported() {
       entities().imported();
     }
@@ -393,11 +388,6 @@ public final class Replication implements AutoCloseable {
         long sameUpTo,
         byte[] greeting) {
       late.membership().met(peer, replica, epoch, held, promises, ownLsn, sameUpTo, greeting);
-    }
-
-    @Override
-    public Forms forms() {
-      return late.membership().forms();
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.converge.node.backup;
 
+import dev.converge.pekko.wire.Forms;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.converge.crdt.clock.VersionVector;
@@ -44,7 +45,7 @@ final class BackupExport {
   /**
    * A partition in this process.
    *
-   * @param level see {@code ReplicaState.level}
+   * @param level the cluster format version
    * @param isOpen whether the partition still uses this journal
    */
   record Source(JournalDatabase journal, int level, BooleanSupplier isOpen)
@@ -53,7 +54,7 @@ final class BackupExport {
     static Source of(Partition partition, Partitions all) {
       return new Source(
           partition.database(),
-          partition.replicas().level(),
+          Forms.CURRENT,
           () ->
               all.find(partition.id().number())
                   .filter(present -> present.database() == partition.database())

@@ -23,8 +23,7 @@ public record BackupHeader(
    *
    * <p>Its components define a message format between workers.
    *
-   * @param level the highest form in which something in it may be written, see {@code
-   *     ReplicaState.level}
+   * @param level the highest cluster format version in which something in it may be written
    * @param documents the first document settings, as they are stored; empty if there are none
    */
   public record Settings(int level, String documents) {

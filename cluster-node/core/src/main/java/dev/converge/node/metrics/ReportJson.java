@@ -1,5 +1,6 @@
 package dev.converge.node.metrics;
 
+import dev.converge.pekko.wire.Forms;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -169,8 +170,7 @@ final class ReportJson {
             .put("refusesWrites", status.refusesWrites())
             .put("finalTime", status.finalTime().packed())
             .put("finalityLag", status.finalityLagMillis())
-            .put("formatWritten", status.forms().written())
-            .put("formatHeld", status.forms().isHeld());
+            .put("formatWritten", Forms.CURRENT); // a 0.7.0 worker reads it
     ArrayNode members = json.putArray("members");
     for (ReplicasStatus.Member member : status.members()) {
       ObjectNode shown =
@@ -191,7 +191,6 @@ final class ReportJson {
     json.set("fenced", ids(status.fenced()));
     json.set("proposals", Json.tree(status.open()));
     json.set("notes", Json.tree(status.notes()));
-    json.set("formatsRead", byReplica(status.forms().read()));
     return json;
   }
 
@@ -207,11 +206,7 @@ final class ReportJson {
         list(json.path("heldBackBy"), ReportJson::id),
         list(json.path("fenced"), ReportJson::id),
         texts(json.path("proposals")),
-        texts(json.path("notes")),
-        new ReplicasStatus.Forms(
-            json.path("formatWritten").asInt(),
-            json.path("formatHeld").asBoolean(),
-            readByReplica(json.path("formatsRead"), JsonNode::asInt)));
+        texts(json.path("notes")));
   }
 
   private static ReplicasStatus.Member readMember(JsonNode json) {

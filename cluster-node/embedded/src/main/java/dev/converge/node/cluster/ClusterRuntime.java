@@ -6,7 +6,6 @@ import dev.converge.node.config.NodeConfig.Peer;
 import dev.converge.pekko.Partitions;
 import dev.converge.pekko.connection.LayoutMismatch;
 import dev.converge.pekko.connection.PeerConnections;
-import dev.converge.pekko.connection.Secret;
 import dev.converge.pekko.membership.ReplicasStatus;
 import dev.converge.pekko.requests.NodeRequests;
 import dev.converge.pekko.threads.ThreadScheduler;
@@ -52,7 +51,6 @@ public final class ClusterRuntime implements AutoCloseable {
   public ClusterRuntime(
       NodeConfig config,
       boolean hasHttp,
-      Secret secret,
       ClusterPlacement placement,
       PeerConnections connections,
       CompletableFuture<Throwable> ended) {
@@ -64,7 +62,7 @@ public final class ClusterRuntime implements AutoCloseable {
     Supplier<PeerHttp> http = PeerHttp.lazy(config, CONNECT_LIMIT);
     this.search = new PeerSearch(config, connections, http, faults);
     this.directory = new PeerDirectory(config, hasHttp, new NodeRequests(partitions), placement);
-    this.introduction = new Introduction(config, partitions, placement, secret, connections, http);
+    this.introduction = new Introduction(config, partitions, placement, connections);
     this.timer = new ThreadScheduler("converge-discovery", 1, ended);
   }
 
@@ -204,7 +202,7 @@ public final class ClusterRuntime implements AutoCloseable {
   /** Returns the endpoint that answers peers over HTTP. */
   public TopologyEndpoint endpoint() {
     return new TopologyEndpoint(
-        config.name(), connections::address, faults::isCut, search::isOutdated);
+        config.name(), connections::address, faults::isCut);
   }
 
   /** Returns the simulated network partitions between this node and its peers. */

@@ -7,12 +7,10 @@ import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.security.NodeTls;
 import dev.converge.pekko.connection.ConnectionSettings;
 import dev.converge.pekko.connection.Secret;
-import java.util.ArrayList;
-import java.util.List;
 
 /**
  * The addresses that the link listens on and announces. The NAT settings of Pekko remoting apply to
- * it, because release 2 ran remoting at the same address.
+ * it.
  */
 public final class LinkAddresses {
   private static final String ARTERY = "pekko.remote.artery.";
@@ -23,17 +21,12 @@ public final class LinkAddresses {
   public static ConnectionSettings settings(NodeConfig config, NetworkConfig network, Config raw) {
     Endpoint remote = config.remote();
     String translated = text(raw, "bind.port");
-    List<Integer> ports = new ArrayList<>();
-    ports.add(translated.isEmpty() ? remote.port() : Integer.parseInt(translated));
-    if (network.linkBindPort() != 0 && !ports.contains(network.linkBindPort())) {
-      ports.add(network.linkBindPort());
-    }
+    int bindPort = translated.isEmpty() ? remote.port() : Integer.parseInt(translated);
     return new ConnectionSettings(
         Secret.of(raw),
         remote.host(),
-        network.linkPort() == 0 ? remote.port() : network.linkPort(),
-        bindHost(config, raw),
-        ports,
+        remote.port(),
+        bindHost(config, raw), bindPort,
         text(raw, "advanced.tcp.outbound-client-hostname"),
         network.silenceTimeout(),
         config.tls().map(NodeTls::of));

@@ -23,13 +23,14 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Asks the configured peers that are not connected, over HTTP, where they accept connections, and
- * logs once why a peer that is running cannot be connected. A node of release 2 can only be found
- * this way, because its link has a port of its own. Thread-safe.
+ * logs once why a peer that is running cannot be connected. The response also
+ * corrects a wrong address in the configuration. Thread-safe.
  */
 final class PeerSearch {
   private static final Logger LOG = LoggerFactory.getLogger(PeerSearch.class);
   private static final Duration ANSWER_LIMIT = Duration.ofMillis(1_500);
   private static final long LARGEST_ANSWER = 1 << 20;
+  private static final String OR_UPGRADE = ", or upgrade the peer if it is older than 0.7.0";
 
   /** The number of responses, about one a second, after which a missing link is reported. */
   private static final int GRACE = 20;
@@ -39,7 +40,6 @@ final class PeerSearch {
   private final Supplier<PeerHttp> http;
   private final Faults faults;
   private final Set<String> asking = ConcurrentHashMap.newKeySet();
-  private final Set<String> outdated = ConcurrentHashMap.newKeySet();
   private final Map<String, Integer> responses = new ConcurrentHashMap<>();
   private final Map<String, String> reported = new ConcurrentHashMap<>();
 
@@ -51,16 +51,10 @@ final class PeerSearch {
     this.faults = faults;
   }
 
-  /** Returns whether the peer runs a release that has no link. */
-  boolean isOutdated(String peer) {
-    return outdated.contains(peer);
-  }
-
   /** Looks for those of the peers that are not connected. Call it about once a second. */
   void look(Set<String> peers) {
     for (String name : peers) {
       if (connections.isUp(name) || faults.isCut(name)) {
-        outdated.remove(name);
         responses.remove(name);
         reported.remove(name);
         continue;
@@ -114,22 +108,24 @@ final class PeerSearch {
       if (!json.path("node").asText().equals(name)) {
         report(name, "another node responds at " + peer.http() + "; check converge.peers");
       } else if (!address.isTextual()) {
-        outdated.add(name);
-        report(name, "the peer runs release 1; " + TopologyEndpoint.UPGRADE_STEP);
+        report(name, invalidResponse(peer));
       } else {
-        outdated.remove(name);
         connections.call(name, address.asText());
         if (responses.merge(name, 1, Integer::sum) == GRACE && !isRefused(name)) {
           report(
               name,
               ("the peer responds over HTTP, but not at " + address.asText())
-                  + (" (" + connections.trouble(name) + "). Open that port; on release 2, set it")
-                  + " with converge.link.port");
+                  + (" (" + connections.trouble(name) + "). Open that port")
+ + OR_UPGRADE);
         }
       }
     } catch (JsonProcessingException | IllegalArgumentException e) {
-      report(name, "the response from " + peer.http() + " is invalid; check converge.peers");
+      report(name, invalidResponse(peer));
     }
+  }
+
+  private static String invalidResponse(Peer peer) {
+    return "the response from " + peer.http() + " is invalid; check converge.peers" + OR_UPGRADE;
   }
 
   /** Returns whether the handshake fails, for a cause that has been logged already. */

@@ -87,8 +87,7 @@ public final class ReplicaSummary {
             .sorted()
             .toList(),
         proposals.lines(),
-        notes.lines(),
-        forms(reported));
+        notes.lines());
   }
 
   /** Returns a phase that needs attention. Joining comes first: such a node lacks data. */
@@ -130,20 +129,5 @@ public final class ReplicaSummary {
       }
     }
     return List.copyOf(members.values());
-  }
-
-  private static ReplicasStatus.Forms forms(List<Reported> reported) {
-    Map<ReplicaId, Integer> read = new TreeMap<>();
-    for (Reported partition : reported) {
-      partition
-          .status()
-          .forms()
-          .read()
-          .forEach((replica, version) -> read.merge(partition.node(replica), version, Math::min));
-    }
-    return new ReplicasStatus.Forms(
-        reported.stream().mapToInt(it -> it.status().forms().written()).min().orElse(1),
-        reported.stream().anyMatch(it -> it.status().forms().isHeld()),
-        read);
   }
 }

@@ -17,25 +17,17 @@ public final class TopologyEndpoint {
   /** The request header in which a peer says its name. */
   public static final String FROM_HEADER = "Converge-From";
 
-  /** The remedy for a peer that can only replicate over Pekko remoting. */
-  static final String UPGRADE_STEP =
-      "upgrade all nodes from release 1 to release 2 (5a07fdc5) first, or stop them all and"
-          + " upgrade them together";
-
   private final String self;
   private final Supplier<String> address;
   private final Predicate<String> isCut;
-  private final Predicate<String> isOutdated;
 
   TopologyEndpoint(
       String self,
       Supplier<String> address,
-      Predicate<String> isCut,
-      Predicate<String> isOutdated) {
+      Predicate<String> isCut) {
     this.self = self;
     this.address = address;
     this.isCut = isCut;
-    this.isOutdated = isOutdated;
   }
 
   /**
@@ -60,17 +52,7 @@ public final class TopologyEndpoint {
           "application/problem+json",
           "{\"type\":\"about:blank\",\"title\":\"Refused\",\"status\":503,\"detail\":\"refused: cut\"}");
     }
-    // The state and the members describe the Pekko cluster that release 2 runs on the remote port.
-    // With any state but OUT, its nodes would try to join this one there. Release 1 ignores error
-    // responses, but logs a state that it does not know.
-    boolean isRefused = from != null && isOutdated.test(from);
-    ObjectNode json =
-        Json.object()
-            .put("node", self)
-            .put("state", isRefused ? "REFUSED: " + UPGRADE_STEP : "OUT")
-            .put("uid", "0");
-    json.putArray("members");
-    json.putArray("quarantinedBy");
-    return new Answer(200, "application/json", json.put("connections", address.get()).toString());
+    ObjectNode json = Json.object().put("node", self).put("connections", address.get());
+    return new Answer(200, "application/json", json.toString());
   }
 }

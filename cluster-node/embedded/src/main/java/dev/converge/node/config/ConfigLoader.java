@@ -246,11 +246,13 @@ public final class ConfigLoader {
     Section link = converge.section("link");
     Section actors = converge.section("actors");
     NetworkConfig network = new NetworkConfig(link, actors);
+    link.removed("port", "peers connect to converge.remote.port");
+    link.removed("bind-port", "peers connect to converge.remote.port");
     // Not an error: the packages set this port, and released settings may use it otherwise.
     if (network.actorsPort() != 0
-        && List.of(http.port(), remote.port(), network.linkBindPort())
+        && List.of(http.port(), remote.port())
             .contains(network.actorsPort())) {
-      actors.warning("port", "is also the HTTP, remote or link port, so a free port is used");
+      actors.warning("port", "is also the HTTP or remote port, so a free port is used");
     }
     actors.finish();
     link.text(
@@ -309,7 +311,7 @@ public final class ConfigLoader {
     int maxValue = StorageKeys.maxValue(store);
     store.finish();
     Section upgrade = converge.section("upgrade");
-    boolean holdsUpgrade = upgrade.flag("hold");
+    upgrade.removed("hold", "nodes always write the current format version");
     upgrade.finish();
     Section edgeSection = converge.section("edge");
     EdgeConfig edge = EdgeConfig.of(edgeSection);
@@ -342,7 +344,6 @@ public final class ConfigLoader {
             .storeDurable(isStoreDurable)
             .storeExpiry(storeExpiry)
             .httpAccess(access)
-            .holdsUpgrade(holdsUpgrade)
             .maxValueBytes(maxValue)
             .edge(edge)
             .access(whoMayWhat)

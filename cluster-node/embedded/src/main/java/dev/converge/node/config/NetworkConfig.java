@@ -17,8 +17,6 @@ public final class NetworkConfig {
   public static final String JDBC_NEEDS =
       "can be jdbc only with converge.database.kind = postgresql, or with converge.actors.database";
 
-  private final int linkPort;
-  private final int linkBindPort;
   private final Duration silenceTimeout;
   private final boolean startsActors;
   private final String actorsHost;
@@ -32,8 +30,6 @@ public final class NetworkConfig {
   }
 
   NetworkConfig(Section link, Section actors) {
-    linkPort = link.number("port", 0, 65_535, "must be a port, or 0 for none");
-    linkBindPort = link.number("bind-port", 0, 65_535, "must be a port, or 0 to use link.port");
     silenceTimeout =
         link.duration(
             "silence-timeout",
@@ -101,16 +97,6 @@ public final class NetworkConfig {
       throw new IllegalArgumentException(problems.get(0).toString());
     }
     return config;
-  }
-
-  /** Returns the additional link port that is announced to peers; 0 for none. */
-  public int linkPort() {
-    return linkPort;
-  }
-
-  /** Returns the additional link port to listen on; 0 for none. */
-  public int linkBindPort() {
-    return linkBindPort == 0 ? linkPort : linkBindPort;
   }
 
   /** Returns the time without data after which a peer connection is closed. */

@@ -25,8 +25,6 @@ import java.util.Set;
  * @param isStoreDurable whether the CRDT store is persisted in the database
  * @param storeExpiry the time-to-live rules for store keys
  * @param httpAccess the allowed origins, host names and limits of the HTTP API
- * @param holdsUpgrade whether all nodes keep writing the previous format version; see {@code
- *     converge.upgrade.hold}
  * @param maxValueBytes the maximum size of a store value, in bytes of its binary encoding
  * @param edge the settings for device sync
  * @param tls the certificates for TLS and for mutual authentication of nodes; empty to disable TLS
@@ -48,7 +46,6 @@ public record NodeConfig(
     boolean isStoreDurable,
     List<Expiry> storeExpiry,
     HttpAccess httpAccess,
-    boolean holdsUpgrade,
     int maxValueBytes,
     EdgeConfig edge,
     Optional<TlsConfig> tls,
@@ -72,7 +69,7 @@ public record NodeConfig(
 
   /**
    * Creates a configuration with defaults for HTTP access, devices, value size, security, tracing
-   * and drain time, and without an upgrade hold.
+   * and drain time.
    */
   public NodeConfig(
       String name,
@@ -101,7 +98,6 @@ public record NodeConfig(
         isStoreDurable,
         storeExpiry,
         HttpAccess.DEFAULT,
-        false,
         MAX_VALUE_BYTES,
         EdgeConfig.DEFAULT,
         Optional.empty(),

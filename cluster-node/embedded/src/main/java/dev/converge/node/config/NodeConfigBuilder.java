@@ -27,7 +27,6 @@ public final class NodeConfigBuilder {
   private boolean isStoreDurable = true;
   private List<Expiry> storeExpiry = List.of();
   private HttpAccess httpAccess = HttpAccess.DEFAULT;
-  private boolean holdsUpgrade;
   private int maxValueBytes = NodeConfig.MAX_VALUE_BYTES;
   private EdgeConfig edge = EdgeConfig.DEFAULT;
   private Optional<TlsConfig> tls = Optional.empty();
@@ -58,7 +57,6 @@ public final class NodeConfigBuilder {
     this.isStoreDurable = from.isStoreDurable();
     this.storeExpiry = from.storeExpiry();
     this.httpAccess = from.httpAccess();
-    this.holdsUpgrade = from.holdsUpgrade();
     this.maxValueBytes = from.maxValueBytes();
     this.edge = from.edge();
     this.tls = from.tls();
@@ -154,12 +152,6 @@ public final class NodeConfigBuilder {
     return this;
   }
 
-  /** Sets whether all nodes keep writing the previous format version, to allow a rollback. */
-  public NodeConfigBuilder holdsUpgrade(boolean holds) {
-    this.holdsUpgrade = holds;
-    return this;
-  }
-
   /** Sets the maximum size of a store value, in bytes of its binary encoding. */
   public NodeConfigBuilder maxValueBytes(int bytes) {
     this.maxValueBytes = bytes;
@@ -215,7 +207,6 @@ public final class NodeConfigBuilder {
         isStoreDurable,
         storeExpiry,
         httpAccess,
-        holdsUpgrade,
         maxValueBytes,
         edge,
         tls.map(files -> files.knowing(hosts())),

@@ -1,5 +1,6 @@
 package dev.converge.node.config;
 
+import java.util.HashSet;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
@@ -41,6 +42,7 @@ final class Section {
   private final List<Problem> problems;
   private final Consumer<Problem> warnings;
   private final Set<String> known = new LinkedHashSet<>();
+  private final Set<String> removed = new HashSet<>();
 
   Section(ConfigObject object, String path, List<Problem> problems, Consumer<Problem> warnings) {
     this.object = object;
@@ -344,6 +346,14 @@ final class Section {
     problems.add(finding(key, what));
   }
 
+  /** Notes a problem if a setting that no longer exists is present. */
+  void removed(String key, String reason) {
+    removed.add(key);
+    if (object.containsKey(key)) {
+      problem(key, "was removed, because " + reason + "; delete this setting");
+    }
+  }
+
   /** Notes a value that is valid, but probably not what was meant. */
   void warning(String key, String what) {
     warnings.accept(finding(key, what));
@@ -362,7 +372,7 @@ final class Section {
   /** Notes the keys that nobody asked for, each with the known key that it may have meant. */
   void finish() {
     for (String key : object.keySet()) {
-      if (!known.contains(key)) {
+      if (!known.contains(key) && !removed.contains(key)) {
         String near = Spelling.nearest(key, known);
         problem(
             key,

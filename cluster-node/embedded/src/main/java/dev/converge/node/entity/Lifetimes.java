@@ -48,14 +48,7 @@ public final class Lifetimes {
       requireCompactable(type);
       if (lifetime.removesEntities()) {
         requireNoHeirs(type.name(), lifetime.expiry() != null, raw, node);
-        // The other nodes then see another definition of the type, and wait as well.
-        if (node.holdsUpgrade()) {
-          warnings.accept(
-              "entities of type '%s' neither expire nor are purged while converge.upgrade.hold is on"
-                  .formatted(type.name()));
-          lifetime = EntityLifetime.compacted();
         }
-      }
       lifetimes.put(type.name(), lifetime);
     }
     for (String name : configured.keySet()) {

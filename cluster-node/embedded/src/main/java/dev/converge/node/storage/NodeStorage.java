@@ -205,13 +205,8 @@ public final class NodeStorage {
         : StoreDatabase.open(config.dataDir(), dialect(config), isFlushed(config));
   }
 
-  /** Returns the database dialect. A node that may have to be downgraded keeps its H2 files. */
   private static Dialect dialect(NodeConfig config) {
-    boolean isHeld =
-        config.holdsUpgrade() && new DatabaseFile(Dialect.H2, config.dataDir(), "journal").exists();
-    return isHeld || config.database().kind() == DatabaseConfig.Kind.H2
-        ? Dialect.H2
-        : Dialect.SQLITE;
+    return config.database().kind() == DatabaseConfig.Kind.H2 ? Dialect.H2 : Dialect.SQLITE;
   }
 
   public static StoreExpiry expiry(NodeConfig config) {
@@ -247,8 +242,7 @@ public final class NodeStorage {
             .promisingEvery(config.entities().promiseInterval())
             .flushed(isFlushed(config))
             .onBoot(BootId.readOrAssume())
-            .at(config.remote().toString())
-            .holdingLevel(config.holdsUpgrade()));
+            .at(config.remote().toString()));
   }
 
   public static Entities.Settings entities(EntitiesConfig config) {

@@ -232,10 +232,7 @@ public final class BoundedCounterValue implements CausalCrdt<BoundedCounterValue
    * {@link QuorumNotReachedException} that is not {@linkplain QuorumNotReachedException#stands
    * committed}. It is safe to retry.
    *
-   * <p>A member of release 2 or older would ignore the takeover and could spend the same rights. A
-   * node therefore refuses it while it knows of such a member.
-   *
-   * <p>Otherwise, rights can be spent twice only if the retired node made decrements that no member
+   * <p>Rights can be spent twice only if the retired node made decrements that no member
    * had received at the time of the takeover, and only up to the amount of those decrements.
    *
    * @param retired the name of the retired node

@@ -66,7 +66,6 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
   private final StoreLoop loop;
   private volatile Supplier<Set<String>> replicas = Set::of;
   private volatile Predicate<String> isRetired = name -> false;
-  private volatile Supplier<List<String>> olderMembers = List::of;
   private @Nullable ActorRef actor;
   private @Nullable AttachedTransport attached;
 
@@ -243,11 +242,6 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
     local.peerTracker().suspended(isSuspended);
   }
 
-  /** Sets the supplier of the members whose release would ignore a takeover of rights. */
-  public void olderMembersFrom(Supplier<List<String>> members) {
-    this.olderMembers = members;
-  }
-
   /**
    * Also replicates through {@code system}, with nodes to which there is no direct connection. The
    * system's configuration must include {@code converge-store.conf}, and name its data center after
@@ -334,7 +328,6 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
     return Failures.attempt(
         () -> {
           if (mutation instanceof Takeover<V> takeover) {
-            TakeoverAttempt.requireSupport(takeover.from().name(), olderMembers.get());
             return new TakeoverAttempt(takeover.from(), isRetired)
                 .run(this, key, takeover, consistency);
           }

@@ -125,11 +125,6 @@ public final class StoreShare {
     }
   }
 
-  /** Returns the members whose release would ignore a takeover of rights. */
-  public List<String> olderMembers() {
-    return partition.replicas().olderMembers();
-  }
-
   /** A process run can span several hosts, so each host numbers its requests from a new base. */
   private record Resources(
       BucketRange buckets, WorkerThreads threads, BooleanSupplier heap, long firstRequest)

@@ -6,7 +6,6 @@ import dev.converge.node.store.type.RightsLedger;
 import dev.converge.pekko.threads.Failures;
 import java.math.BigInteger;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
@@ -24,9 +23,7 @@ import org.jspecify.annotations.Nullable;
  *       member's claim.
  * </ol>
  *
- * <p>All members must run a release that knows claims; see {@link #requireSupport}.
- *
- * <p>A claim that a crash leaves behind lasts until the takeover is repeated at that node.
+ *  <p>A claim that a crash leaves behind lasts until the takeover is repeated at that node.
  */
 public final class TakeoverAttempt {
   private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(5);
@@ -42,17 +39,6 @@ public final class TakeoverAttempt {
   public TakeoverAttempt(ReplicaId from, Predicate<String> isRetired) {
     this.from = from;
     this.isRetired = isRetired;
-  }
-
-  /** Refuses if there are members that would acknowledge the claim and ignore it. */
-  public static void requireSupport(String from, List<String> olderMembers) {
-    if (!olderMembers.isEmpty()) {
-      throw refused(
-          from,
-          "release 2 or older, which would ignore the takeover, runs on "
-              + String.join(", ", olderMembers)
-              + "; upgrade all members first");
-    }
   }
 
   /** Runs all steps; the last one is written at the level {@code consistency}. */
@@ -144,10 +130,6 @@ public final class TakeoverAttempt {
   }
 
   private NoRightsException refused(String why) {
-    return refused(from.toString(), why);
-  }
-
-  private static NoRightsException refused(String from, String why) {
     return new NoRightsException("the rights of node " + from + " cannot be taken over: " + why);
   }
 }

@@ -3,13 +3,11 @@ package dev.converge.node.entity;
 import static dev.converge.crdt.platform.Backports.listOf;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.converge.crdt.clock.Dot;
 import dev.converge.engine.conflict.Conflict;
 import dev.converge.engine.conflict.ConflictResolver;
 import dev.converge.engine.conflict.Decision;
 import dev.converge.engine.conflict.Resolution;
 import dev.converge.engine.conflict.Rival;
-import dev.converge.engine.event.ReplicatedEvent;
 import dev.converge.node.entity.DocumentEvent.Dated;
 import dev.converge.node.entity.DocumentEvent.Decided;
 import dev.converge.node.entity.DocumentEvent.Edited;
@@ -19,16 +17,12 @@ import dev.converge.node.entity.DocumentEvent.Written;
 import dev.converge.node.entity.DocumentPolicy.OnCreateCreate;
 import dev.converge.node.entity.DocumentPolicy.OnDeleteUpdate;
 import dev.converge.node.entity.DocumentPolicy.Resolver;
-import dev.converge.pekko.wire.RecoveringResolver;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,8 +31,7 @@ import org.jspecify.annotations.Nullable;
  * here depends on the present configuration, so a change to it leaves final decisions as they are.
  */
 final class DocumentRules
-    implements ConflictResolver<Document.State, DocumentEvent>,
-        RecoveringResolver<Document.State, DocumentEvent> {
+    implements ConflictResolver<Document.State, DocumentEvent> {
   private static final Set<String> WHOLE = Set.of("document");
   static final String DELETE = "delete";
   static final String WRITE = "write";
@@ -103,44 +96,6 @@ final class DocumentRules
     return event instanceof Decided decided
         ? Optional.of(Decisions.resolution(decided.conflict(), decided.sides()))
         : Optional.empty();
-  }
-
-  @Override
-  public Set<Dot> writers(Document.State state) {
-    Set<Dot> dots = new HashSet<>();
-    state.fields().values().forEach(field -> dots.add(field.dot()));
-    return dots;
-  }
-
-  @Override
-  public boolean overwrites(DocumentEvent event) {
-    return effect(event) instanceof Write;
-  }
-
-  @Override
-  public DocumentEvent recovered(
-      Document.State state, ReplicatedEvent<DocumentEvent> event, Predicate<Dot> isLater) {
-    Integer named = event.fields().settings();
-    Resolver resolver = (named == null ? first : DocumentPolicy.of(named)).resolver();
-    if (!(event.payload() instanceof Write write)
-        || (resolver != Resolver.LAST_WRITER_WINS && resolver != Resolver.FIELD_MERGE)
-        || writers(state).stream().noneMatch(isLater)) {
-      return event.payload();
-    }
-    // An empty patch keeps the request id, so that a retry of the write is still deduplicated.
-    if (write instanceof DocumentEvent.Written) {
-      return new DocumentEvent.Patched(Map.of(), write.creates());
-    }
-    Map<String, JsonNode> left = new TreeMap<>(write.fields());
-    state
-        .fields()
-        .forEach(
-            (name, field) ->
-                left.computeIfPresent(
-                    name, (key, value) -> isLater.test(field.dot()) ? null : value));
-    return write instanceof DocumentEvent.Replaced
-        ? new DocumentEvent.Replaced(left, write.creates())
-        : new DocumentEvent.Patched(left, write.creates());
   }
 
   @Override

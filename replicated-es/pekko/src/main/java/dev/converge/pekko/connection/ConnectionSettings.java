@@ -1,7 +1,6 @@
 package dev.converge.pekko.connection;
 
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 
 /**
@@ -9,9 +8,9 @@ import java.util.Optional;
  *
  * @param secret the secret that all peers share
  * @param host the host that is announced to peers
- * @param port the port that is announced to peers; 0 for the first one that the node listens on
+ * @param port the port that is announced to peers; 0 for the one that the node listens on
  * @param bindHost the address to listen on
- * @param bindPorts the ports to listen on, at least one; 0 for any free port
+ * @param bindPort the port to listen on; 0 for any free port
  * @param clientHost the local address to connect from; empty for any
  * @param silence the time without data after which a connection is closed
  * @param tls the encryption of connections; empty for none
@@ -21,23 +20,19 @@ public record ConnectionSettings(
     String host,
     int port,
     String bindHost,
-    List<Integer> bindPorts,
+    int bindPort,
     String clientHost,
     Duration silence,
     Optional<ConnectionTls> tls) {
 
-  public ConnectionSettings {
-    bindPorts = List.copyOf(bindPorts);
-  }
-
   /** Returns settings that listen on any free port of a host, with the default timeout. */
   public static ConnectionSettings at(String host, Secret secret) {
     Duration silence = Duration.ofMillis(Connection.SILENCE);
-    return new ConnectionSettings(secret, host, 0, host, List.of(0), "", silence, Optional.empty());
+    return new ConnectionSettings(secret, host, 0, host, 0, "", silence, Optional.empty());
   }
 
-  /** Returns a copy that listens on other ports. */
-  public ConnectionSettings withBindPorts(List<Integer> ports) {
-    return new ConnectionSettings(secret, host, port, bindHost, ports, clientHost, silence, tls);
+  /** Returns a copy that listens on another port. */
+  public ConnectionSettings withBindPort(int other) {
+    return new ConnectionSettings(secret, host, port, bindHost, other, clientHost, silence, tls);
   }
 }

@@ -6,7 +6,6 @@ import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
@@ -17,7 +16,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This node's end of all its connections: its ports, and what it says in handshakes. Thread-safe.
+ * This node's end of all its connections: its port, and what it says in handshakes. Thread-safe.
  */
 final class LocalEnd {
   static final byte[] ANY_PROCESS = new byte[0];
@@ -41,7 +40,9 @@ final class LocalEnd {
   /** The id of this process in handshakes; empty on a configured port, which no other takes. */
   private final byte[] process;
 
-  private final List<Integer> ports = new CopyOnWriteArrayList<>();
+  /** The port that is open; 0 if none is. */
+  private volatile int openPort;
+
   private volatile Predicate<String> cut = peer -> false;
   private volatile ToLongFunction<String> delayNanos = peer -> 0;
   private boolean isClosed;
@@ -59,7 +60,7 @@ final class LocalEnd {
     this.name = name;
     this.settings = settings;
     this.layout = layout;
-    this.process = settings.bindPorts().contains(0) ? Arrays.copyOf(number(), 16) : ANY_PROCESS;
+    this.process = settings.bindPort() == 0 ? Arrays.copyOf(number(), 16) : ANY_PROCESS;
   }
 
   String name() {
@@ -104,26 +105,21 @@ final class LocalEnd {
 
   /** Returns the {@code host:port} at which peers reach this node. */
   String address() {
-    int port = settings.port();
-    if (port == 0) {
-      port = ports.stream().findFirst().orElse(0);
-    }
-    return settings.host() + ":" + port;
+    return settings.host() + ":" + (settings.port() == 0 ? openPort : settings.port());
   }
 
   boolean isListening() {
-    return !ports.isEmpty();
+    return openPort != 0;
   }
 
   /**
-   * Opens the ports that are not open yet. Blocks until they are.
+   * Opens the port unless it is open, and blocks until it is.
    *
    * @param owners returns the owner of each new connection; null to refuse it
    */
   synchronized void listen(Supplier<SocketHandler.@Nullable Owner> owners) {
-    while (!isClosed && ports.size() < settings.bindPorts().size()) {
-      int port = settings.bindPorts().get(ports.size());
-      ports.add(sockets.listen(settings.bindHost(), port, () -> accept(owners.get())));
+    if (!isClosed && !isListening()) {
+      openPort = sockets.listen(settings.bindHost(), settings.bindPort(), () -> accept(owners.get()));
     }
   }
 
@@ -183,10 +179,10 @@ final class LocalEnd {
     }
   }
 
-  /** Closes the ports. */
+  /** Closes the port. */
   synchronized void close() {
     isClosed = true;
     sockets.unbind();
-    ports.clear();
+    openPort = 0;
   }
 }

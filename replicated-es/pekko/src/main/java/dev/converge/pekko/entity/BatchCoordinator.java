@@ -8,9 +8,7 @@ import dev.converge.pekko.entity.memory.RefoldNeededException;
 import dev.converge.pekko.journal.ErasedException;
 import dev.converge.pekko.journal.FencedException;
 import dev.converge.pekko.threads.Failures;
-import dev.converge.pekko.wire.BatchMark;
 import dev.converge.pekko.wire.EventRecord;
-import dev.converge.pekko.wire.Forms;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -202,24 +200,13 @@ final class BatchCoordinator {
 
   /** Decides the parts, and returns what must happen before another attempt; null if nothing. */
   private @Nullable CompletionStage<Void> neededFirst(BatchDecider decider) {
-    boolean hasEvents = decider.decide();
-    if (decider.marksCommands() && runtime.level() < Forms.WHOLE_COMMANDS) {
-      return runtime.parts().replicas().reachLevel(Forms.WHOLE_COMMANDS);
-    }
-    if (hasAwaited) {
+    decider.decide();
+    if (hasAwaited || !decider.isPartlyDuplicate()) {
       return null;
     }
-    CompletionStage<Void> wait = null;
-    if (hasEvents && runtime.level() < BatchMark.FORMAT_VERSION) {
-      // Only now, so that a batch that is refused does not prevent a rollback.
-      wait = runtime.parts().replicas().reachLevel(BatchMark.FORMAT_VERSION);
-    } else if (decider.isPartlyDuplicate()) {
-      // The earlier execution may have arrived while the entities were being taken.
-      wait =
-          runtime.dispatchProgress().await(runtime.log().held(), runtime.settings().askTimeout());
-    }
-    hasAwaited = wait != null;
-    return wait;
+    // The earlier execution may have arrived while the entities were being taken.
+    hasAwaited = true;
+    return runtime.dispatchProgress().await(runtime.log().held(), runtime.settings().askTimeout());
   }
 
   private void retryUnless(@Nullable Throwable error) {

@@ -200,7 +200,6 @@ final class ColdReads {
               code,
               memory,
               runtime.clock(),
-              runtime::level,
               runtime::isInSet);
       loaded.knows(frontier);
       memory.replica().fold().markFinal(frontier.finalTime());

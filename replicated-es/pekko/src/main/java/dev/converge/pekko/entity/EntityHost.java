@@ -44,13 +44,7 @@ interface EntityHost {
   /** Returns the spans of writes. */
   WriteTraces traces();
 
-  /** See {@link dev.converge.pekko.replication.ReplicaState#level}. */
-  int level();
-
-  /** See {@link dev.converge.pekko.replication.ReplicaState#mayMarkCommands}. */
-  boolean mayMarkCommands();
-
-  /** Stores an entity's new events, after a switch to the cluster format version that they need. */
+  /** Stores an entity's new events. */
   CompletionStage<Void> write(String key, List<EventRecord> events);
 
   /** Returns whether this node belongs to a replica set. */

@@ -40,7 +40,6 @@ import dev.converge.pekko.value.HandlerChecks;
 import dev.converge.pekko.wire.Erased;
 import dev.converge.pekko.wire.EventRecord;
 import dev.converge.pekko.wire.EventRecordCodec;
-import dev.converge.pekko.wire.Forms;
 import dev.converge.pekko.wire.Keys;
 import dev.converge.pekko.wire.LogEntry;
 import dev.converge.pekko.wire.LogRow;
@@ -103,7 +102,6 @@ public final class EntityRuntime implements EntityHost {
   private final ActorRef<Registry.Msg> registry;
   private final DispatchProgress dispatchProgress;
   private final Wakeups wakeups;
-  private final OriginalTimes originalTimes;
   private final FloorEvents floorEvents = new FloorEvents(this);
   private final BulkCreations creations;
   private final ActorDirectory actors;
@@ -150,7 +148,6 @@ public final class EntityRuntime implements EntityHost {
     this.shared = resources.open(system, partition);
     this.caches = resources.caches();
     this.executor = system.executionContext();
-    this.originalTimes = new OriginalTimes(parts.replicas(), Scheduler.on(executor));
     this.wakeups = new Wakeups(Scheduler.on(executor).delayed(QUIET));
     this.readerStates = resources.readerStates();
     this.optionalSteps = resources.optionalSteps();
@@ -379,15 +376,13 @@ public final class EntityRuntime implements EntityHost {
 
   /**
    * Returns why a new command is refused, or null. Recovered writes were acknowledged, and cannot
-   * be. A member that lacks the format of linearizable events is reported for that instead.
+   * be.
    */
   private @Nullable String refusal(String key, EntityMsg.Work work) {
     EntityMsg.Work write = work instanceof EntityMsg.Hold hold ? hold.write() : work;
-    String why =
-        write instanceof EntityMsg.Run || write instanceof EntityMsg.Decide
+    return write instanceof EntityMsg.Run || write instanceof EntityMsg.Decide
             ? options.refusal(key)
             : null;
-    return why != null && sequencer.handles(key) && level() < Forms.LINEARIZABLE ? null : why;
   }
 
   public LinearizableOptions options() {
@@ -488,28 +483,21 @@ public final class EntityRuntime implements EntityHost {
   CompletionStage<EntityAnswer<Object>> recover(
       LostWrite lost, Consumer<EntityMsg.Write> receiver) {
     EntityType<?, ?, ?> type = recoveredType(lost.key());
-    return originalTimes
-        .mark(lost.events())
-        .thenCompose(
-            events -> {
-              CompletableFuture<EntityAnswer<Object>> response = new CompletableFuture<>();
-              RecoveredWrites.notLater(this, type, lost.key(), events.get(0), lost.seen())
-                  .thenCombine(
-                      floorEvents.of(type, lost.key(), shared.blocking),
-                      (notLater, belowFloor) ->
-                          new EventRecovery.Past(lost.seen(), notLater, belowFloor))
-                  .whenComplete(
-                      (past, error) -> {
-                        if (error != null) {
-                          response.completeExceptionally(error);
-                          return;
-                        }
-                        receiver.accept(
-                            new EntityMsg.Recover(
-                                events, lost.name(), past, response, new WriteProgress()));
-                      });
-              return response.orTimeout(settings.askTimeout().toMillis(), TimeUnit.MILLISECONDS);
+    CompletableFuture<EntityAnswer<Object>> response = new CompletableFuture<>();
+    floorEvents
+        .of(type, lost.key(), shared.blocking)
+        .whenComplete(
+            (belowFloor, error) -> {
+              if (error != null) {
+                response.completeExceptionally(error);
+                return;
+              }
+              EventRecovery.Past past = new EventRecovery.Past(lost.seen(), belowFloor);
+              receiver.accept(
+                  new EntityMsg.Recover(
+                      lost.events(), lost.name(), past, response, new WriteProgress()));
             });
+    return response.orTimeout(settings.askTimeout().toMillis(), TimeUnit.MILLISECONDS);
   }
 
   /** Returns the type of an entity whose lost events are recovered. */
@@ -675,18 +663,8 @@ public final class EntityRuntime implements EntityHost {
   }
 
   @Override
-  public int level() {
-    return parts.replicas().level();
-  }
-
-  @Override
-  public boolean mayMarkCommands() {
-    return parts.replicas().mayMarkCommands();
-  }
-
-  @Override
   public CompletionStage<Void> write(String key, List<EventRecord> events) {
-    return FormatWait.write(this, key, events);
+    return log().write(key, events);
   }
 
   @Override

@@ -27,7 +27,6 @@ import dev.converge.pekko.WriteOutcomeUnknownException;
 import dev.converge.pekko.entity.command.BulkRef;
 import dev.converge.pekko.entity.command.CommandGuard;
 import dev.converge.pekko.entity.command.CommandRequest;
-import dev.converge.pekko.entity.command.FormatNeededException;
 import dev.converge.pekko.entity.command.Guardable;
 import dev.converge.pekko.entity.command.IssuedKey;
 import dev.converge.pekko.entity.command.LiveEntity;
@@ -206,21 +205,10 @@ public final class LocalRef<C, E, S>
   @SuppressWarnings("unchecked") // the actor of this type casts it back
   public CompletionStage<EntityAnswer<S>> decide(
       Dot conflict, Choice<C> choice, RunOptions options) {
-    Supplier<CompletionStage<EntityAnswer<S>>> attempt =
-        () ->
-            write(
-                options,
-                (request, response, progress) ->
-                    new EntityMsg.Decide(
-                        conflict, (Choice<Object>) choice, request, response, progress));
-    return attempt
-        .get()
-        .exceptionallyCompose(
-            error ->
-                Failures.cause(error) instanceof FormatNeededException needed
-                    ? FormatWait.reach(runtime, needed.version(), "the decision was not stored")
-                        .thenCompose(reached -> attempt.get())
-                    : CompletableFuture.failedFuture(error));
+    return write(
+        options,
+        (request, response, progress) ->
+            new EntityMsg.Decide(conflict, (Choice<Object>) choice, request, response, progress));
   }
 
   /** Creates the message of a write. */

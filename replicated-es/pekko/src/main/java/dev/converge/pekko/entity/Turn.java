@@ -11,7 +11,6 @@ import dev.converge.pekko.entity.command.WriteProgress;
 import dev.converge.pekko.threads.Backoff;
 import dev.converge.pekko.threads.Failures;
 import dev.converge.pekko.threads.Scheduler;
-import dev.converge.pekko.wire.Forms;
 import dev.converge.pekko.wire.Keys;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -87,20 +86,7 @@ final class Turn {
   }
 
   void start() {
-    if (runtime.level() >= Forms.LINEARIZABLE || open().isEmpty()) {
-      attempt();
-      return;
-    }
-    FormatWait.reach(
-            runtime, Forms.LINEARIZABLE, "the command to " + Keys.shown(key) + " has not run")
-        .whenComplete(
-            (done, error) -> {
-              if (error == null) {
-                attempt();
-              } else {
-                fail(Failures.cause(error));
-              }
-            });
+    attempt();
   }
 
   private List<QueuedCommand> open() {

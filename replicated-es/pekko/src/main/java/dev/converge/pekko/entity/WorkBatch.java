@@ -17,7 +17,6 @@ import dev.converge.pekko.entity.command.CommandResult;
 import dev.converge.pekko.entity.command.EntityResponses;
 import dev.converge.pekko.entity.command.EventCreator;
 import dev.converge.pekko.entity.command.EventRecovery;
-import dev.converge.pekko.entity.command.FormatNeededException;
 import dev.converge.pekko.entity.command.LiveEntity;
 import dev.converge.pekko.entity.memory.RefoldNeededException;
 import dev.converge.pekko.wire.EventRecord;
@@ -198,7 +197,6 @@ final class WorkBatch<C, E, S> {
         || failure instanceof CommandTooLateException
         || failure instanceof EarlierRequestMissingException
         || failure instanceof FoldException
-        || failure instanceof FormatNeededException
         || failure instanceof EntityUnavailableException)) {
       LOG.warn("the command handler of {} failed", key, failure);
     }

@@ -23,7 +23,6 @@ final class Absence implements Resumption.Listener {
   private final Epochs epochs;
   private final LossCheck lossCheck;
   private final LogSummary summary;
-  private final SuspensionConsent consent;
   private final Member.Listener listener;
   private final Reopening reopening;
   private final Resumption resumption;
@@ -45,7 +44,6 @@ final class Absence implements Resumption.Listener {
     this.epochs = member.epochs();
     this.lossCheck = member.lossCheck();
     this.summary = summary;
-    this.consent = consent;
     this.isResuming = isResuming;
     this.listener = listener;
     this.journalId = Handover.journalIdOf(context.log);
@@ -133,8 +131,7 @@ final class Absence implements Resumption.Listener {
 
   @Override
   public boolean mayReopen() {
-    return consent.allowsReopening()
-        && lossCheck.isIntact()
+    return  lossCheck.isIntact()
         && member.isWriting()
         && !lossCheck.wasBehind()
         && !reopening.isLeaving()

@@ -16,7 +16,6 @@ import dev.converge.engine.membership.Step;
 import dev.converge.pekko.journal.ReplicaLog;
 import dev.converge.pekko.membership.codec.MembershipCodec;
 import dev.converge.pekko.membership.codec.Message;
-import dev.converge.pekko.wire.Forms;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Collection;
@@ -67,7 +66,6 @@ final class Epochs {
   }
 
   private final MembershipContext context;
-  private final FormatVersionTracker formatVersion;
   private final Listener listener;
   private final Deque<MembershipInput> waiting = new ArrayDeque<>();
   private Membership membership;
@@ -85,9 +83,7 @@ final class Epochs {
   Epochs(
       MembershipContext context,
       Membership.Durable stored,
-      FormatVersionTracker formatVersion,
       Listener listener) {
-    this.formatVersion = formatVersion;
     this.context = context;
     this.listener = listener;
     this.membership =
@@ -231,9 +227,7 @@ final class Epochs {
   }
 
   private Membership trimmed(Membership state) {
-    return formatVersion.own().written() >= Forms.CHECKPOINTS
-        ? state.keeping(context.settings.keptDecisions())
-        : state;
+    return state.keeping(context.settings.keptDecisions());
   }
 
   /** Returns whether two states differ only in what the journal already records. */

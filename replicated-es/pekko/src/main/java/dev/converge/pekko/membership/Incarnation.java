@@ -21,7 +21,6 @@ import dev.converge.pekko.replication.ReplicaState.Frontier;
 import dev.converge.pekko.wire.LogRow;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -115,7 +114,7 @@ final class Incarnation {
   private final LostLogs losses;
   private final LostTails lostTails;
   private final LogAudit audit;
-  private final FormatVersionTracker formatVersion;
+  private final RefusedPeers refusedPeers = new RefusedPeers();
   private final SuspensionConsent consent;
   private final LineageTracker lineage;
   private final List<Runnable> frontierListeners = new CopyOnWriteArrayList<>();
@@ -156,9 +155,8 @@ final class Incarnation {
     this.losses = new LostLogs(context);
     this.lostTails = new LostTails(context);
     this.audit = new LogAudit(context, peers, this::roster);
-    this.formatVersion = new FormatVersionTracker(context);
-    this.consent = new SuspensionConsent(context, formatVersion);
-    this.lineage = new LineageTracker(context, formatVersion, lostTails);
+    this.consent = new SuspensionConsent(context);
+    this.lineage = new LineageTracker(context, lostTails);
   }
 
   /**
@@ -187,7 +185,6 @@ final class Incarnation {
     lineage.joined(summary);
     peers.load();
     move.load(formerLogs);
-    formatVersion.load();
     consent.load();
     losses.load(formerLogs);
     lostTails.load();
@@ -250,7 +247,6 @@ final class Incarnation {
     if (refusal == null || !context.maySucceed) {
       staysUnlessSucceeded();
     }
-    formatVersion.tick(members());
     losses.tick();
     lostTails.tick();
     audit.tick();
@@ -389,7 +385,6 @@ final class Incarnation {
             found,
             record,
             choice == null ? null : choice.successor(),
-            formatVersion,
             consent,
             audit,
             formerLogs,
@@ -569,7 +564,6 @@ final class Incarnation {
               : joining != null ? "this replica is joining: " + joining.status() : refusal;
       return;
     }
-    formatVersion.look(members());
     phase = now.outdated().holds() ? ReplicaLifecycle.Phase.CHECKING : now.lifecycle().phase();
     refusal = now.refusesWrites();
     outdated = move.refusesWrites();
@@ -587,11 +581,6 @@ final class Incarnation {
     return member != null
         ? NodeDescription.State.FORMED
         : unformed != null ? NodeDescription.State.UNFORMED : NodeDescription.State.JOINING;
-  }
-
-  /** Returns the members of this replica's set; empty if there is none. */
-  private Collection<ReplicaId> members() {
-    return member == null ? List.of() : member.set().members();
   }
 
   private TreeSet<ReplicaId> first() {
@@ -741,18 +730,8 @@ final class Incarnation {
     return confirmations;
   }
 
-  /** Returns the progress of an upgrade, for operators. */
-  ReplicasStatus.Forms forms() {
-    return formatVersion.status(members());
-  }
-
-  /** See {@link FormatVersionTracker#reach}. */
-  void reachLevel(int version, CompletableFuture<Void> done) {
-    formatVersion.reach(version, members(), done);
-  }
-
-  FormatVersionTracker level() {
-    return formatVersion;
+  RefusedPeers refusedPeers() {
+    return refusedPeers;
   }
 
   SuspensionConsent consent() {
@@ -783,7 +762,7 @@ final class Incarnation {
     notes.addAll(move.notes());
     notes.addAll(clock.notes());
     notes.addAll(audit.notes());
-    notes.addAll(formatVersion.notes());
+    notes.addAll(refusedPeers.notes());
     notes.addAll(losses.notes());
     return notes;
   }

@@ -6,28 +6,21 @@ import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.membership.Lineage;
 import dev.converge.engine.membership.Roster;
 import dev.converge.pekko.membership.frontier.LogSummary;
-import dev.converge.pekko.wire.Forms;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Keeps the journal's {@link Lineage} up to date. Runs on the loop. */
 final class LineageTracker {
-  /** More retired logs are worth a cluster format version that ends the rollback period. */
-  private static final int FEW_LOGS = 8;
-
   private final MembershipContext context;
-  private final FormatVersionTracker formatVersion;
   private final LostTails lostTails;
 
   LineageTracker(
-      MembershipContext context, FormatVersionTracker formatVersion, LostTails lostTails) {
+      MembershipContext context,  LostTails lostTails) {
     this.context = context;
-    this.formatVersion = formatVersion;
     this.lostTails = lostTails;
   }
 
@@ -48,13 +41,6 @@ final class LineageTracker {
   void tick(Roster roster, LogSummary summary, Predicate<VersionVector> isRecovered) {
     Set<ReplicaId> retired = new HashSet<>(roster.cutOffs().keySet());
     retired.removeAll(roster.set().members());
-    if (formatVersion.own().written() < Forms.SHORT_POSITIONS) {
-      if (retired.size() > FEW_LOGS) {
-        formatVersion.reach(
-            Forms.SHORT_POSITIONS, roster.set().members(), new CompletableFuture<>());
-      }
-      return;
-    }
     Lineage known = context.log.lineage();
     Map<ReplicaId, Lineage.Tail> tails = new HashMap<>(known.tails());
     lostTails

@@ -123,13 +123,8 @@ record LinkAdapter(MembershipContext context, Incarnation incarnation) implement
   }
 
   @Override
-  public Forms forms() {
-    return incarnation.level().own();
-  }
-
-  @Override
   public void heard(ReplicaId peer, Forms forms) {
-    incarnation.level().reported(peer, forms);
+    incarnation.refusedPeers().heard(peer.name(), forms);
   }
 
   @Override

@@ -6,7 +6,6 @@ import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.frontier.Promise;
 import dev.converge.engine.membership.LifecycleInput;
 import dev.converge.engine.membership.ReplicaLifecycle;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -207,7 +206,7 @@ final class LossCheck {
           case ACTIVE -> needsSuccessor;
           default -> false;
         };
-    if (waitsForThem && !member.isOver() && (remaining.isEmpty() || succession.isSupported())) {
+    if (waitsForThem && !member.isOver() ) {
       abandoned = members;
       lost(false);
       lifecycle.stopWaiting();
@@ -225,7 +224,7 @@ final class LossCheck {
    * would wait for each other.
    */
   boolean isStuck() {
-    if (isUnsure && context.maySucceed && succession.isSupported()) {
+    if (isUnsure && context.maySucceed) {
       // A successor keeps this replica's vote. Several that gave up theirs could end the majority.
       return false;
     }
@@ -262,13 +261,6 @@ final class LossCheck {
         awaitsSuccessor()
             ? "this replica's log may have lost its end, so it is continuing as a new incarnation"
             : lifecycle.waitsFor();
-    if (isUnsure && !lifecycle.awaited().isEmpty() && !succession.isSupported()) {
-      waits +=
-          "; it cannot continue without them until all members are upgraded and"
-              + " write format version 2";
-      List<String> older = Succession.olderMembers(context, epochs.set());
-      waits += older.isEmpty() ? "" : "; release 2 or older runs on " + String.join(", ", older);
-    }
     return waits.isEmpty() ? "this replica is starting" : waits;
   }
 }

@@ -22,7 +22,6 @@ import dev.converge.pekko.membership.frontier.Frontiers;
 import dev.converge.pekko.membership.frontier.LogSummary;
 import dev.converge.pekko.membership.frontier.PendingTails;
 import dev.converge.pekko.replication.ReplicaState.Frontier;
-import dev.converge.pekko.wire.Forms;
 import dev.converge.pekko.wire.LogRow;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -102,7 +101,6 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener {
    * @param disk the result of the check for lost commits
    * @param joins this replica's join record, if it starts from one
    * @param successor the successor that an earlier process has chosen
-   * @param formatVersion the current {@link ClusterFormatVersion}
    */
   Member(
       MembershipContext context,
@@ -112,7 +110,6 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener {
       DiskCheck.Finding disk,
       @Nullable JoinRecord joins,
       @Nullable ReplicaId successor,
-      FormatVersionTracker formatVersion,
       SuspensionConsent consent,
       LogAudit audit,
       List<ReplicaLog> formerLogs,
@@ -123,7 +120,7 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener {
     this.summary = summary;
     boolean isResuming = Handover.awaitsAdmission(context.log);
     this.joins = isResuming ? null : joins;
-    this.epochs = new Epochs(context, stored, formatVersion, this);
+    this.epochs = new Epochs(context, stored, this);
     this.floors = new Floors(context, summary);
     this.progress = new LogProgress(context, epochs, summary, floors, listener);
     this.frontiers = progress.frontiers();
@@ -172,11 +169,11 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener {
             proposals,
             peers,
             progress,
-            () -> proposes() && formatVersion.own().written() >= Forms.RELEASES);
+            this::proposes);
     this.consent = consent;
     this.tails = PendingTails.of(epochs.membership(), summary);
     this.succession =
-        new Succession(context, epochs, summary, peers::isAlive, formatVersion, successor);
+        new Succession(context, epochs, summary, peers::isAlive, successor);
     this.admissions = new Admissions(context, epochs, proposals, summary, peers::isAlive);
     this.outdated = new OutdatedJournal(context, this, audit);
     this.epochAudit = new EpochAudit(context, epochs);
@@ -262,7 +259,6 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener {
   boolean mayLeave() {
     return takesPart()
         && consent.isGiven(epochs.roster())
-        && consent.allowsReopening()
         && autoSuspension.leavesMajority();
   }
 

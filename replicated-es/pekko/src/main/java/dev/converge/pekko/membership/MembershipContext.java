@@ -6,7 +6,6 @@ import dev.converge.pekko.replication.HybridClock;
 import dev.converge.pekko.replication.LinkSide;
 import dev.converge.pekko.threads.Failures;
 import dev.converge.pekko.threads.Scheduler;
-import dev.converge.pekko.wire.Forms;
 import dev.converge.pekko.wire.PublicIncarnations;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,7 +17,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
-import java.util.function.IntSupplier;
 
 /**
  * The context shared within this package: the loop and the node's services. All tasks are dropped
@@ -34,12 +32,6 @@ final class MembershipContext {
 
   /** Whether the host would restart for a {@link Succession}. Set from any thread. */
   volatile boolean maySucceed = true;
-
-  /** The nodes that were last seen running release 2 or older. Set from any thread. */
-  volatile Set<String> olderNodes = Set.of();
-
-  /** Gives the highest cluster format version to advertise as readable. Set from any thread. */
-  volatile IntSupplier readableFormat = () -> Forms.NEWEST;
 
   private final Scheduler loop;
   private final Executor blocking;

@@ -55,7 +55,7 @@ final class OperatorView {
 
   /** Returns the status of a replica that is about to found a set of its own. */
   static ReplicasStatus ofFounder(
-      ReplicaId self, @Nullable String refusal, ReplicasStatus.Forms forms) {
+      ReplicaId self, @Nullable String refusal) {
     return new ReplicasStatus(
         self,
         1,
@@ -67,8 +67,7 @@ final class OperatorView {
         List.of(),
         List.of(),
         List.of(),
-        List.of(),
-        forms);
+        List.of());
   }
 
   ReplicasStatus status(
@@ -76,8 +75,7 @@ final class OperatorView {
       HybridTimestamp finalTime,
       NodeDescription.State state,
       @Nullable String refusal,
-      List<String> notes,
-      ReplicasStatus.Forms forms) {
+      List<String> notes) {
     if (member == null) {
       return new ReplicasStatus(
           context.self(),
@@ -91,8 +89,7 @@ final class OperatorView {
           List.of(),
           List.of(),
           List.of(),
-          notes,
-          forms);
+          notes);
     }
     List<String> all = new ArrayList<>(notes);
     all.addAll(member.notes());
@@ -122,8 +119,7 @@ final class OperatorView {
         oldest == null ? List.of() : awaited(member, members),
         List.copyOf(member.epochs().membership().fenced()),
         member.proposals().open(),
-        all,
-        forms);
+        all);
   }
 
   private List<ReplicaId> awaited(Member member, List<ReplicasStatus.Member> members) {

@@ -27,7 +27,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
-import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -222,67 +221,6 @@ public final class Replicas implements ReplicaState {
    */
   public void keepIncarnation() {
     context.maySucceed = false;
-  }
-
-  /**
-   * Asks whether a peer runs release 2 or older, which share a format version with release 3 but
-   * know neither successors nor takeovers of rights. Fails if the peer gives no clear response.
-   */
-  public CompletionStage<Boolean> isOlderRelease(String peer, Duration limit) {
-    return context
-        .link
-        .ask(peer, Succession.TOPIC, new byte[0], limit)
-        .thenApply(held -> false)
-        .exceptionallyCompose(
-            error ->
-                String.valueOf(error.getMessage()).contains(Succession.UNKNOWN_TO_OLDER_RELEASES)
-                    ? CompletableFuture.completedFuture(true)
-                    : CompletableFuture.failedFuture(error));
-  }
-
-  /** Sets the nodes that were last seen running {@linkplain #isOlderRelease an older release}. */
-  public void setOlderNodes(Set<String> names) {
-    context.olderNodes = Set.copyOf(names);
-  }
-
-  /**
-   * Holds back the switch to cluster format versions above a limit, as {@code
-   * converge.upgrade.hold} does for all. Call it before {@link #start}; the supplier must not
-   * block.
-   */
-  public void limitFormat(IntSupplier readable) {
-    context.readableFormat = readable;
-  }
-
-  /** Returns the sorted names of the members among the {@linkplain #setOlderNodes older nodes}. */
-  public List<String> olderMembers() {
-    ReplicaSet set = set();
-    return set == null ? List.of() : Succession.olderMembers(context, set);
-  }
-
-  @Override
-  public int level() {
-    return incarnation.level().own().written();
-  }
-
-  @Override
-  public CompletionStage<Void> reachLevel(int version) {
-    if (level() >= version) {
-      return CompletableFuture.allOf();
-    }
-    CompletableFuture<Void> done = new CompletableFuture<>();
-    context.runOrFail(done, () -> incarnation.reachLevel(version, done));
-    return done;
-  }
-
-  @Override
-  public boolean mayMarkCommands() {
-    return incarnation.level().mayMarkCommands();
-  }
-
-  /** Returns whether {@link #level} is about to rise, as it does just after a set has formed. */
-  public boolean isLevelRising() {
-    return incarnation.level().isRising();
   }
 
   @Override
@@ -568,7 +506,7 @@ public final class Replicas implements ReplicaState {
     incarnation.found(
         successor,
         () -> {
-          founder = OperatorView.ofFounder(successor, refusesWrites(), incarnation.forms());
+          founder = OperatorView.ofFounder(successor, refusesWrites());
           done.complete(new ReplicaSet(1, new TreeSet<>(List.of(successor))));
         });
   }
@@ -708,8 +646,7 @@ public final class Replicas implements ReplicaState {
                       frontier().finalTime(),
                       incarnation.state(),
                       refusesWrites(),
-                      incarnation.notes(),
-                      incarnation.forms()));
+                      incarnation.notes()));
         });
     return response;
   }

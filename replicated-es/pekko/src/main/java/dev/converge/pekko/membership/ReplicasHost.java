@@ -29,9 +29,6 @@ public interface ReplicasHost {
   /** Returns an incarnation number that this node's name has never had. */
   long newIncarnation();
 
-  /** Returns the number of partitions, each of which has a replica set of its own. */
-  int partitions();
-
   /**
    * Creates an empty journal for a {@link Handover}, beside the present one and in place of an
    * earlier such journal.

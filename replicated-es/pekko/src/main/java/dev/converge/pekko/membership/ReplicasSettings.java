@@ -20,8 +20,6 @@ import org.jspecify.annotations.Nullable;
  * @param bootId the machine's {@link BootId}; null if it is not known
  * @param flushed whether acknowledged writes survive a power loss
  * @param address the {@code host:port} announced to peers; null if they are configured with it
- * @param holdsLevel whether to hold back the cluster format version although all replicas read a
- *     newer one. While one replica does so, each can roll back to the previous release
  * @param retireAfter the silence after which a majority retires a member; zero for never
  * @param suspendAfter the silence after which a majority suspends a member; zero for never
  * @param maxClockLead how far the wall clock may be ahead of the peers' clocks; zero for no limit
@@ -41,107 +39,12 @@ public record ReplicasSettings(
     @Nullable String bootId,
     boolean flushed,
     @Nullable String address,
-    boolean holdsLevel,
     Duration retireAfter,
     Duration suspendAfter,
     Duration maxClockLead,
     boolean requiresSet,
     Duration releaseAfter,
     int keptDecisions) {
-  private static final int KEPT_DECISIONS = 64;
-
-  /** Creates settings that neither hold back an upgrade nor retire silent members. */
-  public ReplicasSettings(
-      Duration grace,
-      Duration promiseInterval,
-      Duration retryInterval,
-      Duration patience,
-      Duration floorInterval,
-      Duration floorLag,
-      int pageBytes,
-      @Nullable String bootId,
-      boolean flushed,
-      @Nullable String address) {
-    this(
-        grace,
-        promiseInterval,
-        retryInterval,
-        patience,
-        floorInterval,
-        floorLag,
-        pageBytes,
-        bootId,
-        flushed,
-        address,
-        false,
-        Duration.ZERO);
-  }
-
-  /** Creates settings that suspend no member. */
-  public ReplicasSettings(
-      Duration grace,
-      Duration promiseInterval,
-      Duration retryInterval,
-      Duration patience,
-      Duration floorInterval,
-      Duration floorLag,
-      int pageBytes,
-      @Nullable String bootId,
-      boolean flushed,
-      @Nullable String address,
-      boolean holdsLevel,
-      Duration retireAfter) {
-    this(
-        grace,
-        promiseInterval,
-        retryInterval,
-        patience,
-        floorInterval,
-        floorLag,
-        pageBytes,
-        bootId,
-        flushed,
-        address,
-        holdsLevel,
-        retireAfter,
-        Duration.ZERO);
-  }
-
-  /** Creates settings that trust every clock. */
-  public ReplicasSettings(
-      Duration grace,
-      Duration promiseInterval,
-      Duration retryInterval,
-      Duration patience,
-      Duration floorInterval,
-      Duration floorLag,
-      int pageBytes,
-      @Nullable String bootId,
-      boolean flushed,
-      @Nullable String address,
-      boolean holdsLevel,
-      Duration retireAfter,
-      Duration suspendAfter) {
-    this(
-        grace,
-        promiseInterval,
-        retryInterval,
-        patience,
-        floorInterval,
-        floorLag,
-        pageBytes,
-        bootId,
-        flushed,
-        address,
-        holdsLevel,
-        retireAfter,
-        suspendAfter,
-        Duration.ZERO,
-        false,
-        Duration.ZERO,
-        KEPT_DECISIONS);
-  }
-
   /** The defaults for nodes on a local network; without a boot id and an address. */
   public static final ReplicasSettings DEFAULT =
       new ReplicasSettings(
@@ -152,9 +55,7 @@ public record ReplicasSettings(
           Duration.ofMinutes(5),
           Duration.ofDays(30),
           512 * 1024,
-          null,
-          false,
-          null);
+          null, false, null, Duration.ZERO, Duration.ZERO, Duration.ZERO, false, Duration.ZERO, 64);
 
   /** Returns the silence after which a member that refuses no connection is suspended. */
   Duration suspendSlowAfter() {
@@ -169,7 +70,6 @@ public record ReplicasSettings(
     @Nullable String bootId = bootId();
     boolean flushed = flushed();
     @Nullable String address = address();
-    boolean holdsLevel = holdsLevel();
     Duration retireAfter = retireAfter();
     Duration suspendAfter = suspendAfter();
     Duration maxClockLead = maxClockLead();
@@ -192,7 +92,6 @@ public record ReplicasSettings(
         it.bootId,
         it.flushed,
         it.address,
-        it.holdsLevel,
         it.retireAfter,
         it.suspendAfter,
         it.maxClockLead,
@@ -258,10 +157,5 @@ public record ReplicasSettings(
   /** Returns a copy with the address at which this node is reached. */
   public ReplicasSettings at(@Nullable String hostAndPort) {
     return with(it -> it.address = hostAndPort);
-  }
-
-  /** Returns a copy that does or does not hold back newer format versions. */
-  public ReplicasSettings holdingLevel(boolean holds) {
-    return with(it -> it.holdsLevel = holds);
   }
 }

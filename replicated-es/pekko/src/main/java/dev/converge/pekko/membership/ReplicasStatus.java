@@ -26,7 +26,6 @@ import org.jspecify.annotations.Nullable;
  * @param open the requested changes that are not decided yet
  * @param notes messages for operators: what a bootstrap or a join waits for, a refusal, or a second
  *     replica set
- * @param forms the progress of an upgrade of the members
  */
 public record ReplicasStatus(
     ReplicaId self,
@@ -39,8 +38,7 @@ public record ReplicasStatus(
     List<ReplicaId> heldBackBy,
     List<ReplicaId> fenced,
     List<String> open,
-    List<String> notes,
-    Forms forms) {
+    List<String> notes) {
   /** The words that identify a note about writes that this replica cannot recover. */
   public static final String UNRECOVERED = "cannot recover the writes to ";
 
@@ -98,48 +96,6 @@ public record ReplicasStatus(
     fenced = List.copyOf(fenced);
     open = List.copyOf(open);
     notes = List.copyOf(notes);
-  }
-
-  /** Creates the status of a set whose members all run the first release. */
-  public ReplicasStatus(
-      ReplicaId self,
-      long epoch,
-      String phase,
-      @Nullable String refusesWrites,
-      List<Member> members,
-      HybridTimestamp finalTime,
-      long finalityLagMillis,
-      List<ReplicaId> heldBackBy,
-      List<ReplicaId> fenced,
-      List<String> open,
-      List<String> notes) {
-    this(
-        self,
-        epoch,
-        phase,
-        refusesWrites,
-        members,
-        finalTime,
-        finalityLagMillis,
-        heldBackBy,
-        fenced,
-        open,
-        notes,
-        new Forms(1, false, Map.of()));
-  }
-
-  /**
-   * The format versions that the members write and read.
-   *
-   * @param written the cluster format version, which all members read
-   * @param isHeld whether this node holds back a higher one
-   * @param read the highest version that each member advertises; for this node, the highest that it
-   *     supports
-   */
-  public record Forms(int written, boolean isHeld, Map<ReplicaId, Integer> read) {
-    public Forms {
-      read = Map.copyOf(read);
-    }
   }
 
   /**

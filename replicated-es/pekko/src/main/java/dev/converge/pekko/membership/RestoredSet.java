@@ -1,5 +1,6 @@
 package dev.converge.pekko.membership;
 
+import dev.converge.pekko.wire.Forms;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.membership.Membership;
@@ -44,14 +45,13 @@ public final class RestoredSet {
    *
    * @param self the node's new incarnation
    * @param held {origin → LSN} of the restored rows
-   * @param formatVersion the highest format version in the backup; see {@code ReplicaState.level}
+   * @param formatVersion the cluster format version of the backup
    */
   public Map<String, byte[]> states(ReplicaId self, VersionVector held, int formatVersion) {
     Membership.Durable set = Membership.restored(self, former, held).durable();
     Map<String, byte[]> states = new TreeMap<>();
     states.put(Epochs.STATE, MembershipCodec.durable(set));
-    states.put(
-        FormatVersionTracker.STATE, new ClusterFormatVersion(formatVersion, Map.of()).encode());
+    states.put(StoredFormatVersion.STATE, StoredFormatVersion.encode(Math.max(formatVersion, Forms.CURRENT)));
     return states;
   }
 }

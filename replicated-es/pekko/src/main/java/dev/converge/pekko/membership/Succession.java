@@ -15,7 +15,6 @@ import dev.converge.pekko.membership.codec.MembershipCodec;
 import dev.converge.pekko.membership.codec.VersionedReader;
 import dev.converge.pekko.membership.codec.VersionedWriter;
 import dev.converge.pekko.membership.frontier.LogSummary;
-import dev.converge.pekko.wire.Forms;
 import dev.converge.pekko.wire.WireException;
 import java.time.Duration;
 import java.util.List;
@@ -23,7 +22,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -43,14 +41,8 @@ import org.slf4j.LoggerFactory;
 final class Succession {
   static final String STATE = "successor";
 
-  /** Only active members answer, and only versions that count a superseded member correctly. */
+  /** The request for a sponsor, which only active members answer. */
   static final String TOPIC = "sponsor";
-
-  /** How releases 1 and 2 refuse a request on the {@link #TOPIC}. */
-  static final String UNKNOWN_TO_OLDER_RELEASES = "nobody answers questions about '" + TOPIC + "'";
-
-  /** The {@link ClusterFormatVersion} that excludes release 1. Release 2 has it too. */
-  private static final int CLUSTER_FORMAT_VERSION = 2;
 
   /** The name of the predecessor's last watermark, which its successor's clock must pass. */
   private static final String FORMER_WATERMARK = "former-watermark";
@@ -101,7 +93,6 @@ final class Succession {
   private final Epochs epochs;
   private final LogSummary summary;
   private final Predicate<ReplicaId> isAlive;
-  private final FormatVersionTracker formatVersion;
   private @Nullable ReplicaId successor;
   private boolean isStoring;
 
@@ -155,27 +146,12 @@ final class Succession {
       Epochs epochs,
       LogSummary summary,
       Predicate<ReplicaId> isAlive,
-      FormatVersionTracker formatVersion,
       @Nullable ReplicaId successor) {
     this.context = context;
     this.epochs = epochs;
     this.summary = summary;
     this.isAlive = isAlive;
-    this.formatVersion = formatVersion;
     this.successor = successor;
-  }
-
-  /** Returns whether no member, reachable or not, is known to run a release before 3. */
-  boolean isSupported() {
-    return formatVersion.own().written() >= CLUSTER_FORMAT_VERSION
-        && olderMembers(context, epochs.set()).isEmpty();
-  }
-
-  static List<String> olderMembers(MembershipContext context, ReplicaSet set) {
-    Set<String> older = context.olderNodes;
-    return older.isEmpty()
-        ? List.of()
-        : set.voters().stream().map(ReplicaId::name).filter(older::contains).sorted().toList();
   }
 
   /** Returns whether a successor is chosen, and so may still end this incarnation. */
@@ -217,8 +193,7 @@ final class Succession {
   void tick() {
     ReplicaSet set = epochs.set();
     TreeSet<ReplicaId> present = present();
-    if (!isSupported()
-        || (!context.maySucceed && successor == null)
+    if ((!context.maySucceed && successor == null)
         || !set.isVoter(context.self())
         || present.size() == set.voters().size()
         || !set.isMajority(present)) {
@@ -231,8 +206,7 @@ final class Succession {
   /**
    * Proposes the successor without waiting for a member to be missing; call it periodically.
    *
-   * @param mayGiveUp whether the replica may keep its incarnation if no member can sponsor another,
-   *     and the cluster format does not let it sponsor itself
+   * @param mayGiveUp whether the replica may keep its incarnation if its host would not restart for another
    * @return false if it has given up
    */
   boolean insist(boolean mayGiveUp) {
@@ -242,11 +216,7 @@ final class Succession {
     if (successor != null && epochs.membership().retirementOf(successor) != null) {
       withdraw();
     }
-    if (hasInsistedFor(1) && !sponsorsItself()) {
-      formatVersion.reach(Forms.RETURNS, epochs.set().members(), new CompletableFuture<>());
-    }
-    boolean isLate = hasInsistedFor(2) && !sponsorsItself();
-    if (mayGiveUp && (isLate || !isSupported() || !context.maySucceed)) {
+    if (mayGiveUp && !context.maySucceed) {
       withdraw();
       if (!isPending()) {
         insistsSince = null;
@@ -259,15 +229,11 @@ final class Succession {
     return true;
   }
 
-  private boolean hasInsistedFor(int timeouts) {
-    return insistsSince != null
-        && context.nanos() - insistsSince > timeouts * context.settings.patience().toNanos();
-  }
-
-  /** Members of earlier releases would never accept a log that contains its own join record. */
+  /** Returns whether the successor writes its own join record, because no other member has. */
   private boolean sponsorsItself() {
     return epochs.set().voters().size() == 1
-        || (hasInsistedFor(1) && formatVersion.own().written() >= Forms.RETURNS);
+        || (insistsSince != null
+            && context.nanos() - insistsSince > context.settings.patience().toNanos());
   }
 
   private TreeSet<ReplicaId> present() {

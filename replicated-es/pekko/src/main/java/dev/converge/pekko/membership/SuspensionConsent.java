@@ -4,7 +4,6 @@ import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.engine.membership.Roster;
 import dev.converge.pekko.membership.codec.VersionedReader;
 import dev.converge.pekko.membership.codec.VersionedWriter;
-import dev.converge.pekko.wire.Forms;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -24,14 +23,7 @@ final class SuspensionConsent {
 
   private static final int FORMAT_VERSION = 1;
 
-  /**
-   * Before cluster format 5, each return adds a log, and cursors name the logs of all partitions.
-   * Beyond 1,000 they are refused, and a feed's cursor outgrows a URL before that.
-   */
-  private static final int MAX_LOGS_IN_FORMAT_4 = 600;
-
   private final MembershipContext context;
-  private final FormatVersionTracker formatVersion;
   private final boolean isOn;
 
   /** The names of the peers that had the setting when they last responded. */
@@ -41,9 +33,8 @@ final class SuspensionConsent {
   private final Set<String> responded = new HashSet<>();
   private boolean isStored = true;
 
-  SuspensionConsent(MembershipContext context, FormatVersionTracker formatVersion) {
+  SuspensionConsent(MembershipContext context) {
     this.context = context;
-    this.formatVersion = formatVersion;
     this.isOn = !context.settings.suspendAfter().isZero();
   }
 
@@ -60,7 +51,7 @@ final class SuspensionConsent {
     asked.remove(peer);
   }
 
-  /** Asks the members, and raises the cluster format once all agree; call it periodically. */
+  /** Asks the members, and stores their responses; call it periodically. */
   void tick(Roster roster) {
     if (!applies(roster)) {
       return;
@@ -75,12 +66,7 @@ final class SuspensionConsent {
       context.then(
           context.log.putState(STATE, encode(consenting)), done -> {}, error -> isStored = false);
     }
-    if (!hasFormat() && missing(roster).isEmpty()) {
-      formatVersion.reach(Forms.RETURNS, roster.set().members(), new CompletableFuture<>());
-    } else if (hasFormat() && formatVersion.own().written() < Forms.REOPENING) {
-      formatVersion.reach(Forms.REOPENING, roster.set().members(), new CompletableFuture<>());
     }
-  }
 
   private void ask(String peer) {
     Duration limit = context.settings.patience();
@@ -112,10 +98,6 @@ final class SuspensionConsent {
     return isOn && roster.set().voters().size() > 2;
   }
 
-  private boolean hasFormat() {
-    return formatVersion.own().written() >= Forms.RETURNS;
-  }
-
   private List<String> missing(Roster roster) {
     return roster.active().voters().stream()
         .map(ReplicaId::name)
@@ -125,38 +107,23 @@ final class SuspensionConsent {
 
   /** Returns whether a silent member may be suspended. */
   boolean isGiven(Roster roster) {
-    return applies(roster) && hasFormat() && missing(roster).isEmpty() && hasRoom(roster);
-  }
-
-  /** Returns whether a suspended member without a tail may keep its incarnation. */
-  boolean allowsReopening() {
-    return formatVersion.own().written() >= Forms.REOPENING;
-  }
-
-  private boolean hasRoom(Roster roster) {
-    int logs = roster.set().members().size() + roster.cutOffs().size();
-    return allowsReopening() || logs < MAX_LOGS_IN_FORMAT_4 / context.host.partitions();
+    return applies(roster) && missing(roster).isEmpty();
   }
 
   /** Returns whether the others may have suspended this replica while it was down or joining. */
   boolean mayHaveSuspended(Roster roster) {
-    return applies(roster) && (hasFormat() || roster.set().epoch() > 0);
+    return applies(roster);
   }
 
   /** Tells operators if the setting has no effect. */
   Optional<String> note(Roster roster) {
-
     if (!applies(roster) || isGiven(roster)) {
       return Optional.empty();
     }
-    List<String> missing = missing(roster);
     return Optional.of(
-        "converge.replicas.suspend-after has no effect yet: "
-            + (missing.isEmpty()
-                ? "it needs cluster format version "
-                    + (hasFormat() ? Forms.REOPENING : Forms.RETURNS)
-                    + "; upgrade every node, and remove converge.upgrade.hold"
-                : "set it on " + String.join(", ", missing) + " too, with version 0.5.0 or later"));
+        "converge.replicas.suspend-after has no effect yet: set it on "
+            + String.join(", ", missing(roster))
+            + " too");
   }
 
   static byte[] encode(Set<String> names) {

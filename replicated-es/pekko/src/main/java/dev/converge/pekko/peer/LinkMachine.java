@@ -1,5 +1,6 @@
 package dev.converge.pekko.peer;
 
+import dev.converge.pekko.wire.Forms;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.pekko.journal.ReplicaLog;
@@ -44,6 +45,10 @@ import org.slf4j.spi.LoggingEventBuilder;
  */
 final class LinkMachine {
   private static final Logger LOG = LoggerFactory.getLogger(LinkMachine.class);
+
+  /** A 0.7.0 peer that holds back its upgrade states an old format until it has heard this node. */
+  private static final long INCOMPATIBLE_GRACE_MILLIS = 2_000;
+
 
   /** Names a life of a node in fields of the log. */
   static final String SESSION_FIELD = "sync_session_id";
@@ -298,9 +303,12 @@ final class LinkMachine {
     long now = millis.getAsLong();
     PeerMessage message = envelope.message();
     membership.heard(envelope.from(), envelope.forms());
-    if (!membership.forms().fits(envelope.forms()) || message instanceof PeerMessage.Foreign) {
-      incompatible(peer, envelope);
-    } else if (message instanceof Hello hello) {
+    if (!Forms.OWN.fits(envelope.forms()) || message instanceof PeerMessage.Foreign) {
+      incompatible(peer, envelope, now);
+      return;
+    }
+    peer.incompatibleSince = null;
+    if (message instanceof Hello hello) {
       boolean wasUp = peer.peering.isUp();
       if (peer.peering.hello(envelope.from(), envelope.session(), hello, session, now)) {
         if (wasUp && !peer.peering.isUp()) {
@@ -360,19 +368,20 @@ final class LinkMachine {
         || topic.equals(HandshakeDriver.ROW_HASH);
   }
 
-  private void incompatible(Peer peer, PeerEnvelope envelope) {
+  private void incompatible(Peer peer, PeerEnvelope envelope, long now) {
+    if (peer.incompatibleSince == null) {
+      peer.incompatibleSince = now;
+    }
+    if (now - peer.incompatibleSince < INCOMPATIBLE_GRACE_MILLIS) {
+      return;
+    }
     effects.report(
         new LinkReport(
             LinkReport.Kind.INCOMPATIBLE,
             peer.name,
             envelope.from(),
             0,
-            peer.name
-                + " supports peer protocol versions "
-                + envelope.forms()
-                + ", and this node "
-                + membership.forms()
-                + "; they cannot replicate until the older node is upgraded"));
+            envelope.forms().mismatch(peer.name)));
   }
 
   /**

@@ -47,6 +47,9 @@ final class Peer {
   /** Whether the last handshake found other rows in its copy of the local log. */
   boolean hasOtherVersion;
 
+  /** The time since which its format versions have not fit this node's; null if they fit. */
+  @Nullable Long incompatibleSince;
+
   boolean isRemoved;
 
   /** Rows that came from it. */

@@ -1,5 +1,6 @@
 package dev.converge.pekko.peer;
 
+import dev.converge.pekko.wire.Forms;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.pekko.journal.ReplicaLog;
@@ -331,7 +332,7 @@ public final class PeerLink implements LinkSide, AutoCloseable {
     private List<byte[]> encoded(PeerMessage message) {
       byte[] bytes =
           PeerMessageCodec.encode(
-              new PeerEnvelope(log.self(), session, membership.forms(), message));
+              new PeerEnvelope(log.self(), session, Forms.OWN, message));
       return frames.split(log.self().name(), bytes);
     }
 

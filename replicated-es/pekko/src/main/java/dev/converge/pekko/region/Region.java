@@ -62,14 +62,6 @@ public interface Region {
   List<WorkerState> workers();
 
   /**
-   * Returns whether every worker reads {@link dev.converge.pekko.wire.Forms#WHOLE_COMMANDS}. Until
-   * then no partition may switch to it, because it may move to any of them.
-   */
-  default boolean readsWholeCommands() {
-    return true;
-  }
-
-  /**
    * Publishes a small value in {@link WorkerState#facts}. The supplier is asked every second, and
    * must not block.
    */

@@ -87,9 +87,6 @@ public interface MembershipSide {
       long sameUpTo,
       byte[] greeting);
 
-  /** Returns the forms that this node writes and reads, which each message states. */
-  Forms forms();
-
   /** Receives the forms that a peer writes and reads, from each of its messages. */
   void heard(ReplicaId peer, Forms forms);
 

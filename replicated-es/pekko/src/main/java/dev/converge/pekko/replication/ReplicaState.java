@@ -4,7 +4,6 @@ import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.membership.ReplicaSet;
-import dev.converge.pekko.wire.Forms;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -64,33 +63,6 @@ public interface ReplicaState {
    * they are accepted.
    */
   @Nullable String refusesWrites();
-
-  /**
-   * Returns the level of the set: the highest form in which anything may be written that other
-   * replicas read, as all members read it. 1 is that of the first release. Never goes back, so what
-   * is asked once may be used later. Costs a read of a field.
-   */
-  default int level() {
-    return 1;
-  }
-
-  /**
-   * Raises the {@link #level} to a version that is written only on demand.
-   *
-   * @return fails with the reason if a member cannot read that version
-   */
-  default CompletionStage<Void> reachLevel(int version) {
-    return CompletableFuture.allOf();
-  }
-
-  /**
-   * Returns whether the events of a command may be marked as one, because every member is known to
-   * read {@link Forms#WHOLE_COMMANDS}. {@link #reachLevel} then needs no other node. After a
-   * refusal, the status names the obstacle for as long as it lasts.
-   */
-  default boolean mayMarkCommands() {
-    return level() >= Forms.WHOLE_COMMANDS;
-  }
 
   /** Returns the present set of replicas; null while none is formed. */
   @Nullable ReplicaSet set();

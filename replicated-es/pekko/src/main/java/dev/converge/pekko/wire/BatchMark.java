@@ -20,9 +20,6 @@ import org.jspecify.annotations.Nullable;
  * @param span the greatest offset in the batch
  */
 public record BatchMark(int following, int offset, int span) {
-  /** The cluster format version from which replicas store only complete batches. */
-  public static final int FORMAT_VERSION = 3;
-
   /**
    * A receiver holds a batch in memory until it is complete, and a page of the feed contains it.
    */

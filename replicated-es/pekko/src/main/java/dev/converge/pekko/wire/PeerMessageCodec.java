@@ -140,7 +140,7 @@ public final class PeerMessageCodec {
       Forms forms = new Forms(in.readInt(Integer.MAX_VALUE), in.readInt(Integer.MAX_VALUE));
       ReplicaId from = Vectors.readReplica(in);
       long session = in.readLong();
-      if (forms.written() > Forms.NEWEST) {
+      if (forms.written() > Forms.CURRENT) {
         return new PeerEnvelope(from, session, forms, new Foreign());
       }
       PeerMessage message = message(in, in.readByte());

@@ -55,13 +55,9 @@ class PeerConnectionsTest {
     final List<String> newWays = new CopyOnWriteArrayList<>();
 
     Node(String name, Secret secret, int port) {
-      this(name, secret, List.of(port));
-    }
-
-    Node(String name, Secret secret, List<Integer> ports) {
       this(
           PeerConnections.start(
-              system, name, ConnectionSettings.at("127.0.0.1", secret).withBindPorts(ports)));
+              system, name, ConnectionSettings.at("127.0.0.1", secret).withBindPort(port)));
     }
 
     Node(String name, PartitionLayout layout) {
@@ -261,20 +257,6 @@ class PeerConnectionsTest {
     a.connections.expect("b", b.connections.address());
     await().atMost(LIMIT).until(() -> a.connections.isUp("b"));
     assertThat(a.connections.addresses()).containsEntry("b", b.connections.address());
-  }
-
-  @Test
-  void a_node_accepts_peers_on_each_of_its_ports() throws IOException {
-    int second;
-    try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      second = free.getLocalPort();
-    }
-    Node b = new Node("b", Secret.NONE, List.of(0, second));
-    Node a = new Node("a", Secret.NONE, 0);
-    Node c = new Node("c", Secret.NONE, 0);
-    a.connections.call("b", b.connections.address());
-    c.connections.call("b", "127.0.0.1:" + second);
-    await().atMost(LIMIT).until(() -> a.connections.isUp("b") && c.connections.isUp("b"));
   }
 
   /** Nodes of release 2 still try Pekko remoting on the port that the link has taken over. */

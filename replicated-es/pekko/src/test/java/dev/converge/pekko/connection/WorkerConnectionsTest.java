@@ -163,7 +163,7 @@ class WorkerConnectionsTest {
             SETTINGS.host(),
             elsewhere,
             SETTINGS.bindHost(),
-            SETTINGS.bindPorts(),
+            SETTINGS.bindPort(),
             "",
             SETTINGS.silence(),
             Optional.empty());

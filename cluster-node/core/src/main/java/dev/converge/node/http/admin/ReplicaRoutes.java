@@ -1,5 +1,6 @@
 package dev.converge.node.http.admin;
 
+import dev.converge.pekko.wire.Forms;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -202,15 +203,7 @@ final class ReplicaRoutes {
             status.notes().stream()
                 .filter(note -> !note.contains(ReplicasStatus.UNRECOVERED))
                 .toList()));
-    ReplicasStatus.Forms forms = status.forms();
-    ObjectNode read =
-        node.putObject("forms")
-            .put("written", forms.written())
-            .put("held", forms.isHeld())
-            .putObject("read");
-    forms.read().entrySet().stream()
-        .sorted(Map.Entry.comparingByKey())
-        .forEach(each -> read.put(names.display(each.getKey()), each.getValue()));
+    node.putObject("forms").put("written", Forms.CURRENT);
     return node;
   }
 

@@ -22,7 +22,6 @@ import dev.converge.pekko.journal.JournalException;
 import dev.converge.pekko.journal.ReplicaLog;
 import dev.converge.pekko.membership.Replicas;
 import dev.converge.pekko.partition.PartitionId;
-import dev.converge.pekko.wire.BatchMark;
 import dev.converge.pekko.wire.EventRecordCodec;
 import dev.converge.pekko.wire.LogEntry;
 import dev.converge.pekko.wire.LogRow;
@@ -169,11 +168,8 @@ public final class LocalPartition implements HostedPartition {
     return isBehind;
   }
 
-  /** No batch is written below its cluster format version. */
   private void noteBatches() {
-    if (replicas.level() >= BatchMark.FORMAT_VERSION) {
-      recent.expectBatches();
-    }
+    recent.expectBatches();
   }
 
   private void noteUnseenRows() {

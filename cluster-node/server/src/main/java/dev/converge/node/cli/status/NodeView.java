@@ -2,7 +2,6 @@ package dev.converge.node.cli.status;
 
 import java.net.URI;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /** The status of one node, as seen from outside. */
@@ -43,7 +42,7 @@ sealed interface NodeView {
    * @param heldBackBy the replicas that finality waits for
    * @param proposals changes that are being decided
    * @param notes what an operator should know
-   * @param forms the format versions, which show the progress of an upgrade
+   * @param formatVersion the cluster format version that the node writes
    */
   record Replicas(
       long epoch,
@@ -54,16 +53,7 @@ sealed interface NodeView {
       List<String> heldBackBy,
       List<String> proposals,
       List<String> notes,
-      FormatVersions forms) {}
-
-  /**
-   * The format versions that nodes write and read.
-   *
-   * @param written the highest that is written
-   * @param isHeld whether this node holds back a higher one
-   * @param read the highest that each replica reads, by its name
-   */
-  record FormatVersions(int written, boolean isHeld, Map<String, Integer> read) {}
+      int formatVersion) {}
 
   /**
    * A node's report on a replica.

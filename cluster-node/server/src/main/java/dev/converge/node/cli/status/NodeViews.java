@@ -3,7 +3,6 @@ package dev.converge.node.cli.status;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.node.cli.common.NodeClient;
 import dev.converge.node.cli.common.NodeClient.Response;
-import dev.converge.node.cli.status.NodeView.FormatVersions;
 import dev.converge.node.cli.status.NodeView.Member;
 import dev.converge.node.cli.status.NodeView.Replica;
 import dev.converge.node.cli.status.NodeView.Replicas;
@@ -13,9 +12,7 @@ import dev.converge.pekko.threads.Failures;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /** Requests the status of nodes over HTTP, concurrently. */
@@ -113,13 +110,7 @@ final class NodeViews {
                 texts(body.path("heldBackBy")),
                 texts(body.path("proposals")),
                 texts(body.path("notes")),
-                forms(body.path("forms")))));
-  }
-
-  private static FormatVersions forms(JsonNode forms) {
-    Map<String, Integer> read = new TreeMap<>();
-    forms.path("read").properties().forEach(e -> read.put(e.getKey(), e.getValue().asInt(1)));
-    return new FormatVersions(forms.path("written").asInt(1), forms.path("held").asBoolean(), read);
+                body.path("forms").path("written").asInt())));
   }
 
   private static List<String> texts(JsonNode array) {

@@ -10,7 +10,6 @@ import dev.converge.node.store.LocalBucket;
 import dev.converge.node.store.StoreSession;
 import dev.converge.node.store.StoreShare;
 import dev.converge.node.store.StoreWire;
-import dev.converge.node.store.TakeoverAttempt;
 import dev.converge.node.store.bucket.Buckets;
 import dev.converge.node.store.bucket.DotRuns;
 import dev.converge.pekko.region.Region.Delivery;
@@ -141,8 +140,6 @@ final class RegionReads {
 
   private static CompletionStage<List<String>> serveRetired(StoreShare share, FindRetired find) {
     LocalBucket bucket = share.local().bucket(Buckets.of(find.key()));
-    // Only a takeover asks, and only the host knows the members' releases.
-    TakeoverAttempt.requireSupport(find.region(), share.olderMembers());
     Set<String> names = new TreeSet<>(Set.of(find.region()));
     DotRuns.of(Buckets.context(bucket.state()))
         .forEachRun((replica, first, last) -> names.add(replica.name()));

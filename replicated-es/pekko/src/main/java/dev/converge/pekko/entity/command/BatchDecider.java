@@ -36,10 +36,8 @@ public final class BatchDecider {
   /**
    * Decides all parts without changing an entity, or throws the failure of the {@linkplain #current
    * current} one.
-   *
-   * @return whether the batch has events
    */
-  public boolean decide() {
+  public void decide() {
     for (current = 0; current < parts.size(); current++) {
       List<Dot> earlier = parts.get(current).earlier.get();
       duplicates += earlier.isEmpty() ? 0 : 1;
@@ -49,7 +47,6 @@ public final class BatchDecider {
     for (current = 0; duplicates == 0 && current < parts.size(); current++) {
       prepared.set(current, counted(parts.get(current).decision.get()));
     }
-    return events > 0;
   }
 
   /**
@@ -72,11 +69,6 @@ public final class BatchDecider {
       }
     }
     return results;
-  }
-
-  /** Returns whether a part has several events that are set aside together. */
-  public boolean marksCommands() {
-    return lead > 0;
   }
 
   /** Returns the position of the part that has failed. */

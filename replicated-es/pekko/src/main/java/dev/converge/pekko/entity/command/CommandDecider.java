@@ -15,13 +15,10 @@ import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.OpenConflict;
 import dev.converge.pekko.StaleContextException;
 import dev.converge.pekko.entity.memory.RefoldNeededException;
-import dev.converge.pekko.replication.ReplicaState;
 import dev.converge.pekko.wire.ConfiguredEntity;
 import dev.converge.pekko.wire.DeltaEntity;
-import dev.converge.pekko.wire.Forms;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.IntSupplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -30,19 +27,14 @@ import org.jspecify.annotations.Nullable;
  * calls the handler, and encodes its events. Single-threaded, without I/O.
  */
 public final class CommandDecider<C, E, S> {
-  /** The {@linkplain ReplicaState#level cluster format version} from which events have fields. */
-  private static final int FORMAT_VERSION_OF_FIELDS = 2;
-
   private final LiveEntity<C, E, S> live;
-  private final IntSupplier formatVersion;
   private final StaleContexts<C, E, S> staleContexts;
 
   /** A person's decision on a conflict. */
   private record Manual<C>(Dot conflict, Choice<C> choice) {}
 
-  CommandDecider(LiveEntity<C, E, S> live, IntSupplier formatVersion) {
+  CommandDecider(LiveEntity<C, E, S> live) {
     this.live = live;
-    this.formatVersion = formatVersion;
     this.staleContexts = new StaleContexts<>(live);
   }
 
@@ -194,8 +186,8 @@ public final class CommandDecider<C, E, S> {
       PreparedEvents<E> copies = events.together(live);
       if (!copies.isTogether()) {
         throw new CommandRefusedException(
-            "the events of %s cannot be copied as one command; they are too large, or a member cannot read cluster format version %s"
-                .formatted(ruling.event(), Forms.WHOLE_COMMANDS));
+            "the events of %s cannot be copied as one command; they are too large. Send the change again as several commands"
+                .formatted(ruling.event()));
       }
       return copies;
     }
@@ -259,28 +251,11 @@ public final class CommandDecider<C, E, S> {
           "conflict %s is an earlier decision that did not fit; dismiss it, and decide conflict %s again"
               .formatted(manual.conflict(), earlier.event()));
     }
-    // An older node would take the copy for an ordinary event, and apply it.
-    if (formatVersion.getAsInt() < Forms.RULINGS) {
-      throw new FormatNeededException(Forms.RULINGS);
-    }
     return new Ruling(manual.conflict(), manual.choice() instanceof Choice.Side);
   }
 
-  /**
-   * Returns the event fields for a request; only a declared revision until all replicas read
-   * fields.
-   */
+  /** Returns the event fields for a request. */
   private EventFields fields(@Nullable C command, CommandRequest request) {
-    if (formatVersion.getAsInt() < FORMAT_VERSION_OF_FIELDS) {
-      if (command != null
-          && live.entity() instanceof ConfiguredEntity configured
-          && configured.settings(command) != configured.settings()) {
-        throw new CommandRefusedException("this command needs a newer format; finish the upgrade");
-      }
-      // A new cluster has this format version until it has formed, and a revision must not be lost
-      // there.
-      return EventFields.NONE.withRevision(live.kind().type().revision());
-    }
     EventFields fields =
         EventFields.of(FoldRules.NEWEST, request.commandHash())
             .withRevision(live.kind().type().revision());

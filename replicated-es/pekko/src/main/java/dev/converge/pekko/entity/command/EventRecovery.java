@@ -5,25 +5,16 @@ import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.event.EventFields;
 import dev.converge.engine.event.OriginId;
-import dev.converge.engine.event.ReplicatedEvent;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.entity.memory.RefoldNeededException;
 import dev.converge.pekko.entity.memory.Schema;
 import dev.converge.pekko.entity.memory.UnreadableException;
 import dev.converge.pekko.wire.EventRecord;
-import dev.converge.pekko.wire.Forms;
-import dev.converge.pekko.wire.RecoveringResolver;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Writes the lost events of a former incarnation again, as events of this replica. */
 public final class EventRecovery {
-  private static final Logger LOG = LoggerFactory.getLogger(EventRecovery.class);
 
   private EventRecovery() {}
 
@@ -31,10 +22,9 @@ public final class EventRecovery {
    * How a lost write relates to the events of its entity.
    *
    * @param seen what its author had seen, with the new dots of recovered events
-   * @param notLater the writes that do not supersede it, although it had not seen them
    * @param belowFloor the events that every new event of this replica must have seen
    */
-  public record Past(CausalContext seen, Set<Dot> notLater, VersionVector belowFloor) {}
+  public record Past(CausalContext seen, VersionVector belowFloor) {}
 
   /**
    * Recovers an event, unless its request id was already applied. The command was decided when the
@@ -57,17 +47,8 @@ public final class EventRecovery {
   /** Prepares the events of one command, which the entity does not have yet. */
   static <S, E> PreparedEvents<E> prepare(
       LiveEntity<?, E, S> live, List<EventRecord> former, OriginId name, Past past) {
-    List<E> events =
-        former.stream()
-            .map(
-                it ->
-                    payload(
-                        live,
-                        it.event(decoded(live.kind().schema(), it)),
-                        past.seen(),
-                        past.notLater()))
-            .toList();
-    EventFields written = former.get(0).fields();
+    List<E> events = former.stream().map(it -> decoded(live.kind().schema(), it)).toList();
+    EventFields written = withOriginalTime(former.get(0));
     EventFields fields = written.inCommand(0, 1);
     CausalContext seen = past.seen().vector().covers(past.belowFloor()) ? past.seen() : null;
     // As for a stale command, a full context is allowed only where it cannot change the outcome.
@@ -87,11 +68,17 @@ public final class EventRecovery {
     PreparedEvents<E> together = prepared.together(live);
     if (!together.isTogether()) {
       throw new EntityUnavailableException(
-          "event %s and the others of its command need cluster format version %s; upgrade every node, and remove converge.upgrade.hold"
-              .formatted(former.get(0).dot(), Forms.WHOLE_COMMANDS),
+          "event %s and the others of its command are too large to be written again as one command; repeat the change if it is still wanted"
+              .formatted(former.get(0).dot()),
           null);
     }
     return together;
+  }
+
+  /** Returns an event's fields with the time of its first write, by which the fold orders it. */
+  private static EventFields withOriginalTime(EventRecord event) {
+    EventFields fields = event.fields();
+    return fields.originalTime() != null ? fields : fields.withOriginalTime(event.time());
   }
 
   static <S, E> CommandResult<S> create(LiveEntity<?, E, S> live, PreparedEvents<E> events) {
@@ -118,37 +105,5 @@ public final class EventRecovery {
           null);
     }
     return schema.decode(former.payload(), former.schemaVersion());
-  }
-
-  /** Returns the entity's resolver if it adjusts recovered writes. */
-  @SuppressWarnings("unchecked") // it resolves this entity's events
-  public static <S, E> @Nullable RecoveringResolver<S, E> resolver(LiveEntity<?, E, S> live) {
-    return live.entity().conflicts() instanceof RecoveringResolver<?, ?> resolver
-        ? (RecoveringResolver<S, E>) resolver
-        : null;
-  }
-
-  /** Excludes this incarnation's events, which may be recovered ones with new times themselves. */
-  public static Predicate<Dot> isUnseen(LiveEntity<?, ?, ?> live, CausalContext seen) {
-    return dot -> !seen.contains(dot) && !dot.replica().equals(live.self());
-  }
-
-  /** Returns the payload with which an event is recovered. */
-  private static <S, E> E payload(
-      LiveEntity<?, E, S> live, ReplicatedEvent<E> former, CausalContext seen, Set<Dot> notLater) {
-    RecoveringResolver<S, E> resolver = resolver(live);
-    if (resolver == null || former.isRecovered()) {
-      return former.payload();
-    }
-    E payload =
-        resolver.recovered(
-            live.state(), former, isUnseen(live, seen).and(dot -> !notLater.contains(dot)));
-    if (!payload.equals(former.payload())) {
-      LOG.info(
-          "event {} of {} is recovered without the values that later writes have replaced",
-          former.dot(),
-          live.kind().type().name() + "/" + live.id());
-    }
-    return payload;
   }
 }

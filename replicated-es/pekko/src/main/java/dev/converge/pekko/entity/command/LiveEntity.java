@@ -28,7 +28,6 @@ import dev.converge.pekko.entity.memory.Unsettled;
 import dev.converge.pekko.entity.storage.HistoryFold;
 import dev.converge.pekko.replication.HybridClock;
 import dev.converge.pekko.replication.ReplicaState.Frontier;
-import dev.converge.pekko.wire.Forms;
 import dev.converge.pekko.wire.LoggedEvent;
 import java.util.List;
 import java.util.Optional;
@@ -36,7 +35,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
-import java.util.function.IntSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -74,7 +72,6 @@ public final class LiveEntity<C, E, S> {
    */
   private HybridTimestamp settledTime = HybridTimestamp.ZERO;
 
-  private BooleanSupplier mayMarkCommands;
   private EntityMemory<S, E> memory;
   private boolean isSpoiled;
 
@@ -86,9 +83,8 @@ public final class LiveEntity<C, E, S> {
       String id,
       ReplicatedEntity<C, E, S> entity,
       EntityMemory<S, E> memory,
-      HybridClock clock,
-      IntSupplier formatVersion) {
-    this(kind, id, entity, memory, clock, formatVersion, () -> true);
+      HybridClock clock) {
+    this(kind, id, entity, memory, clock, () -> true);
   }
 
   /** Creates the entity of a node that may not belong to a replica set yet. */
@@ -98,29 +94,15 @@ public final class LiveEntity<C, E, S> {
       ReplicatedEntity<C, E, S> entity,
       EntityMemory<S, E> memory,
       HybridClock clock,
-      IntSupplier formatVersion,
       BooleanSupplier isInSet) {
     this.isInSet = isInSet;
-    this.mayMarkCommands = () -> formatVersion.getAsInt() >= Forms.WHOLE_COMMANDS;
     this.kind = kind;
     this.id = id;
     this.entity = entity;
     this.memory = memory;
     this.clock = clock;
-    this.decider = new CommandDecider<>(this, formatVersion);
+    this.decider = new CommandDecider<>(this);
     clock.observe(replica().latestTime());
-  }
-
-  /**
-   * Lets commands use {@link Forms#WHOLE_COMMANDS} before the cluster has switched to it. The
-   * caller must then switch before it stores such events.
-   */
-  public void markCommandsIf(BooleanSupplier canSwitch) {
-    mayMarkCommands = canSwitch;
-  }
-
-  boolean mayMarkCommands() {
-    return mayMarkCommands.getAsBoolean();
   }
 
   /** Continues with a new fold of the journal, which has at least the same events. */

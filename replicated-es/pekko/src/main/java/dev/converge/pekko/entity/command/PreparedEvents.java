@@ -151,8 +151,8 @@ record PreparedEvents<E>(
   }
 
   /**
-   * Returns these events with the mark that sets them aside together, if there are several and the
-   * cluster allows it. They share the last of their times, so that no other event and no final time
+   * Returns these events with the mark that sets them aside together, if there are several and they
+   * fit into a batch. They share the last of their times, so that no other event and no final time
    * can fall between them. They are also {@link #indivisible}, so that the end of a log cannot.
    */
   PreparedEvents<E> together(LiveEntity<?, E, ?> live) {
@@ -166,9 +166,6 @@ record PreparedEvents<E>(
           .accept(
               "a command wrote more than %s events or %s MiB. If one of these events is set aside, the others still take effect; split such commands"
                   .formatted(BatchMark.MAX_EVENTS, BatchDecider.MAX_BYTES >> 20));
-      return this;
-    }
-    if (!live.mayMarkCommands()) {
       return this;
     }
     HybridTimestamp last = HybridTimestamp.ofPacked(time.packed() + count - 1);
