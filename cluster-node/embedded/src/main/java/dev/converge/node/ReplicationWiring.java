@@ -9,7 +9,6 @@ import dev.converge.pekko.NodeClock;
 import dev.converge.pekko.Partitions;
 import dev.converge.pekko.connection.ConnectionSettings;
 import dev.converge.pekko.connection.PeerConnections;
-import dev.converge.pekko.connection.Secret;
 import dev.converge.pekko.entity.command.WaitingLimit;
 import dev.converge.pekko.threads.ThreadScheduler;
 import java.time.Duration;
@@ -22,11 +21,9 @@ import java.util.function.BiPredicate;
  *
  * <p>For Converge's own modules; not part of the API.
  *
- * @param secret authenticates the nodes of the cluster to each other
  * @param clock the store's clock, which a single partition shares
  */
-public record ReplicationWiring(
-    PeerConnections connections, Secret secret, NodeClock clock, Entities entities) {
+public record ReplicationWiring(PeerConnections connections, NodeClock clock, Entities entities) {
 
   private static final Duration WITNESS_INTERVAL = Duration.ofSeconds(1);
 
@@ -75,7 +72,7 @@ public record ReplicationWiring(
         WITNESS_INTERVAL,
         () -> partitions.open().forEach(it -> ((PartitionHost) it).recordCommits()));
     Entities entities = routed.orElseGet(() -> partitions.get(0).entities());
-    return new ReplicationWiring(connections, link.secret(), clock, entities);
+    return new ReplicationWiring(connections, clock, entities);
   }
 
   /** Returns the entities of all partitions; empty if a single local one has them all. */

@@ -105,8 +105,7 @@ final class StartupWait {
 
   /** Returns whether a replica set is about to form, because all peers are connected. */
   static boolean isForming(NodeConfig config, Partitions partitions, PeerConnections connections) {
-    return partitions.open().stream()
-        .anyMatch(partition -> partition.replicas().set() == null)
- && config.peers().stream().allMatch(peer -> connections.isUp(peer.name()));
+    return partitions.open().stream().anyMatch(partition -> partition.replicas().set() == null)
+        && config.peers().stream().allMatch(peer -> connections.isUp(peer.name()));
   }
 }

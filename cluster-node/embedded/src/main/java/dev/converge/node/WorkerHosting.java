@@ -46,9 +46,7 @@ final class WorkerHosting implements Hosting {
       return partition != null;
     }
     // Without other regions, a replica may refuse writes for long, and can still be read.
-    boolean isSettled =
-        partition.replicas().membershipRefusal() == null
-            || isTimeUp.getAsBoolean();
+    boolean isSettled = partition.replicas().membershipRefusal() == null || isTimeUp.getAsBoolean();
     if (isSettled) {
       settling.remove(number, isTimeUp);
     }

@@ -250,8 +250,7 @@ class AgedClusterTest {
                               it ->
                                   it.refusesWrites() == null
                                       && it.suspended().isEmpty()
-                                      && !it.hasPendingTail()
-                                      && it.level() >= Forms.SHORT_POSITIONS));
+                                      && !it.hasPendingTail()));
     }
   }
 
@@ -375,7 +374,7 @@ class AgedClusterTest {
   }
 
   private static int bytesOf(ReplicaId sender, PeerMessage message) {
-    return PeerMessageCodec.encode(new PeerEnvelope(sender, 1, Forms.FIRST, message)).length;
+    return PeerMessageCodec.encode(new PeerEnvelope(sender, 1, Forms.OWN, message)).length;
   }
 
   private Map<String, Integer> sizes() throws Exception {

@@ -3,6 +3,11 @@ package dev.converge.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.converge.crdt.clock.CausalContext;
+import dev.converge.crdt.clock.Dot;
+import dev.converge.crdt.clock.HybridTimestamp;
+import dev.converge.engine.event.ContentHash;
+import dev.converge.engine.event.EventFields;
 import dev.converge.node.backup.BackupContents;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.DocumentTypeConfig;
@@ -10,11 +15,16 @@ import dev.converge.node.config.NodeConfig.OnCreateCreate;
 import dev.converge.node.config.NodeConfig.OnDeleteUpdate;
 import dev.converge.node.config.NodeConfig.Peer;
 import dev.converge.node.config.NodeConfig.Resolver;
+import dev.converge.node.entity.DocumentEvent;
+import dev.converge.node.entity.DocumentPolicy;
+import dev.converge.node.entity.DocumentType;
 import dev.converge.node.features.OfflineRestore;
 import dev.converge.node.json.Json;
 import dev.converge.node.testing.Requests;
 import dev.converge.node.testing.Waits;
 import dev.converge.node.testkit.NodeGroup;
+import dev.converge.pekko.journal.JournalDatabase;
+import dev.converge.pekko.wire.EventRecord;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -44,15 +54,16 @@ class ChangedResolverTest {
 
   @Test
   void aNewResolverJudgesOnlyNewEventsAtRestartedJoinedAndRestoredNodes() throws Exception {
-    // While the upgrade is held, events have no fields: like those of released versions, they
-    // name no settings.
-    restart(1, config(1, Resolver.LAST_WRITER_WINS).toBuilder().holdsUpgrade(true).build());
+    long now = System.currentTimeMillis();
+    writeWithoutFields(1, now - 2, Map.of("name", Json.text("Ada"), "phone", Json.text("1")));
+    writeWithoutFields(2, now - 1, Map.of("name", Json.text("Ada"), "city", Json.text("Rome")));
+    restart(1, config(1, Resolver.LAST_WRITER_WINS));
     restart(2, config(2, Resolver.LAST_WRITER_WINS));
-    JsonNode unnamed = conflict("unnamed");
+    await(() -> get(1, "/v1/entities/contact/unnamed").path("version").size() == 2);
+    JsonNode unnamed = settled(1, "unnamed");
     assertThat(unnamed.at("/state/fields")).hasToString("{\"city\":\"Rome\",\"name\":\"Ada\"}");
 
     restart(1, config(1, Resolver.FIELD_MERGE));
-    await(() -> get(1, "/v1/replicas").at("/forms/written").asInt() >= 2);
     assertThat(settled(1, "unnamed")).isEqualTo(unnamed);
     // Node 2 still has last-writer-wins, and writes last.
     JsonNode mixed = conflict("mixed");
@@ -82,6 +93,27 @@ class ChangedResolverTest {
     restart(4, config(4, Resolver.FIELD_MERGE).toBuilder().peers(List.of()).build());
     assertThat(documents(4)).as("an open conflict stays open").isEqualTo(all);
     await(() -> get(4, "/v1/conflicts").findValuesAsText("entity").equals(List.of("manual")));
+  }
+
+  /** Stores an event as cluster format 1 did, which names no settings, in a node's new journal. */
+  private void writeWithoutFields(int node, long millis, Map<String, JsonNode> values) {
+    DocumentPolicy any =
+        new DocumentPolicy(
+            DocumentPolicy.Resolver.LAST_WRITER_WINS,
+            DocumentPolicy.OnDeleteUpdate.DELETE_WINS,
+            DocumentPolicy.OnCreateCreate.MERGE);
+    var type = new DocumentType("contact", any).type();
+    byte[] payload = type.events().encode(new DocumentEvent.Written(values, false));
+    String name = "node-" + node;
+    try (JournalDatabase journal = JournalDatabase.open(folder.resolve(name), name, () -> 1)) {
+      Dot dot = Dot.of(journal.self(), 1);
+      HybridTimestamp time = new HybridTimestamp(millis, 0);
+      CausalContext seen = CausalContext.empty();
+      byte[] hash = ContentHash.of(dot, time, seen, 1, null, EventFields.NONE, payload).bytes();
+      EventRecord event =
+          new EventRecord(dot, time, seen, 1, null, EventFields.NONE, hash, payload);
+      journal.write(type.key("unnamed"), List.of(event)).toCompletableFuture().join();
+    }
   }
 
   private List<JsonNode> documents(int node) throws Exception {

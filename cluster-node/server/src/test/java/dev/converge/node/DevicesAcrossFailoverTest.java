@@ -14,7 +14,6 @@ import dev.converge.edge.protocol.WriteItem;
 import dev.converge.node.TestDevices.Language;
 import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.device.ThinLink;
-import dev.converge.pekko.wire.Forms;
 import java.net.URI;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
@@ -56,7 +55,7 @@ class DevicesAcrossFailoverTest {
   private void check(RuledNode node, ConvergeNode third, ThinLink link, TestDevices clients)
       throws Exception {
     var replicas = node.node().partitions().of("k/j").replicas();
-    await().atMost(RuledNode.LIMIT).until(() -> replicas.level() >= Forms.RETURNS);
+    Suspensions.awaitConsent(replicas);
     token = node.member("ann", "t", "write");
     node.put(RuledNode.OPERATOR, "job/k%2Fold", "'team':'t'");
     RuledDevice plain = device("plain", "third");

@@ -10,7 +10,6 @@ import dev.converge.edge.protocol.Verdict.Is;
 import dev.converge.edge.protocol.WriteItem;
 import dev.converge.node.region.TestRegion;
 import dev.converge.pekko.SessionToken;
-import dev.converge.pekko.wire.Forms;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
@@ -35,7 +34,8 @@ class DevicesOfSuspendedRegionTest {
       TestRegion.found(eu.workers, us.workers, ap.workers);
       var replicas = eu.workers.partitions(1).of("k/j").replicas();
       var isolated = ap.workers.partitions(1).of("k/j").replicas();
-      await().atMost(RuledNode.LIMIT).until(() -> isolated.level() >= Forms.RETURNS);
+      Suspensions.awaitConsent(replicas);
+      Suspensions.awaitConsent(isolated);
       ap.invite("ann", "t", ap.workers.layout().partitionOf("k/j"));
       ap.assign("k%2Fold", "t");
       eu.device("witness", 1, eu.tokenOf("ann")).awaitKeys("job|k/old");

@@ -12,7 +12,6 @@ import dev.converge.node.TestDevices.Language;
 import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.region.TestRegion;
 import dev.converge.pekko.Partition;
-import dev.converge.pekko.wire.Forms;
 import java.net.URI;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
@@ -73,7 +72,8 @@ class DevicesWithNodeDownTest {
       peers.add(node.startPeer(folder, "second"));
       peers.add(node.startPeer(folder, "third"));
       Partition partition = node.node().partitions().of("j");
-      await().atMost(RuledNode.LIMIT).until(() -> partition.replicas().level() >= Forms.RETURNS);
+      Suspensions.awaitConsent(node.node());
+      peers.forEach(Suspensions::awaitConsent);
       ConvergeNode third = peers.get(1);
       third.faults().cut(Set.of("ruled", "second"));
       RuledDevice device = new RuledDevice("phone", route(folder.resolve("third.conf")), "job");
@@ -125,7 +125,8 @@ class DevicesWithNodeDownTest {
       peers.add(node.startPeer(folder, "second"));
       peers.add(node.startPeer(folder, "third"));
       Partition partition = node.node().partitions().of("j");
-      await().atMost(RuledNode.LIMIT).until(() -> partition.replicas().level() >= Forms.RELEASES);
+      Suspensions.awaitConsent(node.node());
+      peers.forEach(Suspensions::awaitConsent);
       peers.get(1).faults().cut(Set.of("ruled", "second"));
       RuledDevice device = new RuledDevice("phone", route(folder.resolve("node.conf")), "job");
       device.hello();

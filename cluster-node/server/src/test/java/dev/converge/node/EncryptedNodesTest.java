@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import com.typesafe.config.ConfigFactory;
 import dev.converge.node.cli.Main;
 import dev.converge.node.config.NodeConfig.Peer;
 import dev.converge.node.config.TlsConfig;
@@ -18,7 +17,6 @@ import dev.converge.node.metrics.SyncMetrics;
 import dev.converge.node.security.CaCertificates;
 import dev.converge.node.security.CertificateAuthority;
 import dev.converge.node.security.NodeTls;
-import dev.converge.node.testing.Loopback;
 import dev.converge.node.testkit.NodeGroup;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot;
@@ -37,7 +35,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -58,7 +55,6 @@ class EncryptedNodesTest {
 
   @TempDir static Path folder;
   private static final List<ConvergeNode> NODES = new ArrayList<>();
-  private static final List<Integer> LINK_PORTS = new ArrayList<>();
   private static List<Peer> peers = List.of();
 
   @BeforeAll
@@ -70,13 +66,11 @@ class EncryptedNodesTest {
     for (int i = 0; i < 2; i++) {
       Peer self = peers.get(i);
       authority.issueNode(self.name(), List.of("127.0.0.1"));
-      LINK_PORTS.add(Loopback.port());
       Path data = folder.resolve("data-" + self.name());
       NODES.add(
           ConvergeNode.start(
               group.config(i).dataDir(data).tls(files(folder, self.name())).build(),
-              ConfigFactory.parseMap(Map.of("converge.link.port", LINK_PORTS.get(i)))
-                  .withFallback(FirstStart.of(self, peers))));
+              FirstStart.of(self, peers)));
     }
   }
 
@@ -156,7 +150,7 @@ class EncryptedNodesTest {
             others.resolve("ours.crt"),
             Duration.ofMinutes(1),
             Set.of());
-    for (int port : List.of(LINK_PORTS.get(0), peers.get(0).remote().port())) {
+    for (int port : List.of(peers.get(0).remote().port(), peers.get(1).remote().port())) {
       assertThat(isLetIn(files(folder, "node-2"), port)).as("a node at %s", port).isTrue();
       assertThat(isLetIn(files(folder, "shop"), port)).as("a program at %s", port).isFalse();
       assertThat(isLetIn(theirs, port)).as("a stranger at %s", port).isFalse();
@@ -260,8 +254,9 @@ class EncryptedNodesTest {
             authorities,
             Duration.ofMinutes(1),
             Set.of());
-    List<Integer> ports = new ArrayList<>(LINK_PORTS);
-    ports.addAll(List.of(peers.get(0).http().port(), peers.get(1).remote().port()));
+    List<Integer> ports =
+        List.of(
+            peers.get(0).http().port(), peers.get(0).remote().port(), peers.get(1).remote().port());
     await()
         .atMost(LIMIT)
         .until(() -> ports.stream().allMatch(port -> isLetInNow(node, port) == isLetIn));

@@ -24,10 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Two nodes with wrong remote addresses for each other, which learn the right ones over HTTP. Nodes
- * of release 2 are found in the same way.
- */
+/** Two nodes with wrong remote addresses for each other, which learn the right ones over HTTP. */
 @Tag("integration")
 class HttpDiscoveryTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);

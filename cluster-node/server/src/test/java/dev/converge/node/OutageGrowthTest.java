@@ -12,7 +12,6 @@ import dev.converge.node.lifecycle.ClockedCluster;
 import dev.converge.node.lifecycle.Operator;
 import dev.converge.node.lifecycle.TestClock;
 import dev.converge.pekko.journal.ReplicaLog;
-import dev.converge.pekko.wire.Forms;
 import dev.converge.pekko.wire.LogRow;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -51,13 +50,7 @@ class OutageGrowthTest {
     cluster.settings(
         "converge { database.durability = power, replicas.suspend-after = 10s, " + settings + " }");
     cluster.start(DEPLOYMENT, 0, 1, 2);
-    for (int node : cluster.running()) {
-      await("the format")
-          .until(
-              () ->
-                  cluster.get(node, "/v1/replicas").body().at("/forms/written").asInt()
-                      >= Forms.RELEASES);
-    }
+    Suspensions.awaitConsent(cluster);
   }
 
   @AfterEach

@@ -87,7 +87,8 @@ class RegionTrafficTest {
     proxies.add(proxy);
     int target = region.remotePort(worker);
     region.settings(
-        "converge.link { port = %s, bind-port = %s }".formatted(proxy.getLocalPort(), target));
+        "converge.remote.port = %s, pekko.remote.artery.bind.port = %s"
+            .formatted(proxy.getLocalPort(), target));
     inBackground(
         () -> {
           while (!proxy.isClosed()) {

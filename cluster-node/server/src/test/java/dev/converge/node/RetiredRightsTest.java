@@ -2,7 +2,6 @@ package dev.converge.node;
 
 import static dev.converge.node.lifecycle.ClockedCluster.json;
 import static dev.converge.node.testing.Waits.await;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.node.config.DatabaseConfig;
@@ -38,37 +37,6 @@ class RetiredRightsTest {
     await("status " + status).untilAsserted(() -> request.get().expect(status));
   }
 
-  /** Node 2 responds as release 2 does. Node 1 must remember that while node 2 is unreachable. */
-  private static void aMemberOfAnOlderReleasePreventsATakeover(ClockedCluster cluster) {
-    NodeInternals.partitions(cluster.node(1))
-        .get(0)
-        .link()
-        .onAsk(
-            "sponsor",
-            (from, body) ->
-                CompletableFuture.failedFuture(
-                    new IllegalStateException("nobody answers questions about 'sponsor' here")));
-    cluster.stop(0);
-    cluster.start(Deployment.BUILT_IN, 0);
-    Runnable isRefused =
-        () ->
-            assertThat(stock(cluster, 0, "own", TAKE_OVER).body().toString())
-                .contains("would ignore the takeover, runs on node-2");
-    await("the refusal").untilAsserted(isRefused::run);
-    var journal = NodeInternals.partitions(cluster.node(0)).get(0).database();
-    await("the stored format")
-        .untilAsserted(
-            () -> assertThat(journal.state("older-nodes")).contains("node-2".getBytes(UTF_8)));
-
-    cluster.node(1).faults().cut(Set.of("node-1"));
-    cluster.stop(0);
-    cluster.start(Deployment.BUILT_IN, 0);
-    isRefused.run();
-
-    cluster.stop(1);
-    cluster.start(Deployment.BUILT_IN, 1);
-  }
-
   @Test
   void noRightsAreStrandedAndNoneAreSpentTwice(@TempDir Path folder) {
     try (ClockedCluster cluster =
@@ -92,8 +60,6 @@ class RetiredRightsTest {
       eventually(
           200, () -> cluster.post(1, "/v1/replicas/retire", json("{'replicas':['node-3']}"), ""));
       eventually(200, () -> stock(cluster, 0, "own", "'op':'decrement','by':4"));
-
-      aMemberOfAnOlderReleasePreventsATakeover(cluster);
 
       for (String key : List.of("stock", "map")) {
         stock(cluster, 0, key, "'op':'decrement'").expect(422);

@@ -14,7 +14,6 @@ import dev.converge.node.region.TestPostgres;
 import dev.converge.node.testing.Requests.Response;
 import dev.converge.pekko.Effect;
 import dev.converge.pekko.membership.Handover;
-import dev.converge.pekko.wire.Forms;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
@@ -143,13 +142,7 @@ class SuspendAfterTest {
   @ValueSource(ints = {1, 4})
   void orderlyRestartsAddNoLogAndFinalityDoesNotWaitForThem(int partitions) {
     start(partitions, () -> DatabaseConfig.DEFAULT);
-    for (int node : cluster.running()) {
-      await("the format")
-          .until(
-              () ->
-                  cluster.get(node, "/v1/replicas").body().at("/forms/written").asInt()
-                      == Forms.REOPENING);
-    }
+    Suspensions.awaitConsent(cluster);
     int rounds = Integer.getInteger("converge.restarts", 3);
     for (int round = 0; round < rounds; round++) {
       int node = round % 3;

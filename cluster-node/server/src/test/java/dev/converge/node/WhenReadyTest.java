@@ -13,7 +13,6 @@ import dev.converge.node.lifecycle.ClockedCluster;
 import dev.converge.node.lifecycle.ClockedCluster.Deployment;
 import dev.converge.node.lifecycle.TestClock;
 import dev.converge.node.testing.NodeFixture;
-import dev.converge.pekko.wire.Forms;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
@@ -43,13 +42,7 @@ class WhenReadyTest {
       cluster.stop(2);
       cluster.wipe(2);
       cluster.start(Deployment.BUILT_IN, 2);
-      for (int node : cluster.running()) {
-        await("the format")
-            .until(
-                () ->
-                    cluster.get(node, "/v1/replicas").body().at("/forms/written").asInt()
-                        == Forms.REOPENING);
-      }
+      Suspensions.awaitConsent(cluster);
       cluster.stop(2);
       cluster.launch(2, Deployment.BUILT_IN);
       ConvergeNode suspended = cluster.node(2);

@@ -35,7 +35,6 @@ import dev.converge.pekko.RunOptions;
 import dev.converge.pekko.WriteLevel;
 import dev.converge.pekko.batch.Batch;
 import dev.converge.pekko.feed.FeedCursor;
-import dev.converge.pekko.wire.Forms;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -45,7 +44,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -70,14 +68,9 @@ class WholeCommandsOnNodesTest {
     return node.entities().get(type, id);
   }
 
-  private static int format(ConvergeNode node) {
-    return node.partitions().open().stream().mapToInt(it -> it.replicas().level()).max().orElse(0);
-  }
-
   @Test
   void aNewClusterSetsACommandAsideWhicheverEventFailsAndDecidesItOnce() {
     try (var cluster = ClusterTestKit.start(3, PLAIN, ACTOR, OPAQUE)) {
-      assertThat(format(cluster.node(3))).isEqualTo(Forms.AUTOMATIC);
       cluster.partition(3);
       for (var type : TYPES) {
         for (int at = 0; at <= 2; at++) {
@@ -261,7 +254,7 @@ class WholeCommandsOnNodesTest {
       cluster.restartEndedNodes();
       cluster.settings("converge.replicas.suspend-after = 10s");
       cluster.start(SERVED, 0, 1, 2);
-      await("the consent").until(() -> format(cluster.node(0)) == Forms.REOPENING);
+      Suspensions.awaitConsent(cluster);
       cluster.node(2).faults().cut(Set.of("node-1", "node-2"));
       cluster.write(2, "wallet/x", save(70, 2, 2)).expect(200);
       await("the suspension")
@@ -298,24 +291,6 @@ class WholeCommandsOnNodesTest {
   }
 
   @Test
-  void eachWayOfWritingSwitchesTheFormatFirst() {
-    Batch batch = new Batch();
-    batch.add(PLAIN, "x", Save.of(70));
-    List<Function<ConvergeNode, CompletionStage<?>>> writes =
-        List.of(
-            node -> ref(node, PLAIN, "x").run(Save.of(70)),
-            node -> ref(node, ACTOR, "x").run(Save.of(70)),
-            node -> node.entities().run(batch, RunOptions.DEFAULT));
-    for (var write : writes) {
-      try (var cluster = ClusterTestKit.start(1, PLAIN, ACTOR)) {
-        assertThat(format(cluster.node(1))).isEqualTo(Forms.AUTOMATIC);
-        join(write.apply(cluster.node(1)));
-        assertThat(format(cluster.node(1))).isEqualTo(Forms.WHOLE_COMMANDS);
-      }
-    }
-  }
-
-  @Test
   void regionsSetCommandsAsideLikeNodes(@TempDir Path folder) {
     Supplier<DatabaseConfig> databases =
         () ->
@@ -336,31 +311,6 @@ class WholeCommandsOnNodesTest {
       await("the conflict").until(() -> conflicts(cluster).at("/0/sides").size() == 2);
       assertThat(conflicts(cluster).at("/0/setAside").asBoolean()).isTrue();
       assertThat(cluster.read(0, "wallet/x").body().at("/state/savings").asInt()).isEqualTo(70);
-    }
-  }
-
-  @Test
-  void aHeldUpgradeKeepsTheFormatAndSaysWhatThatCosts() {
-    try (var cluster =
-        ClusterTestKit.builder(2)
-            .settings("converge.upgrade.hold = on")
-            .configure(node -> node.host(PLAIN))
-            .start()) {
-      cluster.partition(2);
-      cluster.nodes().forEach(node -> join(ref(node, PLAIN, "x").run(Save.of(70))));
-      cluster.heal();
-      cluster.awaitConverged();
-
-      for (ConvergeNode node : cluster.nodes()) {
-        assertThat(format(node)).isLessThan(Forms.WHOLE_COMMANDS);
-        assertThat(join(ref(node, PLAIN, "x").get()).state()).isEqualTo(new Balances(30, 140));
-        await("the note")
-            .untilAsserted(
-                () ->
-                    assertThat(node.partitions().open())
-                        .flatExtracting(it -> join(it.replicas().status()).notes())
-                        .anyMatch(note -> note.contains("not yet set aside together")));
-      }
     }
   }
 

@@ -12,7 +12,6 @@ import dev.converge.pekko.entity.EntityRuntime;
 import dev.converge.pekko.entity.EscrowStatus;
 import dev.converge.pekko.entity.LocalBatch;
 import dev.converge.pekko.entity.StateReader;
-import dev.converge.pekko.entity.command.WaitingLimit;
 import dev.converge.pekko.entity.repair.EntityMaintenance;
 import dev.converge.pekko.journal.JournalBinding;
 import dev.converge.pekko.journal.JournalDatabase;
@@ -192,23 +191,9 @@ public final class Entities {
    *
    * <p>For Converge's own modules; not part of the API.
    *
+   * @param maxWaiting the limit on the commands that actors queue for each entity
    * @param executor runs subscribers and codecs
    * @throws IllegalArgumentException if the commands or states of a type cannot be sent
-   */
-  public static Entities ofRegion(
-      Partitions partitions,
-      Collection<? extends EntityType<?, ?, ?>> types,
-      Duration askTimeout,
-      LongSupplier wallMillis,
-      Executor executor) {
-    return ofRegion(partitions, types, askTimeout, WaitingLimit.DEFAULT, wallMillis, executor);
-  }
-
-  /**
-   * Returns the entities of a worker's region, with a limit on the commands that actors queue for
-   * each.
-   *
-   * <p>For Converge's own modules; not part of the API.
    */
   public static Entities ofRegion(
       Partitions partitions,

@@ -1,6 +1,5 @@
 package dev.converge.pekko;
 
-import dev.converge.pekko.membership.StoredFormatVersion;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.pekko.entity.hooks.HookMarks;
 import dev.converge.pekko.journal.ActorDataTransfer;
@@ -12,6 +11,7 @@ import dev.converge.pekko.journal.JournalGroup;
 import dev.converge.pekko.journal.ReplicaLog;
 import dev.converge.pekko.membership.Handover;
 import dev.converge.pekko.membership.Replicas;
+import dev.converge.pekko.membership.StoredFormatVersion;
 import dev.converge.pekko.partition.PartitionLayout;
 import java.nio.file.Path;
 import java.util.ArrayList;

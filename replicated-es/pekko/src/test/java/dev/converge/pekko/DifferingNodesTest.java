@@ -85,7 +85,7 @@ class DifferingNodesTest {
 
     two.answer("entity-types", request -> CompletableFuture.failedFuture(new Exception("topic?")));
     write(one, 10, 22);
-    assertThat(compact(one)).as("a member runs an older release").isZero();
+    assertThat(compact(one)).as("a member does not respond").isZero();
   }
 
   @Test

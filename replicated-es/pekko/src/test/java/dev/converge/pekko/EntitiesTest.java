@@ -334,26 +334,21 @@ class EntitiesTest {
   }
 
   @Test
-  void events_have_fields_only_when_all_replicas_read_them() {
+  void events_have_fields_from_the_first_write() {
     TestCluster.Node n1 = cluster.start("n1", Board.TYPE);
-    n1.level = 1;
     RunOptions request = RunOptions.DEFAULT.withRequest(new OriginId("r"), new byte[] {1});
     EntityRef<Board.Command, Board.Event, Board.State> board = n1.get(Board.TYPE, "b");
     join(board.run(Board.Command.pin("x", "a"), request));
-    n1.level = 2;
     join(board.run(Board.Command.pin("x", "b")));
     assertThat(join(board.history(0, 10)).events())
         .extracting(one -> one.event().fields().rules())
-        .containsExactly(0, FoldRules.NEWEST);
+        .containsExactly(FoldRules.NEWEST, FoldRules.NEWEST);
   }
 
   @Test
   void events_bear_the_name_of_who_asked_for_them_at_all_nodes_and_behind_a_checkpoint() {
     TestCluster.Node n1 = cluster.start("n1", NOTES);
     TestCluster.Node n2 = cluster.start("n2", NOTES);
-    n1.level = 1;
-    join(notes(n1).run(new Append("before all read it"), RunOptions.DEFAULT.by("shop")));
-    n1.level = 2;
     join(notes(n1).run(new Append("one"), RunOptions.DEFAULT.by("shop")));
     append(n1, "nobody's");
     numbers(50)
@@ -362,9 +357,9 @@ class EntitiesTest {
     eventually(() -> assertThat(n1.database.checkpoints(NOTES.key("a"))).isNotEmpty());
     n1.close();
     for (TestCluster.Node node : List.of(cluster.start("n1", NOTES), n2)) {
-      assertThat(join(notes(node).history(0, 4)).events())
+      assertThat(join(notes(node).history(0, 3)).events())
           .extracting(one -> one.event().by())
-          .containsExactly(null, "shop", null, "café");
+          .containsExactly("shop", null, "café");
     }
   }
 

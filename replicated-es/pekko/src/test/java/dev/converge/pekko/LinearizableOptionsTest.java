@@ -9,7 +9,6 @@ import dev.converge.pekko.Deploys.Balance;
 import dev.converge.pekko.Deploys.Paid;
 import dev.converge.pekko.TestCluster.Node;
 import dev.converge.pekko.wire.CborRecords;
-import dev.converge.pekko.wire.Forms;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HexFormat;
@@ -30,13 +29,13 @@ class LinearizableOptionsTest {
   /** The member n2 has the option for the type ledger. */
   private static final String STORED = "bf676d656d62657273bf626e3281666c6564676572ffff";
 
-  @TempDir Path folder;
+  @TempDir Path fsilent;
 
   private TestCluster cluster;
 
   @BeforeEach
   void start() {
-    cluster = new TestCluster(folder);
+    cluster = new TestCluster(fsilent);
   }
 
   @AfterEach
@@ -45,7 +44,6 @@ class LinearizableOptionsTest {
   }
 
   private static void assertRefused(Node node, EntityType<Paid, Paid, Balance> type, String why) {
-    node.level = Forms.LINEARIZABLE;
     RunOptions briefly = RunOptions.DEFAULT.withLimit(Duration.ofMillis(300));
     assertThatThrownBy(() -> join(node.get(type, "a").run(new Paid(1), briefly)))
         .cause()
@@ -68,7 +66,6 @@ class LinearizableOptionsTest {
     Node node = cluster.start("n1", LINEARIZABLE);
     cluster.start("n2");
     join(node.entities.exchangeTypes());
-    node.level = Forms.LINEARIZABLE;
 
     CompletableFuture<?> paid = node.get(LINEARIZABLE, "a").run(new Paid(1)).toCompletableFuture();
 
@@ -82,14 +79,13 @@ class LinearizableOptionsTest {
   @Test
   void a_member_that_announces_nothing_is_asked_again_after_a_refusal() {
     Node node = cluster.start("n1", ORDINARY);
-    Node older = cluster.start("n2");
-    join(older.entities.stop());
-    respond(older, "revision 1, linearizable, sealed []");
+    Node silent = cluster.start("n2");
+    join(silent.entities.stop());
+    respond(silent, "revision 1, linearizable, sealed []");
     join(node.entities.exchangeTypes());
     assertRefused(node, ORDINARY, "n2");
-    assertThat(join(older.ask("n1", "entity-types", new byte[0], Duration.ZERO))).isNotEmpty();
 
-    respond(older, "revision 1");
+    respond(silent, "revision 1");
 
     eventually(
         () ->

@@ -75,8 +75,6 @@ public final class TestCluster implements AutoCloseable {
     public final List<EntityType<?, ?, ?>> types;
     public final Entities entities;
     public volatile @Nullable String refusal;
-    public volatile int level = 2;
-    public volatile boolean holdsLevel;
 
     /** Whether a write that waits for other nodes ships its rows to them. */
     volatile boolean shipsAwaitedRows;
@@ -136,20 +134,6 @@ public final class TestCluster implements AutoCloseable {
     @Override
     public @Nullable String refusesWrites() {
       return refusal;
-    }
-
-    @Override
-    public int level() {
-      return level;
-    }
-
-    @Override
-    public CompletionStage<Void> reachLevel(int version) {
-      if (holdsLevel) {
-        return CompletableFuture.failedFuture(new IllegalStateException("the format is held"));
-      }
-      level = version;
-      return CompletableFuture.allOf();
     }
 
     @Override

@@ -1,6 +1,5 @@
 package dev.converge.node.backup;
 
-import dev.converge.pekko.wire.Forms;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.converge.crdt.clock.VersionVector;
@@ -14,6 +13,7 @@ import dev.converge.pekko.entity.hooks.HookMarks;
 import dev.converge.pekko.journal.JournalDatabase;
 import dev.converge.pekko.journal.ReplicaLog.ExportPage;
 import dev.converge.pekko.partition.PartitionLayout;
+import dev.converge.pekko.wire.Forms;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Instant;

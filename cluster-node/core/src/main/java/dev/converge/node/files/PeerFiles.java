@@ -175,7 +175,7 @@ final class PeerFiles {
       if (e.getCause() instanceof PeerException failure && failure.isInterrupted()) {
         throw failure;
       }
-      // Releases up to 0.6.0 do not know the request, and a slow disk may not answer it in time.
+      // A slow disk may not answer the request in time.
       return IntStream.range(0, FileStore.SHARDS).boxed().toList();
     }
   }

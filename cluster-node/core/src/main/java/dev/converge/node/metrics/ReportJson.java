@@ -1,6 +1,5 @@
 package dev.converge.node.metrics;
 
-import dev.converge.pekko.wire.Forms;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -14,6 +13,7 @@ import dev.converge.pekko.membership.ReplicasStatus;
 import dev.converge.pekko.peer.LinkReport;
 import dev.converge.pekko.peer.PeerStatus;
 import dev.converge.pekko.peer.PeerStatus.Saturation;
+import dev.converge.pekko.wire.Forms;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -12,7 +12,7 @@ public final class Channels {
   /** The key-value store. */
   public static final int STORE = 1;
 
-  /** Announcements of joining nodes. Release 2 ignores them. */
+  /** Announcements of joining nodes. */
   static final int INTRODUCTIONS = 2;
 
   // Channel 3 is used by the connections themselves.

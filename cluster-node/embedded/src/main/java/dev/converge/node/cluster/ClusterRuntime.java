@@ -201,8 +201,7 @@ public final class ClusterRuntime implements AutoCloseable {
 
   /** Returns the endpoint that answers peers over HTTP. */
   public TopologyEndpoint endpoint() {
-    return new TopologyEndpoint(
-        config.name(), connections::address, faults::isCut);
+    return new TopologyEndpoint(config.name(), connections::address, faults::isCut);
   }
 
   /** Returns the simulated network partitions between this node and its peers. */

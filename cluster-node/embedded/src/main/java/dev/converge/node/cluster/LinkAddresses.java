@@ -26,7 +26,8 @@ public final class LinkAddresses {
         Secret.of(raw),
         remote.host(),
         remote.port(),
-        bindHost(config, raw), bindPort,
+        bindHost(config, raw),
+        bindPort,
         text(raw, "advanced.tcp.outbound-client-hostname"),
         network.silenceTimeout(),
         config.tls().map(NodeTls::of));

@@ -23,11 +23,6 @@ public final class PeerHttp {
   private final String scheme;
   private final Optional<NodeTls> tls;
 
-  /** Wraps a thread-safe client for peers whose addresses have that scheme. */
-  public PeerHttp(HttpClient client, String scheme) {
-    this(client, scheme, Optional.empty());
-  }
-
   private PeerHttp(HttpClient client, String scheme, Optional<NodeTls> tls) {
     this.scheme = scheme;
     this.client = client;

@@ -23,8 +23,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Asks the configured peers that are not connected, over HTTP, where they accept connections, and
- * logs once why a peer that is running cannot be connected. The response also
- * corrects a wrong address in the configuration. Thread-safe.
+ * logs once why a peer that is running cannot be connected. The response also corrects a wrong
+ * address in the configuration. Thread-safe.
  */
 final class PeerSearch {
   private static final Logger LOG = LoggerFactory.getLogger(PeerSearch.class);
@@ -116,7 +116,7 @@ final class PeerSearch {
               name,
               ("the peer responds over HTTP, but not at " + address.asText())
                   + (" (" + connections.trouble(name) + "). Open that port")
- + OR_UPGRADE);
+                  + OR_UPGRADE);
         }
       }
     } catch (JsonProcessingException | IllegalArgumentException e) {

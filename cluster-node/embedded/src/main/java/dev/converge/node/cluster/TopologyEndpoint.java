@@ -21,10 +21,7 @@ public final class TopologyEndpoint {
   private final Supplier<String> address;
   private final Predicate<String> isCut;
 
-  TopologyEndpoint(
-      String self,
-      Supplier<String> address,
-      Predicate<String> isCut) {
+  TopologyEndpoint(String self, Supplier<String> address, Predicate<String> isCut) {
     this.self = self;
     this.address = address;
     this.isCut = isCut;

@@ -23,7 +23,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The access rules of {@code converge.access} and the schemas of {@code converge.documents}, not
@@ -240,17 +239,6 @@ public record AccessSettings(
     Map<String, Source> rules = types.getOrDefault(type, Map.of());
     return parentsOf(rules).isEmpty()
         || (parentsOf(rules).contains(type) && rules.containsKey(READERS));
-  }
-
-  /**
-   * Returns the first of the {@link #parentsOf}, or null.
-   *
-   * @deprecated a type can have several parent types; use {@link #parentsOf}
-   */
-  @Deprecated
-  public static @Nullable String parentOf(Map<String, Source> rules) {
-    List<String> parents = parentsOf(rules);
-    return parents.isEmpty() ? null : parents.get(0);
   }
 
   /** Returns the types that a type's rules name in {@code like} or for its parent. */

@@ -250,8 +250,7 @@ public final class ConfigLoader {
     link.removed("bind-port", "peers connect to converge.remote.port");
     // Not an error: the packages set this port, and released settings may use it otherwise.
     if (network.actorsPort() != 0
-        && List.of(http.port(), remote.port())
-            .contains(network.actorsPort())) {
+        && List.of(http.port(), remote.port()).contains(network.actorsPort())) {
       actors.warning("port", "is also the HTTP or remote port, so a free port is used");
     }
     actors.finish();

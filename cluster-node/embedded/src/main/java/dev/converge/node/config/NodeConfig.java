@@ -141,11 +141,6 @@ public record NodeConfig(
     return new NodeConfigBuilder(this);
   }
 
-  /** Returns a copy with the given entity settings. */
-  public NodeConfig withEntities(EntitiesConfig other) {
-    return toBuilder().entities(other).build();
-  }
-
   /** Returns a copy with the given HTTP access settings. */
   public NodeConfig withHttpAccess(HttpAccess other) {
     return toBuilder().httpAccess(other).build();

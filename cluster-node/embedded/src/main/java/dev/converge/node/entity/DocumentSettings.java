@@ -23,11 +23,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the settings that judge document events which name none: those of released versions, and
- * those written while an upgrade was held. A node stores the settings that it first finds. A node
- * that starts without data takes them from a peer instead, because its configuration may be newer
- * than the events that it is about to receive. All partitions run the same types, so they have the
- * same settings, and each stores a copy. Thread-safe.
+ * Keeps the settings that judge document events which name none: those that were written in cluster
+ * format 1. A node stores the settings that it first finds. A node that starts without data takes
+ * them from a peer instead, because its configuration may be newer than the events that it is about
+ * to receive. All partitions run the same types, so they have the same settings, and each stores a
+ * copy. Thread-safe.
  */
 public final class DocumentSettings {
   /** The name of the journal's state, and the topic of the request to peers. */

@@ -48,7 +48,7 @@ public final class Lifetimes {
       requireCompactable(type);
       if (lifetime.removesEntities()) {
         requireNoHeirs(type.name(), lifetime.expiry() != null, raw, node);
-        }
+      }
       lifetimes.put(type.name(), lifetime);
     }
     for (String name : configured.keySet()) {

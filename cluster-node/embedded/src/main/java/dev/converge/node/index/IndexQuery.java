@@ -35,10 +35,7 @@ public final class IndexQuery {
 
   private static final int MAX_LIMIT = 1_000;
 
-  /**
-   * Starts an addition to an id or to a list of prefixes. No id has it, so release 4 is not
-   * affected by it.
-   */
+  /** Starts an addition to an id or to a list of prefixes. No id has it. */
   private static final String EXTRA = "\0";
 
   private final String index;
@@ -342,7 +339,7 @@ public final class IndexQuery {
 
   /** Writes the query for another worker, and returns {@code out}. */
   BinaryWriter writeTo(BinaryWriter out) {
-    // A search has no equal values and takes their place, so the format remains that of release 3.
+    // A search has no equal values and takes their place.
     TextQuery text = parts.text;
     out.writeString(index)
         .writeBytes(text == null ? parts.equal : text.encode())

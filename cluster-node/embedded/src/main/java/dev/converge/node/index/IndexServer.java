@@ -45,7 +45,7 @@ final class IndexServer {
     IndexWire.TOTALS.serve(
         region,
         (call, wanted) -> respond(call, wanted.target(), it -> totals(it, wanted.groupBy())));
-    IndexWire.ANY_STATES.serve(
+    IndexWire.FORMER_STATES.serve(
         region, (call, wanted) -> respond(call, wanted.target(), it -> states(it, wanted)));
     IndexWire.STATES.serve(
         region, (call, wanted) -> respond(call, wanted.target(), it -> states(it, wanted)));

@@ -105,7 +105,7 @@ final class IndexWire {
   /** Returns the encoded states of the first entries, at least one. */
   static final Service<StatesRequest, List<Optional<byte[]>>> STATES =
       service(
-          "index-states/1",
+          "index-states/2",
           Wire.of(
               StatesRequest.class,
               TARGET.at("target"),
@@ -113,9 +113,9 @@ final class IndexWire {
               POSITION.list().at("entries")),
           BATCH);
 
-  /** Like {@link #STATES}, for {@link Position#any}, to which release 3 would return no state. */
-  static final Service<StatesRequest, List<Optional<byte[]>>> ANY_STATES =
-      service("index-states/2", STATES.request(), BATCH);
+  /** The name under which a 0.7.0 worker calls {@link #STATES}. It is served, but never called. */
+  static final Service<StatesRequest, List<Optional<byte[]>>> FORMER_STATES =
+      service("index-states/1", STATES.request(), BATCH);
 
   static final Service<TotalsRequest, Totals.Part> TOTALS =
       service(

@@ -89,9 +89,6 @@ final class RegionEntries implements CandidateEntries {
   private CompletableFuture<Iterator<Optional<byte[]>>> fetch(
       int partition, List<Position> entries) {
     StatesRequest request = new StatesRequest(hosts.target(), hosts.bytesOfEach(), entries);
-    boolean isAny = entries.get(0).isAny();
-    return hosts
-        .call(isAny ? IndexWire.ANY_STATES : IndexWire.STATES, partition, request)
-        .thenApply(List::iterator);
+    return hosts.call(IndexWire.STATES, partition, request).thenApply(List::iterator);
   }
 }

@@ -25,6 +25,8 @@ import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ConfigLoaderTest {
   @TempDir Path folder;
@@ -210,11 +212,14 @@ class ConfigLoaderTest {
     assertThat(node.toString()).contains("jdbc:postgresql://db:5432/a").doesNotContain("secret");
   }
 
-  @Test
-  void anUpgradeIsHeldBackIfTheFileSaysSo() throws Exception {
-    assertThat(load("converge.node.name = a").node().holdsUpgrade()).isFalse();
-    assertThat(load("converge { node.name = a, upgrade.hold = on }").node().holdsUpgrade())
-        .isTrue();
+  @ParameterizedTest
+  @ValueSource(strings = {"upgrade.hold = off", "link.port = 25600", "link.bind-port = 0"})
+  void aRemovedSettingIsAnErrorThatNamesTheRemedy(String setting) {
+    String key = "converge." + setting.substring(0, setting.indexOf(' '));
+    assertThatThrownBy(() -> load("converge { node.name = a, " + setting + " }"))
+        .isInstanceOf(InvalidConfigException.class)
+        .hasMessageContainingAll(key, "was removed", "delete this setting")
+        .hasMessageNotContaining("not a known key");
   }
 
   @Test

@@ -71,14 +71,4 @@ class NodeStorageTest {
     assertThat(files())
         .containsExactly("carried-journal.mv.db", "carried-store.mv.db", "journal.db", "store.db");
   }
-
-  @Test
-  void aFolderOfH2StaysAsItIsWhileTheUpgradeIsHeldBack() throws Exception {
-    ReplicaId self = run("converge.database.kind = h2");
-    assertThat(run("converge.upgrade.hold = on")).isEqualTo(self);
-    assertThat(files()).containsExactly("journal.mv.db", "store.mv.db");
-    assertThat(run()).isEqualTo(self);
-    assertThat(run("converge.upgrade.hold = on")).isEqualTo(self);
-    assertThat(files()).contains("journal.db", "store.db");
-  }
 }

@@ -15,6 +15,7 @@ import dev.converge.pekko.journal.JournalDatabase;
 import dev.converge.pekko.snapshot.EntitySnapshot;
 import dev.converge.pekko.snapshot.SnapshotCodec;
 import dev.converge.pekko.wire.BatchMark;
+import dev.converge.pekko.wire.Forms;
 import dev.converge.pekko.wire.LogRow;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -228,7 +229,7 @@ class RestoreCutoffTest {
     try (JournalDatabase journal = JournalDatabase.open(folder, "node-1", () -> 4);
         OutputStream out = Files.newOutputStream(file)) {
       journal.store(rows).toCompletableFuture().join();
-      BackedUp.write(journal, BackedUp::noStore, BatchMark.FORMAT_VERSION, 9_999, out);
+      BackedUp.write(journal, BackedUp::noStore, Forms.CURRENT, 9_999, out);
     }
     BackupEnd end = BackupContents.check(file).end();
 

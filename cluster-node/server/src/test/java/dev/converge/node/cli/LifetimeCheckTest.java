@@ -75,7 +75,6 @@ class LifetimeCheckTest {
           0 | lifetimes.note.purge-after = 30d        | cannot be restored
           0 | lifetimes.basket.expire-after = 30m     | m means minutes
           0 | lifetimes.baskets {}                    | hosts no entity type of that name
-          0 | upgrade.hold = on, converge.lifetimes.cart.expire-after = 9d | neither expire nor are purged
           """)
   void aMistakeIsReportedWithItsCause(int exitCode, String settings, String message)
       throws IOException {

@@ -10,9 +10,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.typesafe.config.ConfigFactory;
 import dev.converge.client.ConvergeClient;
 import dev.converge.client.EntityClient;
+import dev.converge.node.Suspensions;
 import dev.converge.node.lifecycle.ClockedCluster.Deployment;
 import dev.converge.node.testing.Requests.Response;
-import dev.converge.pekko.wire.Forms;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -156,13 +156,7 @@ class DescendantsTest {
             new ClockedCluster(folder, 3, TestClock.inThePast(), Lifecycle.SQLITE, accounts)) {
       cluster.settings("converge.replicas { suspend-after = 10s, release-after = 10s }");
       cluster.start(DEPLOYMENT, 0, 1, 2);
-      for (int node : cluster.running()) {
-        await("the format")
-            .until(
-                () ->
-                    cluster.get(node, "/v1/replicas").body().at("/forms/written").asInt()
-                        >= Forms.RELEASES);
-      }
+      Suspensions.awaitConsent(cluster);
       cluster.stop(2);
       put(cluster, "job/gone", "team", "north");
       put(cluster, "task/gone", "job", "gone");

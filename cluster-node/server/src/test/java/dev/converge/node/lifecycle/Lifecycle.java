@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.converge.node.NodeInternals;
+import dev.converge.node.Suspensions;
 import dev.converge.node.config.DatabaseConfig;
 import dev.converge.node.lifecycle.ClockedCluster.Deployment;
 import dev.converge.node.lifecycle.TroubledDevice.Trouble;
@@ -15,7 +16,6 @@ import dev.converge.node.testing.Requests.Response;
 import dev.converge.node.testing.Waits;
 import dev.converge.pekko.membership.BootId;
 import dev.converge.pekko.membership.Handover;
-import dev.converge.pekko.wire.Forms;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -369,16 +369,7 @@ final class Lifecycle implements AutoCloseable {
     replicaSettings = ConfigFactory.parseString("converge.replicas.suspend-after = 10s");
     cluster.restartEndedNodes();
     cluster.running().forEach(node -> restartAs(node, versions[node]));
-    for (int node : cluster.running()) {
-      Waits.await("the setting at all nodes")
-          .until(
-              () ->
-                  cluster.get(node, "/v1/replicas").body().at("/forms/written").asInt()
-                      == Forms.REOPENING);
-      Waits.await("the consent of all nodes")
-          .until(
-              () -> !cluster.get(node, "/v1/replicas").body().toString().contains("has no effect"));
-    }
+    Suspensions.awaitConsent(cluster);
     cluster.stop(2);
     traffic();
     cluster

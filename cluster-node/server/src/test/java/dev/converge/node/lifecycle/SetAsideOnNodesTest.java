@@ -15,7 +15,6 @@ import dev.converge.node.lifecycle.ClockedCluster.Deployment;
 import dev.converge.node.testing.Requests.Response;
 import dev.converge.node.testing.Waits;
 import dev.converge.node.testkit.ClusterTestKit;
-import dev.converge.pekko.Choice;
 import dev.converge.pekko.EntityKey;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.ReplicatedEntity;
@@ -284,12 +283,8 @@ class SetAsideOnNodesTest {
   }
 
   @Test
-  void aNewEventThatDoesNotFitIsRefusedAndOlderNodesGetNoDecision() {
-    try (var cluster =
-        ClusterTestKit.builder(2)
-            .settings("converge.upgrade.hold = on")
-            .configure(node -> node.host(GUESTS))
-            .start()) {
+  void aNewEventThatDoesNotFitIsRefused() {
+    try (var cluster = ClusterTestKit.builder(2).configure(node -> node.host(GUESTS)).start()) {
       var guests = cluster.node(1).entities().get(GUESTS, "x");
       var early = join(guests.run(new Publish("ada"))).token();
       join(guests.run(new Publish("bob")));
@@ -297,16 +292,6 @@ class SetAsideOnNodesTest {
               () -> join(guests.run(new Publish("bob"), RunOptions.DEFAULT.withSeen(early))))
           .hasMessageContaining("nothing was stored");
       assertThat(join(guests.conflicts())).isEmpty();
-
-      cluster.partition(2);
-      cluster.nodes().forEach(node -> run(node, GUESTS, new Publish("eve")));
-      cluster.heal();
-      cluster.awaitConverged();
-      var conflict = join(guests.conflicts()).get(0).escalation().id();
-      assertThatThrownBy(
-              () -> join(guests.decide(conflict, new Choice.AsItIs<>(), RunOptions.DEFAULT)))
-          .hasMessageContaining("cluster format version 5");
-      assertThat(join(guests.history(0, 9)).total()).isEqualTo(4);
     }
   }
 

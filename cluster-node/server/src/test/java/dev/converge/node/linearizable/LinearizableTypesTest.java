@@ -467,20 +467,6 @@ class LinearizableTypesTest {
   }
 
   @Test
-  void noCommandRunsWhileAMemberCannotReadTheFormat() {
-    try (var nodes =
-        ClusterTestKit.builder(2)
-            .settings("converge.upgrade.hold = on")
-            .configure(node -> node.host(TYPES.get("plain")))
-            .start()) {
-      var account = nodes.node(1).entities().get(TYPES.get("plain"), "a");
-      assertThatThrownBy(() -> done(account.run(add("held", 1), PATIENT)))
-          .hasMessageContaining("has not run: it needs cluster format version 5");
-      assertThat(read(account)).isEqualTo(State.EMPTY);
-    }
-  }
-
-  @Test
   void aSingleWriterClassGetsAWarningWithItsFirstEntityUntilItChooses() {
     AtomicInteger created = new AtomicInteger();
     Function<String, EntityType<Add, Event, State>> named =

@@ -77,8 +77,7 @@ class ReportJsonTest {
             List.of(PEER),
             List.of(SELF, PEER),
             List.of("retire us.3"),
-            List.of("a note"),
-            new ReplicasStatus.Forms(2, true, Map.of(SELF, 3, PEER, 2)));
+            List.of("a note"));
     PartitionReport report =
         new PartitionReport(
             sample(Map.of("cart/c", "row 3")), Optional.of(replicas), Optional.of("no route"));

@@ -19,9 +19,6 @@ public record ClusterView(
   /** The status of a node that is not in a cluster. */
   public static final String OUT = "Out";
 
-  /** A status that only nodes of releases 1 and 2 report. */
-  public static final String MERGING = "Merging";
-
   /**
    * A member of the cluster.
    *

@@ -232,8 +232,8 @@ public final class BoundedCounterValue implements CausalCrdt<BoundedCounterValue
    * {@link QuorumNotReachedException} that is not {@linkplain QuorumNotReachedException#stands
    * committed}. It is safe to retry.
    *
-   * <p>Rights can be spent twice only if the retired node made decrements that no member
-   * had received at the time of the takeover, and only up to the amount of those decrements.
+   * <p>Rights can be spent twice only if the retired node made decrements that no member had
+   * received at the time of the takeover, and only up to the amount of those decrements.
    *
    * @param retired the name of the retired node
    * @throws IllegalArgumentException if the name is not valid

@@ -2,7 +2,6 @@ package dev.converge.node.store;
 
 import dev.converge.crdt.causal.CausalCrdt;
 import dev.converge.crdt.clock.ReplicaId;
-import dev.converge.node.cluster.ClusterListener;
 import dev.converge.node.store.QuorumNotReachedException.AppliedWrite;
 import dev.converge.node.store.bucket.Buckets;
 import dev.converge.node.store.share.StoreResources;
@@ -32,7 +31,6 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.ActorRef;
-import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.PoisonPill;
@@ -282,21 +280,6 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
       ending.tell(PoisonPill.getInstance(), ActorRef.noSender());
     }
     return CompletableFuture.completedFuture(null);
-  }
-
-  /** Returns a listener that attaches the store to each new cluster system. */
-  public ClusterListener listener() {
-    return new ClusterListener() {
-      @Override
-      public void systemStarted(ActorSystem system) {
-        attach(system);
-      }
-
-      @Override
-      public CompletionStage<Void> systemStopping(ActorSystem system) {
-        return detach();
-      }
-    };
   }
 
   /**

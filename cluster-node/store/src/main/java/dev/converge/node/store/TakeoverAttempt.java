@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  *       member's claim.
  * </ol>
  *
- *  <p>A claim that a crash leaves behind lasts until the takeover is repeated at that node.
+ * <p>A claim that a crash leaves behind lasts until the takeover is repeated at that node.
  */
 public final class TakeoverAttempt {
   private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(5);

@@ -112,7 +112,7 @@ class PushBatchesTest {
     meet();
     List<Long> empty = Collections.nCopies(Buckets.COUNT, 0L);
     receive(new StoreMessage.Digests(empty, status(0)));
-    assertThat(sinceOfComparisonAt(1_000)).as("an older release").isZero();
+    assertThat(sinceOfComparisonAt(1_000)).as("without a version").isZero();
     receive(new StoreMessage.Digests(empty, status(5)));
     assertThat(sinceOfComparisonAt(2_000)).isEqualTo(5);
 

@@ -33,9 +33,4 @@ public record Decision(
   public long epoch() {
     return change.epoch();
   }
-
-  /** Returns whether the change alone describes it. */
-  public boolean isPlain() {
-    return released.isEmpty() && recalled.isEmpty();
-  }
 }

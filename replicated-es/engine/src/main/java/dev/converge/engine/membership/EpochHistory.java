@@ -27,11 +27,6 @@ public record EpochHistory(@Nullable RosterState checkpoint, List<Decision> deci
     return decisions.stream().map(Decision::change).collect(Collectors.toList());
   }
 
-  /** Returns whether {@link #changes} alone describe it. */
-  public boolean isPlain() {
-    return checkpoint == null && decisions.stream().allMatch(Decision::isPlain);
-  }
-
   /** Returns the last epoch. */
   public long epoch() {
     if (decisions.isEmpty()) {

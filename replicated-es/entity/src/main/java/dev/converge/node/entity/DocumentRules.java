@@ -30,8 +30,7 @@ import org.jspecify.annotations.Nullable;
  * deletes against updates, then creations against each other, then writes by the resolver. Nothing
  * here depends on the present configuration, so a change to it leaves final decisions as they are.
  */
-final class DocumentRules
-    implements ConflictResolver<Document.State, DocumentEvent> {
+final class DocumentRules implements ConflictResolver<Document.State, DocumentEvent> {
   private static final Set<String> WHOLE = Set.of("document");
   static final String DELETE = "delete";
   static final String WRITE = "write";

@@ -22,7 +22,7 @@ public final class AddressExchange implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(AddressExchange.class);
   private static final String TOPIC = "connection-addresses";
 
-  /** Begins a line of {@link PeerConnections#hosts}. Older releases take it for an unknown node. */
+  /** Begins a line of {@link PeerConnections#hosts}. */
   private static final String HOST = "@ ";
 
   private static final Duration PAUSE = Duration.ofMillis(500);

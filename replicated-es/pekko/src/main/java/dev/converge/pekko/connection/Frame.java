@@ -27,8 +27,7 @@ record Frame(Kind kind, int channel, byte[] payload) {
      * {@link SendWindow}: bit 0 says that rows wait, and bit 1 that bulk messages do. From the
      * listener, eight bytes make it an echo: the number of marks received, and when the last one
      * arrived, in milliseconds. A ninth byte with bit 0 offers to read {@link #COMPRESSED} frames.
-     * During the handshake, it can carry the caller's claim to its name. Releases up to 0.6.0
-     * ignore the payload.
+     * During the handshake, it can carry the caller's claim to its name.
      */
     ALIVE,
     /** The names of caller and callee, and the caller's nonce. */

@@ -31,28 +31,28 @@ import org.jspecify.annotations.Nullable;
  * <p>A proof is about all that was said and about who gives it, so that none can be used again, nor
  * be sent back. The caller gives the first one: it knows whom it calls, while anybody can call.
  *
- * <p>A node with several partitions sends version 2, with its layout before the number; version 1
- * means one partition. The listener compares the layouts after the caller's proof, so that a node
- * without the secret cannot raise an alarm. Release 2 refuses version 2 at once.
+ * <p>The caller's layout precedes its number. Version 1, which 0.7.0 sends for one partition, has
+ * none. The listener compares the layouts after the caller's proof, so that a node without the
+ * secret cannot raise an alarm.
  *
  * <p>A listener on a port that the system chose appends its process id to the challenge. After a
  * restart that port may belong to another cluster's node of the same name, and the caller notices
- * by the id. Older versions sign a challenge of any length.
+ * by the id.
  *
  * <p>A caller that must be the only process of its name, unlike a worker, follows its HELLO with a
- * claim, in a frame that older versions ignore. If the listener's {@link NameClaims} refuse it,
- * NAME_IN_USE replaces the last PROOF. It is signed, so that a node without the secret cannot stop
- * the caller's writes. Single-threaded; the number is an argument.
+ * claim. If the listener's {@link NameClaims} refuse it, NAME_IN_USE replaces the last PROOF. It is
+ * signed, so that a node without the secret cannot stop the caller's writes. Single-threaded; the
+ * number is an argument.
  */
 final class Handshake {
   /** Bytes of the longest frame of it. */
   static final int MAX_PAYLOAD = 512;
 
-  /** The part of a refusal by which a caller knows its cause; older versions send it too. */
+  /** The part of a refusal by which a caller knows its cause. It is part of the wire format. */
   static final String DIFFERENT_SECRETS = "have different secrets";
 
-  private static final int VERSION = 1;
-  private static final int PARTITIONED_VERSION = 2;
+  private static final int VERSION = 2;
+  private static final int WITHOUT_LAYOUT = 1;
   private static final int NUMBER_BYTES = 32;
   private static final int CLAIM_BYTES = 17;
   private static final byte[] NOTHING = new byte[0];
@@ -178,7 +178,7 @@ final class Handshake {
   /** Takes the other end's reason for closing the connection. */
   void refused(String why) {
     if (isCaller && !isDone) {
-      PartitionLayout other = LayoutMismatch.layoutIn(why, peer());
+      PartitionLayout other = LayoutMismatch.layoutIn(why);
       if (other != null && !other.equals(layout)) {
         mismatch = new LayoutMismatch(self, layout, peer(), other);
       }
@@ -188,11 +188,9 @@ final class Handshake {
   /** Returns the caller's first frame. */
   Frame hello() {
     BinaryWriter out = new BinaryWriter();
-    out.writeByte(layout.isPartitioned() ? PARTITIONED_VERSION : VERSION).writeString(self);
+    out.writeByte(VERSION).writeString(self);
     out.writeString(peer()).writeString(address);
-    if (layout.isPartitioned()) {
-      out.writeVarint(layout.count()).writeVarint(layout.keySegments());
-    }
+    out.writeVarint(layout.count()).writeVarint(layout.keySegments());
     hello = out.writeRaw(number, 0, number.length).toByteArray();
     return new Frame(Kind.HELLO, 0, hello);
   }
@@ -293,7 +291,7 @@ final class Handshake {
     try {
       BinaryReader in = new BinaryReader(theirHello, DecodingLimits.DEFAULT);
       int version = in.readByte();
-      if (version != VERSION && version != PARTITIONED_VERSION) {
+      if (version != VERSION && version != WITHOUT_LAYOUT) {
         throw new WireException(
             "unsupported connection protocol version "
                 + version
@@ -305,7 +303,7 @@ final class Handshake {
       String caller = in.readString();
       String called = in.readString();
       String from = in.readString();
-      if (version == PARTITIONED_VERSION) {
+      if (version == VERSION) {
         int count = in.readInt(PartitionLayout.MAX_COUNT);
         callerLayout = new PartitionLayout(count, in.readInt(Integer.MAX_VALUE));
       }

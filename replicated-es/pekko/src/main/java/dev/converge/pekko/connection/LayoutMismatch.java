@@ -35,11 +35,7 @@ public record LayoutMismatch(String self, PartitionLayout own, String peer, Part
   }
 
   /** Returns the layout that a peer's refusal reveals; null if the refusal has another cause. */
-  static @Nullable PartitionLayout layoutIn(String refusal, String peer) {
-    // Release 2 has one partition, and refuses the handshake version of a partitioned node.
-    if (refusal.equals("version 2 of connections; " + peer + " reads 1")) {
-      return PartitionLayout.SINGLE;
-    }
+  static @Nullable PartitionLayout layoutIn(String refusal) {
     Matcher parts = REFUSAL.matcher(refusal);
     if (!parts.lookingAt()) {
       return null;

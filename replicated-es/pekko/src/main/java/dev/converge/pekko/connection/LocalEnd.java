@@ -119,7 +119,8 @@ final class LocalEnd {
    */
   synchronized void listen(Supplier<SocketHandler.@Nullable Owner> owners) {
     if (!isClosed && !isListening()) {
-      openPort = sockets.listen(settings.bindHost(), settings.bindPort(), () -> accept(owners.get()));
+      openPort =
+          sockets.listen(settings.bindHost(), settings.bindPort(), () -> accept(owners.get()));
     }
   }
 

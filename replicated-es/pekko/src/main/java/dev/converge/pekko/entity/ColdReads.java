@@ -194,13 +194,7 @@ final class ColdReads {
         return null;
       }
       LiveEntity<C, E, S> loaded =
-          new LiveEntity<>(
-              kind,
-              Keys.idOf(key),
-              code,
-              memory,
-              runtime.clock(),
-              runtime::isInSet);
+          new LiveEntity<>(kind, Keys.idOf(key), code, memory, runtime.clock(), runtime::isInSet);
       loaded.knows(frontier);
       memory.replica().fold().markFinal(frontier.finalTime());
       return loaded.hasConflicts() == runtime.isConflicted(key)

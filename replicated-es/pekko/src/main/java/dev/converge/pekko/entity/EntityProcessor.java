@@ -215,7 +215,7 @@ final class EntityProcessor<C, E, S> implements Mailbox.Actor {
     EntityMemory<S, E> memory = fold.finish();
     snapshots.loaded(fold, live != null);
     if (live == null) {
-      live = new LiveEntity<>(kind, id, entity, memory, host.clock(),  host::isInSet);
+      live = new LiveEntity<>(kind, id, entity, memory, host.clock(), host::isInSet);
     } else {
       live.replace(memory);
     }

@@ -381,8 +381,8 @@ public final class EntityRuntime implements EntityHost {
   private @Nullable String refusal(String key, EntityMsg.Work work) {
     EntityMsg.Work write = work instanceof EntityMsg.Hold hold ? hold.write() : work;
     return write instanceof EntityMsg.Run || write instanceof EntityMsg.Decide
-            ? options.refusal(key)
-            : null;
+        ? options.refusal(key)
+        : null;
   }
 
   public LinearizableOptions options() {

@@ -91,7 +91,10 @@ final class Escrows {
             .anyMatch(member -> runtime.parts().peers().isReconnecting(member.name()));
   }
 
-  /** Returns those of the {@link #peers} that could spend a gift; an older version could not. */
+  /**
+   * Returns those of the {@link #peers} that could spend a gift, because they host the built-in
+   * type.
+   */
   Set<String> sellers() {
     Map<String, String> sellers = peers();
     sellers.values().removeIf(peer -> !runtime.options().hostsBuiltIn(peer, type.name()));

@@ -201,7 +201,7 @@ public final class LinearizableOptions {
     if (differing.isEmpty()) {
       return null;
     }
-    differing.forEach(ask); // an older release does not announce its restart
+    differing.forEach(ask); // the announcement of its restart may have been lost
     boolean isSetHere = Objects.requireNonNull(types.get(type)).isLinearizable();
     return "entity type '%s' accepts no commands, because it is %s; deploy the same option on all nodes"
         .formatted(type, describe(isSetHere, differing.get(0)));

@@ -30,17 +30,6 @@ public final class EventTags {
             .anyMatch(method -> method.getName().equals("tagsFor"));
   }
 
-  /**
-   * Returns the tags of an entity's event.
-   *
-   * @deprecated gives {@code tagsFor} no origin; use {@link #atOrigin}
-   */
-  @Deprecated
-  public static Set<String> of(EntityType<?, ?, ?> type, String id, Object event) {
-    var behavior = behaviorOf(type, id);
-    return behavior == null ? Set.of() : behavior.tagsFor(event);
-  }
-
   /** Returns the tags of an entity's event, as its origin would give them. */
   public static Set<String> atOrigin(EntityType<?, ?, ?> type, String id, Folded<?> outcome) {
     // The constructor must not see the event's context.

@@ -131,7 +131,7 @@ final class Absence implements Resumption.Listener {
 
   @Override
   public boolean mayReopen() {
-    return  lossCheck.isIntact()
+    return lossCheck.isIntact()
         && member.isWriting()
         && !lossCheck.wasBehind()
         && !reopening.isLeaving()

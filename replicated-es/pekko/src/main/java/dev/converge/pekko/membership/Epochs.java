@@ -80,10 +80,7 @@ final class Epochs {
   private boolean isDraining;
 
   /** Starts from the stored state. */
-  Epochs(
-      MembershipContext context,
-      Membership.Durable stored,
-      Listener listener) {
+  Epochs(MembershipContext context, Membership.Durable stored, Listener listener) {
     this.context = context;
     this.listener = listener;
     this.membership =

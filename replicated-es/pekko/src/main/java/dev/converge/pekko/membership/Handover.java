@@ -30,7 +30,7 @@ public record Handover(ReplicaId successor, Way way, ReplicaId journalId, long r
   private static final int FORMAT_VERSION = 1;
   private static final int WITH_RECALL = 2;
 
-  /** Stored only until the tail is removed. Older releases must not open the journal meanwhile. */
+  /** Stored only until the tail is removed. */
   private static final int REMOVES_TAIL = 3;
 
   /** The journal that the successor gets. */

@@ -18,8 +18,7 @@ final class LineageTracker {
   private final MembershipContext context;
   private final LostTails lostTails;
 
-  LineageTracker(
-      MembershipContext context,  LostTails lostTails) {
+  LineageTracker(MembershipContext context, LostTails lostTails) {
     this.context = context;
     this.lostTails = lostTails;
   }

@@ -206,7 +206,7 @@ final class LossCheck {
           case ACTIVE -> needsSuccessor;
           default -> false;
         };
-    if (waitsForThem && !member.isOver() ) {
+    if (waitsForThem && !member.isOver()) {
       abandoned = members;
       lost(false);
       lifecycle.stopWaiting();

@@ -84,7 +84,7 @@ final class LostTails {
 
   /**
    * Returns whether some of these rows, {origin → LSN}, belong to a retired replica, and no member
-   * has or recovers them. A successor of an older release announces nothing, and is trusted.
+   * has or recovers them. A successor that has announced nothing is trusted.
    */
   boolean includeAny(VersionVector rows, Membership membership) {
     for (Map.Entry<ReplicaId, Long> row : rows.entries().entrySet()) {

@@ -172,8 +172,7 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener {
             this::proposes);
     this.consent = consent;
     this.tails = PendingTails.of(epochs.membership(), summary);
-    this.succession =
-        new Succession(context, epochs, summary, peers::isAlive, successor);
+    this.succession = new Succession(context, epochs, summary, peers::isAlive, successor);
     this.admissions = new Admissions(context, epochs, proposals, summary, peers::isAlive);
     this.outdated = new OutdatedJournal(context, this, audit);
     this.epochAudit = new EpochAudit(context, epochs);
@@ -257,9 +256,7 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener {
    * Returns whether the others could suspend this member now, and it could reopen its log later.
    */
   boolean mayLeave() {
-    return takesPart()
-        && consent.isGiven(epochs.roster())
-        && autoSuspension.leavesMajority();
+    return takesPart() && consent.isGiven(epochs.roster()) && autoSuspension.leavesMajority();
   }
 
   /** Handles a member's announcement that it is stopping. */

@@ -54,8 +54,7 @@ final class OperatorView {
   }
 
   /** Returns the status of a replica that is about to found a set of its own. */
-  static ReplicasStatus ofFounder(
-      ReplicaId self, @Nullable String refusal) {
+  static ReplicasStatus ofFounder(ReplicaId self, @Nullable String refusal) {
     return new ReplicasStatus(
         self,
         1,

@@ -5,7 +5,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The peers whose last message had format versions that do not fit this node's. Runs on the loop. */
+/**
+ * The peers whose last message had format versions that do not fit this node's. Runs on the loop.
+ */
 final class RefusedPeers {
   private final Map<String, Forms> refused = new TreeMap<>();
 

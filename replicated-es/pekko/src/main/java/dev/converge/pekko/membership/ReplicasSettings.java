@@ -55,7 +55,15 @@ public record ReplicasSettings(
           Duration.ofMinutes(5),
           Duration.ofDays(30),
           512 * 1024,
-          null, false, null, Duration.ZERO, Duration.ZERO, Duration.ZERO, false, Duration.ZERO, 64);
+          null,
+          false,
+          null,
+          Duration.ZERO,
+          Duration.ZERO,
+          Duration.ZERO,
+          false,
+          Duration.ZERO,
+          64);
 
   /** Returns the silence after which a member that refuses no connection is suspended. */
   Duration suspendSlowAfter() {
@@ -75,7 +83,6 @@ public record ReplicasSettings(
     Duration maxClockLead = maxClockLead();
     boolean requiresSet = requiresSet();
     Duration releaseAfter = releaseAfter();
-    int keptDecisions = keptDecisions();
   }
 
   private ReplicasSettings with(Consumer<Draft> change) {
@@ -97,7 +104,7 @@ public record ReplicasSettings(
         it.maxClockLead,
         it.requiresSet,
         it.releaseAfter,
-        it.keptDecisions);
+        keptDecisions);
   }
 
   /** Returns a copy with another {@link #grace}. */
@@ -123,10 +130,6 @@ public record ReplicasSettings(
   /** Returns a copy that releases suspended members after this much silence; zero for never. */
   public ReplicasSettings releasingAfter(Duration silence) {
     return with(it -> it.releaseAfter = silence);
-  }
-
-  ReplicasSettings keepingDecisions(int count) {
-    return with(it -> it.keptDecisions = count);
   }
 
   /** Returns a copy with another {@link #maxClockLead}. */

@@ -1,11 +1,11 @@
 package dev.converge.pekko.membership;
 
-import dev.converge.pekko.wire.Forms;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.membership.Membership;
 import dev.converge.pekko.journal.history.ExportedPage;
 import dev.converge.pekko.membership.codec.MembershipCodec;
+import dev.converge.pekko.wire.Forms;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -51,7 +51,9 @@ public final class RestoredSet {
     Membership.Durable set = Membership.restored(self, former, held).durable();
     Map<String, byte[]> states = new TreeMap<>();
     states.put(Epochs.STATE, MembershipCodec.durable(set));
-    states.put(StoredFormatVersion.STATE, StoredFormatVersion.encode(Math.max(formatVersion, Forms.CURRENT)));
+    states.put(
+        StoredFormatVersion.STATE,
+        StoredFormatVersion.encode(Math.max(formatVersion, Forms.CURRENT)));
     return states;
   }
 }

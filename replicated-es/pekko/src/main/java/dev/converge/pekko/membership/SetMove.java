@@ -7,7 +7,6 @@ import dev.converge.pekko.journal.ReplicaLog;
 import dev.converge.pekko.membership.codec.VersionedReader;
 import dev.converge.pekko.membership.codec.VersionedWriter;
 import dev.converge.pekko.replication.LinkSide;
-import dev.converge.pekko.replication.PeerException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -159,15 +158,7 @@ final class SetMove {
     context.then(
         context.link.ask(peer, LinkSide.BETWEEN_SETS, new byte[0], context.settings.patience()),
         stays -> store(destination, condition, done),
-        error -> {
-          // An older release names the topic that it does not know, and never leaves by itself.
-          if (error instanceof PeerException
-              && String.valueOf(error.getMessage()).contains(LinkSide.BETWEEN_SETS)) {
-            store(destination, condition, done);
-          } else {
-            fail(peer + " did not agree (" + error.getMessage() + ")", done);
-          }
-        });
+        error -> fail(peer + " did not agree (" + error.getMessage() + ")", done));
   }
 
   private void store(SetName destination, BooleanSupplier condition, CompletableFuture<Void> done) {

@@ -74,7 +74,6 @@ final class SharedValue {
   private void inform(ReplicaId peer) {
     if (informed.add(peer)) {
       Duration limit = context.settings.patience();
-      // An older release does not know the topic, and is asked again in case it has been upgraded.
       context.then(
           context.link.ask(peer.name(), name, encoded.get(), limit),
           done -> {},

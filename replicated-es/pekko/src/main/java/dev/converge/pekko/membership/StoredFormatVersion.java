@@ -61,8 +61,7 @@ public final class StoredFormatVersion {
   }
 
   static byte[] encode(int version) {
-    return VersionedWriter.write(
-        FORMAT_VERSION, out -> out.number(version).replicas(List.of()));
+    return VersionedWriter.write(FORMAT_VERSION, out -> out.number(version).replicas(List.of()));
   }
 
   /** Skips the list after the version, in which 0.7.0 stores what each member writes and reads. */

@@ -206,7 +206,8 @@ final class Succession {
   /**
    * Proposes the successor without waiting for a member to be missing; call it periodically.
    *
-   * @param mayGiveUp whether the replica may keep its incarnation if its host would not restart for another
+   * @param mayGiveUp whether the replica may keep its incarnation if its host would not restart for
+   *     another
    * @return false if it has given up
    */
   boolean insist(boolean mayGiveUp) {

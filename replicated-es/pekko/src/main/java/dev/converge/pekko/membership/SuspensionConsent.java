@@ -66,7 +66,7 @@ final class SuspensionConsent {
       context.then(
           context.log.putState(STATE, encode(consenting)), done -> {}, error -> isStored = false);
     }
-    }
+  }
 
   private void ask(String peer) {
     Duration limit = context.settings.patience();

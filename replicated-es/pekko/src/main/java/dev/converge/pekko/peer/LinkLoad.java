@@ -7,9 +7,8 @@ package dev.converge.pekko.peer;
  *
  * @param sendsRows whether {@link Traffic#ROWS} wait at this node
  * @param sendsBulk whether {@link Traffic#BULK} messages wait at this node
- * @param receivesRows whether rows wait at the peer, or have partly arrived; releases up to 0.6.0
- *     do not report this
- * @param receivesBulk whether bulk messages wait at the peer; likewise
+ * @param receivesRows whether rows wait at the peer, or have partly arrived
+ * @param receivesBulk whether bulk messages wait at the peer, or have partly arrived
  * @param roundTrip the latest round trip of the network, in milliseconds; 0 if unknown
  * @param minRoundTrip the round trip without queueing; 0 if unknown
  */

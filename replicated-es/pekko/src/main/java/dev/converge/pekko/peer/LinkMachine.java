@@ -1,6 +1,5 @@
 package dev.converge.pekko.peer;
 
-import dev.converge.pekko.wire.Forms;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.pekko.journal.ReplicaLog;
@@ -9,6 +8,7 @@ import dev.converge.pekko.replication.LinkSide.AskHandler;
 import dev.converge.pekko.replication.MembershipSide;
 import dev.converge.pekko.replication.PeerException;
 import dev.converge.pekko.threads.Failures;
+import dev.converge.pekko.wire.Forms;
 import dev.converge.pekko.wire.LogRow;
 import dev.converge.pekko.wire.PeerEnvelope;
 import dev.converge.pekko.wire.PeerMessage;
@@ -48,7 +48,6 @@ final class LinkMachine {
 
   /** A 0.7.0 peer that holds back its upgrade states an old format until it has heard this node. */
   private static final long INCOMPATIBLE_GRACE_MILLIS = 2_000;
-
 
   /** Names a life of a node in fields of the log. */
   static final String SESSION_FIELD = "sync_session_id";
@@ -372,7 +371,8 @@ final class LinkMachine {
     if (peer.incompatibleSince == null) {
       peer.incompatibleSince = now;
     }
-    if (now - peer.incompatibleSince < INCOMPATIBLE_GRACE_MILLIS) {
+    if (envelope.forms().read() < Forms.CURRENT
+        && now - peer.incompatibleSince < INCOMPATIBLE_GRACE_MILLIS) {
       return;
     }
     effects.report(

@@ -1,6 +1,5 @@
 package dev.converge.pekko.peer;
 
-import dev.converge.pekko.wire.Forms;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.pekko.journal.ReplicaLog;
@@ -9,6 +8,7 @@ import dev.converge.pekko.replication.MembershipSide;
 import dev.converge.pekko.replication.PeerException;
 import dev.converge.pekko.threads.Scheduler;
 import dev.converge.pekko.trace.WriteTraces;
+import dev.converge.pekko.wire.Forms;
 import dev.converge.pekko.wire.Frames;
 import dev.converge.pekko.wire.LogRow;
 import dev.converge.pekko.wire.PeerEnvelope;
@@ -331,8 +331,7 @@ public final class PeerLink implements LinkSide, AutoCloseable {
 
     private List<byte[]> encoded(PeerMessage message) {
       byte[] bytes =
-          PeerMessageCodec.encode(
-              new PeerEnvelope(log.self(), session, Forms.OWN, message));
+          PeerMessageCodec.encode(new PeerEnvelope(log.self(), session, Forms.OWN, message));
       return frames.split(log.self().name(), bytes);
     }
 

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * Single-threaded.
  */
 final class PendingRequests {
-  /** Added to a request's id, announces a large response. Releases up to 0.6.0 ignore that id. */
+  /** Added to a request's id, announces a large response. */
   private static final long ANNOUNCED = 1L << 48;
 
   private static final class Waiting {

@@ -8,7 +8,9 @@ package dev.converge.pekko.wire;
  * @param read the highest version that it advertises as readable
  */
 public record Forms(int written, int read) {
-  /** The cluster format version: the one that this release writes, and the highest that it reads. */
+  /**
+   * The cluster format version: the one that this release writes, and the highest that it reads.
+   */
   public static final int CURRENT = 6;
 
   /** The versions that this node states in each message. */

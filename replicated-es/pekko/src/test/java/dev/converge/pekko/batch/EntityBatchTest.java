@@ -116,11 +116,12 @@ class EntityBatchTest {
     List<LogRow> rows = log(node);
     assertThat(rows)
         .extracting(BatchMark::of)
-        .containsExactly(new BatchMark(2, 0, 1), new BatchMark(1, 1, 1), new BatchMark(0, 0, 1));
+        .containsExactly(new BatchMark(2, 0, 0), new BatchMark(1, 0, 0), new BatchMark(0, 0, 0));
+    assertThat(event(rows.get(1)).time()).isEqualTo(event(rows.get(0)).time());
     assertThat(event(rows.get(2)).time()).isEqualTo(event(rows.get(0)).time());
     assertThat(HexFormat.of().formatHex(event(rows.get(1)).fields().values().get(6)))
         .as("the stored format")
-        .isEqualTo("000100010001");
+        .isEqualTo("000100000000");
     node.close();
     assertThat(balances(cluster.start("n1", Account.TYPE), "a", "b", "c"))
         .containsExactly(110L, 90L, 100L);
@@ -132,7 +133,6 @@ class EntityBatchTest {
     join(node.entities.erase(Account.TYPE, "gone", "test", RunOptions.DEFAULT));
 
     BatchRefusedException refused = refusal(run(node, "z", 1, "a", -101, "m", 1));
-    assertThat(node.level).as("a refused batch keeps the cluster format version").isEqualTo(2);
     assertThat(refused.part()).isEqualTo(1);
     assertThat(refused).hasMessageContainingAll("account/a", "too low", "nothing was written");
     assertThat(refused.getCause()).isExactlyInstanceOf(CommandRefusedException.class);
@@ -147,7 +147,6 @@ class EntityBatchTest {
     assertThat(log(node)).hasSize(1);
     join(run(node, "z", 1, "m", 1, "a", -2));
     assertThat(balances(node, "a", "m", "z")).containsExactly(98L, 101L, 101L);
-    assertThat(node.level).isEqualTo(3);
   }
 
   @Test
@@ -391,7 +390,7 @@ class EntityBatchTest {
 
   @Test
   @SuppressWarnings("deprecation") // the wiring
-  void an_older_cluster_format_recovers_a_patch_unmarked_and_without_its_replaced_values() {
+  void a_recovered_patch_keeps_its_time_and_replaces_no_later_value() {
     var notes =
         new DocumentType(
                 "note",
@@ -410,13 +409,12 @@ class EntityBatchTest {
     Node other = cluster.start("n2", notes);
     join(other.entities.get(notes, "n").run(new Document.Command.Patch(Map.of("a", newer))));
     Node next = cluster.start("n3", notes);
-    next.holdsLevel = true;
     join(next.database.store(log(other)));
 
     EventRecord patch = event(log(lost).get(0));
     join(next.entities.side().bring("note|n", patch, new OriginId("r"), patch.context()));
 
-    assertThat(event(log(next).get(0)).fields().originalTime()).isNull();
+    assertThat(event(log(next).get(0)).fields().originalTime()).isEqualTo(patch.time());
     assertThat(join(next.entities.get(notes, "n").get()).state().values())
         .isEqualTo(Map.of("a", newer, "b", older));
   }

@@ -3,11 +3,13 @@ package dev.converge.pekko.connection;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.converge.crdt.binary.BinaryWriter;
 import dev.converge.pekko.connection.Frame.Kind;
 import dev.converge.pekko.partition.PartitionLayout;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 /** The comparison of partition layouts when two nodes connect. */
@@ -49,10 +51,10 @@ class LayoutHandshakeTest {
   }
 
   @Test
-  void a_node_with_one_partition_sends_the_hello_of_release_2_whatever_its_key() {
+  void a_node_with_one_partition_sends_the_same_layout_whatever_its_key() {
     for (PartitionLayout layout : List.of(ONE, new PartitionLayout(1, 2))) {
       assertThat(HexFormat.of().formatHex(calling(layout).hello().payload()))
-          .isEqualTo("01" + NAMES + NONCE);
+          .isEqualTo("02" + NAMES + "0100" + NONCE);
     }
   }
 
@@ -92,10 +94,21 @@ class LayoutHandshakeTest {
   }
 
   @Test
-  void the_refusal_of_release_2_means_one_partition() {
-    assertThat(refusedWith("version 2 of connections; b reads 1").mismatch())
-        .isEqualTo(new LayoutMismatch("a", FOUR, "b", ONE));
-    assertThat(refusedWith("version 2 of connections; c reads 1").mismatch()).isNull();
+  void a_hello_without_a_layout_means_one_partition() {
+    Frame hello = new Frame(Kind.HELLO, 0, HexFormat.of().parseHex("01" + NAMES + NONCE));
+    Handshake listener = Handshake.listener("b", Secret.NONE, new byte[32]);
+    byte[] challenge = Objects.requireNonNull(listener.take(hello)).payload();
+    byte[] said =
+        new BinaryWriter().writeBytes(hello.payload()).writeBytes(challenge).toByteArray();
+    byte[] signed = new BinaryWriter().writeBoolean(true).writeBytes(said).toByteArray();
+
+    listener.take(new Frame(Kind.PROOF, 0, Secret.NONE.prove(signed)));
+
+    assertThat(listener.isDone()).isTrue();
+  }
+
+  @Test
+  void a_refusal_with_an_invalid_layout_is_no_mismatch() {
     assertThat(refusedWith("different partition layouts: b has count = 3, but a").mismatch())
         .isNull();
   }

@@ -197,14 +197,7 @@ class PeerConnectionsTest {
   private Node movedNode(String name, String host) {
     ConnectionSettings moved =
         new ConnectionSettings(
-            Secret.NONE,
-            "localhost",
-            0,
-            host,
-            List.of(0),
-            host,
-            Duration.ofSeconds(2),
-            Optional.empty());
+            Secret.NONE, "localhost", 0, host, 0, host, Duration.ofSeconds(2), Optional.empty());
     return new Node(PeerConnections.start(system, name, moved));
   }
 
@@ -259,7 +252,7 @@ class PeerConnectionsTest {
     assertThat(a.connections.addresses()).containsEntry("b", b.connections.address());
   }
 
-  /** Nodes of release 2 still try Pekko remoting on the port that the link has taken over. */
+  /** A misconfigured actor system may try Pekko remoting on this port. */
   @Test
   void a_connection_of_pekko_remoting_is_closed_and_peers_are_still_accepted() throws IOException {
     Node b = new Node("b", Secret.NONE, 0);

@@ -109,7 +109,6 @@ class EpochCheckpointTest extends SimScript {
         new SimWorld(1, SimFault.NONE),
         5,
         node -> {
-          node.upgrade();
           node.suspendAfter(Duration.ofSeconds(1));
           node.keptDecisions = 4;
         });

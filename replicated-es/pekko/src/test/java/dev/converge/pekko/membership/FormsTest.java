@@ -22,6 +22,7 @@ import dev.converge.pekko.membership.codec.JoinCodec.Response;
 import dev.converge.pekko.membership.codec.MembershipCodec;
 import dev.converge.pekko.membership.codec.Message;
 import dev.converge.pekko.membership.codec.NodeDescription;
+import dev.converge.pekko.membership.codec.VersionedReader;
 import dev.converge.pekko.membership.codec.VersionedWriter;
 import dev.converge.pekko.membership.frontier.LogSummary;
 import dev.converge.pekko.wire.LogEntry;
@@ -73,6 +74,49 @@ class FormsTest {
     Bootstrap.Durable pledged = new Bootstrap.Durable(A, null, false);
     assertThat(Bootstrap.Durable.decode(pledged.encode())).isEqualTo(pledged);
     assertThat(LostEventRecovery.readOver(LostEventRecovery.over(-1))).isEqualTo(-1);
+  }
+
+  private static VersionedWriter plainChange(VersionedWriter out) {
+    return out.number(1).flag(true).replica(C).replica(A).replicas(List.of(B)).vector(HELD);
+  }
+
+  private static VersionedWriter ballot(VersionedWriter out) {
+    return out.number(4).flag(true).replica(B);
+  }
+
+  private static MembershipMessage received(Consumer<VersionedWriter> message) {
+    byte[] bytes = VersionedWriter.write(1, out -> message.accept(out.number(4).replica(C)));
+    return ((Message.EpochMessage) Message.decode(bytes)).message();
+  }
+
+  @Test
+  void thePlainLayoutIsReadButNotWritten() {
+    Vote vote = new Vote(BALLOT, Decision.of(CHANGE));
+    EpochHistory history = EpochHistory.of(List.of(CHANGE));
+    byte[] stored =
+        VersionedWriter.write(
+            1,
+            out -> {
+              plainChange(out.replica(A).replicas(List.of(A, B)).number(1)).vector(HELD);
+              ballot(out).flag(false).replicas(List.of());
+            });
+    Membership.Durable durable =
+        new Membership.Durable(A, DURABLE.first(), history, HELD, BALLOT, null, new TreeSet<>());
+    assertThat(MembershipCodec.durable(stored)).isEqualTo(durable);
+    assertThat(VersionedReader.hasVersion(MembershipCodec.durable(durable), 2)).isTrue();
+
+    assertThat(
+            received(
+                out ->
+                    plainChange(ballot(ballot(out.number(2).number(1)).vector(HELD).flag(true)))))
+        .isEqualTo(new MembershipMessage.Prepared(1, BALLOT, HELD, vote));
+    assertThat(received(out -> plainChange(ballot(out.number(3).number(1)))))
+        .isEqualTo(new MembershipMessage.Accept(1, BALLOT, vote.decision()));
+    assertThat(received(out -> plainChange(out.number(6).number(1))))
+        .isEqualTo(new MembershipMessage.Decided(history));
+    byte[] request = VersionedWriter.write(1, out -> plainChange(out.number(1)).number(0));
+    assertThat(JoinCodec.Request.decode(request))
+        .isEqualTo(new JoinCodec.Request(history, Map.of()));
   }
 
   @Test

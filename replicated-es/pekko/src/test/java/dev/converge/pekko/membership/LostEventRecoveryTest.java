@@ -357,11 +357,6 @@ class LostEventRecoveryTest {
   /** Does not deduplicate, as if the request ids had expired. */
   private final class Host implements ReplicasHost {
     @Override
-    public int partitions() {
-      return 1;
-    }
-
-    @Override
     public void comeBack() {}
 
     @Override

@@ -28,7 +28,6 @@ class LostLogsTest {
       TreeSet<String> others = new TreeSet<>(List.of(names));
       others.remove(name);
       SimNode node = new SimNode(world, name, others);
-      node.upgrade();
       world.nodes().add(node);
     }
     world.nodes().forEach(SimNode::start);

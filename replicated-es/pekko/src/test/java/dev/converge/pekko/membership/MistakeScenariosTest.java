@@ -23,7 +23,6 @@ class MistakeScenariosTest extends SimScript {
         SimWorld.withMistakes(1),
         size,
         node -> {
-          node.upgrade();
           node.suspendAfter(Duration.ofSeconds(suspendSeconds));
         });
     assertThat(finalizes("n1")).isTrue();

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
-import dev.converge.pekko.wire.Forms;
 import java.time.Duration;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
@@ -23,7 +22,6 @@ class ReleasedMemberTest extends SimScript {
         new SimWorld(1, SimFault.NONE),
         size,
         node -> {
-          node.upgrade();
           node.suspendAfter(Duration.ofSeconds(1));
           node.releaseAfter = Duration.ofMillis(500);
           more.accept(node);
@@ -75,15 +73,12 @@ class ReleasedMemberTest extends SimScript {
     assertThat(world.books().copies).isEqualTo(2);
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"no setting", "format 4"})
-  void nobodyIsReleasedWith(String obstacle) {
+  @Test
+  void nobodyIsReleasedWithoutTheSettingOfAll() {
     form(
         3,
         node -> {
-          if (obstacle.equals("format 4")) {
-            node.reads = Forms.RETURNS;
-          } else if (node.name().equals("n2")) {
+          if (node.name().equals("n2")) {
             node.releaseAfter = Duration.ZERO;
           }
         });

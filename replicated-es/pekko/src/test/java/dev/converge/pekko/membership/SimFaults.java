@@ -36,9 +36,6 @@ final class SimFaults {
     }
     Set<String> all = new TreeSet<>(names);
     world.nodes().add(new SimNode(world, SPARE, all));
-    if (hasAbsences) {
-      world.nodes().forEach(SimNode::upgrade); // succession needs it
-    }
   }
 
   private Set<String> others(String name) {

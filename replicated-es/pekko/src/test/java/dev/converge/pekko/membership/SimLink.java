@@ -166,7 +166,7 @@ final class SimLink implements LinkSide {
         new Hello(
             session,
             log.self(),
-            forms(),
+            node.forms,
             side().epoch(),
             tells ? log.held() : VersionVector.empty(),
             Map.copyOf(side().promises()),
@@ -177,17 +177,9 @@ final class SimLink implements LinkSide {
     toPeer(name, (there, from) -> there.greeted(node.name(), hello));
   }
 
-  /** Returns the forms to advertise; the first release knows only its own. */
-  private Forms forms() {
-    Forms own = side().forms();
-    return node.isUpgraded()
-        ? new Forms(own.written(), Math.min(own.read(), node.reads))
-        : Forms.FIRST;
-  }
-
   private void greeted(String name, Hello hello) {
     side().heard(hello.id(), hello.forms());
-    if (!forms().fits(hello.forms())) {
+    if (!node.forms.fits(hello.forms())) {
       return;
     }
     Peer peer = peer(name);

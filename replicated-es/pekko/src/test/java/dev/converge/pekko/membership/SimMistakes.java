@@ -48,7 +48,6 @@ final class SimMistakes {
       }
       others.remove("n" + i);
       SimNode node = new SimNode(world, "n" + i, others);
-      node.upgrade();
       node.suspendAfter(suspendAfter);
       world.nodes().add(node);
       copies.put(node, new ArrayList<>());

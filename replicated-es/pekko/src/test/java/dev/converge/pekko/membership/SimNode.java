@@ -32,12 +32,11 @@ final class SimNode {
   private long clockOffset;
   private boolean gone;
   private boolean unsure;
-  private boolean upgraded;
   private Duration retireAfter = Duration.ZERO;
   private Duration suspendAfter = Duration.ZERO;
 
-  /** The highest format version that it advertises once it is upgraded. */
-  int reads = Forms.NEWEST;
+  /** The format versions that its messages state. */
+  Forms forms = Forms.OWN;
 
   Duration releaseAfter = Duration.ZERO;
 
@@ -171,11 +170,6 @@ final class SimNode {
     downUntil = world.now() + millis * SimWorld.MS;
   }
 
-  /** Makes the next process a version that reads newer forms than the first release. */
-  void upgrade() {
-    upgraded = true;
-  }
-
   /** Makes the next process retire silent members. */
   void retireAfter(Duration silence) {
     retireAfter = silence;
@@ -237,10 +231,6 @@ final class SimNode {
     Map<String, byte[]> states = tail.states(handover);
     world.books().removedTail(disk, disk.remove(tail.cutOffs()));
     continueAs(handover.successor(), states);
-  }
-
-  boolean isUpgraded() {
-    return upgraded;
   }
 
   /** Cuts the machine's power; it is restarted later. */

@@ -29,6 +29,7 @@ import java.util.concurrent.CompletionStage;
 /** One process: all that a crash takes. It is the host of its {@link Replicas}. */
 final class SimProcess implements ReplicasHost, Scheduler {
   static final Duration RETRY_INTERVAL = Duration.ofMillis(60);
+  static final Duration GRACE = Duration.ofMillis(600);
 
   private final SimWorld world;
   private final SimNode node;
@@ -66,21 +67,22 @@ final class SimProcess implements ReplicasHost, Scheduler {
             this,
             former,
             new ReplicasSettings(
-                    Duration.ofMillis(600),
-                    Duration.ofMillis(40),
-                    RETRY_INTERVAL,
-                    Duration.ofMillis(1_500),
-                    Duration.ofMillis(400),
-                    Duration.ofMillis(900),
-                    4096,
-                    node.bootId(),
-                    false,
-                    node.name() + ":1")
-                .retiringAfter(node.retireAfter())
-                .suspendingAfter(node.suspendAfter())
-                .releasingAfter(node.releaseAfter)
-                .keepingDecisions(node.keptDecisions)
-                .withMaxClockLead(Duration.ofMinutes(world.hasMistakes ? 30 : 0)),
+                GRACE,
+                Duration.ofMillis(40),
+                RETRY_INTERVAL,
+                Duration.ofMillis(1_500),
+                Duration.ofMillis(400),
+                Duration.ofMillis(900),
+                4096,
+                node.bootId(),
+                false,
+                node.name() + ":1",
+                node.retireAfter(),
+                node.suspendAfter(),
+                Duration.ofMinutes(world.hasMistakes ? 30 : 0),
+                false,
+                node.releaseAfter,
+                node.keptDecisions),
             new Random(world.random().nextLong()));
   }
 
@@ -248,11 +250,6 @@ final class SimProcess implements ReplicasHost, Scheduler {
   public CompletionStage<ReplicaLog> newJournal(ReplicaId successor) {
     return CompletableFuture.completedFuture(
         new SimLog(world, node.newCopy(successor), node::crash));
-  }
-
-  @Override
-  public int partitions() {
-    return world.partitions;
   }
 
   @Override

@@ -30,7 +30,6 @@ abstract class SimScript {
         new SimWorld(1, SimFault.NONE),
         size,
         node -> {
-          node.upgrade();
           node.suspendAfter(suspendAfter);
         });
     SimRun.converge(world, faults);

@@ -37,9 +37,6 @@ final class SimWorld {
   /** The number of commits on all disks. */
   long commits;
 
-  /** The number of partitions that the nodes claim to have. */
-  int partitions = 1;
-
   SimWorld(long seed, SimFault fault) {
     this(seed, fault, false);
   }

@@ -24,7 +24,6 @@ class SuccessionTest {
 
   private SimNode node(String name, String... others) {
     SimNode node = new SimNode(world, name, Set.of(others));
-    node.upgrade();
     world.nodes().add(node);
     return node;
   }
@@ -95,18 +94,6 @@ class SuccessionTest {
     world.nodes().forEach(SimNode::start);
     pass(3_000);
     write(b, "first");
-  }
-
-  @Test
-  void noSuccessorIsChosenWhileTheAbsentMemberIsKnownToRunRelease2() {
-    rebootWhileOneIsDown();
-    replicas(b).setOlderNodes(Set.of("c"));
-    pass(20_000);
-    assertThat(set(a).members()).contains(former).hasSize(3);
-    assertThat(replicas(b).refusesWrites()).contains("release 2 or older runs on c");
-
-    c.start();
-    assertConverged("first");
   }
 
   @Test
@@ -241,30 +228,6 @@ class SuccessionTest {
     await(() -> !b.disk().id.equals(former));
     assertThat(b.disk().id).isNotEqualTo(successor);
     assertThat(b.attics()).containsExactly(snapshot);
-  }
-
-  @Test
-  void anAbsentMemberOfTheFirstReleasePreventsSuccession() {
-    SimWorld mixed = new SimWorld(1, SimFault.NONE);
-    SimNode sponsor = new SimNode(mixed, "a", Set.of("b", "c"));
-    SimNode rebooted = new SimNode(mixed, "b", Set.of("a", "c"));
-    SimNode old = new SimNode(mixed, "c", Set.of("a", "b"));
-    ReplicaId id = rebooted.disk().id;
-    sponsor.upgrade();
-    rebooted.upgrade();
-    mixed.nodes().addAll(List.of(sponsor, rebooted, old));
-    mixed.calm();
-    mixed.nodes().forEach(SimNode::start);
-    mixed.runUntil(3_000);
-    old.losePower();
-    rebooted.losePower();
-    rebooted.start();
-    mixed.runUntil(13_000);
-    assertThat(replicas(rebooted).refusesWrites()).contains("[c]", "all members are upgraded");
-    old.start();
-    mixed.runUntil(18_000);
-    assertThat(replicas(rebooted).refusesWrites()).isNull();
-    assertThat(rebooted.disk().id).isEqualTo(id);
   }
 
   @Test

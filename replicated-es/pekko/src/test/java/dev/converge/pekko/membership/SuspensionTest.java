@@ -6,7 +6,6 @@ import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.membership.Change;
 import dev.converge.engine.membership.Roster;
-import dev.converge.pekko.wire.Forms;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -25,7 +24,6 @@ class SuspensionTest extends SimScript {
   private static final Duration AFTER = Duration.ofSeconds(1);
 
   private static void enable(SimNode node) {
-    node.upgrade();
     node.suspendAfter(AFTER);
   }
 
@@ -196,21 +194,35 @@ class SuspensionTest extends SimScript {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"two members", "no setting", "old release"})
+  @ValueSource(strings = {"two members", "no setting"})
   void nobodyIsSuspendedWith(String obstacle) {
     form(
         obstacle.equals("two members") ? 2 : 3,
         node -> {
-          if (!node.name().equals("n2") || !obstacle.equals("old release")) {
-            node.upgrade();
-          }
           if (!node.name().equals("n2") || !obstacle.equals("no setting")) {
             node.suspendAfter(AFTER);
           }
         });
     world.node("n2").crash();
     assertThat(finalizes("n1")).isFalse();
-    assertThat(replicas("n1").level()).isLessThan(Forms.RETURNS);
+  }
+
+  @Test
+  void aNewClusterHoldsWritesOnlyUntilItsMembersHaveReported() {
+    world = new SimWorld(1, SimFault.NONE);
+    faults = new SimFaults(world, false, 3);
+    faults.inUse().forEach(SuspensionTest::enable);
+    world.calm();
+    faults.inUse().forEach(SimNode::start);
+    await("the set", () -> replicas("n1").set() != null);
+    long formed = now();
+    assertThat(replicas("n1").refusesWrites()).contains("whether it is suspended");
+
+    await("the end of the hold", () -> isBack("n1"));
+
+    assertThat(now() - formed).isLessThan(SimProcess.GRACE.toMillis());
+    assertThat(finalizes("n1")).isTrue();
+    assertThat(world.books().suspended()).isEmpty();
   }
 
   @Test
@@ -265,36 +277,6 @@ class SuspensionTest extends SimScript {
     world.heal();
     pass(3_000);
     assertThat(isBack("n3")).isTrue();
-  }
-
-  @Test
-  void suspensionEndsBeforeCursorsHaveTooManyLogsUntilAllReadFormat5() {
-    form(
-        3,
-        node -> {
-          enable(node);
-          node.reads = Forms.RETURNS;
-        });
-    world.partitions = 64;
-    for (int i = 0; i < 6; i++) {
-      isolate("n3");
-      write("n3");
-      world.heal();
-      await("return " + i, () -> isBack("n3"));
-    }
-    world.node("n3").crash();
-    assertThat(finalizes("n1")).isFalse();
-    assertThat(notes("n1")).singleElement().asString().contains("needs cluster format version 5");
-
-    for (SimNode node : faults.inUse()) {
-      node.crash();
-      node.reads = Forms.NEWEST;
-    }
-    SimRun.converge(world, faults);
-    world.node("n3").crash();
-    assertThat(finalizes("n1")).isTrue();
-    assertThat(notes("n1")).isEmpty();
-    SimRun.converge(world, faults);
   }
 
   @Test

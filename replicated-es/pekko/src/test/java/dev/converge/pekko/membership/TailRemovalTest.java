@@ -19,7 +19,6 @@ class TailRemovalTest extends SimScript {
         new SimWorld(seed, SimFault.NONE),
         size,
         node -> {
-          node.upgrade();
           node.suspendAfter(Duration.ofSeconds(1));
           node.mayKeepJournal = mayKeepJournal;
         });

@@ -43,7 +43,6 @@ final class FakeMembership implements MembershipSide {
   final List<String> came = new CopyOnWriteArrayList<>();
   final Map<ReplicaId, VersionVector> told = new TreeMap<>();
   volatile long epoch = 3;
-  volatile Forms forms = new Forms(1, Forms.NEWEST);
   final Map<ReplicaId, Forms> heard = new ConcurrentHashMap<>();
   private VersionVector stored = VersionVector.empty();
 
@@ -110,11 +109,6 @@ final class FakeMembership implements MembershipSide {
         new Met(
             peer, replica, held, ownLsn, sameUpTo, new String(greeting, StandardCharsets.UTF_8)));
     told.put(replica, held);
-  }
-
-  @Override
-  public Forms forms() {
-    return forms;
   }
 
   @Override

@@ -70,7 +70,7 @@ public final class LinkThroughput {
       if (step instanceof LogSender.Step.Send send) {
         long t0 = System.nanoTime();
         PeerMessage message = new PeerMessage.Rows(send.rows(), false);
-        byte[] encoded = PeerMessageCodec.encode(new PeerEnvelope(A, 1, Forms.FIRST, message));
+        byte[] encoded = PeerMessageCodec.encode(new PeerEnvelope(A, 1, Forms.OWN, message));
         List<byte[]> parts = frames.split("a", encoded);
         long t1 = System.nanoTime();
         PeerMessage came = null;

@@ -378,7 +378,7 @@ final class LinkWorld {
           return;
         }
         byte[] bytes =
-            PeerMessageCodec.encode(new PeerEnvelope(log.self(), session, Forms.FIRST, mutated));
+            PeerMessageCodec.encode(new PeerEnvelope(log.self(), session, Forms.OWN, mutated));
         for (byte[] frame : frames.split(log.self().name(), bytes)) {
           LinkWorld.this.send(index(), indexOf(peer), frame, Traffic.of(mutated));
         }

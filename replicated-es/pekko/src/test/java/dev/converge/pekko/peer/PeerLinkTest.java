@@ -13,6 +13,9 @@ import dev.converge.pekko.journal.ReplicaLog;
 import dev.converge.pekko.replication.PeerException;
 import dev.converge.pekko.threads.SerialExecutor;
 import dev.converge.pekko.wire.Forms;
+import dev.converge.pekko.wire.PeerEnvelope;
+import dev.converge.pekko.wire.PeerMessage;
+import dev.converge.pekko.wire.PeerMessageCodec;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -91,13 +94,8 @@ class PeerLinkTest {
     final PeerLink link;
 
     Node(FakeLog log, long clockOffset, String... peers) {
-      this(log, new Forms(1, Forms.NEWEST), clockOffset, peers);
-    }
-
-    Node(FakeLog log, Forms forms, long clockOffset, String... peers) {
       this.log = log;
       this.membership = new FakeMembership(log);
-      membership.forms = forms; // before the link starts, because its first greeting names them
       String self = log.self().name();
       link =
           new PeerLink(
@@ -402,31 +400,56 @@ class PeerLinkTest {
               assertThat(report.kind()).isEqualTo(LinkReport.Kind.INCOMPATIBLE);
               assertThat(report.detail())
                   .contains(
-                      "b supports peer protocol versions 7 to 9", "this node 1 to " + Forms.NEWEST);
+                      "b supports peer protocol versions 7 to 9",
+                      "this node 6 to 6",
+                      "Stop this node");
             });
   }
 
+  /** Delivers a message of b~1 to node a. */
+  private void receiveFromB(Forms forms) {
+    byte[] message =
+        PeerMessageCodec.encode(
+            new PeerEnvelope(
+                new ReplicaId("b", 1), 1, forms, new PeerMessage.MembershipData(new byte[0])));
+    byte[] frame = new byte[1 + message.length];
+    System.arraycopy(message, 0, frame, 1, message.length);
+    Objects.requireNonNull(receivers.get("a")).accept(frame);
+  }
+
   @Test
-  void a_node_that_does_not_read_what_is_written_is_refused_on_both_sides_until_it_does() {
-    Node a = new Node(log("a"), new Forms(2, 2), 0, "b");
-    Node b = new Node(log("b"), new Forms(1, 1), 0, "a");
-    b.log.write("of an older version");
-    await().atMost(LIMIT).until(() -> nodes.stream().noneMatch(n -> n.link.reports().isEmpty()));
+  void a_node_that_does_not_read_what_is_written_is_refused_until_it_does() {
+    Node a = new Node(log("a"), 0, "b");
+    await()
+        .atMost(LIMIT)
+        .until(
+            () -> {
+              receiveFromB(new Forms(2, 5));
+              return !a.link.reports().isEmpty();
+            });
     assertThat(a.link.reports().get(0).detail())
         .contains(
-            "b supports peer protocol versions 1 to 1",
-            "this node 2 to 2",
-            "until the older node is upgraded");
-    assertThat(b.link.reports().get(0).detail())
-        .contains(
-            "a supports peer protocol versions 2 to 2",
-            "this node 1 to 1",
-            "until the older node is upgraded");
-    assertThat(a.isUp("b") || b.isUp("a")).isFalse();
-    assertThat(a.log.held().isEmpty()).isTrue();
-    b.membership.forms = new Forms(1, 2);
+            "b supports peer protocol versions 2 to 5",
+            "this node 6 to 6",
+            "until the older node is upgraded",
+            "Stop b");
+    assertThat(a.isUp("b")).isFalse();
+
+    Node b = new Node(log("b"), 0, "a");
+    b.log.write("after the upgrade");
     awaitEqual();
-    assertThat(a.membership.heard).containsEntry(b.log.self(), new Forms(1, 2));
+    assertThat(a.membership.heard).containsEntry(b.log.self(), Forms.OWN);
+  }
+
+  @Test
+  void a_node_that_states_an_old_format_only_until_it_has_heard_this_one_is_not_reported() {
+    Node a = new Node(log("a"), 0, "b");
+    receiveFromB(new Forms(2, 2));
+    await().atMost(LIMIT).until(() -> a.membership.heard.containsValue(new Forms(2, 2)));
+
+    new Node(log("b"), 0, "a").log.write("accepted");
+    awaitEqual();
+    assertThat(a.link.reports()).isEmpty();
   }
 
   @Test

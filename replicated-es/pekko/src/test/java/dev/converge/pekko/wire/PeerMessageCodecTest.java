@@ -76,7 +76,7 @@ class PeerMessageCodecTest {
   }
 
   private static byte[] encode(PeerMessage message) {
-    return PeerMessageCodec.encode(new PeerEnvelope(A, -9, Forms.FIRST, message));
+    return PeerMessageCodec.encode(new PeerEnvelope(A, -9, new Forms(1, 1), message));
   }
 
   @Test
@@ -218,12 +218,12 @@ class PeerMessageCodecTest {
 
   @Test
   void a_node_that_writes_newer_forms_is_known_as_such_whatever_it_says() {
-    Forms beyond = new Forms(Forms.NEWEST + 1, Forms.NEWEST + 2);
+    Forms beyond = new Forms(Forms.CURRENT + 1, Forms.CURRENT + 2);
     byte[] newer = PeerMessageCodec.encode(new PeerEnvelope(B, 3, beyond, PROGRESS));
     newer[newer.length - 1] = 99;
     assertThat(PeerMessageCodec.decode(newer))
         .isEqualTo(new PeerEnvelope(B, 3, beyond, new PeerMessage.Foreign()));
-    PeerEnvelope both = new PeerEnvelope(B, 3, new Forms(1, Forms.NEWEST + 2), PROGRESS);
+    PeerEnvelope both = new PeerEnvelope(B, 3, new Forms(1, Forms.CURRENT + 2), PROGRESS);
     assertThat(PeerMessageCodec.decode(PeerMessageCodec.encode(both))).isEqualTo(both);
   }
 

@@ -1,6 +1,5 @@
 package dev.converge.node.http.admin;
 
-import dev.converge.pekko.wire.Forms;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -18,6 +17,7 @@ import dev.converge.node.json.Json;
 import dev.converge.pekko.ReplicaNames;
 import dev.converge.pekko.connection.Secret;
 import dev.converge.pekko.membership.ReplicasStatus;
+import dev.converge.pekko.wire.Forms;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;

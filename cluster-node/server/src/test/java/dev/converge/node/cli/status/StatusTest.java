@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.typesafe.config.ConfigFactory;
 import dev.converge.node.cli.FakeNode;
 import dev.converge.node.cli.common.Addresses;
-import dev.converge.node.cli.status.NodeView.FormatVersions;
 import dev.converge.node.cli.status.NodeView.Member;
 import dev.converge.node.cli.status.NodeView.Replica;
 import dev.converge.node.cli.status.NodeView.Replicas;
@@ -18,7 +17,6 @@ import dev.converge.node.testing.Loopback;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -65,18 +63,10 @@ class StatusTest {
             List.of("node-2~2"),
             List.of("retire node-2~2"),
             List.of("a clock is off"),
-            new FormatVersions(1, false, Map.of("node-1", 1)));
+            6);
     Replicas forming =
         new Replicas(
-            -1,
-            "unformed",
-            Optional.empty(),
-            List.of(),
-            0,
-            List.of(),
-            List.of(),
-            List.of(),
-            new FormatVersions(1, false, Map.of()));
+            -1, "unformed", Optional.empty(), List.of(), 0, List.of(), List.of(), List.of(), 2);
     assertThat(
             ReplicasTable.lines(
                 List.of(
@@ -88,41 +78,11 @@ class StatusTest {
             "node-1  4      active    1.5 s      node-2~2   node-1, node-2~2 (unreachable, 12 rows"
                 + " behind), node-3 (1 row behind)",
             "node-2  -      unformed  -          -          -",
-            "format version: 1",
+            "format version: 6",
             "node-1 rejects commands: the disk is full",
             "node-1 proposes: retire node-2~2",
             "node-1: a clock is off");
     assertThat(ReplicasTable.lines(List.of(new Unreachable(B, "does not answer")))).isEmpty();
-  }
-
-  @Test
-  void howFarAnUpgradeIsFollowsFromWhatAllNodesSay() {
-    FormatVersions first = new FormatVersions(1, false, Map.of());
-    assertThat(forms(new FormatVersions(1, false, Map.of("node-1", 2, "node-2", 1)), first))
-        .isEqualTo("format version: 1, a newer version requires upgrading node-2");
-    assertThat(
-            forms(
-                new FormatVersions(1, true, Map.of("node-1", 2, "node-2", 2)),
-                new FormatVersions(1, false, Map.of("node-1", 1, "node-2", 2))))
-        .isEqualTo(
-            "format version: 1, all nodes read 2, held back at node-1 (converge.upgrade.hold)");
-    assertThat(
-            forms(
-                new FormatVersions(2, false, Map.of("node-1", 2, "node-2", 2)),
-                new FormatVersions(1, false, Map.of("node-1", 2, "node-2", 2))))
-        .isEqualTo("format version: 2");
-  }
-
-  private static String forms(FormatVersions one, FormatVersions two) {
-    List<NodeView> views = new ArrayList<>();
-    for (FormatVersions forms : List.of(one, two)) {
-      Replicas replicas =
-          new Replicas(
-              0, "active", Optional.empty(), List.of(), 0, List.of(), List.of(), List.of(), forms);
-      String name = "node-" + (views.size() + 1);
-      views.add(new Responding(A, name, true, "", "-", List.of(), Optional.of(replicas)));
-    }
-    return ReplicasTable.lines(views).get(3);
   }
 
   @Test

@@ -40,8 +40,7 @@ class PartitionReportsTest {
             lag == 0 ? List.of() : List.of(peer),
             List.of(),
             List.of("retire [" + peer + "]"),
-            lag == 0 ? List.of() : List.of("1.2 GB are free at 10.0.0.2:25520"),
-            new ReplicasStatus.Forms(2, false, Map.of(self, 2, peer, lag == 0 ? 2 : 1)));
+            lag == 0 ? List.of() : List.of("1.2 GB are free at 10.0.0.2:25520"));
     return new PartitionStatus(id, Optional.empty(), 5, Optional.of(status));
   }
 
@@ -80,7 +79,7 @@ class PartitionReportsTest {
     assertThat(quoted(json.path("proposals"))).isEqualTo("['partitions 1, 2, 3: retire [b]']");
     assertThat(quoted(json.path("notes")))
         .isEqualTo("['partition 2: 1.2 GB are free at 10.0.0.2:25520']");
-    assertThat(quoted(json.at("/forms/read"))).isEqualTo("{'a':2,'b':1}");
+    assertThat(quoted(json.at("/forms"))).isEqualTo("{'written':6}");
 
     assertThat(quoted(json.at("/partitions/0")))
         .isEqualTo("{'partition':0,'open':false,'reason':'it is restarting'}");

@@ -49,8 +49,7 @@ class ReplicaRoutesTest {
         List.of(FakeEntities.R2_AGAIN),
         List.of(),
         List.of("retire node-2"),
-        List.of("a clock is off"),
-        new ReplicasStatus.Forms(1, true, Map.of(FakeEntities.R1, 2, FakeEntities.R2_AGAIN, 1)));
+        List.of("a clock is off"));
   }
 
   private final class Fake implements ReplicaHost {
@@ -119,7 +118,7 @@ class ReplicaRoutesTest {
                 + "\"finalTime\":\"1000.0\",\"finalityLagMillis\":1500,"
                 + "\"heldBackBy\":[\"node-2~2\"],\"fenced\":[],\"proposals\":[\"retire"
                 + " node-2\"],\"notes\":[\"a clock is off\"],"
-                + "\"forms\":{\"written\":1,\"held\":true,\"read\":{\"node-1\":2,\"node-2~2\":1}}}");
+                + "\"forms\":{\"written\":6}}");
     assertThat(requests.call("GET", "/v1/replicas?x=1", "").status()).isEqualTo(400);
   }
 

@@ -169,22 +169,6 @@ class RegionStoreTest {
   }
 
   @Test
-  void everyWorkerRefusesATakeoverWhileTheHostKnowsOfAnOlderMember() {
-    String key = keyAt(1, "older-");
-    var host = eu.partitions(1).get(Buckets.partitionOf(Buckets.of(key), PARTITIONS));
-    host.replicas().setOlderNodes(Set.of(host.id().replicaName("us")));
-    try {
-      for (int worker = 1; worker <= 2; worker++) {
-        String takeover = "{'type':'boundedcounter','op':'take-over','from':'gone'}";
-        assertThat(http(worker).send("POST", "/v1/data/" + key, takeover).body())
-            .contains("/problems/not-enough-rights", "would ignore the takeover");
-      }
-    } finally {
-      host.replicas().setOlderNodes(Set.of());
-    }
-  }
-
-  @Test
   void httpResponsesAreTheSameAtTheHostAndThroughAHop() {
     List<String> requests =
         List.of(

@@ -89,7 +89,7 @@ public record StoreMessage(Sender from, Body body) {
       implements Body {}
 
   /**
-   * What accompanies digests. Releases up to 0.6.0 send only {@code partial}.
+   * What accompanies digests.
    *
    * @param partial the buckets in which the sender has unsaved changes that the digest omits
    * @param pushing the buckets for which the sender has a push to the receiver queued or in flight

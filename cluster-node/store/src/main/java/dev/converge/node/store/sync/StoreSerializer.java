@@ -64,7 +64,7 @@ public final class StoreSerializer extends SerializerWithStringManifest {
   private static final int CLOSE = 10;
   private static final int CLOSED = 11;
 
-  /** Sent only between the partitions of regions, so releases without regions never see it. */
+  /** Sent only between the partitions of regions. */
   private static final int RANGE_DIGESTS = 12;
 
   /** Sent only to a peer that has given its digests a version. */
@@ -171,10 +171,7 @@ public final class StoreSerializer extends SerializerWithStringManifest {
     }
   }
 
-  /**
-   * Appends the status to the bits of the partial buckets. Older releases ignore bits beyond the
-   * last bucket, whereas the first release would refuse any other addition.
-   */
+  /** Appends the status to the bits of the partial buckets, beyond the last bucket. */
   private static byte[] asOneBucketSet(Status status) {
     byte[] rest = writeStatus(new BinaryWriter(), status).toByteArray();
     byte[] all = Arrays.copyOf(status.partial().toByteArray(), BUCKET_SET_BYTES + rest.length);

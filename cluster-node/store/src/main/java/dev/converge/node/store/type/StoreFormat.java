@@ -8,9 +8,6 @@ import java.util.function.Function;
  * The format version header of store messages and buckets. From version 3 on, a second byte gives
  * the lowest version that a reader must support, and additions are appended at the end. A later
  * release can therefore extend the format without excluding nodes that are not upgraded yet.
- *
- * <p>Every node that reads version 2 of the peer protocol ({@link dev.converge.pekko.wire.Forms})
- * understands this scheme. Nodes of the first release read only version 2 of this header.
  */
 public final class StoreFormat {
   private static final int WRITTEN = 2;

@@ -82,13 +82,12 @@ final class TypeExchange {
   }
 
   private CompletionStage<byte[]> respond(byte[] bytes) {
-    // Releases up to 0.6.0 send an empty request.
-    Request request = bytes.length == 0 ? null : CborRecords.readPartial(bytes, Request.class);
-    if (request != null && isPeer(request.member())) {
+    Request request = CborRecords.readPartial(bytes, Request.class);
+    if (isPeer(request.member())) {
       options.heard(request.member(), request.types());
     }
     byte[] response = CborRecords.write(new Definitions(own()));
-    boolean isKnown = request != null && digest(response).equals(request.known());
+    boolean isKnown = digest(response).equals(request.known());
     return CompletableFuture.completedFuture(isKnown ? new byte[0] : response);
   }
 
@@ -182,7 +181,7 @@ final class TypeExchange {
               exchanges.put(member, next);
               return compare(member, next.heard());
             })
-        .exceptionally(error -> unknown(member, "it runs an older release, or did not respond"))
+        .exceptionally(error -> unknown(member, "it did not respond"))
         .toCompletableFuture();
   }
 

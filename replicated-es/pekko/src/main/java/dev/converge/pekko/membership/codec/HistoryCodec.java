@@ -11,17 +11,15 @@ import java.util.TreeMap;
 import java.util.function.Function;
 
 /**
- * The encoding of decisions and checkpoints. The <em>plain</em> layout, which every release reads,
- * has only changes; the other one needs cluster format 5.
+ * The encoding of decisions and checkpoints. The <em>plain</em> layout has only changes. It is
+ * never written, but journals contain it and 0.7.0 sends it.
  */
 final class HistoryCodec {
   private HistoryCodec() {}
 
-  static void write(VersionedWriter out, EpochHistory history, boolean isPlain) {
-    if (!isPlain) {
-      out.maybe(history.checkpoint(), HistoryCodec::writeCheckpoint);
-    }
-    out.list(history.decisions(), (o, decision) -> writeDecision(o, decision, isPlain));
+  static void write(VersionedWriter out, EpochHistory history) {
+    out.maybe(history.checkpoint(), HistoryCodec::writeCheckpoint)
+        .list(history.decisions(), HistoryCodec::writeDecision);
   }
 
   static EpochHistory read(VersionedReader in, boolean isPlain) {
@@ -30,11 +28,9 @@ final class HistoryCodec {
         in.list(i -> readDecision(i, isPlain)));
   }
 
-  static void writeDecision(VersionedWriter out, Decision decision, boolean isPlain) {
+  static void writeDecision(VersionedWriter out, Decision decision) {
     MembershipCodec.writeChange(out, decision.change());
-    if (!isPlain) {
-      out.replicas(decision.released()).replicas(decision.recalled());
-    }
+    out.replicas(decision.released()).replicas(decision.recalled());
   }
 
   static Decision readDecision(VersionedReader in, boolean isPlain) {

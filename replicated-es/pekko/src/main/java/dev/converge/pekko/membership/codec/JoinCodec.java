@@ -29,9 +29,9 @@ public final class JoinCodec {
   public record Request(EpochHistory former, Map<String, String> addresses) {
     public byte[] encode() {
       return VersionedWriter.write(
-          former.isPlain() ? FORMAT_VERSION : MembershipCodec.WITH_HISTORY,
+          MembershipCodec.WITH_HISTORY,
           out -> {
-            HistoryCodec.write(out, former, former.isPlain());
+            HistoryCodec.write(out, former);
             out.list(addresses.entrySet(), (o, e) -> o.text(e.getKey()).text(e.getValue()));
           });
     }

@@ -20,18 +20,16 @@ import dev.converge.pekko.wire.WireException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The encoding of what {@link Membership} stores and sends, and of join records. Each value has the
- * oldest format version that can express it.
+ * The encoding of what {@link Membership} stores and sends, and of join records. The readers also
+ * accept the {@linkplain HistoryCodec plain layout}.
  */
 public final class MembershipCodec {
   private static final int FORMAT_VERSION = 1;
 
-  /**
-   * The version of join records that reopen a log, which older releases must not take for joins.
-   */
+  /** The version of join records that reopen a log. */
   private static final int REOPENING = 2;
 
-  /** The version of states and join requests with a checkpoint, a release or a recall. */
+  /** The version of states and join requests that can have a checkpoint, a release or a recall. */
   static final int WITH_HISTORY = 2;
 
   private MembershipCodec() {}
@@ -39,16 +37,14 @@ public final class MembershipCodec {
   // What is stored
 
   public static byte[] durable(Membership.Durable durable) {
-    boolean isPlain = durable.history().isPlain() && isPlain(durable.vote());
     return VersionedWriter.write(
-        isPlain ? FORMAT_VERSION : WITH_HISTORY,
+        WITH_HISTORY,
         out -> {
           out.replica(durable.self()).replicas(durable.first().members());
-          HistoryCodec.write(out, durable.history(), isPlain);
+          HistoryCodec.write(out, durable.history());
           out.vector(durable.held());
           writeBallot(out, durable.promised());
-          out.maybe(durable.vote(), (o, vote) -> writeVote(o, vote, isPlain))
-              .replicas(durable.fenced());
+          out.maybe(durable.vote(), MembershipCodec::writeVote).replicas(durable.fenced());
         });
   }
 
@@ -128,13 +124,9 @@ public final class MembershipCodec {
     return new Ballot(round, coordinator);
   }
 
-  private static boolean isPlain(@Nullable Vote vote) {
-    return vote == null || vote.decision().isPlain();
-  }
-
-  private static void writeVote(VersionedWriter out, Vote vote, boolean isPlain) {
+  private static void writeVote(VersionedWriter out, Vote vote) {
     writeBallot(out, vote.ballot());
-    HistoryCodec.writeDecision(out, vote.decision(), isPlain);
+    HistoryCodec.writeDecision(out, vote.decision());
   }
 
   private static Vote readVote(VersionedReader in, boolean isPlain) {
@@ -148,18 +140,17 @@ public final class MembershipCodec {
       writeBallot(out.number(1).number(m.epoch()), m.ballot());
       out.replicas(m.retired());
     } else if (message instanceof Prepared m) {
-      writeBallot(out.number(isPlain(m.vote()) ? 2 : 8).number(m.epoch()), m.ballot());
-      out.vector(m.held()).maybe(m.vote(), (o, vote) -> writeVote(o, vote, isPlain(vote)));
+      writeBallot(out.number(8).number(m.epoch()), m.ballot());
+      out.vector(m.held()).maybe(m.vote(), MembershipCodec::writeVote);
     } else if (message instanceof Accept m) {
-      writeBallot(out.number(m.decision().isPlain() ? 3 : 9).number(m.epoch()), m.ballot());
-      HistoryCodec.writeDecision(out, m.decision(), m.decision().isPlain());
+      writeBallot(out.number(9).number(m.epoch()), m.ballot());
+      HistoryCodec.writeDecision(out, m.decision());
     } else if (message instanceof Accepted m) {
       writeBallot(out.number(4).number(m.epoch()), m.ballot());
     } else if (message instanceof Overtaken m) {
       writeBallot(out.number(5).number(m.epoch()), m.promised());
     } else if (message instanceof Decided m) {
-      boolean isPlain = m.history().isPlain();
-      HistoryCodec.write(out.number(isPlain ? 6 : 10), m.history(), isPlain);
+      HistoryCodec.write(out.number(10), m.history());
     } else if (message instanceof InEpoch m) {
       out.number(7).number(m.epoch());
     }

@@ -117,7 +117,6 @@ class EntityHistoriesTest {
       List<VersionVector> tokens = new ArrayList<>();
       for (int step = 0; step < 60; step++) {
         HistoryNode node = nodes.get(random.nextInt(2));
-        node.level = 2;
         boolean isLate = step > 25 && random.nextBoolean();
         node.run(
             command(random, step), isLate ? tokens.get(random.nextInt(step - 8)) : null, random);
@@ -150,7 +149,6 @@ class EntityHistoriesTest {
             .map(name -> new HistoryNode(name, wall::incrementAndGet, board, limits))
             .toList();
     for (HistoryNode node : nodes) {
-      node.level = 2;
       node.request("twice", new Board.Command("a", List.of("t")), random);
     }
     HistoryNode second = nodes.get(1);
@@ -203,8 +201,6 @@ class EntityHistoriesTest {
       wall.addAndGet(random.nextInt(5));
       HistoryNode node = nodes.get(random.nextInt(3));
       HistoryNode other = nodes.get(random.nextInt(3));
-      // Half way they learn that all read newer events, not at once, with checkpoints from before.
-      node.level = step > 75 && random.nextInt(3) == 0 ? 2 : node.level;
       int what = random.nextInt(20);
       if (what < 6) {
         VersionVector seen =
@@ -270,7 +266,6 @@ class EntityHistoriesTest {
    */
   private void muchLater(
       List<HistoryNode> nodes, AtomicLong wall, Random random, boolean isBelowFloor) {
-    nodes.forEach(node -> node.level = 2);
     nodes.forEach(node -> node.writesOfDevice(new Board.Command("a", List.of("once")), random));
     spread(nodes, random);
     if (isBelowFloor) {

@@ -66,9 +66,6 @@ public final class HistoryNode {
   final Map<ReplicaId, VersionVector> confirmed = new HashMap<>();
   final Map<ReplicaId, Promise> promises = new HashMap<>();
 
-  /** The level of the set, as this node knows it. */
-  int level = 1;
-
   /** The vector that local events count as seen. */
   VersionVector floor = VersionVector.empty();
 
@@ -114,7 +111,7 @@ public final class HistoryNode {
   }
 
   private void load(Collection<RefoldNeed> needs, boolean mayDefer) {
-    live = new LiveEntity<>(kind, "b", entity, fold(needs, mayDefer), clock, () -> level);
+    live = new LiveEntity<>(kind, "b", entity, fold(needs, mayDefer), clock);
     old = new OldEvents(log, key -> false, readerStates, limits, 3);
   }
 

@@ -66,8 +66,6 @@ class LiveEntityTest {
     HistoryNode second = new HistoryNode("n2", () -> time.addAndGet(1));
     Random random = new Random(1);
     Board.Command command = new Board.Command("x", List.of("one", "two", "three"));
-    first.level = 2;
-    second.level = 2;
     first.request("r", command, random);
     time.set(1_005);
     second.request("r", command, random);

@@ -65,8 +65,7 @@ class LongQueueTest {
           steps,
           new EntityMemory<>(
               "steps|s", SELF, kind, EntityMemory.nothing(kind.model()), FoldLimits.DEFAULT),
-          new NodeClock(() -> 1_000),
-          () -> 2);
+          new NodeClock(() -> 1_000));
   private long lsn;
 
   private EventRecord run(CommandRequest request) {

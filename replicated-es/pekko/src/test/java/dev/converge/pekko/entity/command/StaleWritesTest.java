@@ -85,8 +85,7 @@ class StaleWritesTest {
           log,
           new EntityMemory<>(
               "log|l", SELF, kind, EntityMemory.nothing(kind.model()), FoldLimits.DEFAULT),
-          new NodeClock(() -> 1_000),
-          () -> 2);
+          new NodeClock(() -> 1_000));
 
   @BeforeEach
   void writeAnEventThatIsBelowTheFloor() {
