@@ -246,8 +246,6 @@ public final class ConfigLoader {
     Section link = converge.section("link");
     Section actors = converge.section("actors");
     NetworkConfig network = new NetworkConfig(link, actors);
-    link.removed("port", "peers connect to converge.remote.port");
-    link.removed("bind-port", "peers connect to converge.remote.port");
     // Not an error: the packages set this port, and released settings may use it otherwise.
     if (network.actorsPort() != 0
         && List.of(http.port(), remote.port()).contains(network.actorsPort())) {

@@ -30,6 +30,8 @@ public final class NetworkConfig {
   }
 
   NetworkConfig(Section link, Section actors) {
+    link.removed("port", "peers connect to converge.remote.port");
+    link.removed("bind-port", "peers connect to converge.remote.port");
     silenceTimeout =
         link.duration(
             "silence-timeout",

@@ -6,7 +6,6 @@ import dev.converge.pekko.membership.codec.VersionedReader;
 import dev.converge.pekko.membership.codec.VersionedWriter;
 import dev.converge.pekko.threads.Failures;
 import dev.converge.pekko.wire.Forms;
-import dev.converge.pekko.wire.WireException;
 import java.util.List;
 import java.util.concurrent.CompletionException;
 
@@ -29,13 +28,12 @@ public final class StoredFormatVersion {
    * Stores {@link Forms#CURRENT} durably, unless the journal has it. Call it before any other write
    * to the journal. Blocks on the database.
    *
-   * @throws WireException if the journal has a higher version; nothing is changed then
-   * @throws JournalException if the version cannot be stored
+   * @throws JournalException if the version cannot be stored, or if the journal has a higher one
    */
   public static void raise(ReplicaLog log) {
     int stored = log.state(STATE).map(StoredFormatVersion::decode).orElse(0);
     if (stored > Forms.CURRENT) {
-      throw new WireException(
+      throw new JournalException(
           "the replicas now write format version %s, but this release reads up to %s; start the newer release again"
               .formatted(stored, Forms.CURRENT),
           null);

@@ -8,7 +8,7 @@ import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.pekko.ReplicaHome;
 import dev.converge.pekko.journal.JournalDatabase;
-import dev.converge.pekko.wire.WireException;
+import dev.converge.pekko.journal.JournalException;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.concurrent.atomic.AtomicLong;
@@ -85,7 +85,7 @@ class StoredFormatVersionTest {
     endIncarnation();
 
     assertThatThrownBy(this::open)
-        .isInstanceOf(WireException.class)
+        .isInstanceOf(JournalException.class)
         .hasMessageContainingAll("format version 7", "up to 6", "start the newer release again");
 
     try (JournalDatabase journal = journal()) {

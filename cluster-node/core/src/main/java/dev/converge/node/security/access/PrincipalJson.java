@@ -36,7 +36,6 @@ public final class PrincipalJson {
     who.until().ifPresent(until -> node.put("until", until.toString()));
     who.device().ifPresent(device -> node.put("device", device));
     who.user().ifPresent(user -> node.put("user", user.id()).set("groups", array(user.groups())));
-    // Release 3 ignores the field, and has no rule that could use it.
     who.user()
         .filter(user -> !user.claims().isEmpty())
         .ifPresent(user -> node.put("claims", writeClaims(user.claims())));
