@@ -134,13 +134,13 @@ final class LateWrites<S, E> {
   private void summarize(JournalFold<S, E> journal, Collection<RefoldNeed> needs) {
     EntityMemory<S, E> memory = journal.memory();
     IndexedFold<S, E> fold = memory.replica().fold();
-    int staying = load.limits().fewEvents() / 4;
-    if (!memory.isTentative()
-        || journal.folded() <= load.limits().fewEvents()
-        || fold.size() <= staying) {
+    if (!memory.isTentative() || journal.folded() <= load.limits().fewEvents()) {
       return;
     }
-    HybridTimestamp last = fold.eventsInMemory().get(fold.size() - staying - 1).time();
+    // A command leaves memory as a whole, so after a large one hardly any event may be left.
+    int leaving = Math.max(0, fold.size() - load.limits().fewEvents() / 4);
+    HybridTimestamp last =
+        leaving == 0 ? fold.eviction().time() : fold.eventsInMemory().get(leaving - 1).time();
     List<CausalContext> contexts = new ArrayList<>();
     for (AuthorPast<S, E> past : journal.pasts()) {
       if (past.ownEvents() > 0 || past.isStale()) {
@@ -155,7 +155,7 @@ final class LateWrites<S, E> {
     }
     if (contexts.stream()
         .anyMatch(seen -> fold.released() - seen.size() > memory.trimmer().window())) {
-      journal.trim(fold.size() - staying);
+      journal.trim(leaving);
       journal.tentative().writeSummary(memory, journal.position(), contexts);
     }
   }
