@@ -6,6 +6,7 @@ import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.engine.event.EventFields;
 import dev.converge.engine.event.OriginId;
 import dev.converge.engine.event.ReplicatedEvent;
 import dev.converge.engine.fold.Folded;
@@ -414,12 +415,38 @@ public final class HistoryNode {
       for (PastEvent<Board.State, Board.Event> one : found) {
         var prefix = naive.stream().limit(one.index() + 1).map(Folded::event).toList();
         assertShows(one.outcome(), naive.get((int) one.index()), gone.finalTime());
-        assertThat(one.state()).isEqualTo(NaiveFold.fold(kind.model(), prefix).state());
+        var folded =
+            isCommandStored(prefix.getLast(), naive) ? withLastCommandEnded(prefix) : prefix;
+        assertThat(one.state()).isEqualTo(NaiveFold.fold(kind.model(), folded).state());
         assertThat(log.rows)
             .filteredOn(row -> row.lsn() <= one.lsns().get(row.origin()))
             .hasSameSizeAs(prefix);
       }
     }
+  }
+
+  /** Returns whether a history has the last event of an event's command. */
+  private static boolean isCommandStored(
+      ReplicatedEvent<Board.Event> event, List<Folded<Board.Event>> history) {
+    Dot last =
+        new Dot(event.dot().replica(), event.dot().sequence() + event.fields().eventsAfter());
+    return history.stream().anyMatch(it -> it.dot().equals(last));
+  }
+
+  /** Ends a command that a prefix divides, because a fold would set it aside as incomplete. */
+  private static List<ReplicatedEvent<Board.Event>> withLastCommandEnded(
+      List<ReplicatedEvent<Board.Event>> prefix) {
+    int start = prefix.size();
+    while (start > 0 && prefix.get(start - 1).fields().eventsAfter() > 0) {
+      start--;
+    }
+    List<ReplicatedEvent<Board.Event>> events = new ArrayList<>(prefix);
+    for (int i = start; i < events.size(); i++) {
+      ReplicatedEvent<Board.Event> event = events.get(i);
+      EventFields fields = event.fields().inCommand(i - start, events.size() - start);
+      events.set(i, EventRecord.of(event, new byte[0]).with(fields).event(event.payload()));
+    }
+    return events;
   }
 
   /** Returns a page of what has left memory. */
