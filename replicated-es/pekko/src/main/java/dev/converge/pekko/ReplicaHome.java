@@ -10,6 +10,7 @@ import dev.converge.pekko.journal.JournalGroup;
 import dev.converge.pekko.journal.ReplicaLog;
 import dev.converge.pekko.membership.Handover;
 import dev.converge.pekko.membership.Replicas;
+import dev.converge.pekko.membership.StoredFormatVersion;
 import dev.converge.pekko.partition.PartitionLayout;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -124,12 +125,14 @@ public final class ReplicaHome implements AutoCloseable {
     JournalDatabase database = present.get();
     List<JournalDatabase> attics = new ArrayList<>();
     try {
+      StoredFormatVersion.raise(database);
       InPlaceReturn.discardAttempt(database, place);
       if (Replicas.isOver(database)) {
         ReplicaId former = database.self();
         database.close();
         place.moveUp(former);
         database = present.get();
+        StoredFormatVersion.raise(database);
         LOG.info(
             "incarnation {} has ended; starting with an empty database as {}",
             former,

@@ -217,8 +217,7 @@ public final class NodeStorage {
             .promisingEvery(config.entities().promiseInterval())
             .flushed(isFlushed(config))
             .onBoot(BootId.readOrAssume())
-            .at(config.remote().toString())
-            .holdingLevel(config.holdsUpgrade()));
+            .at(config.remote().toString()));
   }
 
   public static Entities.Settings entities(EntitiesConfig config) {

@@ -2,7 +2,6 @@ package dev.converge.node.store;
 
 import dev.converge.crdt.causal.CausalCrdt;
 import dev.converge.crdt.clock.ReplicaId;
-import dev.converge.node.cluster.ClusterListener;
 import dev.converge.node.store.QuorumNotReachedException.AppliedWrite;
 import dev.converge.node.store.bucket.Buckets;
 import dev.converge.node.store.share.StoreResources;
@@ -32,7 +31,6 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.ActorRef;
-import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.PoisonPill;
@@ -66,7 +64,6 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
   private final StoreLoop loop;
   private volatile Supplier<Set<String>> replicas = Set::of;
   private volatile Predicate<String> isRetired = name -> false;
-  private volatile Supplier<List<String>> olderMembers = List::of;
   private @Nullable ActorRef actor;
   private @Nullable AttachedTransport attached;
 
@@ -243,11 +240,6 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
     local.peerTracker().suspended(isSuspended);
   }
 
-  /** Sets the supplier of the members whose release would ignore a takeover of rights. */
-  public void olderMembersFrom(Supplier<List<String>> members) {
-    this.olderMembers = members;
-  }
-
   /**
    * Also replicates through {@code system}, with nodes to which there is no direct connection. The
    * system's configuration must include {@code converge-store.conf}, and name its data center after
@@ -290,21 +282,6 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
     return CompletableFuture.completedFuture(null);
   }
 
-  /** Returns a listener that attaches the store to each new cluster system. */
-  public ClusterListener listener() {
-    return new ClusterListener() {
-      @Override
-      public void systemStarted(ActorSystem system) {
-        attach(system);
-      }
-
-      @Override
-      public CompletionStage<Void> systemStopping(ActorSystem system) {
-        return detach();
-      }
-    };
-  }
-
   /**
    * Detaches the store, saves unsaved changes, closes the database and ends all subscriptions.
    * Operations that are waiting for other nodes fail when their timeout expires.
@@ -334,7 +311,6 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
     return Failures.attempt(
         () -> {
           if (mutation instanceof Takeover<V> takeover) {
-            TakeoverAttempt.requireSupport(takeover.from().name(), olderMembers.get());
             return new TakeoverAttempt(takeover.from(), isRetired)
                 .run(this, key, takeover, consistency);
           }

@@ -5,6 +5,7 @@ import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.membership.Membership;
 import dev.converge.pekko.journal.history.ExportedPage;
 import dev.converge.pekko.membership.codec.MembershipCodec;
+import dev.converge.pekko.wire.Forms;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -44,14 +45,15 @@ public final class RestoredSet {
    *
    * @param self the node's new incarnation
    * @param held {origin → LSN} of the restored rows
-   * @param formatVersion the highest format version in the backup; see {@code ReplicaState.level}
+   * @param formatVersion the cluster format version of the backup
    */
   public Map<String, byte[]> states(ReplicaId self, VersionVector held, int formatVersion) {
     Membership.Durable set = Membership.restored(self, former, held).durable();
     Map<String, byte[]> states = new TreeMap<>();
     states.put(Epochs.STATE, MembershipCodec.durable(set));
     states.put(
-        FormatVersionTracker.STATE, new ClusterFormatVersion(formatVersion, Map.of()).encode());
+        StoredFormatVersion.STATE,
+        StoredFormatVersion.encode(Math.max(formatVersion, Forms.CURRENT)));
     return states;
   }
 }

@@ -17,6 +17,7 @@ import dev.converge.node.json.Json;
 import dev.converge.pekko.ReplicaNames;
 import dev.converge.pekko.connection.Secret;
 import dev.converge.pekko.membership.ReplicasStatus;
+import dev.converge.pekko.wire.Forms;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -202,15 +203,7 @@ final class ReplicaRoutes {
             status.notes().stream()
                 .filter(note -> !note.contains(ReplicasStatus.UNRECOVERED))
                 .toList()));
-    ReplicasStatus.Forms forms = status.forms();
-    ObjectNode read =
-        node.putObject("forms")
-            .put("written", forms.written())
-            .put("held", forms.isHeld())
-            .putObject("read");
-    forms.read().entrySet().stream()
-        .sorted(Map.Entry.comparingByKey())
-        .forEach(each -> read.put(names.display(each.getKey()), each.getValue()));
+    node.putObject("forms").put("written", Forms.CURRENT);
     return node;
   }
 
