@@ -17,8 +17,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A program that uses the HTTP client and then the device client. It runs on the jars of a
- * release.
+ * A program that uses the HTTP client and then the device client. It runs on the jars of a release.
  */
 public final class ClientTour {
   private ClientTour() {}

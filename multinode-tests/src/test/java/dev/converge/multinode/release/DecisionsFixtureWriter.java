@@ -9,7 +9,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.node.config.NodeConfig.Resolver;
 import dev.converge.pekko.SessionToken;
-import dev.converge.pekko.wire.Forms;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -19,16 +18,16 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Has three nodes write commands that were set aside, rulings on them, and
- * discarded attempts of linearizable commands. Node 3 is released, returns with its tail, and later
- * has its log reopened. Node 2 stays released, with a tail that no other node has. It uses the
- * types {@code wallet} and {@code stock} of the release's program.
+ * Has three nodes write commands that were set aside, rulings on them, and discarded attempts of
+ * linearizable commands. Node 3 is released, returns with its tail, and later has its log reopened.
+ * Node 2 stays released, with a tail that no other node has. It uses the types {@code wallet} and
+ * {@code stock} of the release's program.
  */
 final class DecisionsFixtureWriter extends ClusterFixtureWriter {
   /**
    * Each wallet had 100, and both sides of a network partition moved 70 of it to the savings. One
-   * command was set aside. The name says what a person did about it; in {@code open-last}, the debit is
-   * its last event.
+   * command was set aside. The name says what a person did about it; in {@code open-last}, the
+   * debit is its last event.
    */
   static final List<String> WALLETS = List.of("open", "open-last", "dismissed", "applied");
 

@@ -128,7 +128,8 @@ final class Members {
 
   /** Sets how long all nodes keep idle entities in memory, and events in their journals. */
   void keep(Duration idleTime, Duration retention) {
-    configs.replaceAll(config -> config.toBuilder().entities(entities(idleTime, retention)).build());
+    configs.replaceAll(
+        config -> config.toBuilder().entities(entities(idleTime, retention)).build());
   }
 
   private static Endpoint endpoint(int port) {
@@ -187,7 +188,8 @@ final class Members {
             .mapToLong(time -> Long.parseLong(time.group(1)))
             .max()
             .orElseThrow();
-    clockOffset.set(Math.min(0, last + Duration.ofHours(1).toMillis() - System.currentTimeMillis()));
+    clockOffset.set(
+        Math.min(0, last + Duration.ofHours(1).toMillis() - System.currentTimeMillis()));
   }
 
   /** Moves the clocks of the nodes that {@link #start} starts, also while they run. */

@@ -6,7 +6,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.multinode.suite.JsonHttp;
-import dev.converge.pekko.wire.Forms;
 import java.net.URLEncoder;
 import java.nio.file.Files;
 import java.nio.file.Path;

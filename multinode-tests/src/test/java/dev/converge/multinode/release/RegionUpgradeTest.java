@@ -21,8 +21,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Replaces the workers of a region of the latest release one by one while clients write. The clients never
- * retry, and leave a worker only when it is about to stop, as a load balancer does.
+ * Replaces the workers of a region of the latest release one by one while clients write. The
+ * clients never retry, and leave a worker only when it is about to stop, as a load balancer does.
  */
 @Tag("full")
 @Timeout(value = 10, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -100,7 +100,8 @@ class RegionUpgradeTest {
         for (String name : NAMES) {
           String config = workers.configFile(name, "").toString();
           List<String> command = List.of("dev.converge.node.cli.Main", "node", "--config", config);
-          released.put(name, Release.LATEST.java(folder.resolve(name + ".log"), List.of(), command));
+          released.put(
+              name, Release.LATEST.java(folder.resolve(name + ".log"), List.of(), command));
           awaitReady(workers, name);
         }
         awaitBalance(workers);

@@ -9,7 +9,6 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -32,7 +31,8 @@ class ReleasedAlarmsTest {
 
   @ParameterizedTest
   @MethodSource("releases")
-  void aForeignPeerAndUnrecoveredWritesAreKnownBeforeThatPeerStarts(Release release) throws Exception {
+  void aForeignPeerAndUnrecoveredWritesAreKnownBeforeThatPeerStarts(Release release)
+      throws Exception {
     Release split = release.part("split");
     Members members = Members.onSqliteFixture(split, folder);
     running.add(members.builder(1).startRestarting());
@@ -53,7 +53,8 @@ class ReleasedAlarmsTest {
 
   @ParameterizedTest
   @MethodSource("releases")
-  void membersWithDifferentBranchesOfALogStillNameThemAndCanRejoin(Release release) throws Exception {
+  void membersWithDifferentBranchesOfALogStillNameThemAndCanRejoin(Release release)
+      throws Exception {
     Release forked = release.part("forked");
     Members members = Members.onSqliteFixture(forked, folder);
     running.add(members.builder(1).startRestarting());

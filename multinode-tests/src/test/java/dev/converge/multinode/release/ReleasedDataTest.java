@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.multinode.suite.Databases;
 import dev.converge.node.ConvergeNode;
-import dev.converge.node.config.DatabaseConfig;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.entity.ReadyMadeTypes;
 import dev.converge.node.history.HistoryFile;
@@ -57,7 +56,13 @@ class ReleasedDataTest {
 
   static List<Release> releases() {
     return List.of(
-        Release.FIRST, Release.SECOND, Release.THIRD, Release.FOURTH, Release.FIFTH, Release.SIXTH, Release.SEVENTH);
+        Release.FIRST,
+        Release.SECOND,
+        Release.THIRD,
+        Release.FOURTH,
+        Release.FIFTH,
+        Release.SIXTH,
+        Release.SEVENTH);
   }
 
   @ParameterizedTest

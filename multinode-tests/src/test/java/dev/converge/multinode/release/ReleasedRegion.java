@@ -1,15 +1,9 @@
 package dev.converge.multinode.release;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import dev.converge.node.ConvergeNode;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Objects;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
-import org.assertj.core.api.SoftAssertions;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;

@@ -2,26 +2,13 @@ package dev.converge.multinode.release;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.converge.node.ConvergeNode;
-import java.nio.file.Path;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.TimeUnit;
 import org.assertj.core.api.SoftAssertions;
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.MethodOrderer.OrderAnnotation;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.TestInstance.Lifecycle;
-import org.junit.jupiter.api.TestMethodOrder;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /**
  * The region of release 7, and a worker of that release. Each test continues with the region of the
@@ -31,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 class SeventhReleaseRegionTest extends ReleasedRegion {
   /**
    * Which worker calls these depends on who hosts partition 0, leaves, or is first to hear of an
-   * event.
+   * event. Only the released worker calls {@code index-states/1} and {@code sync-write/1}.
    */
   private static final Set<String> ONE_WAY =
       Set.of(
@@ -40,8 +27,10 @@ class SeventhReleaseRegionTest extends ReleasedRegion {
           "file-peers/1",
           "file-relay/1",
           "gateway-ask-region/1",
+          "index-states/1",
           "leaving/1",
-          "rooms-of-region/1");
+          "rooms-of-region/1",
+          "sync-write/1");
 
   /** These are called only in races, which the tours cannot bring about. */
   private static final Set<String> IN_RACES =
