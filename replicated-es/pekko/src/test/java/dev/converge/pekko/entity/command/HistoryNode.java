@@ -437,7 +437,10 @@ public final class HistoryNode {
   private static List<ReplicatedEvent<Board.Event>> withLastCommandEnded(
       List<ReplicatedEvent<Board.Event>> prefix) {
     int start = prefix.size();
-    while (start > 0 && prefix.get(start - 1).fields().eventsAfter() > 0) {
+    ReplicaId origin = prefix.getLast().dot().replica();
+    while (start > 0
+        && prefix.get(start - 1).fields().eventsAfter() > 0
+        && prefix.get(start - 1).dot().replica().equals(origin)) {
       start--;
     }
     List<ReplicatedEvent<Board.Event>> events = new ArrayList<>(prefix);
