@@ -40,9 +40,9 @@ final class BrowserRelease {
    */
   void writeFixture() throws Exception {
     Path profile = folder.resolve("profile");
-    step("write", releasedClient(), profile, release.file("browser.json"));
+    step("write", clientOf(release), profile, release.file("browser.json"));
     Zip.pack(profile.resolve("Default/IndexedDB"), release.file("browser.zip"));
-    sqliteStep("write");
+    sqliteStep("write", release);
     Zip.pack(folder.resolve("sqlite"), release.file("sqlite.zip"));
   }
 
@@ -53,26 +53,26 @@ final class BrowserRelease {
     step("open", CURRENT_CLIENT, profile, release.file("browser.json"));
   }
 
-  /** Does the same with the SQLite databases of a device and a hub. */
+  /** Does the same with the SQLite databases of a device and a hub, beside the latest release. */
   void openSqliteFixture() throws Exception {
     Zip.unpack(release.file("sqlite.zip"), folder);
-    sqliteStep("open");
+    sqliteStep("open", Release.LATEST);
   }
 
   /** Runs a step of {@code release-reset.js}, with the released client or the current one. */
   void resetStep(String step, boolean isReleased, Path database) throws Exception {
-    String client = (isReleased ? releasedClient() : CURRENT_CLIENT).resolve("..").toString();
+    String client = (isReleased ? clientOf(release) : CURRENT_CLIENT).resolve("..").toString();
     run("node", "../edge/js/test/release-reset.js", step, node, client, database.toString());
   }
 
-  private void sqliteStep(String step) throws Exception {
-    String released = releasedClient().resolve("..").toString();
+  private void sqliteStep(String step, Release other) throws Exception {
+    String released = clientOf(other).resolve("..").toString();
     run("node", "../edge/js/test/release-sqlite.js", step, node, released, folder + "/sqlite");
   }
 
   /** Runs the released client over both transports. */
   void tour() throws Exception {
-    step("tour", releasedClient(), folder.resolve("tour-profile"), folder.resolve("unused.json"));
+    step("tour", clientOf(release), folder.resolve("tour-profile"), folder.resolve("unused.json"));
   }
 
   /** Runs the current client over both transports. */
@@ -80,7 +80,7 @@ final class BrowserRelease {
     step("tour", CURRENT_CLIENT, folder.resolve("tour-profile"), folder.resolve("unused.json"));
   }
 
-  private Path releasedClient() throws Exception {
+  private Path clientOf(Release release) throws Exception {
     run("tar", "-xzf", release.client().toString(), "-C", folder.toString());
     return folder.resolve("package/client");
   }
