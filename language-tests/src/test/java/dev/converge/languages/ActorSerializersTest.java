@@ -19,7 +19,7 @@ import dev.converge.pekko.javadsl.EventHandler;
 import dev.converge.pekko.javadsl.ReplicatedEventSourcedBehavior;
 import dev.converge.pekko.javadsl.ReplicatedEventSourcing;
 import dev.converge.pekko.javadsl.ReplicationContext;
-import dev.converge.pekko.wire.WireException;
+import dev.converge.pekko.types.WireException;
 import io.vavr.collection.List;
 import io.vavr.control.Option;
 import java.io.IOException;

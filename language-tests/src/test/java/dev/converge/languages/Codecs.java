@@ -9,7 +9,7 @@ import dev.converge.pekko.KitChecks;
 import dev.converge.pekko.SnapshotStates;
 import dev.converge.pekko.StateCodec;
 import dev.converge.pekko.StoredStates;
-import dev.converge.pekko.wire.WireException;
+import dev.converge.pekko.types.WireException;
 import dev.converge.telemetry.TelemetryType;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -2,7 +2,6 @@ package dev.converge.node;
 
 import com.typesafe.config.Config;
 import dev.converge.node.actors.ActorCluster;
-import dev.converge.node.cluster.ClusterView;
 import dev.converge.node.cluster.Faults;
 import dev.converge.node.config.LoadedConfig;
 import dev.converge.node.config.NodeConfig;
@@ -14,6 +13,7 @@ import dev.converge.node.index.Indexes;
 import dev.converge.node.lifecycle.OptionalLibrary;
 import dev.converge.node.lifecycle.RunningNode;
 import dev.converge.node.lifecycle.StartupException;
+import dev.converge.node.members.ClusterView;
 import dev.converge.node.replicator.Replicator;
 import dev.converge.node.store.DistributedData;
 import dev.converge.node.store.StoreException;

@@ -24,7 +24,7 @@ import dev.converge.node.testing.Requests;
 import dev.converge.node.testing.Waits;
 import dev.converge.node.testkit.NodeGroup;
 import dev.converge.pekko.journal.JournalDatabase;
-import dev.converge.pekko.wire.EventRecord;
+import dev.converge.pekko.types.EventRecord;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;

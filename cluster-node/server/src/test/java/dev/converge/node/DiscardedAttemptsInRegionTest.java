@@ -7,7 +7,7 @@ import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.engine.event.ContentHash;
 import dev.converge.engine.event.EventFields;
 import dev.converge.pekko.journal.JournalDatabase;
-import dev.converge.pekko.wire.EventRecord;
+import dev.converge.pekko.types.EventRecord;
 import dev.converge.pekko.wire.LogEntry;
 import java.nio.file.Path;
 import java.util.List;

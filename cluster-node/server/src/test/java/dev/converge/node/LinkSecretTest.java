@@ -5,11 +5,11 @@ import static org.awaitility.Awaitility.await;
 
 import com.typesafe.config.ConfigFactory;
 import dev.converge.node.cli.local.FreePorts;
-import dev.converge.node.cluster.ClusterView.MemberView;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.config.NodeConfig.Peer;
 import dev.converge.node.lifecycle.StartupException;
+import dev.converge.node.members.ClusterView.MemberView;
 import dev.converge.node.testing.Requests;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;

@@ -7,11 +7,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 import com.typesafe.config.ConfigFactory;
-import dev.converge.node.cluster.ClusterView;
-import dev.converge.node.cluster.ClusterView.MemberView;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.entity.CounterType;
+import dev.converge.node.members.ClusterView;
+import dev.converge.node.members.ClusterView.MemberView;
 import dev.converge.node.region.TestRegion;
 import dev.converge.node.testing.Loopback;
 import java.nio.file.Path;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.typesafe.config.ConfigFactory;
-import dev.converge.node.cluster.ClusterView.MemberView;
 import dev.converge.node.config.NodeConfig.Peer;
+import dev.converge.node.members.ClusterView.MemberView;
 import dev.converge.node.testing.Requests;
 import dev.converge.node.testkit.NodeGroup;
 import io.opentelemetry.api.GlobalOpenTelemetry;

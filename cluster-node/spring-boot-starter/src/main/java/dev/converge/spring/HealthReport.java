@@ -1,7 +1,7 @@
 package dev.converge.spring;
 
 import dev.converge.node.ConvergeNode;
-import dev.converge.node.cluster.ClusterView;
+import dev.converge.node.members.ClusterView;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

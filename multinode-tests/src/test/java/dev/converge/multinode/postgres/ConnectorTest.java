@@ -16,7 +16,7 @@ import dev.converge.pekko.journal.Servers;
 import dev.converge.pekko.partition.PartitionLayout;
 import dev.converge.pekko.postgres.PasswordFile;
 import dev.converge.pekko.postgres.SessionLimits;
-import dev.converge.pekko.wire.EventRecord;
+import dev.converge.pekko.types.EventRecord;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.PreparedStatement;

@@ -14,8 +14,8 @@ import dev.converge.pekko.CommandAuthor;
 import dev.converge.pekko.Effect;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.ReplicatedEntity;
-import dev.converge.pekko.wire.AuthorOnNode;
-import dev.converge.pekko.wire.BuiltInEntity;
+import dev.converge.pekko.types.AuthorOnNode;
+import dev.converge.pekko.types.BuiltInEntity;
 import java.util.regex.Pattern;
 
 /**

@@ -1,7 +1,7 @@
 package dev.converge.pekko;
 
 import dev.converge.pekko.TypeCodecs.EntityClasses;
-import dev.converge.pekko.wire.ActorSerializers;
+import dev.converge.pekko.types.ActorSerializers;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -3,7 +3,7 @@ package dev.converge.pekko;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.platform.Backports;
-import dev.converge.pekko.wire.EventRecord;
+import dev.converge.pekko.types.EventRecord;
 import java.nio.charset.StandardCharsets;
 
 /**

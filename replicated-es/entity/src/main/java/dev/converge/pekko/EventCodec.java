@@ -3,9 +3,9 @@ package dev.converge.pekko;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import dev.converge.pekko.TypeCodecs.CborEventCodec;
 import dev.converge.pekko.codec.Cbor;
-import dev.converge.pekko.wire.CodecSettings;
-import dev.converge.pekko.wire.TypeGraph;
-import dev.converge.pekko.wire.WireException;
+import dev.converge.pekko.types.CodecSettings;
+import dev.converge.pekko.types.TypeGraph;
+import dev.converge.pekko.types.WireException;
 import java.util.function.Consumer;
 
 /**

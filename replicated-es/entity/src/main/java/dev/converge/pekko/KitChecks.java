@@ -3,9 +3,9 @@ package dev.converge.pekko;
 import dev.converge.engine.fold.EntityModel;
 import dev.converge.pekko.TypeCodecs.CborStateCodec;
 import dev.converge.pekko.codec.LoggedWarnings;
+import dev.converge.pekko.types.WireException;
 import dev.converge.pekko.value.GuardedModel;
 import dev.converge.pekko.value.HandlerChecks;
-import dev.converge.pekko.wire.WireException;
 import java.util.function.Consumer;
 
 /**

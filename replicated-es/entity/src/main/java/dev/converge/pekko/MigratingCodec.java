@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.pekko.TypeCodecs.CborEventCodec;
 import dev.converge.pekko.codec.StateTrees;
-import dev.converge.pekko.wire.WireException;
+import dev.converge.pekko.types.WireException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeSet;

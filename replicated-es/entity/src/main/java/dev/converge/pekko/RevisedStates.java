@@ -2,7 +2,7 @@ package dev.converge.pekko;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.pekko.TypeCodecs.CborStateCodec;
-import dev.converge.pekko.wire.WireException;
+import dev.converge.pekko.types.WireException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -2,7 +2,7 @@ package dev.converge.pekko;
 
 import com.fasterxml.jackson.databind.Module;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.converge.pekko.wire.CodecSettings;
+import dev.converge.pekko.types.CodecSettings;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

@@ -2,7 +2,7 @@ package dev.converge.pekko;
 
 import dev.converge.pekko.TypeCodecs.CborStateCodec;
 import dev.converge.pekko.codec.CborStates;
-import dev.converge.pekko.wire.WireException;
+import dev.converge.pekko.types.WireException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 

@@ -3,8 +3,8 @@ package dev.converge.pekko;
 import com.fasterxml.jackson.core.type.TypeReference;
 import dev.converge.pekko.TypeCodecs.CborStateCodec;
 import dev.converge.pekko.codec.CborStates;
-import dev.converge.pekko.wire.CodecSettings;
-import dev.converge.pekko.wire.WireException;
+import dev.converge.pekko.types.CodecSettings;
+import dev.converge.pekko.types.WireException;
 
 /**
  * Serializes and deserializes the states of an entity type, for entity snapshots (checkpoints) and

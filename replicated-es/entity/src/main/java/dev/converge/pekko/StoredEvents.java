@@ -1,8 +1,8 @@
 package dev.converge.pekko;
 
 import dev.converge.pekko.codec.Cbor;
+import dev.converge.pekko.types.WireException;
 import dev.converge.pekko.value.Copies;
-import dev.converge.pekko.wire.WireException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 

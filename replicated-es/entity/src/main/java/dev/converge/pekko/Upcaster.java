@@ -2,7 +2,7 @@ package dev.converge.pekko;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.pekko.codec.StateTrees;
-import dev.converge.pekko.wire.WireException;
+import dev.converge.pekko.types.WireException;
 import java.util.function.UnaryOperator;
 
 /**

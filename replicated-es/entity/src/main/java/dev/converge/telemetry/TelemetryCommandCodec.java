@@ -1,7 +1,7 @@
 package dev.converge.telemetry;
 
 import dev.converge.pekko.EventCodec;
-import dev.converge.pekko.wire.WireException;
+import dev.converge.pekko.types.WireException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.UUID;

@@ -7,7 +7,7 @@ import dev.converge.crdt.binary.DecodingLimits;
 import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Json;
 import dev.converge.pekko.EventCodec;
-import dev.converge.pekko.wire.WireException;
+import dev.converge.pekko.types.WireException;
 import java.util.UUID;
 
 /** The bytes of telemetry events: a tag, then a segment or a removal. */

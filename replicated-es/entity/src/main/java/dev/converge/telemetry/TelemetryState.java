@@ -2,7 +2,7 @@ package dev.converge.telemetry;
 
 import dev.converge.node.json.Json;
 import dev.converge.pekko.StateCodec;
-import dev.converge.pekko.wire.WireException;
+import dev.converge.pekko.types.WireException;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 

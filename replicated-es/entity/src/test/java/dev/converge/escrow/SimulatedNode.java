@@ -15,7 +15,7 @@ import dev.converge.pekko.CommandAuthor;
 import dev.converge.pekko.Effect;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.ReplicatedEntity;
-import dev.converge.pekko.wire.AuthorOnNode;
+import dev.converge.pekko.types.AuthorOnNode;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

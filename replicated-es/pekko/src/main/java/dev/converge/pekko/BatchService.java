@@ -12,7 +12,7 @@ import dev.converge.pekko.remote.Wire;
 import dev.converge.pekko.remote.WireFailures;
 import dev.converge.pekko.remote.WriteNotRunException;
 import dev.converge.pekko.threads.Failures;
-import dev.converge.pekko.wire.Keys;
+import dev.converge.pekko.types.Keys;
 import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;

@@ -25,7 +25,7 @@ import dev.converge.pekko.region.Region;
 import dev.converge.pekko.replication.ReplicaState.Frontier;
 import dev.converge.pekko.threads.Backlog;
 import dev.converge.pekko.threads.Failures;
-import dev.converge.pekko.wire.Keys;
+import dev.converge.pekko.types.Keys;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -5,7 +5,7 @@ import dev.converge.pekko.TypesStatus.Difference;
 import dev.converge.pekko.entity.FinalStates;
 import dev.converge.pekko.feed.FeedGoneException;
 import dev.converge.pekko.feed.StatesCursor;
-import dev.converge.pekko.wire.Keys;
+import dev.converge.pekko.types.Keys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -9,7 +9,7 @@ import dev.converge.pekko.entity.SessionWait;
 import dev.converge.pekko.entity.StateReader;
 import dev.converge.pekko.entity.hooks.HookControl;
 import dev.converge.pekko.entity.hooks.HookProgress;
-import dev.converge.pekko.wire.Keys;
+import dev.converge.pekko.types.Keys;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

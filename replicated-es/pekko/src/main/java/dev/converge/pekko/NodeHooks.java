@@ -1,6 +1,6 @@
 package dev.converge.pekko;
 
-import dev.converge.pekko.wire.Keys;
+import dev.converge.pekko.types.Keys;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletionStage;

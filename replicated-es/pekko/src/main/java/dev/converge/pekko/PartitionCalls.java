@@ -13,7 +13,7 @@ import dev.converge.pekko.remote.Wire;
 import dev.converge.pekko.remote.WireFailures;
 import dev.converge.pekko.remote.WriteNotRunException;
 import dev.converge.pekko.threads.Failures;
-import dev.converge.pekko.wire.WireException;
+import dev.converge.pekko.types.WireException;
 import io.opentelemetry.api.trace.propagation.W3CTraceContextPropagator;
 import io.opentelemetry.context.Context;
 import io.opentelemetry.context.propagation.TextMapGetter;

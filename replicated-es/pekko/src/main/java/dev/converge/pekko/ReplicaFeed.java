@@ -20,7 +20,7 @@ import dev.converge.pekko.feed.LowestFinalTime;
 import dev.converge.pekko.feed.MergedRows;
 import dev.converge.pekko.feed.ShortCursors;
 import dev.converge.pekko.replication.ReplicaState.Frontier;
-import dev.converge.pekko.wire.Keys;
+import dev.converge.pekko.types.Keys;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

@@ -19,7 +19,7 @@ import dev.converge.pekko.replication.LostWrite;
 import dev.converge.pekko.replication.MembershipSide;
 import dev.converge.pekko.threads.SerialExecutor;
 import dev.converge.pekko.threads.TaskGroup;
-import dev.converge.pekko.wire.EventRecord;
+import dev.converge.pekko.types.EventRecord;
 import dev.converge.pekko.wire.Forms;
 import dev.converge.pekko.wire.LogRow;
 import java.security.SecureRandom;

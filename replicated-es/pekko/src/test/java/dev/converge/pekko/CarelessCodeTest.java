@@ -28,7 +28,7 @@ import dev.converge.pekko.javadsl.EventHandler;
 import dev.converge.pekko.javadsl.PersistenceId;
 import dev.converge.pekko.javadsl.ReplicatedEventSourcedBehavior;
 import dev.converge.pekko.javadsl.ReplicatedEventSourcing;
-import dev.converge.pekko.wire.ReplyRefs;
+import dev.converge.pekko.types.ReplyRefs;
 import java.nio.file.Path;
 import java.time.DayOfWeek;
 import java.util.ArrayList;

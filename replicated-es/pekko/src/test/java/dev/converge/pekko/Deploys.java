@@ -10,7 +10,7 @@ import dev.converge.engine.fold.EventContext;
 import dev.converge.engine.frontier.Retention;
 import dev.converge.pekko.TestCluster.Node;
 import dev.converge.pekko.snapshot.SnapshotHeader;
-import dev.converge.pekko.wire.WireException;
+import dev.converge.pekko.types.WireException;
 import java.util.function.BiFunction;
 
 /** Versions of an entity type, and the steps that age their data, for tests of deploys. */

@@ -12,7 +12,7 @@ import dev.converge.engine.conflict.Resolvers;
 import dev.converge.engine.fold.EventContext;
 import dev.converge.engine.fold.Folded;
 import dev.converge.pekko.snapshot.SnapshotHeader;
-import dev.converge.pekko.wire.EventRecord;
+import dev.converge.pekko.types.EventRecord;
 import dev.converge.pekko.wire.LogEntry;
 import dev.converge.pekko.wire.LogRow;
 import java.nio.file.Path;

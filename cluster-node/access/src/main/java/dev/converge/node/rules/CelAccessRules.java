@@ -14,7 +14,7 @@ import dev.converge.node.security.access.User;
 import dev.converge.pekko.EntityRef;
 import dev.converge.pekko.entity.command.CommandGuard;
 import dev.converge.pekko.entity.command.Guardable;
-import dev.converge.pekko.wire.Keys;
+import dev.converge.pekko.types.Keys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -9,7 +9,7 @@ import dev.converge.node.security.access.AccessDeniedException;
 import dev.converge.node.security.access.Chain;
 import dev.converge.node.security.access.InvalidDocumentException;
 import dev.converge.node.security.access.User;
-import dev.converge.pekko.wire.Keys;
+import dev.converge.pekko.types.Keys;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;

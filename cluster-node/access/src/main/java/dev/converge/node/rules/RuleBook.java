@@ -21,7 +21,7 @@ import dev.converge.node.security.access.ReservedGroups;
 import dev.converge.node.security.access.User;
 import dev.converge.pekko.CommandRefusedException;
 import dev.converge.pekko.partition.PartitionLayout;
-import dev.converge.pekko.wire.Keys;
+import dev.converge.pekko.types.Keys;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.HashMap;

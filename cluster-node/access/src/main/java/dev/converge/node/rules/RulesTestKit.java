@@ -20,7 +20,7 @@ import dev.converge.node.security.access.Chain;
 import dev.converge.node.security.access.ReservedGroups;
 import dev.converge.node.security.access.User;
 import dev.converge.pekko.CommandRefusedException;
-import dev.converge.pekko.wire.Keys;
+import dev.converge.pekko.types.Keys;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;

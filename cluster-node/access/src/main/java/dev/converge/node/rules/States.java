@@ -8,7 +8,7 @@ import dev.converge.node.security.access.EntitySource;
 import dev.converge.pekko.EntityErasedException;
 import dev.converge.pekko.ReadLevel;
 import dev.converge.pekko.threads.Failures;
-import dev.converge.pekko.wire.Keys;
+import dev.converge.pekko.types.Keys;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;

@@ -6,7 +6,7 @@ import dev.converge.node.rules.Expression.Input;
 import dev.converge.node.security.access.AccessDeniedException;
 import dev.converge.node.store.Key;
 import dev.converge.node.store.StoreLimitException;
-import dev.converge.pekko.wire.Keys;
+import dev.converge.pekko.types.Keys;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -6,7 +6,7 @@ import dev.converge.node.security.access.User;
 import dev.converge.pekko.CommandUser;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.entity.command.CommandGuard;
-import dev.converge.pekko.wire.Keys;
+import dev.converge.pekko.types.Keys;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;

@@ -39,7 +39,7 @@ import dev.converge.pekko.ReplicatedEntity;
 import dev.converge.pekko.RunOptions;
 import dev.converge.pekko.SessionToken;
 import dev.converge.pekko.entity.command.CommandGuard;
-import dev.converge.pekko.wire.Keys;
+import dev.converge.pekko.types.Keys;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

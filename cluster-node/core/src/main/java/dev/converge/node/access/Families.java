@@ -5,7 +5,7 @@ import dev.converge.node.security.access.AccessRules;
 import dev.converge.node.security.access.AccessRules.Parent;
 import dev.converge.node.security.access.Chain.Link;
 import dev.converge.pekko.SessionToken;
-import dev.converge.pekko.wire.Keys;
+import dev.converge.pekko.types.Keys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

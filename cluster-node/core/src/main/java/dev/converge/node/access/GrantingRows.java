@@ -3,7 +3,7 @@ package dev.converge.node.access;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.converge.crdt.clock.VersionVector;
-import dev.converge.pekko.wire.Keys;
+import dev.converge.pekko.types.Keys;
 import dev.converge.pekko.wire.LogEntry;
 import dev.converge.pekko.wire.LogRow;
 import java.util.List;

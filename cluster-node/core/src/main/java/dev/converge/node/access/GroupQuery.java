@@ -16,7 +16,7 @@ import dev.converge.edge.protocol.GroupSums;
 import dev.converge.node.changes.KeyPage;
 import dev.converge.node.changes.KeySelection;
 import dev.converge.pekko.remote.Wire;
-import dev.converge.pekko.wire.Keys;
+import dev.converge.pekko.types.Keys;
 import java.sql.SQLException;
 import java.util.Comparator;
 import java.util.HashSet;

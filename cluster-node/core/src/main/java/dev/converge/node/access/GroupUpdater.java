@@ -16,7 +16,7 @@ import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.Partition;
 import dev.converge.pekko.entity.StateReader.Reading;
 import dev.converge.pekko.journal.JournalException;
-import dev.converge.pekko.wire.Keys;
+import dev.converge.pekko.types.Keys;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.converge.node.security.access.Chain;
 import dev.converge.node.security.access.Chain.Link;
-import dev.converge.pekko.wire.Keys;
+import dev.converge.pekko.types.Keys;
 import java.nio.charset.CharsetEncoder;
 import java.sql.SQLException;
 import java.util.ArrayDeque;

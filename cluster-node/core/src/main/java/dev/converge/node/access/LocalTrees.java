@@ -6,7 +6,7 @@ import dev.converge.pekko.Partition;
 import dev.converge.pekko.Partitions;
 import dev.converge.pekko.ReadLevel;
 import dev.converge.pekko.partition.PartitionLayout;
-import dev.converge.pekko.wire.Keys;
+import dev.converge.pekko.types.Keys;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;

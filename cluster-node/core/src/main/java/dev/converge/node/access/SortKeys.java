@@ -4,7 +4,7 @@ import dev.converge.node.index.KeyRange;
 import dev.converge.node.index.KeyRange.Position;
 import dev.converge.node.index.SortedCandidates;
 import dev.converge.node.index.SortedCandidates.Scan;
-import dev.converge.pekko.wire.Keys;
+import dev.converge.pekko.types.Keys;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Arrays;

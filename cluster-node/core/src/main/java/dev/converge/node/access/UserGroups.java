@@ -23,7 +23,7 @@ import dev.converge.pekko.region.Region;
 import dev.converge.pekko.remote.LagException;
 import dev.converge.pekko.threads.Failures;
 import dev.converge.pekko.threads.Polling;
-import dev.converge.pekko.wire.Keys;
+import dev.converge.pekko.types.Keys;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;

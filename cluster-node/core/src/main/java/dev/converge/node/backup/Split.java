@@ -2,7 +2,7 @@ package dev.converge.node.backup;
 
 import dev.converge.pekko.journal.history.ExportedPage;
 import dev.converge.pekko.partition.PartitionLayout;
-import dev.converge.pekko.wire.Keys;
+import dev.converge.pekko.types.Keys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

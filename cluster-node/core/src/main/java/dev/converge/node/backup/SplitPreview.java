@@ -3,7 +3,7 @@ package dev.converge.node.backup;
 import dev.converge.node.store.StoreRow;
 import dev.converge.pekko.journal.history.ExportedPage;
 import dev.converge.pekko.partition.PartitionLayout;
-import dev.converge.pekko.wire.Keys;
+import dev.converge.pekko.types.Keys;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -3,7 +3,7 @@ package dev.converge.node.changes;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.edge.protocol.CanonicalJson;
 import dev.converge.edge.protocol.Filter;
-import dev.converge.pekko.wire.Keys;
+import dev.converge.pekko.types.Keys;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

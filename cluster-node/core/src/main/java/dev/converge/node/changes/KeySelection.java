@@ -2,7 +2,7 @@ package dev.converge.node.changes;
 
 import dev.converge.edge.protocol.Filter;
 import dev.converge.pekko.partition.PartitionLayout;
-import dev.converge.pekko.wire.Keys;
+import dev.converge.pekko.types.Keys;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

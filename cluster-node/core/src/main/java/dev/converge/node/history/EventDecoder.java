@@ -5,8 +5,8 @@ import dev.converge.node.json.BadInputException;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.Upcaster;
 import dev.converge.pekko.snapshot.SnapshotCodec;
-import dev.converge.pekko.wire.EventRecord;
-import dev.converge.pekko.wire.WireException;
+import dev.converge.pekko.types.EventRecord;
+import dev.converge.pekko.types.WireException;
 
 /**
  * A reader of exported events, which brings older payloads to the present schema.

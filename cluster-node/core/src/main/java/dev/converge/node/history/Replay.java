@@ -10,7 +10,7 @@ import dev.converge.node.json.Json;
 import dev.converge.pekko.ReplicatedEntity;
 import dev.converge.pekko.replay.HistoryException;
 import dev.converge.pekko.replay.Replay.Outcome;
-import dev.converge.pekko.wire.EventRecord;
+import dev.converge.pekko.types.EventRecord;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.HexFormat;

@@ -2,9 +2,9 @@ package dev.converge.node.metrics;
 
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
-import dev.converge.node.cluster.ClusterView;
 import dev.converge.node.cluster.PartitionStatus;
 import dev.converge.node.health.Health;
+import dev.converge.node.members.ClusterView;
 import dev.converge.node.security.NodeTls;
 import dev.converge.pekko.EntitiesStatus;
 import dev.converge.pekko.TypesStatus;

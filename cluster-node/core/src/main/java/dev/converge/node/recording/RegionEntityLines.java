@@ -11,7 +11,7 @@ import dev.converge.pekko.remote.Service;
 import dev.converge.pekko.remote.Wire;
 import dev.converge.pekko.threads.Daemon;
 import dev.converge.pekko.threads.Failures;
-import dev.converge.pekko.wire.Keys;
+import dev.converge.pekko.types.Keys;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;

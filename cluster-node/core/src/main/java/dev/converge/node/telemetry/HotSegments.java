@@ -1,11 +1,11 @@
 package dev.converge.node.telemetry;
 
+import dev.converge.pekko.types.EventRecord;
+import dev.converge.pekko.types.WireException;
 import dev.converge.pekko.wire.Erased;
-import dev.converge.pekko.wire.EventRecord;
 import dev.converge.pekko.wire.EventRecordCodec;
 import dev.converge.pekko.wire.LogEntry;
 import dev.converge.pekko.wire.LogRow;
-import dev.converge.pekko.wire.WireException;
 import dev.converge.telemetry.Reading;
 import dev.converge.telemetry.TelemetryType;
 import java.util.ArrayDeque;

@@ -11,7 +11,7 @@ import dev.converge.pekko.PartitionUnavailableException;
 import dev.converge.pekko.Partitions;
 import dev.converge.pekko.journal.ReplicaLog;
 import dev.converge.pekko.threads.ThreadScheduler;
-import dev.converge.pekko.wire.Keys;
+import dev.converge.pekko.types.Keys;
 import dev.converge.pekko.wire.LogRow;
 import dev.converge.telemetry.ReadingSchemas;
 import dev.converge.telemetry.TelemetryType;

@@ -19,7 +19,7 @@ import dev.converge.pekko.SessionToken;
 import dev.converge.pekko.region.Region;
 import dev.converge.pekko.threads.Failures;
 import dev.converge.pekko.threads.ThreadScheduler;
-import dev.converge.pekko.wire.Keys;
+import dev.converge.pekko.types.Keys;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;

@@ -16,7 +16,7 @@ import dev.converge.pekko.EntityType;
 import dev.converge.pekko.Partition;
 import dev.converge.pekko.RunOptions;
 import dev.converge.pekko.entity.LocalRef;
-import dev.converge.pekko.wire.Keys;
+import dev.converge.pekko.types.Keys;
 import dev.converge.pekko.wire.LogEntry;
 import dev.converge.pekko.wire.LogRow;
 import java.nio.charset.StandardCharsets;

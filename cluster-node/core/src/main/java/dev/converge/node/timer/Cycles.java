@@ -8,7 +8,7 @@ import dev.converge.pekko.Partitions;
 import dev.converge.pekko.region.Region;
 import dev.converge.pekko.threads.Failures;
 import dev.converge.pekko.threads.ThreadScheduler;
-import dev.converge.pekko.wire.Keys;
+import dev.converge.pekko.types.Keys;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;

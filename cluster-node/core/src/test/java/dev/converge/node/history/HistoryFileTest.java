@@ -12,7 +12,7 @@ import dev.converge.engine.event.ReplicatedEvent;
 import dev.converge.node.entity.CartEvent;
 import dev.converge.node.entity.CartType;
 import dev.converge.node.json.BadInputException;
-import dev.converge.pekko.wire.EventRecord;
+import dev.converge.pekko.types.EventRecord;
 import dev.converge.pekko.wire.EventRecordCodec;
 import java.io.BufferedReader;
 import java.io.IOException;

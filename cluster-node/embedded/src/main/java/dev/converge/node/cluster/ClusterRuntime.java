@@ -1,8 +1,9 @@
 package dev.converge.node.cluster;
 
-import dev.converge.node.cluster.ClusterView.MemberView;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.Peer;
+import dev.converge.node.members.ClusterView;
+import dev.converge.node.members.ClusterView.MemberView;
 import dev.converge.pekko.Partitions;
 import dev.converge.pekko.connection.LayoutMismatch;
 import dev.converge.pekko.connection.PeerConnections;

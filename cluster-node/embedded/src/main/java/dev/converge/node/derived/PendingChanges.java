@@ -2,7 +2,7 @@ package dev.converge.node.derived;
 
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.pekko.entity.StateReader.Reading;
-import dev.converge.pekko.wire.Keys;
+import dev.converge.pekko.types.Keys;
 import dev.converge.pekko.wire.LogEntry;
 import dev.converge.pekko.wire.LogRow;
 import java.util.HashMap;

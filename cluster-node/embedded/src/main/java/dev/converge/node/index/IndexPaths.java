@@ -13,7 +13,7 @@ import dev.converge.node.entity.DerivedType;
 import dev.converge.node.entity.HostedType;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.TypeCodecs.EntityClasses;
-import dev.converge.pekko.wire.TypeGraph;
+import dev.converge.pekko.types.TypeGraph;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

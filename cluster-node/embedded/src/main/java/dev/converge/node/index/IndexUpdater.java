@@ -8,7 +8,7 @@ import dev.converge.node.index.KeyRange.Position;
 import dev.converge.pekko.Partition;
 import dev.converge.pekko.entity.StateReader;
 import dev.converge.pekko.entity.StateReader.Reading;
-import dev.converge.pekko.wire.Keys;
+import dev.converge.pekko.types.Keys;
 import java.sql.SQLException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

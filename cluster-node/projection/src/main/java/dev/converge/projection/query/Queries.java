@@ -7,7 +7,7 @@ import dev.converge.pekko.Entities;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.javadsl.EventTags;
 import dev.converge.pekko.threads.Failures;
-import dev.converge.pekko.wire.Keys;
+import dev.converge.pekko.types.Keys;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;

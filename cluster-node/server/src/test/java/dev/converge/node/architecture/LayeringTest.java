@@ -255,6 +255,7 @@ class LayeringTest {
             "dev.converge.node.cluster",
             "dev.converge.node.files",
             "dev.converge.node.health",
+            "dev.converge.node.members",
             "dev.converge.node.region",
             "dev.converge.node.sync.mqtt",
             "dev.converge.node.telemetry",

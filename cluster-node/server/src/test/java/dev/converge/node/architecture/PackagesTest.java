@@ -64,11 +64,6 @@ class PackagesTest {
         split.add(name.replace('/', '.'));
       }
     }
-    assertThat(split)
-        .containsExactly(
-            "dev.converge.node.cluster",
-            "dev.converge.node.entity",
-            "dev.converge.pekko",
-            "dev.converge.pekko.wire");
+    assertThat(split).containsExactly("dev.converge.node.entity", "dev.converge.pekko");
   }
 }

@@ -13,7 +13,7 @@ import dev.converge.node.store.StoreLimits;
 import dev.converge.pekko.NodeClock;
 import dev.converge.pekko.journal.JournalDatabase;
 import dev.converge.pekko.partition.PartitionLayout;
-import dev.converge.pekko.wire.EventRecord;
+import dev.converge.pekko.types.EventRecord;
 import dev.converge.pekko.wire.EventRecordCodec;
 import dev.converge.pekko.wire.LogEntry;
 import dev.converge.pekko.wire.LogRow;

@@ -15,7 +15,7 @@ import dev.converge.node.testing.Loopback;
 import dev.converge.node.testing.Requests;
 import dev.converge.node.testkit.NodeGroup;
 import dev.converge.pekko.journal.JournalDatabase;
-import dev.converge.pekko.wire.EventRecord;
+import dev.converge.pekko.types.EventRecord;
 import dev.converge.pekko.wire.LogEntry;
 import dev.converge.pekko.wire.LogRow;
 import java.io.IOException;

@@ -19,7 +19,7 @@ import dev.converge.node.testing.Desk;
 import dev.converge.node.testing.Requests.Response;
 import dev.converge.node.testing.SoundFastPaths;
 import dev.converge.pekko.journal.JournalDatabase;
-import dev.converge.pekko.wire.Keys;
+import dev.converge.pekko.types.Keys;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;

@@ -12,7 +12,7 @@ import dev.converge.node.lifecycle.ClockedCluster.Deployment;
 import dev.converge.pekko.journal.JournalDatabase;
 import dev.converge.pekko.membership.Handover;
 import dev.converge.pekko.partition.PartitionLayout;
-import dev.converge.pekko.wire.EventRecord;
+import dev.converge.pekko.types.EventRecord;
 import dev.converge.pekko.wire.LogEntry;
 import dev.converge.pekko.wire.LogRow;
 import dev.converge.pekko.wire.RowHash;

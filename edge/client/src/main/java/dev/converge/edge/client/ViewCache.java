@@ -9,7 +9,7 @@ import dev.converge.edge.client.core.value.TrackedEntity;
 import dev.converge.edge.client.view.EngineView;
 import dev.converge.edge.protocol.EntityState;
 import dev.converge.pekko.SessionToken;
-import dev.converge.pekko.wire.WireException;
+import dev.converge.pekko.types.WireException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -19,7 +19,7 @@ import dev.converge.pekko.Effect;
 import dev.converge.pekko.OpenConflict;
 import dev.converge.pekko.ReplicatedEntity;
 import dev.converge.pekko.StaleCommands;
-import dev.converge.pekko.wire.BuiltInEntity;
+import dev.converge.pekko.types.BuiltInEntity;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Collection;

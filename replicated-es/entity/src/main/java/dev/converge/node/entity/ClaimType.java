@@ -16,7 +16,7 @@ import dev.converge.pekko.CommandUser;
 import dev.converge.pekko.Effect;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.ReplicatedEntity;
-import dev.converge.pekko.wire.BatchRestrictions;
+import dev.converge.pekko.types.BatchRestrictions;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

@@ -18,7 +18,7 @@ import dev.converge.pekko.TypeCodecs;
 import dev.converge.pekko.TypeCodecs.EntityClasses;
 import dev.converge.pekko.codec.BoundSerializers;
 import dev.converge.pekko.codec.Cbor;
-import dev.converge.pekko.wire.TypeGraph;
+import dev.converge.pekko.types.TypeGraph;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;

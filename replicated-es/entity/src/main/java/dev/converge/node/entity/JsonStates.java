@@ -11,7 +11,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.node.json.Json;
 import dev.converge.pekko.StateCodec;
-import dev.converge.pekko.wire.WireException;
+import dev.converge.pekko.types.WireException;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.Collections;

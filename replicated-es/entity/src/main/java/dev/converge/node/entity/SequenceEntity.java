@@ -16,7 +16,7 @@ import dev.converge.node.json.Json;
 import dev.converge.pekko.CommandAuthor;
 import dev.converge.pekko.Effect;
 import dev.converge.pekko.ReplicatedEntity;
-import dev.converge.pekko.wire.DeltaEntity;
+import dev.converge.pekko.types.DeltaEntity;
 import java.nio.ByteBuffer;
 import java.util.Set;
 import java.util.stream.Collectors;

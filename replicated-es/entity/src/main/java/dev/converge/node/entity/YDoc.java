@@ -7,7 +7,7 @@ import dev.converge.node.entity.YDocType.Chunk;
 import dev.converge.node.entity.YDocType.State;
 import dev.converge.pekko.Effect;
 import dev.converge.pekko.ReplicatedEntity;
-import dev.converge.pekko.wire.DeltaEntity;
+import dev.converge.pekko.types.DeltaEntity;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.exc.MismatchedInputException;
 import com.fasterxml.jackson.databind.exc.ValueInstantiationException;
-import dev.converge.pekko.wire.WireException;
+import dev.converge.pekko.types.WireException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

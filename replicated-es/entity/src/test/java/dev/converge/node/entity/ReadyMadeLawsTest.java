@@ -35,7 +35,7 @@ import dev.converge.pekko.Effect;
 import dev.converge.pekko.EventCodec;
 import dev.converge.pekko.StateCodec;
 import dev.converge.pekko.TypeFixture;
-import dev.converge.pekko.wire.WireException;
+import dev.converge.pekko.types.WireException;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;

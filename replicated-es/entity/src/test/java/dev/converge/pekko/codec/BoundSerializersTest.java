@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.Module;
-import dev.converge.pekko.wire.ActorSerializers;
-import dev.converge.pekko.wire.CodecSettings;
-import dev.converge.pekko.wire.WireException;
+import dev.converge.pekko.types.ActorSerializers;
+import dev.converge.pekko.types.CodecSettings;
+import dev.converge.pekko.types.WireException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -3,7 +3,7 @@ package dev.converge.pekko.connection;
 import dev.converge.pekko.connection.Frame.Kind;
 import dev.converge.pekko.peer.LinkLoad;
 import dev.converge.pekko.peer.Traffic;
-import dev.converge.pekko.wire.WireException;
+import dev.converge.pekko.types.WireException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;

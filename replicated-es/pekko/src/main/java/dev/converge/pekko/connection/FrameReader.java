@@ -1,7 +1,7 @@
 package dev.converge.pekko.connection;
 
 import dev.converge.pekko.connection.Frame.Kind;
-import dev.converge.pekko.wire.WireException;
+import dev.converge.pekko.types.WireException;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 

@@ -9,7 +9,7 @@ import dev.converge.pekko.connection.Frame.Kind;
 import dev.converge.pekko.connection.NameClaims.Claim;
 import dev.converge.pekko.connection.NameClaims.Refusal;
 import dev.converge.pekko.partition.PartitionLayout;
-import dev.converge.pekko.wire.WireException;
+import dev.converge.pekko.types.WireException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.UUID;

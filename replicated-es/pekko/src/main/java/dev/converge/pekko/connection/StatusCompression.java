@@ -1,7 +1,7 @@
 package dev.converge.pekko.connection;
 
 import dev.converge.pekko.peer.Traffic;
-import dev.converge.pekko.wire.WireException;
+import dev.converge.pekko.types.WireException;
 import java.util.Arrays;
 import java.util.zip.DataFormatException;
 import java.util.zip.Deflater;

@@ -14,7 +14,7 @@ import dev.converge.pekko.entity.command.WaitingLimit;
 import dev.converge.pekko.entity.memory.EntityKind;
 import dev.converge.pekko.memory.MemoryBudget.Share;
 import dev.converge.pekko.partition.PartitionId;
-import dev.converge.pekko.wire.Keys;
+import dev.converge.pekko.types.Keys;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashSet;

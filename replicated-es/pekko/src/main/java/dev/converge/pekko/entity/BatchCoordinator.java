@@ -8,7 +8,7 @@ import dev.converge.pekko.entity.memory.RefoldNeededException;
 import dev.converge.pekko.journal.ErasedException;
 import dev.converge.pekko.journal.FencedException;
 import dev.converge.pekko.threads.Failures;
-import dev.converge.pekko.wire.EventRecord;
+import dev.converge.pekko.types.EventRecord;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;

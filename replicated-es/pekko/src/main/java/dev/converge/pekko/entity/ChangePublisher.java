@@ -5,7 +5,7 @@ import dev.converge.engine.fold.UserCode;
 import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.entity.command.LiveEntity;
-import dev.converge.pekko.wire.Keys;
+import dev.converge.pekko.types.Keys;
 import java.util.concurrent.CompletableFuture;
 
 /** Notification of an entity's subscribers and of callers waiting for a condition. */

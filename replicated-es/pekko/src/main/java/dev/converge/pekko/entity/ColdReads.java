@@ -11,7 +11,7 @@ import dev.converge.pekko.entity.storage.FastPath;
 import dev.converge.pekko.entity.storage.SettledState;
 import dev.converge.pekko.journal.history.HistoryMark;
 import dev.converge.pekko.replication.ReplicaState.Frontier;
-import dev.converge.pekko.wire.Keys;
+import dev.converge.pekko.types.Keys;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;

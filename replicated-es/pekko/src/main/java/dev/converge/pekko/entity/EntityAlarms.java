@@ -6,7 +6,7 @@ import dev.converge.engine.fold.UserCode;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.entity.command.LiveEntity;
 import dev.converge.pekko.entity.memory.EntityMemory;
-import dev.converge.pekko.wire.Keys;
+import dev.converge.pekko.types.Keys;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;

@@ -10,7 +10,7 @@ import dev.converge.pekko.entity.command.LiveEntity;
 import dev.converge.pekko.entity.command.WriteProgress;
 import dev.converge.pekko.entity.memory.RefoldNeededException;
 import dev.converge.pekko.entity.storage.JournalFold;
-import dev.converge.pekko.wire.EventRecord;
+import dev.converge.pekko.types.EventRecord;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;

@@ -9,7 +9,7 @@ import dev.converge.pekko.entity.command.EntityResponses;
 import dev.converge.pekko.entity.command.LiveEntity;
 import dev.converge.pekko.threads.Failures;
 import dev.converge.pekko.threads.Scheduler;
-import dev.converge.pekko.wire.Keys;
+import dev.converge.pekko.types.Keys;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

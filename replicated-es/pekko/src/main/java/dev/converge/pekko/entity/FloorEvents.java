@@ -5,7 +5,7 @@ import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.entity.storage.EntityStorage;
-import dev.converge.pekko.wire.Keys;
+import dev.converge.pekko.types.Keys;
 import dev.converge.pekko.wire.LoggedEvent;
 import java.util.Map;
 import java.util.TreeMap;

@@ -10,7 +10,7 @@ import dev.converge.pekko.entity.memory.RefoldNeededException;
 import dev.converge.pekko.journal.FencedException;
 import dev.converge.pekko.threads.Failures;
 import dev.converge.pekko.trace.WriteTraces;
-import dev.converge.pekko.wire.Keys;
+import dev.converge.pekko.types.Keys;
 import io.opentelemetry.api.trace.Span;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

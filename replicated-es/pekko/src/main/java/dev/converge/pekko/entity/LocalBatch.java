@@ -21,7 +21,7 @@ import dev.converge.pekko.entity.command.WriteProgress;
 import dev.converge.pekko.partition.PartitionId;
 import dev.converge.pekko.partition.PartitionLayout;
 import dev.converge.pekko.threads.Failures;
-import dev.converge.pekko.wire.Keys;
+import dev.converge.pekko.types.Keys;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.HexFormat;

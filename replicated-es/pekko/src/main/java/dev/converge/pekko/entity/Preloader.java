@@ -1,8 +1,8 @@
 package dev.converge.pekko.entity;
 
 import dev.converge.pekko.entity.memory.FoldLimits;
+import dev.converge.pekko.types.EventRecord;
 import dev.converge.pekko.wire.EventHead;
-import dev.converge.pekko.wire.EventRecord;
 import dev.converge.pekko.wire.LogEntry;
 import java.util.Iterator;
 import java.util.LinkedHashSet;

@@ -3,7 +3,7 @@ package dev.converge.pekko.entity;
 import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.entity.command.Attempt;
-import dev.converge.pekko.wire.Keys;
+import dev.converge.pekko.types.Keys;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 

@@ -2,7 +2,7 @@ package dev.converge.pekko.entity;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.pekko.entity.command.Restoration;
-import dev.converge.pekko.wire.ReplyRefs;
+import dev.converge.pekko.types.ReplyRefs;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;

@@ -9,7 +9,7 @@ import dev.converge.pekko.entity.command.WaitingLimit;
 import dev.converge.pekko.entity.memory.EntityKind;
 import dev.converge.pekko.replication.ReplicaState;
 import dev.converge.pekko.threads.Scheduler;
-import dev.converge.pekko.wire.Keys;
+import dev.converge.pekko.types.Keys;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -4,7 +4,7 @@ import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.escrow.Distribution;
 import dev.converge.escrow.EscrowCommand.Distribute;
 import dev.converge.pekko.threads.Failures;
-import dev.converge.pekko.wire.Keys;
+import dev.converge.pekko.types.Keys;
 import dev.converge.pekko.wire.LogEntry;
 import dev.converge.pekko.wire.LogRow;
 import java.util.HashSet;

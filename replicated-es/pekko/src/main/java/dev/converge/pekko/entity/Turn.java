@@ -11,7 +11,7 @@ import dev.converge.pekko.entity.command.WriteProgress;
 import dev.converge.pekko.threads.Backoff;
 import dev.converge.pekko.threads.Failures;
 import dev.converge.pekko.threads.Scheduler;
-import dev.converge.pekko.wire.Keys;
+import dev.converge.pekko.types.Keys;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -8,7 +8,7 @@ import dev.converge.pekko.ExampleEntity;
 import dev.converge.pekko.ReplicatedEntity;
 import dev.converge.pekko.TypeCodecs.EntityClasses;
 import dev.converge.pekko.entity.ActorLink;
-import dev.converge.pekko.wire.ActorSerializers;
+import dev.converge.pekko.types.ActorSerializers;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;

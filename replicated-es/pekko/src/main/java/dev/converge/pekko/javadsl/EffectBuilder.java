@@ -1,7 +1,7 @@
 package dev.converge.pekko.javadsl;
 
 import dev.converge.engine.fold.UserCode;
-import dev.converge.pekko.wire.ReplyRefs;
+import dev.converge.pekko.types.ReplyRefs;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;

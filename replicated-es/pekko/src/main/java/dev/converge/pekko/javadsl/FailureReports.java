@@ -1,6 +1,6 @@
 package dev.converge.pekko.javadsl;
 
-import dev.converge.pekko.wire.ReplyRefs;
+import dev.converge.pekko.types.ReplyRefs;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.ParameterizedType;

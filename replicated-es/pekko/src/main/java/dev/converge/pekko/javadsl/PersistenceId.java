@@ -1,6 +1,6 @@
 package dev.converge.pekko.javadsl;
 
-import dev.converge.pekko.wire.Keys;
+import dev.converge.pekko.types.Keys;
 
 /**
  * The identity of an entity. Unlike in Pekko, it is the same on all replicas.

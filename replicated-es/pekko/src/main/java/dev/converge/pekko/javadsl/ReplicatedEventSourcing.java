@@ -5,7 +5,7 @@ import dev.converge.pekko.EntityRef;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.ExampleEntity;
 import dev.converge.pekko.ReplicatedEntity;
-import dev.converge.pekko.wire.ReplyRefs;
+import dev.converge.pekko.types.ReplyRefs;
 import java.util.Optional;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;

@@ -21,7 +21,7 @@ import dev.converge.pekko.journal.write.Importing;
 import dev.converge.pekko.journal.write.Job;
 import dev.converge.pekko.journal.write.LogHead;
 import dev.converge.pekko.journal.write.LogInserts;
-import dev.converge.pekko.wire.EventRecord;
+import dev.converge.pekko.types.EventRecord;
 import dev.converge.pekko.wire.LogRow;
 import java.sql.Connection;
 import java.sql.SQLException;

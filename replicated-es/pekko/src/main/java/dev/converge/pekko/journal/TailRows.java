@@ -12,7 +12,7 @@ import dev.converge.pekko.journal.index.ErasedEntities;
 import dev.converge.pekko.journal.row.Columns;
 import dev.converge.pekko.journal.row.ReplicaTable;
 import dev.converge.pekko.journal.write.LogInserts;
-import dev.converge.pekko.wire.EventRecord;
+import dev.converge.pekko.types.EventRecord;
 import dev.converge.pekko.wire.EventRecordCodec;
 import java.sql.Connection;
 import java.sql.PreparedStatement;

@@ -7,7 +7,7 @@ import dev.converge.engine.membership.ReplicaSet;
 import dev.converge.pekko.membership.SilenceWatch.Silence;
 import dev.converge.pekko.membership.codec.VersionedReader;
 import dev.converge.pekko.membership.codec.VersionedWriter;
-import dev.converge.pekko.wire.WireException;
+import dev.converge.pekko.types.WireException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;

@@ -4,7 +4,7 @@ import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.engine.membership.LifecycleInput;
 import dev.converge.engine.membership.Quorum;
 import dev.converge.engine.membership.ReplicaSet;
-import dev.converge.pekko.wire.WireException;
+import dev.converge.pekko.types.WireException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

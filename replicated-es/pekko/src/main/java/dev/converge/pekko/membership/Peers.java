@@ -6,7 +6,7 @@ import dev.converge.pekko.membership.codec.Message;
 import dev.converge.pekko.membership.codec.NodeDescription;
 import dev.converge.pekko.membership.codec.VersionedReader;
 import dev.converge.pekko.membership.codec.VersionedWriter;
-import dev.converge.pekko.wire.WireException;
+import dev.converge.pekko.types.WireException;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;

@@ -14,7 +14,7 @@ import dev.converge.pekko.replication.LinkSide;
 import dev.converge.pekko.replication.MembershipSide;
 import dev.converge.pekko.replication.ReplicaState;
 import dev.converge.pekko.threads.Scheduler;
-import dev.converge.pekko.wire.WireException;
+import dev.converge.pekko.types.WireException;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;

@@ -7,7 +7,7 @@ import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.event.OriginId;
 import dev.converge.pekko.journal.ReplicaLog;
 import dev.converge.pekko.replication.LostWrite;
-import dev.converge.pekko.wire.EventRecord;
+import dev.converge.pekko.types.EventRecord;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;

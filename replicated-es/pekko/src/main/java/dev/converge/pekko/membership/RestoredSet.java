@@ -22,7 +22,7 @@ public final class RestoredSet {
    * Records the replicas in a row of the backup. A joiner that has not written appears only in its
    * join record.
    *
-   * @throws dev.converge.pekko.wire.WireException if the row is damaged
+   * @throws dev.converge.pekko.types.WireException if the row is damaged
    */
   public void see(ExportedPage.Row row) {
     see(row.origin(), row.isJoin() ? row.payload() : null);

@@ -2,11 +2,11 @@ package dev.converge.pekko.membership;
 
 import dev.converge.pekko.journal.DamagedRowException;
 import dev.converge.pekko.journal.ReplicaLog;
+import dev.converge.pekko.types.EventRecord;
+import dev.converge.pekko.types.WireException;
 import dev.converge.pekko.wire.BatchMark;
-import dev.converge.pekko.wire.EventRecord;
 import dev.converge.pekko.wire.LogEntry;
 import dev.converge.pekko.wire.LogRow;
-import dev.converge.pekko.wire.WireException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -14,7 +14,7 @@ import dev.converge.pekko.ReplicatedEntity;
 import dev.converge.pekko.StoredEvents;
 import dev.converge.pekko.codec.LoggedWarnings;
 import dev.converge.pekko.journal.JournalDatabase;
-import dev.converge.pekko.wire.EventRecord;
+import dev.converge.pekko.types.EventRecord;
 import dev.converge.pekko.wire.EventRecordCodec;
 import dev.converge.pekko.wire.LogEntry;
 import dev.converge.pekko.wire.LogRow;

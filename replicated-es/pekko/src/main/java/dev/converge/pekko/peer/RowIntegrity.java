@@ -1,11 +1,11 @@
 package dev.converge.pekko.peer;
 
+import dev.converge.pekko.types.EventRecord;
+import dev.converge.pekko.types.WireException;
 import dev.converge.pekko.wire.Erased;
-import dev.converge.pekko.wire.EventRecord;
 import dev.converge.pekko.wire.LogEntry;
 import dev.converge.pekko.wire.LogRow;
 import dev.converge.pekko.wire.RowHash;
-import dev.converge.pekko.wire.WireException;
 import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.HexFormat;

@@ -17,7 +17,7 @@ import dev.converge.pekko.feed.FeedGoneException;
 import dev.converge.pekko.journal.JournalException;
 import dev.converge.pekko.region.CallException;
 import dev.converge.pekko.threads.Failures;
-import dev.converge.pekko.wire.WireException;
+import dev.converge.pekko.types.WireException;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 

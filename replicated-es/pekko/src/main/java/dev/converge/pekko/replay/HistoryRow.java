@@ -1,7 +1,7 @@
 package dev.converge.pekko.replay;
 
 import dev.converge.crdt.clock.ReplicaId;
-import dev.converge.pekko.wire.EventRecord;
+import dev.converge.pekko.types.EventRecord;
 
 /**
  * One event of an exported history.

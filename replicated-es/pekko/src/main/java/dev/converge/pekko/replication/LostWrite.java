@@ -2,7 +2,7 @@ package dev.converge.pekko.replication;
 
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.engine.event.OriginId;
-import dev.converge.pekko.wire.EventRecord;
+import dev.converge.pekko.types.EventRecord;
 import java.util.List;
 
 /**

@@ -1,6 +1,6 @@
 package dev.converge.pekko.snapshot;
 
-import dev.converge.pekko.wire.WireException;
+import dev.converge.pekko.types.WireException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;

@@ -17,7 +17,7 @@ import dev.converge.engine.fold.NumberedRequests;
 import dev.converge.engine.fold.Omissions;
 import dev.converge.engine.fold.RepeatedEvent;
 import dev.converge.pekko.StateCodec;
-import dev.converge.pekko.wire.WireException;
+import dev.converge.pekko.types.WireException;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;

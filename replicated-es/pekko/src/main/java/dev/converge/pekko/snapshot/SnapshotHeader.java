@@ -8,7 +8,7 @@ import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.crdt.platform.Sha256;
-import dev.converge.pekko.wire.WireException;
+import dev.converge.pekko.types.WireException;
 import java.io.IOException;
 import java.security.MessageDigest;
 import java.util.Arrays;

@@ -4,6 +4,7 @@ import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.engine.event.EventFields;
 import dev.converge.engine.event.ReplicatedEvent;
+import dev.converge.pekko.types.WireException;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.TreeMap;

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.pekko.SessionToken;
+import dev.converge.pekko.types.WireException;
 import java.io.IOException;
 
 /**

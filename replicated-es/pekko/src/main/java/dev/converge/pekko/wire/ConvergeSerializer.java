@@ -1,5 +1,7 @@
 package dev.converge.pekko.wire;
 
+import dev.converge.pekko.types.EventRecord;
+import dev.converge.pekko.types.WireException;
 import org.apache.pekko.serialization.SerializerWithStringManifest;
 
 /**

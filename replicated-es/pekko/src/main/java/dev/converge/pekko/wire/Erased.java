@@ -5,6 +5,8 @@ import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.engine.event.ContentHash;
 import dev.converge.engine.event.EventFields;
+import dev.converge.pekko.types.EventRecord;
+import dev.converge.pekko.types.WireException;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 

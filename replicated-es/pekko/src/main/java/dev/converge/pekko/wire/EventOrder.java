@@ -2,6 +2,7 @@ package dev.converge.pekko.wire;
 
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
+import dev.converge.pekko.types.EventRecord;
 import java.util.Comparator;
 
 /**

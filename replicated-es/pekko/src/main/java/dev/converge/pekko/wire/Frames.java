@@ -3,6 +3,7 @@ package dev.converge.pekko.wire;
 import dev.converge.crdt.binary.BinaryReader;
 import dev.converge.crdt.binary.BinaryWriter;
 import dev.converge.crdt.binary.DecodingException;
+import dev.converge.pekko.types.WireException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;

@@ -1,6 +1,8 @@
 package dev.converge.pekko.wire;
 
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.pekko.types.EventRecord;
+import dev.converge.pekko.types.WireException;
 import org.jspecify.annotations.Nullable;
 
 /** The content of a row in a replica's log. The arrays must not be modified. */
@@ -8,7 +10,7 @@ public sealed interface LogEntry {
   /**
    * An event of an entity, by far the most frequent.
    *
-   * @param key type and id of the entity, see {@link dev.converge.pekko.wire.Keys}
+   * @param key type and id of the entity, see {@link dev.converge.pekko.types.Keys}
    * @param encoded the event, as {@link EventRecordCodec} wrote it; kept as it came
    * @param known the same decoded, where that was done and its content matched its hash: so it is
    *     done once, while the row passes through a node; null elsewhere

@@ -1,6 +1,8 @@
 package dev.converge.pekko.wire;
 
 import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.pekko.types.EventRecord;
+import dev.converge.pekko.types.WireException;
 import java.util.Arrays;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;

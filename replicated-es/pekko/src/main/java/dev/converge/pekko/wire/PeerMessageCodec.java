@@ -8,6 +8,7 @@ import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.frontier.Promise;
+import dev.converge.pekko.types.WireException;
 import dev.converge.pekko.wire.PeerMessage.Answer;
 import dev.converge.pekko.wire.PeerMessage.Ask;
 import dev.converge.pekko.wire.PeerMessage.Fetch;

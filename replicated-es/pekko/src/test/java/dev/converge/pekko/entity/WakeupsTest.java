@@ -7,7 +7,7 @@ import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.pekko.entity.command.WaitingLimit;
-import dev.converge.pekko.wire.EventRecord;
+import dev.converge.pekko.types.EventRecord;
 import dev.converge.pekko.wire.LoggedEvent;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

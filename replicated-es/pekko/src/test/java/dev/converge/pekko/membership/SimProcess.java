@@ -13,7 +13,7 @@ import dev.converge.pekko.replication.ClockLimit;
 import dev.converge.pekko.replication.LostWrite;
 import dev.converge.pekko.replication.MachineClock;
 import dev.converge.pekko.threads.Scheduler;
-import dev.converge.pekko.wire.EventRecord;
+import dev.converge.pekko.types.EventRecord;
 import dev.converge.pekko.wire.EventRecordCodec;
 import dev.converge.pekko.wire.LogEntry;
 import dev.converge.pekko.wire.LogRow;

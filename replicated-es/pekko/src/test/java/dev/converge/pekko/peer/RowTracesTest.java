@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.pekko.trace.Followed;
 import dev.converge.pekko.trace.WriteTraces;
-import dev.converge.pekko.wire.EventRecord;
+import dev.converge.pekko.types.EventRecord;
 import dev.converge.pekko.wire.LogEntry;
 import dev.converge.pekko.wire.LogRow;
 import dev.converge.pekko.wire.PeerMessage;

@@ -15,7 +15,7 @@ import dev.converge.engine.event.OriginId;
 import dev.converge.engine.fold.EntityModel;
 import dev.converge.engine.fold.EventContext;
 import dev.converge.engine.fold.FoldException;
-import dev.converge.pekko.wire.EventRecord;
+import dev.converge.pekko.types.EventRecord;
 import dev.converge.pekko.wire.EventRecordCodec;
 import java.io.BufferedReader;
 import java.io.IOException;

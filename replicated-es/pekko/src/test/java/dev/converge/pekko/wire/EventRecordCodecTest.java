@@ -9,6 +9,8 @@ import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.event.EventFields;
+import dev.converge.pekko.types.EventRecord;
+import dev.converge.pekko.types.WireException;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;

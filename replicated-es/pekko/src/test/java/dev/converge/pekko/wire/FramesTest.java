@@ -3,6 +3,7 @@ package dev.converge.pekko.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.converge.pekko.types.WireException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

@@ -12,7 +12,7 @@ import dev.converge.pekko.Entities;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.journal.JournalException;
-import dev.converge.pekko.wire.Keys;
+import dev.converge.pekko.types.Keys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

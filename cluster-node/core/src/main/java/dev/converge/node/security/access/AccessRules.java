@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.node.entity.HostedType;
 import dev.converge.pekko.EntityRef;
 import dev.converge.pekko.entity.command.CommandGuard;
-import dev.converge.pekko.wire.Keys;
+import dev.converge.pekko.types.Keys;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;

@@ -18,7 +18,7 @@ import dev.converge.node.sync.session.ListMemory.Start;
 import dev.converge.node.sync.session.OpenSession;
 import dev.converge.pekko.SessionToken;
 import dev.converge.pekko.threads.Failures;
-import dev.converge.pekko.wire.Keys;
+import dev.converge.pekko.types.Keys;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;

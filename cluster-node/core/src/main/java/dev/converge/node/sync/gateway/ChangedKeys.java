@@ -12,7 +12,7 @@ import dev.converge.node.sync.partition.DeviceTypes;
 import dev.converge.node.sync.partition.GatewayPartition;
 import dev.converge.pekko.SessionToken;
 import dev.converge.pekko.sql.IdOrder;
-import dev.converge.pekko.wire.Keys;
+import dev.converge.pekko.types.Keys;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;

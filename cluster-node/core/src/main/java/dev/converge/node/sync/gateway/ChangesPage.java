@@ -13,7 +13,7 @@ import dev.converge.node.sync.session.ScopedFilters;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.SessionToken;
 import dev.converge.pekko.threads.Failures;
-import dev.converge.pekko.wire.Keys;
+import dev.converge.pekko.types.Keys;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -10,7 +10,7 @@ import dev.converge.node.sync.gateway.EncodedStates.Encoded;
 import dev.converge.node.sync.partition.GatewayNode;
 import dev.converge.node.sync.session.OpenSession;
 import dev.converge.pekko.SessionToken;
-import dev.converge.pekko.wire.Keys;
+import dev.converge.pekko.types.Keys;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 

@@ -14,7 +14,7 @@ import dev.converge.node.sync.partition.Refusals;
 import dev.converge.pekko.RunOptions;
 import dev.converge.pekko.entity.LocalBatch;
 import dev.converge.pekko.partition.PartitionLayout;
-import dev.converge.pekko.wire.Keys;
+import dev.converge.pekko.types.Keys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

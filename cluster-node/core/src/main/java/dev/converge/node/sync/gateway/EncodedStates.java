@@ -37,7 +37,7 @@ import dev.converge.pekko.StateCodec;
 import dev.converge.pekko.journal.JournalException;
 import dev.converge.pekko.memory.DecodedSize;
 import dev.converge.pekko.threads.Failures;
-import dev.converge.pekko.wire.Keys;
+import dev.converge.pekko.types.Keys;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.Optional;

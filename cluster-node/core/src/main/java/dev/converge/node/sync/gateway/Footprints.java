@@ -17,7 +17,7 @@ import dev.converge.node.sync.partition.DeviceTypes;
 import dev.converge.node.sync.partition.GatewayNode;
 import dev.converge.node.sync.session.HeldWrites.Footprint;
 import dev.converge.pekko.ReadLevel;
-import dev.converge.pekko.wire.Keys;
+import dev.converge.pekko.types.Keys;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Objects;

@@ -9,7 +9,7 @@ import dev.converge.node.sync.partition.GatewayNode;
 import dev.converge.node.sync.rooms.Rooms;
 import dev.converge.node.sync.session.OpenSession;
 import dev.converge.pekko.threads.Failures;
-import dev.converge.pekko.wire.Keys;
+import dev.converge.pekko.types.Keys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

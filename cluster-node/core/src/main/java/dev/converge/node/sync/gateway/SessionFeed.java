@@ -19,7 +19,7 @@ import dev.converge.node.sync.session.GatewaySession;
 import dev.converge.node.sync.session.OpenSession;
 import dev.converge.node.sync.session.SessionState;
 import dev.converge.pekko.SessionToken;
-import dev.converge.pekko.wire.Keys;
+import dev.converge.pekko.types.Keys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

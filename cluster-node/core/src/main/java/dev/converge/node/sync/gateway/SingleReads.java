@@ -15,7 +15,7 @@ import dev.converge.node.sync.session.ScopedFilters;
 import dev.converge.pekko.ReadLevel;
 import dev.converge.pekko.SessionToken;
 import dev.converge.pekko.threads.Failures;
-import dev.converge.pekko.wire.Keys;
+import dev.converge.pekko.types.Keys;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

@@ -16,7 +16,7 @@ import dev.converge.pekko.batch.BatchRefusedException;
 import dev.converge.pekko.entity.LocalBatch;
 import dev.converge.pekko.entity.command.CommandGuard;
 import dev.converge.pekko.threads.Failures;
-import dev.converge.pekko.wire.Keys;
+import dev.converge.pekko.types.Keys;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

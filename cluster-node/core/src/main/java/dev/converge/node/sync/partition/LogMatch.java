@@ -3,10 +3,10 @@ package dev.converge.node.sync.partition;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.pekko.journal.JournalException;
 import dev.converge.pekko.journal.ReplicaLog;
+import dev.converge.pekko.types.WireException;
 import dev.converge.pekko.wire.EventRecordCodec;
 import dev.converge.pekko.wire.LogEntry;
 import dev.converge.pekko.wire.LogRow;
-import dev.converge.pekko.wire.WireException;
 import java.util.Optional;
 import java.util.function.LongFunction;
 

@@ -18,7 +18,7 @@ import dev.converge.pekko.region.Region;
 import dev.converge.pekko.remote.Empty;
 import dev.converge.pekko.remote.Subscription;
 import dev.converge.pekko.threads.Scheduler;
-import dev.converge.pekko.wire.Keys;
+import dev.converge.pekko.types.Keys;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;

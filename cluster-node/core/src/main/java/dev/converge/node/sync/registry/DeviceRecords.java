@@ -10,7 +10,7 @@ import dev.converge.pekko.Partition;
 import dev.converge.pekko.ReadLevel;
 import dev.converge.pekko.SessionToken;
 import dev.converge.pekko.journal.ReplicaLog;
-import dev.converge.pekko.wire.Keys;
+import dev.converge.pekko.types.Keys;
 import dev.converge.pekko.wire.LogEntry;
 import dev.converge.pekko.wire.LogRow;
 import java.util.List;

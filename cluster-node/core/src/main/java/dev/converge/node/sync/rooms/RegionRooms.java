@@ -10,7 +10,7 @@ import dev.converge.pekko.region.Region.Delivery;
 import dev.converge.pekko.remote.Empty;
 import dev.converge.pekko.remote.Service;
 import dev.converge.pekko.remote.Wire;
-import dev.converge.pekko.wire.Keys;
+import dev.converge.pekko.types.Keys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -11,7 +11,7 @@ import dev.converge.node.sync.rooms.Rooms;
 import dev.converge.node.sync.session.OpenSession;
 import dev.converge.node.sync.session.SessionStatistics;
 import dev.converge.pekko.memory.MemoryBudget;
-import dev.converge.pekko.wire.Keys;
+import dev.converge.pekko.types.Keys;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;

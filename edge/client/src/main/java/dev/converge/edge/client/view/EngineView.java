@@ -34,7 +34,7 @@ import dev.converge.pekko.SessionToken;
 import dev.converge.pekko.StateCodec;
 import dev.converge.pekko.StoredEvents;
 import dev.converge.pekko.StoredStates;
-import dev.converge.pekko.wire.WireException;
+import dev.converge.pekko.types.WireException;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;

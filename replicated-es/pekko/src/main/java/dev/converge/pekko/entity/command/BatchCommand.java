@@ -2,8 +2,8 @@ package dev.converge.pekko.entity.command;
 
 import dev.converge.crdt.clock.Dot;
 import dev.converge.engine.event.OriginId;
-import dev.converge.pekko.wire.BatchRestrictions;
-import dev.converge.pekko.wire.EventRecord;
+import dev.converge.pekko.types.BatchRestrictions;
+import dev.converge.pekko.types.EventRecord;
 import java.util.List;
 import java.util.function.Supplier;
 

@@ -2,7 +2,7 @@ package dev.converge.pekko.entity.command;
 
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.VersionVector;
-import dev.converge.pekko.wire.EventRecord;
+import dev.converge.pekko.types.EventRecord;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;

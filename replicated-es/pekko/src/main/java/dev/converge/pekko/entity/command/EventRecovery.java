@@ -9,7 +9,7 @@ import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.entity.memory.RefoldNeededException;
 import dev.converge.pekko.entity.memory.Schema;
 import dev.converge.pekko.entity.memory.UnreadableException;
-import dev.converge.pekko.wire.EventRecord;
+import dev.converge.pekko.types.EventRecord;
 import java.util.List;
 import java.util.Optional;
 

@@ -5,7 +5,7 @@ import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.engine.event.OriginId;
 import dev.converge.engine.membership.EventRecoveryPlan;
 import dev.converge.pekko.RunOptions;
-import dev.converge.pekko.wire.EventRecord;
+import dev.converge.pekko.types.EventRecord;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;

@@ -3,7 +3,7 @@ package dev.converge.pekko.entity.command;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.pekko.CommandAuthor;
 import dev.converge.pekko.CommandUser;
-import dev.converge.pekko.wire.AuthorOnNode;
+import dev.converge.pekko.types.AuthorOnNode;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;

@@ -5,7 +5,7 @@ import dev.converge.pekko.Effect;
 import dev.converge.pekko.StaleCommands;
 import dev.converge.pekko.StaleContextException;
 import dev.converge.pekko.entity.memory.RefoldNeededException;
-import dev.converge.pekko.wire.DiscardingEntity;
+import dev.converge.pekko.types.DiscardingEntity;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 

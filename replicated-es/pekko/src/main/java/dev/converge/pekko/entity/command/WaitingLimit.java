@@ -2,7 +2,7 @@ package dev.converge.pekko.entity.command;
 
 import com.typesafe.config.Config;
 import dev.converge.pekko.EntityUnavailableException;
-import dev.converge.pekko.wire.Keys;
+import dev.converge.pekko.types.Keys;
 
 /** The limit on the requests in each of an entity's queues. */
 public final class WaitingLimit {

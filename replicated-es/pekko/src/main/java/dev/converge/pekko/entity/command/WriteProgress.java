@@ -7,7 +7,7 @@ import dev.converge.pekko.IncompatibleDataException;
 import dev.converge.pekko.WriteLevelNotReachedException;
 import dev.converge.pekko.WriteOutcomeUnknownException;
 import dev.converge.pekko.threads.Failures;
-import dev.converge.pekko.wire.EventRecord;
+import dev.converge.pekko.types.EventRecord;
 import java.util.List;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;

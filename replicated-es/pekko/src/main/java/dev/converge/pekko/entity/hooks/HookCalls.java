@@ -16,7 +16,7 @@ import dev.converge.pekko.entity.EntityRuntime;
 import dev.converge.pekko.entity.LocalRef;
 import dev.converge.pekko.entity.Outcomes;
 import dev.converge.pekko.threads.Failures;
-import dev.converge.pekko.wire.Keys;
+import dev.converge.pekko.types.Keys;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;

@@ -2,7 +2,7 @@ package dev.converge.pekko.entity.hooks;
 
 import dev.converge.pekko.entity.ChangeReceiver;
 import dev.converge.pekko.entity.EntityRuntime;
-import dev.converge.pekko.wire.Keys;
+import dev.converge.pekko.types.Keys;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -7,7 +7,7 @@ import dev.converge.pekko.entity.hooks.HookQueue.Entry;
 import dev.converge.pekko.entity.hooks.RetrySchedule.Retry;
 import dev.converge.pekko.threads.Failures;
 import dev.converge.pekko.threads.Scheduler;
-import dev.converge.pekko.wire.Keys;
+import dev.converge.pekko.types.Keys;
 import dev.converge.pekko.wire.LogRow;
 import java.time.Duration;
 import java.util.List;

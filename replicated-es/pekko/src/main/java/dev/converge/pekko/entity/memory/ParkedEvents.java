@@ -4,7 +4,7 @@ import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
-import dev.converge.pekko.wire.EventRecord;
+import dev.converge.pekko.types.EventRecord;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;

@@ -13,7 +13,7 @@ import dev.converge.pekko.entity.storage.OptionalSteps;
 import dev.converge.pekko.journal.DamagedRowException;
 import dev.converge.pekko.journal.history.StoredSnapshot;
 import dev.converge.pekko.snapshot.SnapshotHeader;
-import dev.converge.pekko.wire.WireException;
+import dev.converge.pekko.types.WireException;
 import java.util.Collection;
 import java.util.List;
 import org.slf4j.Logger;

@@ -21,7 +21,7 @@ import dev.converge.pekko.replication.ReplicaState.Frontier;
 import dev.converge.pekko.snapshot.CheckpointStore;
 import dev.converge.pekko.snapshot.EntitySnapshot;
 import dev.converge.pekko.snapshot.SnapshotHeader;
-import dev.converge.pekko.wire.Keys;
+import dev.converge.pekko.types.Keys;
 import dev.converge.pekko.wire.LoggedEvent;
 import java.util.Arrays;
 import java.util.List;
@@ -122,7 +122,7 @@ final class RepairSnapshot<S, E> {
   /**
    * Plans to adopt a peer's snapshot.
    *
-   * @throws dev.converge.pekko.wire.WireException if the deployed code would not have written it
+   * @throws dev.converge.pekko.types.WireException if the deployed code would not have written it
    * @throws UnreadableException if this journal lacks an event after it, or has one that needs an
    *     older snapshot
    */

@@ -9,7 +9,7 @@ import dev.converge.pekko.entity.memory.UnreadableException;
 import dev.converge.pekko.journal.DamagedRowException;
 import dev.converge.pekko.journal.JournalException;
 import dev.converge.pekko.journal.ReplicaLog;
-import dev.converge.pekko.wire.Keys;
+import dev.converge.pekko.types.Keys;
 
 /** Creates the exceptions that callers receive for an entity that cannot be read. */
 public final class EntityErrors {

@@ -11,7 +11,7 @@ import dev.converge.pekko.entity.memory.RefoldNeededException;
 import dev.converge.pekko.entity.memory.UnreadableException;
 import dev.converge.pekko.journal.JournalException;
 import dev.converge.pekko.threads.Failures;
-import dev.converge.pekko.wire.WireException;
+import dev.converge.pekko.types.WireException;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.RejectedExecutionException;

@@ -9,7 +9,7 @@ import dev.converge.pekko.entity.memory.RefoldNeed;
 import dev.converge.pekko.entity.memory.Schema;
 import dev.converge.pekko.entity.memory.Trimmer;
 import dev.converge.pekko.snapshot.EntitySnapshot;
-import dev.converge.pekko.wire.Keys;
+import dev.converge.pekko.types.Keys;
 import dev.converge.pekko.wire.LoggedEvent;
 import java.util.ArrayList;
 import java.util.Collection;

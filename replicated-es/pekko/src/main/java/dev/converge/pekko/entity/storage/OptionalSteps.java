@@ -7,7 +7,7 @@ import dev.converge.pekko.journal.DamagedRowException;
 import dev.converge.pekko.journal.FencedException;
 import dev.converge.pekko.journal.JournalException;
 import dev.converge.pekko.threads.Failures;
-import dev.converge.pekko.wire.Keys;
+import dev.converge.pekko.types.Keys;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

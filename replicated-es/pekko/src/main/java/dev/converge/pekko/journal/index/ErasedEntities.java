@@ -1,8 +1,8 @@
 package dev.converge.pekko.journal.index;
 
 import dev.converge.pekko.journal.database.Statements;
+import dev.converge.pekko.types.EventRecord;
 import dev.converge.pekko.wire.EventOrder;
-import dev.converge.pekko.wire.EventRecord;
 import dev.converge.pekko.wire.EventRecordCodec;
 import java.sql.Connection;
 import java.sql.PreparedStatement;

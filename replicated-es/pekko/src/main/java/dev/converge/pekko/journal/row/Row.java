@@ -1,7 +1,7 @@
 package dev.converge.pekko.journal.row;
 
+import dev.converge.pekko.types.EventRecord;
 import dev.converge.pekko.wire.ConvergeSerializer;
-import dev.converge.pekko.wire.EventRecord;
 import dev.converge.pekko.wire.EventRecordCodec;
 import org.jspecify.annotations.Nullable;
 

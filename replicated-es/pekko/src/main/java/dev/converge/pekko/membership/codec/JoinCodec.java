@@ -4,9 +4,9 @@ import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.membership.EpochHistory;
 import dev.converge.engine.membership.JoinRecord;
 import dev.converge.pekko.journal.ReplicaLog.ExportPage;
+import dev.converge.pekko.types.WireException;
 import dev.converge.pekko.wire.LogEntry;
 import dev.converge.pekko.wire.LogRow;
-import dev.converge.pekko.wire.WireException;
 import java.util.List;
 import java.util.Map;
 

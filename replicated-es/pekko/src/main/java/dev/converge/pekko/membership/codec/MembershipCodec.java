@@ -16,7 +16,7 @@ import dev.converge.engine.membership.MembershipMessage.Prepare;
 import dev.converge.engine.membership.MembershipMessage.Prepared;
 import dev.converge.engine.membership.MembershipMessage.Vote;
 import dev.converge.engine.membership.ReplicaSet;
-import dev.converge.pekko.wire.WireException;
+import dev.converge.pekko.types.WireException;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -2,7 +2,7 @@ package dev.converge.pekko.membership.codec;
 
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.engine.membership.MembershipMessage;
-import dev.converge.pekko.wire.WireException;
+import dev.converge.pekko.types.WireException;
 import java.util.Collections;
 import java.util.NavigableSet;
 import java.util.TreeSet;

@@ -5,7 +5,7 @@ import com.fasterxml.jackson.dataformat.cbor.CBORGenerator;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
-import dev.converge.pekko.wire.WireException;
+import dev.converge.pekko.types.WireException;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.Collection;

@@ -49,7 +49,7 @@ public final class LogSummary {
    * Adds a row.
    *
    * @return the join record in it, if it is one that was not known
-   * @throws dev.converge.pekko.wire.WireException if it is damaged
+   * @throws dev.converge.pekko.types.WireException if it is damaged
    */
   public @Nullable JoinRecord take(LogRow row) {
     position = Math.max(position, row.position());

@@ -81,7 +81,7 @@ public final class StableHistory {
    * Adds those samples that {@link #encode} wrote, here or at another member, which are older than
    * the present ones.
    *
-   * @throws dev.converge.pekko.wire.WireException if the bytes are damaged
+   * @throws dev.converge.pekko.types.WireException if the bytes are damaged
    */
   public void load(byte[] bytes) {
     List<Sample> read =

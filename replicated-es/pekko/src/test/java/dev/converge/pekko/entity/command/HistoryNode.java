@@ -35,7 +35,7 @@ import dev.converge.pekko.entity.storage.TentativeSnapshots;
 import dev.converge.pekko.replication.ReplicaState.Frontier;
 import dev.converge.pekko.snapshot.EntitySnapshot;
 import dev.converge.pekko.snapshot.SnapshotCodec;
-import dev.converge.pekko.wire.EventRecord;
+import dev.converge.pekko.types.EventRecord;
 import dev.converge.pekko.wire.EventRecordCodec;
 import dev.converge.pekko.wire.LogEntry;
 import dev.converge.pekko.wire.LogRow;

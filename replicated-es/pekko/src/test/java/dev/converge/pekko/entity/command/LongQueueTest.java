@@ -14,8 +14,8 @@ import dev.converge.pekko.ReplicatedEntity;
 import dev.converge.pekko.entity.memory.EntityKind;
 import dev.converge.pekko.entity.memory.EntityMemory;
 import dev.converge.pekko.entity.memory.FoldLimits;
-import dev.converge.pekko.wire.DeltaEntity;
-import dev.converge.pekko.wire.EventRecord;
+import dev.converge.pekko.types.DeltaEntity;
+import dev.converge.pekko.types.EventRecord;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -10,7 +10,7 @@ import dev.converge.pekko.journal.history.HistoryMark;
 import dev.converge.pekko.journal.history.ResultRow;
 import dev.converge.pekko.journal.history.StoredSnapshot;
 import dev.converge.pekko.snapshot.CheckpointStore;
-import dev.converge.pekko.wire.EventRecord;
+import dev.converge.pekko.types.EventRecord;
 import dev.converge.pekko.wire.LogEntry;
 import dev.converge.pekko.wire.LogRow;
 import java.util.ArrayList;

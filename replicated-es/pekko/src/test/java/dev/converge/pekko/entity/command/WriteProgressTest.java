@@ -13,7 +13,7 @@ import dev.converge.engine.membership.EventRecoveryPlan;
 import dev.converge.pekko.EntityDamagedException;
 import dev.converge.pekko.RunOptions;
 import dev.converge.pekko.WriteOutcomeUnknownException;
-import dev.converge.pekko.wire.EventRecord;
+import dev.converge.pekko.types.EventRecord;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;

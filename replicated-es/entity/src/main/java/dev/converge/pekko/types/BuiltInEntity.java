@@ -1,4 +1,4 @@
-package dev.converge.pekko.wire;
+package dev.converge.pekko.types;
 
 /**
  * An entity whose handlers belong to Converge. No deploy changes them without a new revision, so a

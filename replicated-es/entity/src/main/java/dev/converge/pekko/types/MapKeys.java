@@ -1,4 +1,4 @@
-package dev.converge.pekko.wire;
+package dev.converge.pekko.types;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.core.JsonFactory;

@@ -1,4 +1,4 @@
-package dev.converge.pekko.wire;
+package dev.converge.pekko.types;
 
 import static dev.converge.crdt.platform.Backports.listOf;
 
@@ -33,8 +33,8 @@ import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
 import com.fasterxml.jackson.databind.jsontype.NamedType;
 import com.fasterxml.jackson.databind.ser.impl.UnknownSerializer;
 import com.fasterxml.jackson.databind.ser.std.BeanSerializerBase;
+import dev.converge.pekko.types.Obstacles.Obstacle;
 import dev.converge.pekko.value.DataFields;
-import dev.converge.pekko.wire.Obstacles.Obstacle;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;

@@ -1,4 +1,4 @@
-package dev.converge.pekko.wire;
+package dev.converge.pekko.types;
 
 import java.lang.annotation.Annotation;
 import java.util.stream.Stream;

@@ -1,4 +1,4 @@
-package dev.converge.pekko.wire;
+package dev.converge.pekko.types;
 
 /**
  * The state codec of a built-in type. A node with a custom type of that name ignores the built-in

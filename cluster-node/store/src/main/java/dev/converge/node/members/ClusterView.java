@@ -1,4 +1,4 @@
-package dev.converge.node.cluster;
+package dev.converge.node.members;
 
 import java.util.List;
 import java.util.Optional;

@@ -1,4 +1,4 @@
-package dev.converge.pekko.wire;
+package dev.converge.pekko.types;
 
 /** An entity with commands that cannot be part of an all-or-nothing batch. */
 public interface BatchRestrictions<C> {

@@ -1,4 +1,4 @@
-package dev.converge.pekko.wire;
+package dev.converge.pekko.types;
 
 import static dev.converge.crdt.platform.Backports.listOf;
 

@@ -1,4 +1,4 @@
-package dev.converge.pekko.wire;
+package dev.converge.pekko.types;
 
 import com.fasterxml.jackson.databind.Module;
 import java.util.List;

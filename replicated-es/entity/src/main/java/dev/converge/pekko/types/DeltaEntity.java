@@ -1,4 +1,4 @@
-package dev.converge.pekko.wire;
+package dev.converge.pekko.types;
 
 /**
  * An entity whose events are deltas of a CRDT. They mean the same whatever their author had seen,

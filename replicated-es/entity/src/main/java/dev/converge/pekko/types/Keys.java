@@ -1,4 +1,4 @@
-package dev.converge.pekko.wire;
+package dev.converge.pekko.types;
 
 /**
  * The key of an entity in the journal and in the index: {@code type|id}. A type's name has no bar

@@ -1,4 +1,4 @@
-package dev.converge.pekko.wire;
+package dev.converge.pekko.types;
 
 /**
  * An entity whose resolver depends on configuration. Its events name the settings that they were
