@@ -17,7 +17,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
@@ -40,15 +39,12 @@ class HttpDiscoveryTest {
     int other = 3 - number;
     try {
       return ConvergeNode.start(
-          new NodeConfig(
-              "node-" + number,
-              folder.resolve("node-" + number),
-              at(number),
-              at(2 + number),
-              List.of(new Peer("node-" + other, at(0), at(other))),
-              1 << 20,
-              false,
-              Map.of()),
+          NodeConfig.builder("node-" + number)
+              .dataDir(folder.resolve("node-" + number))
+              .http(at(number))
+              .remote(at(2 + number))
+              .peers(List.of(new Peer("node-" + other, at(0), at(other))))
+              .build(),
           ConfigFactory.empty());
     } catch (Exception e) {
       throw new IllegalStateException(e);

@@ -93,8 +93,8 @@ class OriginsInBrowserTest {
     ConvergeNode node =
         ConvergeNode.start(
             Loopback.config(self, folder.resolve("data"))
-                .build()
-                .withHttpAccess(new HttpAccess(100, Set.of(origin(own)), Set.of())),
+                .httpAccess(new HttpAccess(100, Set.of(origin(own)), Set.of()))
+                .build(),
             ConfigFactory.empty());
     try {
       assertThat(told(program.get(), own)).isEqualTo("post=200 get=200 events=yes socket=yes");

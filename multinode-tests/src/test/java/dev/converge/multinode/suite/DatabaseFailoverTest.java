@@ -9,7 +9,6 @@ import dev.converge.node.ConvergeNode;
 import dev.converge.node.RestartingNode;
 import dev.converge.node.cli.local.FreePorts;
 import dev.converge.node.config.DatabaseConfig;
-import dev.converge.node.config.EntitiesConfig;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.config.NodeConfig.Peer;
@@ -69,19 +68,14 @@ class DatabaseFailoverTest {
       String schema = cluster + "_" + self.name().replace('-', '_');
       run("CREATE SCHEMA " + schema);
       configs.add(
-          new NodeConfig(
-              self.name(),
-              folder.resolve(schema),
-              self.http(),
-              self.remote(),
-              all.stream().filter(peer -> !peer.equals(self)).toList(),
-              1 << 20,
-              true,
-              Map.of(),
-              EntitiesConfig.DEFAULT,
-              database(schema),
-              true,
-              List.of()));
+          NodeConfig.builder(self.name())
+              .dataDir(folder.resolve(schema))
+              .http(self.http())
+              .remote(self.remote())
+              .peers(all.stream().filter(peer -> !peer.equals(self)).toList())
+              .faultsEnabled(true)
+              .database(database(schema))
+              .build());
     }
     return configs;
   }
@@ -211,19 +205,13 @@ class DatabaseFailoverTest {
     increment(config, "c0");
     int port = FreePorts.row(2, new Random());
     NodeConfig moved =
-        new NodeConfig(
-            config.name(),
-            folder.resolve("moved"),
-            new Endpoint("127.0.0.1", port),
-            new Endpoint("127.0.0.1", port + 1),
-            List.of(),
-            1 << 20,
-            true,
-            Map.of(),
-            EntitiesConfig.DEFAULT,
-            config.database(),
-            true,
-            List.of());
+        NodeConfig.builder(config.name())
+            .dataDir(folder.resolve("moved"))
+            .http(new Endpoint("127.0.0.1", port))
+            .remote(new Endpoint("127.0.0.1", port + 1))
+            .faultsEnabled(true)
+            .database(config.database())
+            .build();
     nodes.add(RestartingNode.start(moved, RAW));
     Throwable end =
         catchThrowable(

@@ -33,7 +33,7 @@ import java.util.stream.Stream;
 final class GroupFile implements AutoCloseable {
   private static final int FORMAT = 3;
 
-  /** Release 4 replaces such a file. Otherwise it would leave outdated and erased keys in it. */
+  /** The version of a file with the sort keys of indexes. */
   private static final int FORMAT_WITH_KEYS = 4;
 
   /** The value of {@link #buildAfter} once all entities are indexed; no key looks like it. */

@@ -307,9 +307,7 @@ public final class ConfigLoader {
     List<Expiry> storeExpiry = StorageKeys.expiry(store);
     int maxValue = StorageKeys.maxValue(store);
     store.finish();
-    Section upgrade = converge.section("upgrade");
-    upgrade.removed("hold", "nodes always write the current format version");
-    upgrade.finish();
+    converge.removed("upgrade.hold", "nodes always write the current format version");
     Section edgeSection = converge.section("edge");
     EdgeConfig edge = EdgeConfig.of(edgeSection);
     edgeSection.finish();

@@ -67,70 +67,6 @@ public record NodeConfig(
    */
   public record Expiry(String prefix, Duration after) {}
 
-  /**
-   * Creates a configuration with defaults for HTTP access, devices, value size, security, tracing
-   * and drain time.
-   */
-  public NodeConfig(
-      String name,
-      Path dataDir,
-      Endpoint http,
-      Endpoint remote,
-      List<Peer> peers,
-      long maxBodyBytes,
-      boolean faultsEnabled,
-      Map<String, DocumentTypeConfig> documents,
-      EntitiesConfig entities,
-      DatabaseConfig database,
-      boolean isStoreDurable,
-      List<Expiry> storeExpiry) {
-    this(
-        name,
-        dataDir,
-        http,
-        remote,
-        peers,
-        maxBodyBytes,
-        faultsEnabled,
-        documents,
-        entities,
-        database,
-        isStoreDurable,
-        storeExpiry,
-        HttpAccess.DEFAULT,
-        MAX_VALUE_BYTES,
-        EdgeConfig.DEFAULT,
-        Optional.empty(),
-        AccessConfig.DEFAULT,
-        TracingConfig.DEFAULT,
-        Duration.ZERO);
-  }
-
-  /** Creates a configuration with defaults for entities, database and store. */
-  public NodeConfig(
-      String name,
-      Path dataDir,
-      Endpoint http,
-      Endpoint remote,
-      List<Peer> peers,
-      long maxBodyBytes,
-      boolean faultsEnabled,
-      Map<String, DocumentTypeConfig> documents) {
-    this(
-        name,
-        dataDir,
-        http,
-        remote,
-        peers,
-        maxBodyBytes,
-        faultsEnabled,
-        documents,
-        EntitiesConfig.DEFAULT,
-        DatabaseConfig.DEFAULT,
-        true,
-        List.of());
-  }
-
   /** Returns a builder that starts from the defaults. */
   public static NodeConfigBuilder builder(String name) {
     return new NodeConfigBuilder(name);
@@ -139,11 +75,6 @@ public record NodeConfig(
   /** Returns a builder that starts from this configuration. */
   public NodeConfigBuilder toBuilder() {
     return new NodeConfigBuilder(this);
-  }
-
-  /** Returns a copy with the given HTTP access settings. */
-  public NodeConfig withHttpAccess(HttpAccess other) {
-    return toBuilder().httpAccess(other).build();
   }
 
   /**

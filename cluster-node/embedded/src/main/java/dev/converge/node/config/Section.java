@@ -352,11 +352,16 @@ final class Section {
     problems.add(finding(key, what));
   }
 
-  /** Notes a problem if a setting that no longer exists is present. */
-  void removed(String key, String reason) {
+  /**
+   * Notes a problem if a setting that no longer exists is present.
+   *
+   * @param setting a key, or a path into a section that was removed with it
+   */
+  void removed(String setting, String reason) {
+    String key = ConfigUtil.splitPath(setting).getFirst();
     removed.add(key);
     if (object.containsKey(key)) {
-      problem(key, "was removed, because " + reason + "; delete this setting");
+      problem(key, "was removed, because %s; delete %s.%s".formatted(reason, path, setting));
     }
   }
 

@@ -29,7 +29,7 @@ import java.util.function.Supplier;
 final class IndexFile implements AutoCloseable {
   private static final int FORMAT = 1;
 
-  /** Release 3 replaces such a file. Otherwise it would leave erased words in the text tables. */
+  /** The version of a file with a text index. */
   private static final int FORMAT_WITH_TEXT = 2;
 
   private static final List<String> TABLES =

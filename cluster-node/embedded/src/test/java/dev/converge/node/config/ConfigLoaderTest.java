@@ -37,15 +37,15 @@ class ConfigLoaderTest {
 
     assertThat(loaded.node())
         .isEqualTo(
-            new NodeConfig(
-                "node-1",
-                Path.of("data", "node-1"),
-                new Endpoint("127.0.0.1", 8551),
-                new Endpoint("127.0.0.1", 25551),
-                List.of(),
-                1024 * 1024,
-                false,
-                Map.of()));
+            NodeConfig.builder("node-1")
+                .dataDir(Path.of("data", "node-1"))
+                .http(new Endpoint("127.0.0.1", 8551))
+                .remote(new Endpoint("127.0.0.1", 25551))
+                .peers(List.of())
+                .maxBodyBytes(1024 * 1024)
+                .faultsEnabled(false)
+                .documents(Map.of())
+                .build());
     assertThat(loaded.node()).isEqualTo(NodeConfig.builder("node-1").build());
     assertThat(loaded.stopTimeout()).isEqualTo(Duration.ofSeconds(15));
   }
@@ -94,16 +94,17 @@ class ConfigLoaderTest {
 
     assertThat(loaded.node())
         .isEqualTo(
-            new NodeConfig(
-                    "b",
-                    Path.of("/var/lib/converge"),
-                    new Endpoint("0.0.0.0", 80),
-                    new Endpoint("b.example", 2552),
+            NodeConfig.builder("b")
+                .dataDir(Path.of("/var/lib/converge"))
+                .http(new Endpoint("0.0.0.0", 80))
+                .remote(new Endpoint("b.example", 2552))
+                .peers(
                     List.of(
                         new Peer(
-                            "a", new Endpoint("a.example", 2552), new Endpoint("a.example", 80))),
-                    2 * 1024 * 1024,
-                    true,
+                            "a", new Endpoint("a.example", 2552), new Endpoint("a.example", 80))))
+                .maxBodyBytes(2 * 1024 * 1024)
+                .faultsEnabled(true)
+                .documents(
                     Map.of(
                         "note", rules(Resolver.LAST_WRITER_WINS),
                         "profile", rules(Resolver.FIELD_MERGE),
@@ -112,9 +113,10 @@ class ConfigLoaderTest {
                                 Resolver.MANUAL,
                                 OnDeleteUpdate.UPDATE_WINS,
                                 OnCreateCreate.FIRST_WINS)))
-                .withHttpAccess(
+                .httpAccess(
                     new HttpAccess(
-                        9, Set.of("https://shop.example"), Set.of("shop.example", "b.example"))));
+                        9, Set.of("https://shop.example"), Set.of("shop.example", "b.example")))
+                .build());
     assertThat(loaded.stopTimeout()).isEqualTo(Duration.ofMinutes(1));
   }
 
@@ -218,7 +220,7 @@ class ConfigLoaderTest {
     String key = "converge." + setting.substring(0, setting.indexOf(' '));
     assertThatThrownBy(() -> load("converge { node.name = a, " + setting + " }"))
         .isInstanceOf(InvalidConfigException.class)
-        .hasMessageContainingAll(key, "was removed", "delete this setting")
+        .hasMessageContainingAll("was removed", "delete " + key)
         .hasMessageNotContaining("not a known key");
   }
 

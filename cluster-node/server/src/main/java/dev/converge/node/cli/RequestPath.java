@@ -23,7 +23,7 @@ record RequestPath(String text) {
         text + separator + name + "=" + EntityArgument.encoded(value.toString()));
   }
 
-  /** Adds {@code name=true} if the flag is set. Older nodes reject parameters that they lack. */
+  /** Adds {@code name=true} if the flag is set. */
   RequestPath flag(String name, boolean isSet) {
     return isSet ? with(name, "true") : this;
   }

@@ -90,15 +90,13 @@ class StatusTest {
     Endpoint http = new Endpoint("127.0.0.1", Loopback.port());
     Endpoint remote = new Endpoint("127.0.0.1", 1);
     NodeConfig config =
-        new NodeConfig(
-            "node-1",
-            folder,
-            http,
-            remote,
-            List.of(new Peer("node-2", remote, http)),
-            1024,
-            false,
-            Map.of());
+        NodeConfig.builder("node-1")
+            .dataDir(folder)
+            .http(http)
+            .remote(remote)
+            .peers(List.of(new Peer("node-2", remote, http)))
+            .maxBodyBytes(1024)
+            .build();
     FakeNode node = FakeNode.start(config, ConfigFactory.empty());
     try {
       URI there = URI.create("http://" + http);

@@ -110,7 +110,7 @@ function* ofNode(name, { worker, ready, notReady, replicas, partitions, alarms, 
   if (notReady) {
     if (!(notReady in CAUSES)) yield warning(`${server} is not ready`, `It is ${notReady}.`, 'monitoring.html#health');
   } else if (replicas?.refusesWrites && !partitions) {
-    // Nodes of an older version name no cause. Partitions have alarms of their own.
+    // Partitions have alarms of their own.
     yield fault(`${name} rejects commands`, replicas.refusesWrites, manual);
   } else if (!ready) yield warning(`${server} is not ready`, 'It is starting or stopping.', manual);
   if (replicas?.notes.length) yield warning(`${name} reports a replica set warning`, replicas.notes.join('; '), manual);
