@@ -326,7 +326,6 @@ final class Exchange {
     }
 
     private void enqueue(Send send) {
-
       if (outboxes.isEmpty()) {
         getSelf().tell(Flush.NOW, getSelf());
       }

@@ -28,7 +28,6 @@ final class GroupLag {
 
   /** Returns the failure of a request that the index has not caught up with, but will. */
   static EntityUnavailableException failure() {
-
     String message = "this node's index of access groups lags behind its writes; retry";
     return new EntityUnavailableException(message, new LagException(message));
   }

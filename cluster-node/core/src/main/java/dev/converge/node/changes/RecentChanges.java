@@ -217,7 +217,6 @@ public final class RecentChanges implements RowListener {
     List<Runnable> woken = new ArrayList<>();
     synchronized (this) {
       Set<String> byBatches = Objects.requireNonNullElse(delta.batched(), Set.of());
-
       byBatches.forEach(key -> batches.add(delta.upTo(), key));
       changed.forEach(
           (key, rows) -> rows.forEach((log, lsn) -> note(key, log, lsn, byBatches.contains(key))));
@@ -259,7 +258,6 @@ public final class RecentChanges implements RowListener {
   private void note(String key, ReplicaId origin, long lsn, boolean isInBatch) {
     if (isInBatch) {
       VersionVector position = VersionVector.empty().with(origin, lsn);
-
       batched.merge(key, position, VersionVector::merge);
       batchesUpTo = batchesUpTo.merge(position);
     }

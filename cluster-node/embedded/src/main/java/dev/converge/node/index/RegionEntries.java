@@ -89,7 +89,6 @@ final class RegionEntries implements CandidateEntries {
   private CompletableFuture<Iterator<Optional<byte[]>>> fetch(
       int partition, List<Position> entries) {
     StatesRequest request = new StatesRequest(hosts.target(), hosts.bytesOfEach(), entries);
-
     return hosts.call(IndexWire.STATES, partition, request).thenApply(List::iterator);
   }
 }

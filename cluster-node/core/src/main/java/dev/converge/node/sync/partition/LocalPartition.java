@@ -147,7 +147,6 @@ public final class LocalPartition implements HostedPartition {
 
   /** Follows the partition's commits from now on. Call it once. */
   void track() {
-
     log.addRowListener(recent);
     if (!id.isWhole()) {
       log.addRowListener(this::noteTimes);
@@ -158,7 +157,6 @@ public final class LocalPartition implements HostedPartition {
 
   /** Accounts for rows of which no listener was notified; returns whether there were any. */
   boolean catchUp() {
-
     boolean isBehind = !recent.upTo().covers(heldBefore);
     if (isBehind) {
       noteUnseenRows();
@@ -264,7 +262,6 @@ public final class LocalPartition implements HostedPartition {
   @Override
   public boolean isJoining() {
     if (isJoining && replicas.refusesWrites() == null && recent.upTo().covers(log.held())) {
-
       isJoining = false;
     }
     return isJoining;

@@ -151,7 +151,6 @@ final class RemotePartition implements GatewayPartition {
 
   /** Runs writes in their order, and returns the result of each. */
   CompletionStage<List<Optional<Verdict>>> write(List<ForwardedWrite> writes) {
-
     return call(PartitionServices.WRITE, writes);
   }
 

@@ -81,7 +81,6 @@ final class Hooks {
     logs.put(runtime.self(), own);
     runtime.parts().peers().handle(topic, this::respond);
     if (group.isNamed()) {
-
       runtime.parts().peers().handle(turnTopic(), bytes -> encoded(reportOn(bytes)));
       notices.serve();
     }
