@@ -81,8 +81,9 @@ public final class ConflictingEventNeeds {
                         && until.compareTo(other.until) >= 0);
   }
 
-  /** Returns whether a fold can meet these needs if it starts without the events up to these. */
-  public boolean allows(VersionVector omitted) {
+  /** Returns whether a fold can meet these needs if it starts with these omissions. */
+  public boolean allows(Omissions omissions) {
+    VersionVector omitted = omissions.possiblyUpTo();
     return boundaries.entrySet().stream()
             .allMatch(one -> omitted.get(one.getKey()) <= one.getValue().first())
         && allAfter.entrySet().stream()

@@ -1,6 +1,7 @@
 package dev.converge.engine.fold;
 
 import dev.converge.crdt.clock.Dot;
+import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +20,19 @@ public record Omissions(VersionVector upTo, List<Gap> gaps) {
   /** Copies the list. */
   public Omissions {
     gaps = List.copyOf(gaps);
+  }
+
+  /**
+   * Returns, of each replica, the last event that a query must take for omitted. A gap records only
+   * the event that follows it, so it extends to just before that one, even beyond {@link #upTo}.
+   */
+  VersionVector possiblyUpTo() {
+    VersionVector last = upTo;
+    for (Gap gap : gaps) {
+      ReplicaId replica = gap.next().replica();
+      last = last.with(replica, Math.max(last.get(replica), gap.next().sequence() - 1));
+    }
+    return last;
   }
 
   /**

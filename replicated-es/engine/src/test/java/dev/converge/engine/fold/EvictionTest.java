@@ -30,6 +30,14 @@ class EvictionTest {
   private int exactWithOmissions;
   private int inexact;
 
+  private record Snapshot<S>(FoldCheckpoint<S, Note> checkpoint, Omissions omissions) {
+    IndexedFold<S, Note> resume(EntityModel<S, Note> model) {
+      IndexedFold<S, Note> fold = new IndexedFold<>(model, FoldOptions.DEFAULT, checkpoint);
+      fold.eviction().resume(omissions);
+      return fold;
+    }
+  }
+
   private <S> void check(EntityModel<S, Note> model, int part, int maxSize) {
     Seeds.checkPart(
         EvictionTest.class,
@@ -42,21 +50,27 @@ class EvictionTest {
           events.sort(ReplicatedEvent.TOTAL_ORDER);
           NaiveFold.Result<S, Note> expected = NaiveFold.fold(model, events);
           ConflictingEventNeeds needs = new ConflictingEventNeeds();
-          while (!foldsExactly(model, events, expected, needs, random)) {
+          List<Snapshot<S>> snapshots = new ArrayList<>();
+          while (!foldsExactly(model, events, expected, needs, snapshots, random)) {
             inexact++;
           }
         });
   }
 
-  /** Folds once; if that misses rivals, adds them to the needs. */
+  /** Folds from the last snapshot that the needs allow, and adds what that misses to them. */
   private <S> boolean foldsExactly(
       EntityModel<S, Note> model,
       List<ReplicatedEvent<Note>> events,
       NaiveFold.Result<S, Note> expected,
       ConflictingEventNeeds needs,
+      List<Snapshot<S>> snapshots,
       Random random) {
-    IndexedFold<S, Note> fold = new IndexedFold<>(model);
-    for (int i = 0; i < events.size(); i++) {
+    snapshots.removeIf(snapshot -> !needs.allows(snapshot.omissions()));
+    IndexedFold<S, Note> fold =
+        snapshots.isEmpty()
+            ? new IndexedFold<>(model)
+            : snapshots.get(snapshots.size() - 1).resume(model);
+    for (int i = (int) fold.released(); i < events.size(); i++) {
       fold.insert(List.of(events.get(i)));
       ConflictingEventNeeds missed = fold.eviction().missed();
       if (!missed.isEmpty()) {
@@ -71,9 +85,9 @@ class EvictionTest {
         fold.eviction().omit(fold.releasedVector(), needs);
       }
       if (fold.size() == 0 && random.nextInt(4) == 0) {
-        Omissions omissions = fold.eviction().omissions();
-        fold = new IndexedFold<>(model, FoldOptions.DEFAULT, fold.checkpoint());
-        fold.eviction().resume(omissions);
+        Snapshot<S> snapshot = new Snapshot<>(fold.checkpoint(), fold.eviction().omissions());
+        snapshots.add(snapshot);
+        fold = snapshot.resume(model);
       }
     }
     assertThat(fold.state()).isEqualTo(expected.state());

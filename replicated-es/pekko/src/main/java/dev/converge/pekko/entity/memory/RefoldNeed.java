@@ -47,8 +47,6 @@ public record RefoldNeed(
     Omissions omissions = snapshot.omissions();
     return (needed == null || needed.isMetBy(snapshot.fold()))
         && (author == null || author.seen().merge(author.floor()).covers(snapshot.covered()))
-        && (conflictingEvents == null
-            || omissions == null
-            || conflictingEvents.allows(omissions.upTo()));
+        && (conflictingEvents == null || omissions == null || conflictingEvents.allows(omissions));
   }
 }

@@ -139,6 +139,29 @@ class EntityHistoriesTest {
     }
   }
 
+  /** The author saw four events. The summary omits the third, and marks a gap before the sixth. */
+  @Test
+  void a_late_write_is_not_retried_forever_on_a_summary_with_a_gap_around_its_context() {
+    Random random = new Random(1);
+    AtomicLong wall = new AtomicLong(1_000);
+    HistoryNode node =
+        new HistoryNode("n1", wall::incrementAndGet, entity, new FoldLimits(1, 0, 1 << 30, 1, 4));
+    for (String place : List.of("b", "a", "a", "b")) {
+      node.run(new Board.Command(place, List.of("seen")), null, random);
+    }
+    VersionVector seen = node.live.response().token().positions();
+    for (String place : List.of("c", "a")) {
+      node.run(new Board.Command(place, List.of("missed")), null, random);
+    }
+    node.run(new Board.Command("d", List.of("stores the summary")), seen, random);
+
+    node.run(new Board.Command("a", List.of("late")), seen, random);
+
+    assertThat(node.inexactFolds).as("attempts that met the gap").isEqualTo(1);
+    assertThat(node.live.state().places()).containsEntry("a", "late");
+    node.check();
+  }
+
   @Test
   void old_states_count_the_original_of_a_duplicate_as_seen() {
     Random random = new Random(1);
