@@ -58,7 +58,6 @@ public final class PeerLink implements LinkSide, AutoCloseable {
 
   private final ReplicaLog log;
   private final PeerTransport transport;
-  private final MembershipSide membership;
   private final Scheduler loop;
   private final Executor blocking;
   private final LinkGroup.Share share;
@@ -139,7 +138,6 @@ public final class PeerLink implements LinkSide, AutoCloseable {
     this.log = log;
     this.monotonicMillis = monotonicMillis;
     this.transport = transport;
-    this.membership = membership;
     this.loop = loop;
     this.blocking = blocking;
     this.share = group.share(settings.limits());
