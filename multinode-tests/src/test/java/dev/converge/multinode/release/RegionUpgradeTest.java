@@ -98,11 +98,8 @@ class RegionUpgradeTest {
     try (Workers workers = new Workers(Release.LATEST, folder)) {
       try {
         for (String name : NAMES) {
-          String config = workers.configFile(name, "").toString();
-          List<String> command = List.of("dev.converge.node.cli.Main", "node", "--config", config);
-          released.put(
-              name, Release.LATEST.java(folder.resolve(name + ".log"), List.of(), command));
-          awaitReady(workers, name);
+          released.put(name, workers.startReleased(name));
+          workers.awaitReady(name);
         }
         awaitBalance(workers);
         // Any earlier, the clients would only take the CPU from the starting processes.
@@ -116,7 +113,7 @@ class RegionUpgradeTest {
               .isEqualTo(SIGTERM);
           awaitProgress();
           workers.start(name, "");
-          awaitReady(workers, name);
+          workers.awaitReady(name);
           loads.put(name, new Load(workers.http(name)));
           awaitBalance(workers);
           awaitProgress();
@@ -144,12 +141,6 @@ class RegionUpgradeTest {
     return failures.stream()
         .filter(it -> it.startsWith(path + ": ") && !it.contains("/problems/unavailable"))
         .count();
-  }
-
-  private static void awaitReady(Workers workers, String name) throws Exception {
-    workers.awaitHttp(name);
-    Members.await(
-        name + " is ready", () -> workers.http(name).get("/health/ready").status() == 200);
   }
 
   /** Waits until each worker hosts a partition, so that calls cross in both directions. */

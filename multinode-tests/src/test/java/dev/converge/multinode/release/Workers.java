@@ -152,6 +152,18 @@ final class Workers implements AutoCloseable {
     return node;
   }
 
+  /** Starts a worker as a process of the release. */
+  Process startReleased(String worker) throws IOException {
+    String config = configFile(worker, "").toString();
+    List<String> command = List.of("dev.converge.node.cli.Main", "node", "--config", config);
+    return release.java(folder.resolve(worker + ".log"), List.of(), command);
+  }
+
+  void awaitReady(String worker) throws Exception {
+    awaitHttp(worker);
+    Members.await(worker + " is ready", () -> http(worker).get("/health/ready").status() == 200);
+  }
+
   /** Waits for a first response, which also loads the classes and keys that check tokens. */
   void awaitHttp(String worker) throws Exception {
     Members.await(
