@@ -11,6 +11,7 @@ import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.engine.fold.EventContext;
 import dev.converge.pekko.Notes.Append;
 import dev.converge.pekko.entity.StateReader;
+import dev.converge.pekko.entity.hooks.HookMarks;
 import dev.converge.pekko.journal.DatabaseAddress;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -333,10 +334,7 @@ class EntityTroubleTest {
     assertThat(n1.entities.status().hookFailures()).isEmpty();
 
     // What was done stays done; what was written and not done is done after a restart.
-    eventually(
-        () ->
-            assertThat(n1.database.state("final-hooks"))
-                .hasValueSatisfying(bytes -> assertThat(bytes[7]).isEqualTo((byte) 2)));
+    eventually(() -> assertThat(HookMarks.of(n1.database).get(n1.database.self())).isEqualTo(2));
     join(n1.get(type, "b").run(Board.Command.pin("x", "third")));
     n1.close();
     TestCluster.Node again = cluster.start("n1", type);

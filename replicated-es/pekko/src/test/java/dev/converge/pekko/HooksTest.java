@@ -9,6 +9,7 @@ import static org.awaitility.Awaitility.await;
 import dev.converge.pekko.Deploys.Balance;
 import dev.converge.pekko.Deploys.Paid;
 import dev.converge.pekko.TestCluster.Node;
+import dev.converge.pekko.wire.CborRecords;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -285,7 +286,8 @@ class HooksTest {
     eventually(() -> assertThat(mails).containsExactly("slow:1"));
 
     Node n1 = cluster.start("n1", hooked);
-    CompletionStage<byte[]> report = n1.ask(n2.name, "final-hooks", new byte[0], Duration.ZERO);
+    byte[] nothingDone = CborRecords.write(Map.of("done", Map.of()));
+    CompletionStage<byte[]> report = n1.ask(n2.name, "final-hooks", nothingDone, Duration.ZERO);
     assertThat(report).isNotDone();
     sent.complete(null);
     join(report);
@@ -296,7 +298,7 @@ class HooksTest {
   }
 
   @Test
-  void the_mark_of_the_previous_release_stays_valid() {
+  void the_mark_that_the_second_release_stored_stays_valid() {
     Node node = cluster.start("n1", PLAIN);
     pay(node, PLAIN, "a", 1, 5);
     join(node.database.putState("final-hooks", ByteBuffer.allocate(8).putLong(3).array()));

@@ -135,7 +135,7 @@ final class Sequencer {
       return;
     }
     if (turn != null) {
-      turn.start();
+      turn.attempt();
     }
   }
 
@@ -224,7 +224,7 @@ final class Sequencer {
       next = nextTurn(key, lane);
     }
     if (next != null) {
-      runtime.executor().execute(next::start);
+      runtime.executor().execute(next::attempt);
     }
   }
 

@@ -85,10 +85,6 @@ final class Turn {
     return commands;
   }
 
-  void start() {
-    attempt();
-  }
-
   private List<QueuedCommand> open() {
     List<QueuedCommand> open = new ArrayList<>(commands);
     open.removeIf(QueuedCommand::endIfAbandoned);
@@ -96,7 +92,7 @@ final class Turn {
   }
 
   /** Runs the commands that have not ended, or ends the turn. */
-  private void attempt() {
+  void attempt() {
     List<QueuedCommand> open = open();
     String refusal = open.isEmpty() ? null : runtime.parts().replicas().refusesWrites();
     if (open.isEmpty()) {

@@ -10,8 +10,7 @@ import java.util.TreeMap;
  * that compaction has removed.
  *
  * <p>The limits are extra entries of {@link FeedCursor#whole} under reserved names. That leaves the
- * cursor's text form unchanged, and a node of 5a07fdc5 ignores them, as it holds no such logs. An
- * entry is dropped once the reader has passed it.
+ * cursor's text form unchanged. An entry is dropped once the reader has passed it.
  */
 final class AcceptedHoles {
   private static final String PREFIX = "..";

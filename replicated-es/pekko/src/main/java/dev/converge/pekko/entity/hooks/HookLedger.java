@@ -9,6 +9,7 @@ import dev.converge.pekko.wire.CborRecords;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -34,7 +35,7 @@ final class HookLedger {
   private final Map<String, HookProgress> logs = new TreeMap<>();
 
   /**
-   * The stored and sent form. 5a07fdc5 reads and writes only {@code done}.
+   * The stored and sent form. One that 0.2.0 has stored has only {@code done}.
    *
    * @param done {origin → LSN} up to which no event waits
    * @param targets the entity types that the group sends commands to
@@ -102,16 +103,14 @@ final class HookLedger {
    */
   synchronized void merge(Report report, ReplicaId self) {
     addProgress(report);
-    Map<String, String> theirs = report.starts();
+    Map<String, String> theirs = Objects.requireNonNullElse(report.starts(), Map.of());
     starts.replaceAll(
         (type, ours) -> {
-          // Without starts the peer runs 5a07fdc5, whose hooks apply to all rows after its marks.
-          String text = theirs == null ? null : theirs.get(type);
-          if (theirs != null && text == null) {
+          String text = theirs.get(type);
+          if (text == null) {
             return ours;
           }
-          VersionVector earliest =
-              text == null ? VersionVector.empty() : ours.meet(CborRecords.vector(text));
+          VersionVector earliest = ours.meet(CborRecords.vector(text));
           return ours.get(self) == 0 ? earliest : earliest.with(self, ours.get(self));
         });
   }

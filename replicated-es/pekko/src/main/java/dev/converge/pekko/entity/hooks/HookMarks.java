@@ -160,16 +160,9 @@ public final class HookMarks {
     return log.putState(ledgerName(group), CborRecords.write(report));
   }
 
-  /** Stores a log's progress, and the mark from which 5a07fdc5 would resume after a rollback. */
   static CompletionStage<Void> save(
       ReplicaLog log, HookGroup group, ReplicaId origin, HookProgress progress) {
-    CompletionStage<Void> stored =
-        log.putState(progressName(group, origin), CborRecords.write(progress));
-    if (group.isNamed()) {
-      return stored;
-    }
-    byte[] mark = ByteBuffer.allocate(Long.BYTES).putLong(progress.doneUpTo()).array();
-    return stored.thenCombine(log.putState(markName(log, origin), mark), (first, second) -> null);
+    return log.putState(progressName(group, origin), CborRecords.write(progress));
   }
 
   private static String markName(ReplicaLog log, ReplicaId origin) {

@@ -39,7 +39,7 @@ public record HookProgress(long sequence, long scanned, List<Long> pending, List
       @Nullable String error,
       long since) {}
 
-  /** Returns the LSN up to which no event waits; the only progress that 5a07fdc5 knows. */
+  /** Returns the LSN up to which no event waits. */
   long doneUpTo() {
     long done = pending.isEmpty() ? scanned : pending.get(0) - 1;
     for (Failing entity : failing) {

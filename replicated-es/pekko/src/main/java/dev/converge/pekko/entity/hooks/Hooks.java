@@ -323,9 +323,7 @@ final class Hooks {
   }
 
   private CompletionStage<byte[]> respond(byte[] request) {
-    if (request.length > 0) { // 5a07fdc5 asks without a report
-      merge(request);
-    }
+    merge(request);
     // A peer takes over a log right after this reply, which must therefore include all its calls.
     ReplicaSet set = runtime.parts().replicas().activeSet();
     if (set != null) {

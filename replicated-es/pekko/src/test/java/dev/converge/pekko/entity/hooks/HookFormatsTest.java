@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** The stored and sent progress of hooks, between this release and 5a07fdc5. */
+/** The stored and sent progress of hooks. */
 class HookFormatsTest {
   private static final ReplicaId N1 = new ReplicaId("n1", 1);
   private static final ReplicaId N2 = new ReplicaId("n2", 2);
@@ -33,9 +33,6 @@ class HookFormatsTest {
           List.of(19L),
           List.of(new HookProgress.Failing("board|b", 11, 15, 3, "n2~2:4", "timeout", 1_000)));
 
-  /** The form as 5a07fdc5 declares it. */
-  record Released(Map<String, Long> done) {}
-
   private static HookLedger ledger(VersionVector start) {
     HookLedger ledger = new HookLedger(null);
     ledger.deploy(
@@ -46,7 +43,7 @@ class HookFormatsTest {
   }
 
   @Test
-  void the_stored_ledger_is_read_and_the_previous_release_finds_safe_marks_in_it() {
+  void the_stored_ledger_keeps_its_bytes() {
     HookLedger written = ledger(VersionVector.empty().with(N2, 5));
     written.put(N2, PROGRESS);
     byte[] bytes = CborRecords.write(written.complete());
@@ -58,7 +55,6 @@ class HookFormatsTest {
     assertThat(read.progress(N2)).isEqualTo(PROGRESS);
     assertThat(read.isHooked("board", N2, 5)).isFalse();
     assertThat(read.isHooked("board", N2, 6)).isTrue();
-    assertThat(CborRecords.read(bytes, Released.class).done()).isEqualTo(Map.of("n2~2", 11L));
   }
 
   @Test
@@ -97,18 +93,6 @@ class HookFormatsTest {
         .containsEntry("final-hooks-of-others", LEDGER)
         .containsEntry("reactions", "bf6776657273696f6e01656c616e657381" + group + "ff")
         .containsEntry("reactions/final/mail", LEDGER);
-    assertThat(CborRecords.read(bytes, Released.class).done()).isEqualTo(Map.of("n2~2", 11L));
-  }
-
-  @Test
-  void a_node_that_joined_later_resumes_from_the_mark_of_a_peer_of_the_previous_release() {
-    HookLedger joined = ledger(VersionVector.empty().with(N2, 50));
-    joined.merge(
-        CborRecords.readPartial(
-            CborRecords.write(new Released(Map.of("n2~2", 30L))), HookLedger.Report.class),
-        N1);
-    assertThat(joined.progress(N2).doneUpTo()).isEqualTo(30);
-    assertThat(joined.isHooked("board", N2, 31)).isTrue();
   }
 
   @Test
