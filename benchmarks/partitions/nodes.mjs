@@ -102,22 +102,22 @@ export async function startNodes({ partitions, nodes = 1, isOnPostgresql = false
 
 async function startNode(self, all, partitions, server, command, { headers, env, isMetered, links, ...settings }) {
   const relays = isMetered ? new Links() : links;
-  const bindPort = relays && (await freePorts(2));
+  const bindPort = relays && (await freePorts(1));
   await relays?.relay(self.remote.port, bindPort);
   const name = `${self.name}-${++started}`;
   const [data, config, gcLog] = [name, `${name}.conf`, `gc-${name}.log`].map((file) => path.join(folder, file));
   const converge = {
     http: self.http,
-    // The peers are configured with the relay's port, and the node announces that too.
-    remote: relays ? { ...self.remote, port: bindPort + 1 } : self.remote,
-    link: relays && { port: self.remote.port, 'bind-port': bindPort },
+    remote: self.remote,
     peers: all.filter((peer) => peer !== self),
     database: server?.settings,
     ...settings,
     node: { ...settings.node, name: self.name, 'data-dir': data },
     partitions: partitions > 1 ? { count: partitions } : undefined,
   };
-  fs.writeFileSync(config, JSON.stringify({ converge }));
+  // The relay has the node's own address, as NAT would.
+  const pekko = relays && { remote: { artery: { bind: { port: bindPort } } } };
+  fs.writeFileSync(config, JSON.stringify({ converge, pekko }));
   const url = `http://127.0.0.1:${self.http.port}`;
   const options = `-Xmx512m -XX:+UseG1GC -Xlog:gc,gc+heap:file=${gcLog}::filecount=0 ${process.env.CONVERGE_JAVA_OPTS ?? ''}`;
   const isActive = async () => /"phase":"active"/.test(await request('GET', `${url}/v1/replicas`, undefined, headers));

@@ -160,7 +160,7 @@ class ActorPluginTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"http", "remote", "link"})
+  @ValueSource(strings = {"http", "remote"})
   void aPortThatTheNodeUsesOtherwiseIsReplacedByAFreeOne(String section) throws Exception {
     String settings =
         "converge { node.name = a, actors.port = 25552, " + section + ".port = 25552 }";

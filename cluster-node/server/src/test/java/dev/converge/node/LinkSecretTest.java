@@ -139,16 +139,4 @@ class LinkSecretTest {
     write(3, "third");
     awaitAt(2, "third");
   }
-
-  @Test
-  void nodesWithOneSecretReplicateOverTheRemotePortIfTheLinkPortIsUnreachable() {
-    // Nothing listens on the port that they announce.
-    String blocked = OLD + ", port = " + port + ", bind-port = ";
-    startBoth(blocked + (port + 7), blocked + (port + 8));
-    write(1, "first");
-    write(2, "second");
-    awaitAt(2, "first");
-    awaitAt(1, "second");
-    assertThat(log.containing("cannot replicate with")).isEmpty();
-  }
 }

@@ -82,8 +82,8 @@ public final class SessionHistory {
     if (!batchless.covers(known) && areBatchesStable.test(known)) {
       batchless = batchless.merge(known);
     }
-    // What is pending keeps its time, which is the only evidence against it. Older nodes read only
-    // so many stamps, so the tail shares one.
+    // What is pending keeps its time, which is the only evidence against it. The number of
+    // stamps is limited, so the tail shares one.
     List<TimedPositions> elsewhere = new ArrayList<>(pending.isEmpty() ? List.of(NONE) : pending);
     elsewhere.set(0, elsewhere.get(0).merge(tail));
     return TimedPositions.text(new TimedPositions(known, now), elsewhere, batchless);
