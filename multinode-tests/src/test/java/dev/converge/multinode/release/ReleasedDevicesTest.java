@@ -97,18 +97,16 @@ class ReleasedDevicesTest {
   void anOlderClientIsToldToUpgradeAndItsWritesThenTakeEffectOnce() throws Exception {
     try (var _ = ConvergeNode.start(node(), MIXED)) {
       assertThat(Release.FOURTH.run(folder, QueuedWrites.class, url, folder.toString()))
-          .contains("upgrade-required")
-          .containsIgnoringCase("upgrade the ");
+          .contains("upgrade-required", "Install the latest version; your changes are kept");
       QueuedWrites.assertEachTakesEffectOnce(url, folder);
     }
   }
 
   @Test
   void thisClientKeepsItsWritesUntilAnOlderGatewayIsUpgraded() throws Exception {
-    try (var _ = ReleasedNode.start(Release.FOURTH, node())) {
+    try (var _ = ReleasedNode.start(Release.THIRD, node())) {
       assertThat(QueuedWrites.queueUntilRefused(url, folder))
-          .contains("upgrade-required")
-          .containsIgnoringCase("upgrade the ");
+          .contains("upgrade-required", "kept until the servers are upgraded");
     }
     try (var _ = ConvergeNode.start(node(), MIXED)) {
       QueuedWrites.assertEachTakesEffectOnce(url, folder);

@@ -106,10 +106,15 @@ class NameClaimsTest {
         .withClaim(new Claim(SECOND, true));
   }
 
-  /** Returns the listener's response to the caller's proof. */
-  private static Frame refusalOf(Handshake caller) {
+  private static Handshake refusingListener() {
     Handshake listener = Handshake.listener("b", Secret.NONE, new byte[32]);
     listener.admitBy(claim -> claim.equals(new Claim(SECOND, true)) ? DUPLICATE : null);
+    return listener;
+  }
+
+  /** Returns the listener's response to the caller's proof. */
+  private static Frame refusalOf(Handshake caller) {
+    Handshake listener = refusingListener();
     Frame challenge = Objects.requireNonNull(listener.take(caller.hello()));
     listener.alive(ByteBuffer.wrap(Objects.requireNonNull(caller.claimFrame()).payload()));
     Frame last = listener.take(Objects.requireNonNull(caller.take(challenge)));
@@ -117,15 +122,19 @@ class NameClaimsTest {
     return Objects.requireNonNull(last);
   }
 
-  /** A fixture of the wire format; do not change it. */
+  /** A fixture of the wire format, with the frames of a 0.7.0 caller; do not change it. */
   @Test
   void the_claim_and_its_refusal_keep_their_format() {
-    Handshake caller = caller(Secret.NONE);
-    Frame refusal = refusalOf(caller);
+    HexFormat hex = HexFormat.of();
+    Frame claim = Objects.requireNonNull(caller(Secret.NONE).claimFrame());
+    assertThat(hex.formatHex(claim.bytes())).isEqualTo("00000011" + "00".repeat(15) + "02" + "01");
 
-    assertThat(HexFormat.of().formatHex(Objects.requireNonNull(caller.claimFrame()).bytes()))
-        .isEqualTo("00000011" + "00".repeat(15) + "02" + "01");
-    assertThat(HexFormat.of().formatHex(refusal.bytes()))
+    Handshake listener = refusingListener();
+    listener.take(new Frame(Kind.HELLO, 0, hex.parseHex("010161016203683a32" + "00".repeat(32))));
+    listener.alive(ByteBuffer.wrap(claim.payload()));
+    byte[] proof = hex.parseHex("3f817be1ff2ec535406b59aea70a88a414f930e0c4a5307fa6b9f6237507eee8");
+    Frame refusal = Objects.requireNonNull(listener.take(new Frame(Kind.PROOF, 0, proof)));
+    assertThat(hex.formatHex(refusal.bytes()))
         .isEqualTo(
             "0a000027"
                 + "05"
@@ -133,7 +142,13 @@ class NameClaimsTest {
                 + "03683a31"
                 + "20"
                 + "eb30b61284a56aba612ceef8fd452d6bbf525980a85846745fe22c5b92e6d18e");
-    assertThat(caller.take(refusal)).isNull();
+  }
+
+  @Test
+  void a_caller_learns_that_it_is_a_duplicate() {
+    Handshake caller = caller(Secret.NONE);
+
+    assertThat(caller.take(refusalOf(caller))).isNull();
     assertThat(caller.refusal()).isEqualTo(DUPLICATE);
     assertThat(caller.isDone()).isFalse();
   }
