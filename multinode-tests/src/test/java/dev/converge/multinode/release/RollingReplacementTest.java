@@ -130,9 +130,10 @@ class RollingReplacementTest {
     released.remove(1).close();
     replaced.put(1, members.builder(1).startRestarting());
     for (int node : List.of(1, 2)) {
+      String remedy = node == 1 ? "Stop node-2, and start the newer" : "upgrade the older node";
       Members.await(
           "the remedy at node " + node,
-          () -> members.http(node).get("/v1/replicas").body().toString().contains("upgrade the"));
+          () -> members.http(node).get("/v1/replicas").body().toString().contains(remedy));
       increment(members, node, "all");
     }
 

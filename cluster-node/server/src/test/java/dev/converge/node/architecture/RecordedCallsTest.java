@@ -14,6 +14,7 @@ import dev.converge.node.json.Json;
 import dev.converge.pekko.Entities;
 import dev.converge.pekko.remote.Service;
 import dev.converge.pekko.remote.Wire;
+import dev.converge.pekko.wire.Forms;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -69,7 +70,9 @@ class RecordedCallsTest {
 
   private <Q, R> void check(Service<Q, R> service, String request, String response) {
     BinaryReader asked = Wire.reader(HexFormat.of().parseHex(request));
-    BinaryReader answered = Wire.reader(HexFormat.of().parseHex(response));
+    byte[] bytes = HexFormat.of().parseHex(response);
+    BinaryReader answered =
+        Wire.reader(service.name().equals("status/1") ? inTheOnlyFormat(bytes) : bytes);
     if (withHeader.contains(service.name())) {
       asked.readRaw(5);
       Wire.STRING.mapTo(Wire.STRING).read(asked);
@@ -79,6 +82,14 @@ class RecordedCallsTest {
     if (service.errors().outcome().read(answered).isEmpty()) {
       rewritten(service.response().apply(value), answered);
     }
+  }
+
+  /** A report has no progress of a format switch any more; 0.7.0 takes those fields as optional. */
+  private static byte[] inTheOnlyFormat(byte[] report) {
+    return new String(report, StandardCharsets.ISO_8859_1)
+        .replaceFirst("(\"formatWritten\":)\\d,\"formatHeld\":false", "$1" + Forms.CURRENT)
+        .replaceFirst(",\"formatsRead\":\\{[^}]*}", "")
+        .getBytes(StandardCharsets.ISO_8859_1);
   }
 
   private static <T> T rewritten(Wire<T> wire, BinaryReader rest) {
