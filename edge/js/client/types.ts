@@ -528,7 +528,6 @@ export interface Session {
   probedAt: number;
   /** The number of reads without a response. */
   reads: number;
-
   /** The time from which a round is a regular sync again. */
   fullAt: number;
   /** The messages that went up since the last states came, at `turnAt`. */
