@@ -9,7 +9,6 @@ import dev.converge.pekko.KitChecks;
 import dev.converge.pekko.SnapshotStates;
 import dev.converge.pekko.StateCodec;
 import dev.converge.pekko.StoredStates;
-import dev.converge.pekko.types.WireException;
 import dev.converge.telemetry.TelemetryType;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -65,7 +64,11 @@ public final class Codecs {
     SnapshotStates<T> snapshots = new SnapshotStates<>(states, fields -> fail("lacks " + fields));
     try {
       return snapshots.current().decode(bytes);
-    } catch (WireException hasOtherComponents) {
+    } catch (RuntimeException hasOtherComponents) {
+      // This also runs on a release's jars, which have the class in another package.
+      if (!hasOtherComponents.getClass().getSimpleName().equals("WireException")) {
+        throw hasOtherComponents;
+      }
       return snapshots.converting(it.empty()).decode(bytes);
     }
   }
