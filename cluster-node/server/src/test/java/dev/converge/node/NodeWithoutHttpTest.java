@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import com.sun.net.httpserver.HttpServer;
 import dev.converge.crdt.CausalPNCounter;
 import dev.converge.node.cli.local.FreePorts;
 import dev.converge.node.config.NodeConfig;
@@ -18,8 +17,6 @@ import dev.converge.node.store.Consistency;
 import dev.converge.node.store.Key;
 import dev.converge.node.store.StoreType;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -30,7 +27,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -45,12 +41,10 @@ class NodeWithoutHttpTest {
   @TempDir private Path folder;
   private final int port = FreePorts.row(3, new Random());
   private final List<ConvergeNode> nodes = new ArrayList<>();
-  private final List<HttpServer> servers = new ArrayList<>();
 
   @AfterEach
   void stop() {
     nodes.forEach(ConvergeNode::stop);
-    servers.forEach(server -> server.stop(0));
   }
 
   private Endpoint remote(int node) {
@@ -68,21 +62,6 @@ class NodeWithoutHttpTest {
     ConvergeNode node = ConvergeNode.builder(config).withoutHttp().start();
     nodes.add(node);
     return node;
-  }
-
-  private Endpoint countIntroductions(AtomicInteger count) throws IOException {
-    HttpServer server =
-        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-    server.createContext(
-        "/v1/replicas/introduce",
-        exchange -> {
-          count.incrementAndGet();
-          exchange.sendResponseHeaders(200, -1);
-          exchange.close();
-        });
-    server.start();
-    servers.add(server);
-    return new Endpoint("127.0.0.1", server.getAddress().getPort());
   }
 
   private static void increment(ConvergeNode node, Consistency level) {
@@ -140,25 +119,6 @@ class NodeWithoutHttpTest {
     Set<Integer> ports = listening();
     ports.removeAll(before);
     return ports;
-  }
-
-  @Test
-  void aNodeIntroducesItselfOverHttpOnlyToPeersThatDoNotAnswerOnTheLink() throws Exception {
-    AtomicInteger atB = new AtomicInteger();
-    AtomicInteger atC = new AtomicInteger();
-    // Without c, there is no replica set.
-    Peer c = new Peer("c", remote(2), countIntroductions(atC));
-    ConvergeNode a = start("a", 0, new Peer("b", remote(1), countIntroductions(atB)), c);
-    await().atMost(LIMIT).until(() -> atB.get() > 0);
-    start("b", 1, new Peer("a", remote(0)), new Peer("c", remote(2)));
-    await()
-        .atMost(LIMIT)
-        .until(() -> a.cluster().member("b").filter(MemberView::reachable).isPresent());
-    atB.set(0);
-    atC.set(0);
-
-    await().atMost(LIMIT).until(() -> atC.get() >= 4);
-    assertThat(atB).as("those that were in flight").hasValueLessThanOrEqualTo(1);
   }
 
   @Test

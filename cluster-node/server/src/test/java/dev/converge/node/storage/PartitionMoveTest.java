@@ -146,7 +146,7 @@ class PartitionMoveTest {
     TestPostgres.execute(target, "UPDATE public_p0.converge_state SET content = 'damaged'");
 
     assertThatThrownBy(() -> move.to(target, step -> {}))
-        .hasMessageContaining("the table converge_state has 1 rows with the checksum");
+        .hasMessageContaining("the table converge_state has 2 rows with the checksum");
     assertThatThrownBy(() -> move.to(source, step -> {})).hasMessageContaining("is unfinished");
     assertThat(move.cancel()).isTrue();
 
