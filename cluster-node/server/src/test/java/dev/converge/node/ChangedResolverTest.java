@@ -57,11 +57,14 @@ class ChangedResolverTest {
     long now = System.currentTimeMillis();
     writeWithoutFields(1, now - 2, Map.of("name", Json.text("Ada"), "phone", Json.text("1")));
     writeWithoutFields(2, now - 1, Map.of("name", Json.text("Ada"), "city", Json.text("Rome")));
-    restart(1, config(1, Resolver.LAST_WRITER_WINS));
+    // Node 1 first finds the default, although the events were written under last-writer-wins.
+    restart(1, config(1, Resolver.FIELD_MERGE));
     restart(2, config(2, Resolver.LAST_WRITER_WINS));
     await(() -> get(1, "/v1/entities/contact/unnamed").path("version").size() == 2);
     JsonNode unnamed = settled(1, "unnamed");
     assertThat(unnamed.at("/state/fields")).hasToString("{\"city\":\"Rome\",\"name\":\"Ada\"}");
+
+    assertThat(settled(2, "unnamed")).isEqualTo(unnamed);
 
     restart(1, config(1, Resolver.FIELD_MERGE));
     assertThat(settled(1, "unnamed")).isEqualTo(unnamed);

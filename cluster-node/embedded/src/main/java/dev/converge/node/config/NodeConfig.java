@@ -137,10 +137,10 @@ public record NodeConfig(
 
   /** The policy for concurrent writes to one document. */
   public enum Resolver {
+    /** Merges field by field. For each field, the last writer's value wins. The default. */
+    FIELD_MERGE,
     /** The last writer's version of the entire document wins. */
     LAST_WRITER_WINS,
-    /** Merges field by field. For each field, the last writer's value wins. */
-    FIELD_MERGE,
     /** Escalates the conflict for manual resolution. */
     MANUAL,
     /** Merges field by field. The most recent edit wins, regardless of when a device uploads it. */

@@ -106,7 +106,7 @@ class ConfigLoaderTest {
                 .faultsEnabled(true)
                 .documents(
                     Map.of(
-                        "note", rules(Resolver.LAST_WRITER_WINS),
+                        "note", rules(Resolver.FIELD_MERGE),
                         "profile", rules(Resolver.FIELD_MERGE),
                         "contract",
                             new DocumentTypeConfig(
@@ -169,7 +169,7 @@ class ConfigLoaderTest {
             at(6) + "converge.faults.enabled must be on or off, not \"perhaps\"",
             at(7) + "converge.node.stop-timeout must be a duration from 1s to 10m, not \"0s\"",
             at(8)
-                + "converge.documents.note.resolver must be one of last-writer-wins, field-merge,"
+                + "converge.documents.note.resolver must be one of field-merge, last-writer-wins,"
                 + " manual, last-edit-wins, linearizable, not \"newest\"",
             at(9) + "converge.htpp is not a known key; did you mean converge.http?");
   }

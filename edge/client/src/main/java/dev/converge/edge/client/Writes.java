@@ -2,6 +2,7 @@ package dev.converge.edge.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.crdt.platform.Backports;
 import dev.converge.edge.client.core.DeviceState;
 import dev.converge.edge.client.core.EntityName;
@@ -22,6 +23,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
@@ -82,7 +84,16 @@ final class Writes {
   }
 
   Written write(EntityName name, Handling handling, JsonNode command) {
-    return writeChecked(name, handling, Commands.checked(command));
+    return writeChecked(name, handling, authored(name, Commands.checked(command)));
+  }
+
+  /** Gives a splice an author, so that its ids in the view are those that a node will assign. */
+  private JsonNode authored(EntityName name, JsonNode command) {
+    return types.get(name.type()).isSequence()
+            && command.path("command").asText().equals("splice")
+            && !command.hasNonNull("author")
+        ? ((ObjectNode) command).put("author", UUID.randomUUID().toString())
+        : command;
   }
 
   private Written writeChecked(EntityName name, Handling handling, JsonNode given) {

@@ -110,6 +110,20 @@ class TypingTest implements Transport {
   }
 
   @Test
+  void an_edit_can_refer_to_a_queued_splice_without_an_author() {
+    EdgeConfig config = EdgeConfig.in(new File("unused"));
+    try (EdgeClient phone = new EdgeClient(config, new MemoryStore("phone"), this, null)) {
+      download(phone);
+      phone
+          .entity("text", "t")
+          .write(Json.object().put("command", "splice").put("index", 0).put("text", "a"));
+      phone.text("t").splice(1, 0, "b");
+      assertThat(phone.sync().join().error()).isNull();
+      assertThat(node.value().path("text").asText()).isEqualTo("ab");
+    }
+  }
+
+  @Test
   void the_echo_of_a_keystroke_is_neither_decoded_nor_downloaded_whole() {
     Random random = new Random(1);
     for (int i = 0; i < 1_500; i++) {

@@ -12,7 +12,7 @@ public sealed interface SequenceCommand {
    * @param delete how many elements are deleted there
    * @param content the string or the array that is inserted there
    * @param author a name for the ids of new elements, used by one writer at a time; null: a name is
-   *     derived from the content and its neighbours, so that equal concurrent insertions become one
+   *     derived from the request, so that equal concurrent insertions are both kept
    */
   record Splice(int index, int delete, JsonNode content, @Nullable String author)
       implements SequenceCommand {}

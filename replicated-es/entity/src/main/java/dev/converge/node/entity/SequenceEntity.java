@@ -1,6 +1,5 @@
 package dev.converge.node.entity;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.crdt.algebra.Crdt;
 import dev.converge.crdt.causal.DotConflictException;
 import dev.converge.crdt.clock.Dot;
@@ -16,15 +15,17 @@ import dev.converge.node.json.Json;
 import dev.converge.pekko.CommandAuthor;
 import dev.converge.pekko.Effect;
 import dev.converge.pekko.ReplicatedEntity;
+import dev.converge.pekko.types.AuthorOnNode;
 import dev.converge.pekko.types.DeltaEntity;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.Set;
+import java.util.UUID;
 import java.util.stream.Collectors;
 
 /** A text or a list as an entity: events are deltas of the CRDT, and the state is their merge. */
 final class SequenceEntity<S extends Crdt<S>, C>
     extends ReplicatedEntity<SequenceCommand, SequenceDelta, S> implements DeltaEntity {
-  private static final ReplicaId UNNAMED = ReplicaId.of("_");
   private static final String REMEDY = "; give each writer its own 'author'";
 
   private final SequenceKind<S, C> kind;
@@ -92,16 +93,17 @@ final class SequenceEntity<S extends Crdt<S>, C>
     }
     C content =
         kind.read(Fields.of("the command", Json.object().set(kind.field, splice.content())));
-    String name = splice.author();
-    if (name == null) {
-      JsonNode run = kind.delta(kind.insert(seen, UNNAMED, splice.index(), content)).runs();
-      name =
-          "_"
-              + Long.toUnsignedString(
-                  ByteBuffer.wrap(Sha256.of(Json.canonical(run))).getLong(), 36);
-    }
+    String name = splice.author() != null ? splice.author() : derivedName(author);
     S inserted = kind.insert(seen, ReplicaId.of(name), splice.index(), content);
     return kind.delta(inserted.merge(kind.delete(seen, splice.index(), splice.delete())));
+  }
+
+  /** Returns an author name for one request. Outside a node, each command is a new request. */
+  private static String derivedName(CommandAuthor<?> author) {
+    String request =
+        author instanceof AuthorOnNode node ? node.requestName() : UUID.randomUUID().toString();
+    byte[] hash = Sha256.of(request.getBytes(StandardCharsets.UTF_8));
+    return "_" + Long.toUnsignedString(ByteBuffer.wrap(hash).getLong(), 36);
   }
 
   @Override

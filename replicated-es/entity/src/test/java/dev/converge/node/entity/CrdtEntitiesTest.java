@@ -58,6 +58,13 @@ class CrdtEntitiesTest {
   }
 
   @Test
+  void equal_insertions_without_an_author_are_both_kept() {
+    a.run(1, "{'command':'splice','index':0,'text':'x'}");
+    b.run(2, "{'command':'splice','index':0,'text':'x'}");
+    assertThat(a.meet(b, "text")).isEqualTo("'xx'");
+  }
+
+  @Test
   void an_author_name_that_two_use_at_once_costs_a_change_and_says_so() {
     a.run(1, splice("ada", 0, "x"));
     b.run(2, splice("ada", 0, "y"));

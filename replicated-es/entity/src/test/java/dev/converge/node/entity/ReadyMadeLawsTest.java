@@ -146,7 +146,7 @@ class ReadyMadeLawsTest {
               index,
               random.nextInt(length - index + 1) / 2,
               content,
-              random.nextBoolean() ? null : "a" + random.nextInt(2));
+              "a" + (random.nextBoolean() ? random.nextLong() : random.nextInt(2)));
       Effect<SequenceDelta> effect =
           type.type().factory().apply("x").onCommand(author.state(), splice);
       return effect instanceof Effect.Persist<SequenceDelta> persist

@@ -32,6 +32,13 @@ abstract class RequestAuthor<S> implements CommandAuthor<S>, SideEffects<S>, Aut
   }
 
   @Override
+  public String requestName() {
+    return request.name() != null
+        ? "id " + request.name().value()
+        : "at " + live.self() + " " + live.version().get(live.self());
+  }
+
+  @Override
   public boolean hasLoaded() {
     return request.hasLoaded();
   }
