@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.net.http.HttpRequest;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -46,6 +47,13 @@ final class Request {
   private String body = "";
   private String key = "";
   private boolean isKeyInHeader = true;
+
+  /**
+   * False for a generated key of the store. An attempt that names no run is never repeated, and a
+   * node would refuse its key.
+   */
+  private boolean needsKey = true;
+
   private @Nullable Session session;
   private boolean isAfterSession;
   private String context = "";
@@ -133,11 +141,12 @@ final class Request {
     return this;
   }
 
-  /** Sets an idempotency key that only the receiving node recognizes. */
-  Request keyAtOneNode(String name) {
-    key = name;
+  /** Sets the caller's idempotency key, or a new one, which only the receiving node recognizes. */
+  Request keyAtOneNode(Optional<String> given) {
+    key = given.orElseGet(transport::newKey);
+    needsKey = given.isPresent();
     course = new Course(Course.Kind.KNOWN_AT_ONE_NODE);
-    UnknownWrites.Receiver earlier = transport.unknownWrites().of(name);
+    UnknownWrites.Receiver earlier = transport.unknownWrites().of(key);
     if (earlier != null) {
       node = earlier.node();
       run = earlier.run();
@@ -330,7 +339,7 @@ final class Request {
 
   private HttpRequest httpRequest(Nodes.Node at, List<String> tokens, Duration limit) {
     HttpRequest.Builder request = transport.to(at, path + query(tokens, limit)).timeout(limit);
-    if (!key.isEmpty() && isKeyInHeader) {
+    if (!key.isEmpty() && isKeyInHeader && (needsKey || !run.isEmpty())) {
       request.header("Idempotency-Key", key);
     }
     if (!run.isEmpty() && course.isForOneRun()) {

@@ -99,7 +99,7 @@ public final class StoreClient {
             .level(write.level())
             .body(operation.body)
             .session(session)
-            .keyAtOneNode(write.key().orElseGet(transport::newKey))
+            .keyAtOneNode(write.key())
             .send(),
         answer -> Value.of(answer.body()));
   }
@@ -162,7 +162,7 @@ public final class StoreClient {
             .request("DELETE", path(key), "")
             .forStoreKey(key)
             .session(session)
-            .keyAtOneNode(transport.newKey())
+            .keyAtOneNode(Optional.empty())
             .orMissing()
             .send(),
         answer -> answer.status() != 404);
@@ -192,7 +192,7 @@ public final class StoreClient {
             .forStoreKey(all.path(0).path("key").asText())
             .body(body)
             .session(session)
-            .keyAtOneNode(write.key().orElseGet(transport::newKey))
+            .keyAtOneNode(write.key())
             .send(),
         answer -> {
           List<JsonNode> results = new ArrayList<>();

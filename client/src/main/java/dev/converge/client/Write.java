@@ -35,7 +35,7 @@ public record Write(String level, @Nullable String idempotencyKey) {
    * Returns a copy with an idempotency key. An entity applies a request with this key once, however
    * often and to whichever nodes it is sent. By default, each call generates a new key.
    *
-   * @param name 1 to 256 characters
+   * @param name 1 to 232 characters
    */
   public Write key(String name) {
     return new Write(level, name);

@@ -101,6 +101,24 @@ class CallsTest {
     assertThat(writes(second)).isZero();
   }
 
+  @Test
+  void anOperationWithoutARunHasOnlyAKeyThatItsCallerGave() {
+    first.run = "";
+    List<String> keys = new CopyOnWriteArrayList<>();
+    first.script =
+        (node, exchange) -> {
+          if (exchange.getRequestMethod().equals("POST")) {
+            keys.add(exchange.getRequestHeaders().getFirst("Idempotency-Key"));
+          }
+          FakeNode.shows(1).answer(node, exchange);
+        };
+    StoreClient store = client(Duration.ofSeconds(20), Duration.ofSeconds(20)).store();
+    join(store.increment("k", 1));
+    join(
+        store.update("k", StoreClient.Operation.of("gcounter", "increment"), Write.LOCAL.key("a")));
+    assertThat(keys).containsExactly(null, "a");
+  }
+
   /** A node that does not name its run cannot be asked again. */
   @Test
   void aFirstOperationThatCouldNotBeRepeatedHasAllTheTimeForItsAnswer() {

@@ -48,25 +48,19 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tokens, certificates, devices and an identity provider's users in one cluster. */
 @Tag("integration")
 class CallersTest {
-  /** The node with idempotency keys per caller. */
-  private static final int NEW = 0;
-
-  /** The node that stores shared keys, as the releases do. */
-  private static final int SHARED = 1;
+  private static final int NODE = 0;
+  private static final int OTHER = 1;
 
   private static final String INCREMENT = "{'command':'increment'}";
   private static final String KEY = "Idempotency-Key";
+  private static final String RUN = "Converge-Run";
 
   @TempDir static Path folder;
   private static SecuredCluster cluster;
 
   @BeforeAll
   static void start() throws Exception {
-    cluster =
-        new SecuredCluster(
-            folder,
-            "converge.security.idempotency-per-caller = on\nconverge.security.jwt.device-lifetime = 365d",
-            "");
+    cluster = new SecuredCluster(folder, "converge.security.jwt.device-lifetime = 365d", "");
   }
 
   @AfterAll
@@ -79,26 +73,17 @@ class CallersTest {
   }
 
   private static HttpResponse<String> enrol(String token, String body) throws Exception {
-    return cluster.ask(NEW, token, "/v1/devices", body);
+    return cluster.ask(NODE, token, "/v1/devices", body);
   }
 
   @Test
   void aUserDoesNotShareTheNameOfATokenCertificateOrDevice() throws Exception {
     for (String sub : List.of("shop", "program", "device:van", "jwt:shop")) {
-      assertThat(json(cluster.ask(NEW, user(sub), "/v1/session", "")).path("name").asText())
+      assertThat(json(cluster.ask(NODE, user(sub), "/v1/session", "")).path("name").asText())
           .isEqualTo("jwt:" + sub);
     }
-    assertThat(json(cluster.ask(NEW, user("ann"), "/v1/session", "")).path("name").asText())
+    assertThat(json(cluster.ask(NODE, user("ann"), "/v1/session", "")).path("name").asText())
         .isEqualTo("ann");
-  }
-
-  @Test
-  void theStatusListsEachNodesUnsafeSettings() throws Exception {
-    assertThat(json(cluster.ask(SHARED, OPERATOR, "/v1/status", "")).path("warnings").toString())
-        .contains("require-scopes is off", "idempotency-per-caller is off");
-    assertThat(json(cluster.ask(NEW, OPERATOR, "/v1/status", "")).path("warnings").toString())
-        .contains("require-scopes is off")
-        .doesNotContain("idempotency-per-caller");
   }
 
   @Test
@@ -115,13 +100,13 @@ class CallersTest {
     String token = json(enrolled).path("token").asText();
     byte[] message = FrameCodec.write(List.of(SyncSocketClient.hello("sse-reader")));
     String hello = new String(message, UTF_8);
-    assertThat(cluster.ask(NEW, token, "/v1/sync", hello).body()).contains("welcome");
-    assertThat(cluster.ask(NEW, OPERATOR, "/v1/sync", hello).body())
+    assertThat(cluster.ask(NODE, token, "/v1/sync", hello).body()).contains("welcome");
+    assertThat(cluster.ask(NODE, OPERATOR, "/v1/sync", hello).body())
         .contains("authenticate with its own token");
     HttpResponse<InputStream> events =
         Requests.client(cluster.trust)
             .send(
-                cluster.request(NEW, OPERATOR, "/v1/sync?type=counter", ""),
+                cluster.request(NODE, OPERATOR, "/v1/sync?type=counter", ""),
                 BodyHandlers.ofInputStream());
     events.body().close();
     assertThat(events.statusCode()).isEqualTo(200);
@@ -130,7 +115,7 @@ class CallersTest {
   @Test
   void withoutALifetimeADeviceExpiresWithTheJwt() throws Exception {
     String operator = cluster.issuer.token("boss", "operate");
-    JsonNode enrolled = json(cluster.ask(SHARED, operator, "/v1/devices", "{'device':'short'}"));
+    JsonNode enrolled = json(cluster.ask(OTHER, operator, "/v1/devices", "{'device':'short'}"));
     assertThat(Instant.parse(enrolled.path("until").asText()))
         .isEqualTo(
             SignedJWT.parse(operator)
@@ -147,7 +132,7 @@ class CallersTest {
     Instant inAYear = Instant.now().plus(Duration.ofDays(365));
     assertThat(Instant.parse(enrolled.path("until").asText()))
         .isBetween(inAYear.minusSeconds(600), inAYear);
-    assertThat(json(cluster.ask(NEW, OPERATOR, "/v1/devices/long", "")).path("until"))
+    assertThat(json(cluster.ask(NODE, OPERATOR, "/v1/devices/long", "")).path("until"))
         .isEqualTo(enrolled.path("until"));
 
     String fleet = SECRET + "fleet";
@@ -169,7 +154,7 @@ class CallersTest {
     HttpResponse<Void> events =
         Requests.client(cluster.trust)
             .send(
-                cluster.request(NEW, token, "/v1/sync?type=counter", ""),
+                cluster.request(NODE, token, "/v1/sync?type=counter", ""),
                 BodyHandlers.discarding());
     assertThat(events.statusCode()).isEqualTo(200);
     assertThat(Instant.now()).isAfterOrEqualTo(end);
@@ -179,18 +164,18 @@ class CallersTest {
   void expiredTokensGet401AndDoNotCountAsGuesses() throws Exception {
     String expired = cluster.expired();
     for (int i = 0; i < 15; i++) {
-      assertThat(cluster.ask(SHARED, expired, "/v1/status", "").statusCode()).isEqualTo(401);
-      assertThat(cluster.ask(SHARED, SECRET + "ended", "/v1/status", "").statusCode())
+      assertThat(cluster.ask(OTHER, expired, "/v1/status", "").statusCode()).isEqualTo(401);
+      assertThat(cluster.ask(OTHER, SECRET + "ended", "/v1/status", "").statusCode())
           .isEqualTo(401);
     }
     String valid = user("ann");
     String forged =
         expired.substring(0, expired.lastIndexOf('.')) + valid.substring(valid.lastIndexOf('.'));
-    assertThat(cluster.ask(SHARED, forged, "/v1/status", "").statusCode()).isEqualTo(401);
+    assertThat(cluster.ask(OTHER, forged, "/v1/status", "").statusCode()).isEqualTo(401);
     await()
         .atMost(LIMIT)
-        .until(() -> cluster.ask(SHARED, forged, "/v1/status", "").statusCode() == 429);
-    assertThat(cluster.ask(SHARED, expired, "/v1/status", "").statusCode()).isEqualTo(401);
+        .until(() -> cluster.ask(OTHER, forged, "/v1/status", "").statusCode() == 429);
+    assertThat(cluster.ask(OTHER, expired, "/v1/status", "").statusCode()).isEqualTo(401);
   }
 
   @ParameterizedTest
@@ -209,9 +194,9 @@ class CallersTest {
       token.set(cluster.issuer.sign(cluster.issuer.claims().claim("groups", groups).build()));
       assertThat(token.get()).hasSizeGreaterThan(10_000);
       await().atMost(LIMIT).untilAsserted(() -> assertThat(device.sync().get().error()).isNull());
-      awaitValue(NEW, transport, 1);
+      awaitValue(NODE, transport, 1);
       assertThat(
-              json(cluster.ask(NEW, OPERATOR, "/v1/devices/" + transport, ""))
+              json(cluster.ask(NODE, OPERATOR, "/v1/devices/" + transport, ""))
                   .path("transport")
                   .asText())
           .isEqualTo(transport);
@@ -239,43 +224,42 @@ class CallersTest {
 
   @Test
   void anEntitysKeyBelongsToItsCallerAtEachNodeAndWithARenewedToken() throws Exception {
-    assertThat(increment(NEW, user("shop"), "own")).isEqualTo(1);
-    assertThat(increment(NEW, SECRET + "shop", "own")).isEqualTo(2);
-    assertThat(increment(NEW, user("shop"), "own")).isEqualTo(2);
-    awaitValue(SHARED, "own", 2);
-    assertThat(increment(SHARED, user("shop"), "own")).isEqualTo(2);
+    assertThat(increment(NODE, user("shop"), "own")).isEqualTo(1);
+    assertThat(increment(NODE, SECRET + "shop", "own")).isEqualTo(2);
+    assertThat(increment(NODE, user("shop"), "own")).isEqualTo(2);
+    awaitValue(OTHER, "own", 2);
+    assertThat(increment(OTHER, user("shop"), "own")).isEqualTo(2);
     String path = "/v1/entities/counter/own";
     String other = "{'command':'increment','by':5}";
-    assertThat(cluster.ask(NEW, user("shop"), path, other, KEY, "k.1").statusCode()).isEqualTo(422);
-    assertThat(cluster.ask(NEW, user("shop"), path, other, KEY, "k".repeat(233)).statusCode())
+    assertThat(cluster.ask(NODE, user("shop"), path, other, KEY, "k.1").statusCode())
+        .isEqualTo(422);
+    assertThat(cluster.ask(NODE, user("shop"), path, other, KEY, "k".repeat(233)).statusCode())
         .isEqualTo(400);
-  }
-
-  @Test
-  void aKeyThatWasStoredWithoutItsCallerStillDeduplicates() throws Exception {
-    assertThat(increment(SHARED, user("ann"), "stored")).isEqualTo(1);
-    awaitValue(NEW, "stored", 1);
-    assertThat(increment(NEW, user("ann"), "stored")).isEqualTo(1);
   }
 
   @Test
   void theKeysOfABatchBelongToItsCaller() throws Exception {
     String batch = "{'commands':[{'id':'batch','key':'k','body':" + INCREMENT + "}]}";
     for (String sub : List.of("ann", "bob", "ann")) {
-      assertThat(cluster.ask(NEW, user(sub), "/v1/entities/counter", batch).statusCode())
+      assertThat(cluster.ask(NODE, user(sub), "/v1/entities/counter", batch).statusCode())
           .isEqualTo(200);
     }
-    assertThat(value(cluster.ask(NEW, OPERATOR, "/v1/entities/counter/batch", ""))).isEqualTo(2);
+    assertThat(value(cluster.ask(NODE, OPERATOR, "/v1/entities/counter/batch", ""))).isEqualTo(2);
   }
 
   @Test
   void theStoresKeysBelongToTheirCaller() throws Exception {
     String op = "{'type':'gcounter','op':'increment'}";
+    HttpResponse<String> unbound = cluster.ask(OTHER, OPERATOR, "/v1/data/orders", op, KEY, "k");
+    assertThat(unbound.statusCode()).isEqualTo(428);
+    String[] headers = {KEY, "order-1", RUN, unbound.headers().firstValue(RUN).orElseThrow()};
+    assertThat(cluster.ask(NODE, OPERATOR, "/v1/data/orders", op, headers).statusCode())
+        .isEqualTo(412);
     for (String token : List.of(SECRET + "shop", user("shop"), SECRET + "shop", user("shop"))) {
-      assertThat(cluster.ask(SHARED, token, "/v1/data/orders", op, KEY, "order-1").statusCode())
+      assertThat(cluster.ask(OTHER, token, "/v1/data/orders", op, headers).statusCode())
           .isEqualTo(200);
     }
-    assertThat(json(cluster.ask(SHARED, OPERATOR, "/v1/data/orders", "")).path("value").asInt())
+    assertThat(json(cluster.ask(OTHER, OPERATOR, "/v1/data/orders", "")).path("value").asInt())
         .isEqualTo(2);
   }
 
@@ -306,7 +290,7 @@ class CallersTest {
             "");
     Frame batch = new Frame.Write(1, System.currentTimeMillis() + 60_000, List.of(item));
     byte[] message = FrameCodec.write(List.of(SyncSocketClient.hello("phone"), batch));
-    String response = cluster.ask(NEW, token, "/v1/sync", new String(message, UTF_8)).body();
+    String response = cluster.ask(NODE, token, "/v1/sync", new String(message, UTF_8)).body();
     return FrameCodec.read(response.getBytes(UTF_8), Limits.DEFAULT).stream()
         .filter(Frame.Verdicts.class::isInstance)
         .map(frame -> ((Frame.Verdicts) frame).items().get(0))
@@ -324,7 +308,7 @@ class CallersTest {
             Duration.ofMinutes(1),
             Set.of());
     HttpClient client = Requests.client(NodeTls.of(files).clientContext());
-    return client.send(cluster.request(NEW, "", path, ""), BodyHandlers.ofString());
+    return client.send(cluster.request(NODE, "", path, ""), BodyHandlers.ofString());
   }
 
   @Test

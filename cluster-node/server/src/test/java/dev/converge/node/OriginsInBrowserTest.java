@@ -36,7 +36,7 @@ class OriginsInBrowserTest {
           ['post', 'get', 'events', 'socket'].map(one => one + '=' + told[one]).join(' ');
       };
       const send = {method: 'POST', headers: {'content-type': 'application/json', 'Idempotency-Key': 'k'},
-        body: '{"type":"gcounter","op":"increment"}'};
+        body: '{"type":"gset","op":"add","element":"a"}'};
       fetch('http://NODE/v1/data/k', send)
         .then(answer => tell('post', answer.headers.has('Converge-Context') ? answer.status : 'no header'))
         .catch(() => tell('post', 'no'))

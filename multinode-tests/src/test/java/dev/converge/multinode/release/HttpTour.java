@@ -64,7 +64,8 @@ final class HttpTour {
                 name -> Map.of("key", "count-" + name, "type", "boundedcounter", "op", "increment"))
             .toList();
     for (int attempt = 0; attempt < 2; attempt++) {
-      JsonNode results = ok(http.postOnce("/v1/data", Map.of("operations", operations), key));
+      JsonNode results =
+          ok(http.forThisRun().postOnce("/v1/data", Map.of("operations", operations), key));
       assertThat(results.findValuesAsText("value")).hasSameSizeAs(operations).containsOnly("1");
     }
     for (String name : ApiTour.storeKeys(key)) {

@@ -128,11 +128,13 @@ class EntityContractTest extends HttpContract {
   @Test
   void aRequestCountsOnceAndMayAskForNoBody() {
     String body = "{'type':'gcounter','op':'increment'}";
+    Answer unbound = one.post("/v1/data/once", body, "Idempotency-Key", "k-1");
+    assertThat(unbound.status()).isEqualTo(428);
+    String[] key = {"Idempotency-Key", "k-1", "Converge-Run", unbound.header("Converge-Run")};
     for (int i = 0; i < 3; i++) {
-      assertThat(one.post("/v1/data/once", body, "Idempotency-Key", "k-1").body().get("value"))
-          .hasToString("1");
+      assertThat(one.post("/v1/data/once", body, key).body().get("value")).hasToString("1");
     }
-    assertThat(one.post("/v1/data/twice", body, "Idempotency-Key", "k-1").status()).isEqualTo(422);
+    assertThat(one.post("/v1/data/twice", body, key).status()).isEqualTo(422);
     Answer minimal = one.post("/v1/data/once", body, "Prefer", "return=minimal");
     assertThat(minimal.status()).isEqualTo(204);
     assertThat(minimal.header("Preference-Applied")).isEqualTo("return=minimal");

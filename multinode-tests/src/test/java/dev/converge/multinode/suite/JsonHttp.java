@@ -45,6 +45,13 @@ public final class JsonHttp {
     return new JsonHttp(base, more);
   }
 
+  /** Returns a client whose requests only the node's present process accepts. */
+  public JsonHttp forThisRun() {
+    var response =
+        CLIENT.sendAsync(request("/health/live").build(), BodyHandlers.discarding()).join();
+    return with("Converge-Run", response.headers().firstValue("Converge-Run").orElseThrow());
+  }
+
   /** Returns the base URL. */
   String base() {
     return base;

@@ -20,14 +20,9 @@ public final class HostedTypes {
   private final SortedMap<String, HostedType<?, ?, ?>> types;
   private final Set<String> documents;
   private final Map<String, Levels> levels;
-  private final boolean hasKeysPerCaller;
 
   public HostedTypes(Collection<HostedType<?, ?, ?>> types) {
     this(types, Map.of());
-  }
-
-  public HostedTypes(Collection<HostedType<?, ?, ?>> types, Map<String, Levels> levels) {
-    this(types, levels, false);
   }
 
   /**
@@ -36,9 +31,7 @@ public final class HostedTypes {
    * @param levels the default levels by type; local for a type that is not listed
    * @throws IllegalArgumentException if {@code levels} names an unknown type
    */
-  public HostedTypes(
-      Collection<HostedType<?, ?, ?>> types, Map<String, Levels> levels, boolean hasKeysPerCaller) {
-    this.hasKeysPerCaller = hasKeysPerCaller;
+  public HostedTypes(Collection<HostedType<?, ?, ?>> types, Map<String, Levels> levels) {
     this.levels = Map.copyOf(levels);
     this.documents =
         types.stream()
@@ -73,11 +66,6 @@ public final class HostedTypes {
 
   public boolean isDocument(HostedType<?, ?, ?> type) {
     return documents.contains(type.type().name());
-  }
-
-  /** Returns whether each caller has its own idempotency keys for an entity. */
-  public boolean hasKeysPerCaller() {
-    return hasKeysPerCaller;
   }
 
   /** Returns the type names, sorted. */

@@ -1,6 +1,5 @@
 package dev.converge.node.http;
 
-import com.typesafe.config.Config;
 import dev.converge.edge.protocol.WriteName;
 import dev.converge.engine.event.OriginId;
 import dev.converge.node.http.message.HttpHeader;
@@ -10,16 +9,12 @@ import org.jspecify.annotations.Nullable;
 
 /** The key under which a client repeats a write to an entity or to the store. */
 public final class IdempotencyKey {
-  public static final String PER_CALLER = "converge.security.idempotency-per-caller";
+  /** The header that names the process run whose memory of store requests a key relies on. */
+  public static final String RUN = "Converge-Run";
 
   private static final String HEADER = "Idempotency-Key";
 
   private IdempotencyKey() {}
-
-  /** Returns whether each caller has its own keys for an entity. */
-  public static boolean isPerCaller(Config settings) {
-    return settings.hasPath(PER_CALLER) && settings.getBoolean(PER_CALLER);
-  }
 
   /** Returns the request's {@code Idempotency-Key}, if it has one. */
   public static Optional<OriginId> of(Call call) {

@@ -54,6 +54,8 @@ public enum ProblemType {
   /** The {@code Idempotency-Key} was already used for a different request. */
   KEY_REUSED(422, "Idempotency key reused"),
   UPGRADE_REQUIRED(426, "Upgrade required"),
+  /** A store operation that is not idempotent has a key, but no {@code Converge-Run}. */
+  RUN_REQUIRED(428, "Converge-Run required"),
   TOO_MANY_REQUESTS(429, "Too many requests"),
   /** Admission control refused the request; nothing was done. */
   OVERLOADED(429, "Overloaded"),

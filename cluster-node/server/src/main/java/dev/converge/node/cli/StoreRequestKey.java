@@ -34,9 +34,7 @@ final class StoreRequestKey {
   }
 
   Map<String, String> headers() {
-    return run.isEmpty()
-        ? Map.of("Idempotency-Key", key)
-        : Map.of("Idempotency-Key", key, RUN, run);
+    return run.isEmpty() ? Map.of() : Map.of("Idempotency-Key", key, RUN, run);
   }
 
   /** Returns a sentence on how to proceed after an unknown outcome. */

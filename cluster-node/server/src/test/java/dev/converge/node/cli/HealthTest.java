@@ -21,10 +21,12 @@ import dev.converge.node.config.NodeConfig.Peer;
 import dev.converge.node.config.NodeConfigBuilder;
 import dev.converge.node.lifecycle.Reboot;
 import dev.converge.node.testing.Loopback;
+import dev.converge.node.testing.Requests;
 import dev.converge.node.testkit.NodeGroup;
 import dev.converge.pekko.membership.BootId;
 import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
 import java.io.IOException;
+import java.net.URI;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -138,8 +140,10 @@ class HealthTest {
     String text = "x".repeat(450_000);
     String insert = "{\"type\":\"text\",\"op\":\"insert\",\"index\":0,\"text\":\"" + text + "\"}";
     String path = "/v1/data/large?timeout=2s&late=accept";
+    String run = Requests.runOf(URI.create("http://" + config.http()));
+    String[] key = {"Idempotency-Key", "once", "Converge-Run", run};
     for (int attempt = 0; attempt < 3; attempt++) {
-      HttpResponse<String> pending = node.post(path, insert, "Idempotency-Key", "once");
+      HttpResponse<String> pending = node.post(path, insert, key);
       assertThat(pending.statusCode()).as(pending.body()).isEqualTo(503);
       assertThat(pending.body()).contains("/problems/no-answer").doesNotContain("stands");
     }
@@ -154,7 +158,7 @@ class HealthTest {
 
     disk.free();
     node.awaitReady();
-    assertThat(node.post(path, insert, "Idempotency-Key", "once").statusCode()).isEqualTo(200);
+    assertThat(node.post(path, insert, key).statusCode()).isEqualTo(200);
     assertThat(node.json("/v1/data/large").path("value").asText().length())
         .isEqualTo(text.length());
   }

@@ -90,10 +90,11 @@ record Callers(ConvergeNode node, URI uri, ConvergeClient client) {
   Map<String, Caller> ofStore() {
     Map<String, Caller> all = new LinkedHashMap<>();
     Operation add = Operation.of("gcounter", "increment");
-    all.put("http", (it, key) -> httpStore(it, key == null ? it.id() : key));
-    all.put("http-keyless", this::httpStore);
-    all.put("http-bulk", (it, key) -> httpStoreBulk(it, key == null ? it.id() : key));
-    all.put("http-bulk-keyless", this::httpStoreBulk);
+    String run = Requests.runOf(uri);
+    all.put("http", (it, key) -> httpStore(it, key == null ? it.id() : key, run));
+    all.put("http-keyless", (it, key) -> httpStore(it, key, run));
+    all.put("http-bulk", (it, key) -> httpStoreBulk(it, key == null ? it.id() : key, run));
+    all.put("http-bulk-keyless", (it, key) -> httpStoreBulk(it, key, run));
     all.put("client", (it, key) -> remote(client.store().update(it.id(), add, write(it, key))));
     all.put(
         "client-bulk",
@@ -179,14 +180,14 @@ record Callers(ConvergeNode node, URI uri, ConvergeClient client) {
     return post("/v1/batch", it, key, body, "");
   }
 
-  private Report httpStore(Payment it, @Nullable String key) {
-    return post("/v1/data/" + it.id(), it, key, increment(), "");
+  private Report httpStore(Payment it, @Nullable String key, String run) {
+    return post("/v1/data/" + it.id(), it, key, increment(), "", "Converge-Run", run);
   }
 
-  private Report httpStoreBulk(Payment it, @Nullable String key) {
+  private Report httpStoreBulk(Payment it, @Nullable String key, String run) {
     ObjectNode body = Json.object();
     body.putArray("operations").add(increment().put("key", it.id()));
-    return post("/v1/data", it, key, body, "/results/0");
+    return post("/v1/data", it, key, body, "/results/0", "Converge-Run", run);
   }
 
   private static ObjectNode pay() {
@@ -197,11 +198,20 @@ record Callers(ConvergeNode node, URI uri, ConvergeClient client) {
     return Json.object().put("type", "gcounter").put("op", "increment");
   }
 
-  private Report post(String path, Payment it, @Nullable String key, JsonNode body, String result) {
+  private Report post(
+      String path,
+      Payment it,
+      @Nullable String key,
+      JsonNode body,
+      String result,
+      String... headers) {
     HttpRequest.Builder request =
         HttpRequest.newBuilder(uri.resolve(path + "?write=" + it.level()))
             .header("Content-Type", "application/json")
             .POST(HttpRequest.BodyPublishers.ofString(body.toString()));
+    if (headers.length > 0) {
+      request.headers(headers);
+    }
     try {
       Requests.Response response =
           Requests.send(key == null ? request : request.header("Idempotency-Key", key));

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.node.json.Json;
+import dev.converge.node.testing.Requests;
 import java.net.URI;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -29,6 +30,11 @@ public record StoreHttp(URI base) {
       request.headers(headers);
     }
     return HTTP.sendAsync(request.build(), HttpResponse.BodyHandlers.ofString()).join();
+  }
+
+  /** Sends a request with an idempotency key, for the worker's present process. */
+  public HttpResponse<String> once(String method, String path, String body, String key) {
+    return send(method, path, body, "Idempotency-Key", key, "Converge-Run", Requests.runOf(base));
   }
 
   public JsonNode get(String path) {

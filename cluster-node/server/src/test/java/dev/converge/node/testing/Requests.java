@@ -90,6 +90,17 @@ public final class Requests {
     return text(new Endpoint(to.getHost(), to.getPort()), method, path, body, headers);
   }
 
+  /** Returns the {@code Converge-Run} of the process at a URL. */
+  public static String runOf(URI node) {
+    return HTTP.sendAsync(
+            HttpRequest.newBuilder(node.resolve("/health/live")).timeout(LIMIT).build(),
+            BodyHandlers.discarding())
+        .join()
+        .headers()
+        .firstValue("Converge-Run")
+        .orElseThrow();
+  }
+
   /** Sends a {@link #request}, and does not decode the response. */
   public static HttpResponse<byte[]> bytes(
       Endpoint to, String method, String path, String body, String... headers)

@@ -178,10 +178,7 @@ final class BatchRoute {
     Optional<OriginId> key = IdempotencyKey.of(call).map(it -> LocalBatch.requestId(it, keys));
     RunOptions plain = first.execution.options();
     RunOptions named =
-        key.isEmpty()
-            ? plain
-            : EntityLevels.named(
-                first.type.type(), plain, key, call.json(), writes.hasOwnKeys(call));
+        key.isEmpty() ? plain : EntityLevels.named(first.type.type(), plain, key, call.json());
     Function<@Nullable User, CompletionStage<LocalBatch.Outcome>> asUser =
         user ->
             rules

@@ -225,8 +225,7 @@ public final class ConflictRoutes {
             type.type(),
             EntityLevels.write(call, types.levels(type)),
             IdempotencyKey.of(call),
-            Json.object().put("conflict", id.text()).set("choose", choose),
-            writes.hasOwnKeys(call));
+            Json.object().put("conflict", id.text()).set("choose", choose));
     RunOptions seen = EntityLevels.session(call).map(options::withSeen).orElse(options);
     Function<OpenConflict<E>, Choice<C>> choice = one -> ConflictChoice.of(type, choose, one, json);
     return writes.respond(

@@ -6,7 +6,6 @@ import dev.converge.node.config.EntitiesConfig.Levels;
 import dev.converge.node.history.Author;
 import dev.converge.node.http.Call;
 import dev.converge.node.http.ClientContext;
-import dev.converge.node.http.IdempotencyKey;
 import dev.converge.node.http.Problem;
 import dev.converge.node.http.ReadParameter;
 import dev.converge.node.http.Responses;
@@ -46,20 +45,16 @@ final class EntityLevels {
 
   /**
    * Adds the client's idempotency key, if any, so that a different command under that key is
-   * refused. Commands are compared in canonical form.
+   * refused. Commands are compared in canonical form. The key belongs to the options' author, if
+   * they have one.
    *
    * @param command as the client sent it
-   * @param isPerCaller whether the key belongs to the options' author, if they have one
    */
   static RunOptions named(
-      EntityType<?, ?, ?> type,
-      RunOptions options,
-      Optional<OriginId> key,
-      JsonNode command,
-      boolean isPerCaller) {
+      EntityType<?, ?, ?> type, RunOptions options, Optional<OriginId> key, JsonNode command) {
     key.ifPresent(name -> requireUnreserved(type, name));
     String author = options.author();
-    return key.map(it -> isPerCaller && author != null ? ofCaller(it, author) : it)
+    return key.map(it -> author != null ? ofCaller(it, author) : it)
         .map(name -> options.withRequest(name, Json.canonical(command)))
         .orElse(options);
   }
@@ -76,9 +71,8 @@ final class EntityLevels {
   private static OriginId ofCaller(OriginId key, String author) {
     if (key.isPart() || key.value().length() > CallerKeys.MAX_KEY) {
       throw Problem.badRequest(
-          ("an idempotency key must have at most %s characters and no U+001F when %s is on, or"
-                  + " for a user under access rules")
-              .formatted(CallerKeys.MAX_KEY, IdempotencyKey.PER_CALLER));
+          "an idempotency key must have at most %s characters and no U+001F; use a shorter one, such as a UUID"
+              .formatted(CallerKeys.MAX_KEY));
     }
     return CallerKeys.of(key, author);
   }

@@ -123,8 +123,7 @@ final class EntityWrites {
     JsonNode body = call.json();
     C command = command(type, "the body", body);
     RunOptions options =
-        EntityLevels.named(
-            type.type(), execution.options(), IdempotencyKey.of(call), body, hasOwnKeys(call));
+        EntityLevels.named(type.type(), execution.options(), IdempotencyKey.of(call), body);
     Preconditions conditions = Preconditions.of(call);
     if (conditions.isEmpty()) {
       return respond(
@@ -149,11 +148,6 @@ final class EntityWrites {
             options,
             (ref, with) -> execution.run(ref, given -> ref.runIf(holds, command, given), with))
         .thenApply(it -> it.getHeader("ETag").isPresent() ? it : Preconditions.tagged(it));
-  }
-
-  /** Users under access rules never share keys: a match would reveal another user's write. */
-  boolean hasOwnKeys(Call call) {
-    return types.hasKeysPerCaller() || RuleCheck.applies(call);
   }
 
   static <C> C command(HostedType<C, ?, ?> type, String where, JsonNode node) {
@@ -359,8 +353,7 @@ final class EntityWrites {
           isState
               ? ExportedStates.restoration(call, type, body)
               : command(type, "'body' of " + where, body);
-      RunOptions options =
-          EntityLevels.named(type.type(), execution.options(), name, body, hasOwnKeys(call));
+      RunOptions options = EntityLevels.named(type.type(), execution.options(), name, body);
       written =
           writes.run(
               call,

@@ -5,7 +5,6 @@ import dev.converge.node.access.UserGroups;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.http.HostedTypes;
-import dev.converge.node.http.IdempotencyKey;
 import dev.converge.node.http.RequestSpans;
 import dev.converge.node.http.Router;
 import dev.converge.node.http.admission.AdmissionControl;
@@ -87,8 +86,7 @@ public final class HttpApi {
     // A worker's threads also wait for other workers, and for partitions that are moving.
     ExecutorService blocking =
         Executors.newFixedThreadPool(region.isPresent() ? 16 : 4, Daemon.threads("http-blocking"));
-    HostedTypes hosted =
-        new HostedTypes(types, config.entities().levels(), IdempotencyKey.isPerCaller(settings));
+    HostedTypes hosted = new HostedTypes(types, config.entities().levels());
     ConnectionLimits limits =
         ConnectionLimits.of(settings, config.httpAccess(), config.edge().maxConnections());
     Optional<Credentials> devices =

@@ -1,5 +1,6 @@
 package dev.converge.node.http.server;
 
+import dev.converge.node.http.IdempotencyKey;
 import dev.converge.node.http.Problem;
 import dev.converge.node.http.ProblemType;
 import dev.converge.node.http.message.HttpHeader;
@@ -13,7 +14,7 @@ import java.util.UUID;
  * the retry.
  */
 final class NodeRun {
-  static final String HEADER = "Converge-Run";
+  static final String HEADER = IdempotencyKey.RUN;
 
   private final HttpHeader header = new HttpHeader(HEADER, UUID.randomUUID().toString());
 
@@ -30,10 +31,10 @@ final class NodeRun {
             asked -> {
               throw new Problem(
                   ProblemType.OTHER_RUN,
-                  "the node has restarted since it issued this '"
+                  "this node has not issued this '"
                       + HEADER
-                      + "' value and cannot deduplicate earlier requests; this request was not"
-                      + " executed");
+                      + "' value, or has restarted since, and cannot deduplicate earlier requests;"
+                      + " this request was not executed");
             });
   }
 

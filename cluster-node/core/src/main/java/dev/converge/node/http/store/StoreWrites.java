@@ -34,6 +34,7 @@ import dev.converge.node.store.region.RecentRequests.Name;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -42,6 +43,10 @@ import org.jspecify.annotations.Nullable;
 /** Runs writes to the store: an update, a deletion, or a batch of them. */
 final class StoreWrites {
   private static final int MAX_BATCH = 1_000;
+
+  /** The operations of counters and sequences that have a further effect each time. */
+  private static final Set<String> CUMULATIVE =
+      Set.of("increment", "decrement", "transfer", "insert", "delete");
 
   private final DistributedData store;
 
@@ -64,9 +69,35 @@ final class StoreWrites {
     String key = call.key("key");
     JsonNode body = call.json();
     Operation<?> operation = operation(call.who(), key, Fields.of("the body", body));
+    requireRun(call, List.of(body));
     HostedWrites hosted = HostedWrites.of(store, call, name, consistency);
     return sent(hosted, update(operation, body, consistency, hosted))
         .thenApply(done -> outcome(call, done));
+  }
+
+  /**
+   * Refuses a key that would not prevent a second effect, because another process could get the
+   * retry.
+   */
+  private static void requireRun(Call call, List<JsonNode> operations) {
+    if (IdempotencyKey.of(call).isPresent()
+        && call.header(IdempotencyKey.RUN).filter(run -> !run.isBlank()).isEmpty()
+        && !operations.stream().allMatch(StoreWrites::isIdempotent)) {
+      throw new Problem(
+          ProblemType.RUN_REQUIRED,
+          "the store recognizes an 'Idempotency-Key' only at one node, until that restarts, so a"
+              + " retry elsewhere would apply this operation twice; send this response's header"
+              + " 'Converge-Run' with every attempt, or use an entity, whose keys all nodes"
+              + " recognize");
+    }
+  }
+
+  private static boolean isIdempotent(JsonNode operation) {
+    JsonNode innermost = operation;
+    while (innermost.has("update")) {
+      innermost = innermost.get("update");
+    }
+    return !CUMULATIVE.contains(innermost.path("op").asText());
   }
 
   CompletionStage<Outcome> delete(Call call, @Nullable Name name) {
@@ -175,6 +206,7 @@ final class StoreWrites {
     List<CompletableFuture<WriteResult>> results = new ArrayList<>();
     CompletionStage<?> last = CompletableFuture.completedFuture(null);
     List<JsonNode> operations = Batches.of(call, "operations", MAX_BATCH);
+    requireRun(call, operations);
     HostedWrites hosted = HostedWrites.of(store, call, name, consistency);
     boolean isAtOnce = hosted != null || consistency.equals(Consistency.LOCAL);
     for (int i = 0; i < operations.size(); i++) {

@@ -98,7 +98,6 @@ public final class DevUsers implements AutoCloseable {
     return """
         converge.security {
           tokens-file = %s
-          idempotency-per-caller = on
           jwt { issuer = "%s", jwks = "%s/keys", audience = %s, audience-claim = aud, default-role = write }
         }
         """

@@ -165,7 +165,6 @@ public record LocalLayout(
     if (isSecure) {
       Path certificates = LocalSecurity.certificates(data);
       text.append("  security.tokens-file = ").append(quoted(LocalSecurity.tokensFile(data)));
-      text.append("\n  security.idempotency-per-caller = on");
       if (signInPort.isEmpty()) {
         // Development tokens have no scopes.
         text.append("\n  security.jwt.require-scopes = on");

@@ -1,6 +1,5 @@
 package dev.converge.node.cli.local;
 
-import com.typesafe.config.ConfigFactory;
 import dev.converge.node.config.AccessConfig;
 import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.config.InvalidConfigException;
@@ -102,11 +101,7 @@ public final class TrainingCluster implements AutoCloseable {
                       AccessConfig.WithoutToken.NONE,
                       AccessConfig.Exposed.REFUSE))
               .build();
-      nodes.add(
-          runner.start(
-              config,
-              ConfigFactory.parseString("converge.security.idempotency-per-caller = on")
-                  .withFallback(NodeSettings.ISOLATED)));
+      nodes.add(runner.start(config, NodeSettings.ISOLATED));
     } catch (StartupException | InvalidConfigException e) {
       throw new CompletionException(e);
     }

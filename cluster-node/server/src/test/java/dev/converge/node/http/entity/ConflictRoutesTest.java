@@ -25,7 +25,6 @@ import dev.converge.pekko.OpenConflict;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -48,8 +47,7 @@ class ConflictRoutesTest {
             new EntityKey("counter", "c/1"),
             new EntityKey("counter", "d"),
             new EntityKey("own-type", "e"));
-    new ConflictRoutes(
-            entities, new HostedTypes(List.of(new CounterType()), Map.of(), true), RuleCheck.NONE)
+    new ConflictRoutes(entities, new HostedTypes(List.of(new CounterType())), RuleCheck.NONE)
         .addTo(router);
   }
 

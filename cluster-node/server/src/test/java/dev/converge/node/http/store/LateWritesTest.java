@@ -67,6 +67,6 @@ class LateWritesTest {
 
   private static Answer call(Requests requests, String method, String uri, String body, String key)
       throws Exception {
-    return requests.call(method, uri, body, "Idempotency-Key", key);
+    return requests.call(method, uri, body, "Idempotency-Key", key, "Converge-Run", "this");
   }
 }

@@ -30,6 +30,8 @@ import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The routes over a store that is alone. */
 class StoreRoutesTest {
@@ -381,16 +383,47 @@ class StoreRoutesTest {
     again.cancel();
   }
 
+  /** The server checks the run's value, before these routes. */
+  private static String[] once(String key) {
+    return new String[] {"Idempotency-Key", key, "Converge-Run", "this"};
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "'type':'gcounter','op':'increment'",
+        "'type':'pncounter','op':'decrement'",
+        "'type':'boundedcounter','op':'transfer','to':'b'",
+        "'type':'text','op':'insert','index':0,'text':'a'",
+        "'type':'rga','op':'delete','index':0",
+        "'type':'ormap','op':'update','field':'f','update':{'type':'gcounter','op':'increment'}"
+      })
+  void anOperationThatIsNotIdempotentTakesAKeyOnlyWithTheRun(String operation) throws Exception {
+    String[] key = {"Idempotency-Key", "abc"};
+    String add = "{'key':'s','type':'gset','op':'add','element':'a'}";
+    String batch = "{'operations':[" + add + ",{'key':'n'," + operation + "}]}";
+    for (Answer refused :
+        List.of(
+            requests.call("POST", "/v1/data/n", "{" + operation + "}", key),
+            requests.call("POST", "/v1/data", batch, key))) {
+      assertThat(refused.status()).as(refused.text()).isEqualTo(428);
+      assertThat(refused.text()).contains("/problems/run-required", "Converge-Run");
+    }
+    assertThat(call("GET", "/v1/data", "").body().get("keys")).isEmpty();
+    assertThat(requests.call("POST", "/v1/data", "{'operations':[" + add + "]}", key).status())
+        .isEqualTo(200);
+  }
+
   @Test
   void aRequestThatComesAgainCountsOnceForSomeMinutes() throws Exception {
     String increment = "{'type':'gcounter','op':'increment'}";
-    String[] key = {"Idempotency-Key", "abc-1"};
+    String[] key = once("abc-1");
     Answer first = requests.call("POST", "/v1/data/n", increment, key);
     Answer again = requests.call("POST", "/v1/data/n", increment, key);
     assertThat(again).isEqualTo(first);
     assertThat(call("GET", "/v1/data/n", "").text()).contains("\"value\":1}");
     assertThat(requests.call("POST", "/v1/data/other", increment, key).status()).isEqualTo(422);
-    requests.call("POST", "/v1/data/n", increment, "Idempotency-Key", "abc-2");
+    requests.call("POST", "/v1/data/n", increment, once("abc-2"));
     assertThat(call("GET", "/v1/data/n", "").text()).contains("\"value\":2}");
     nanos = RecentRequests.KEPT.toNanos() + 1;
     requests.call("POST", "/v1/data/n", increment, key);
@@ -399,7 +432,7 @@ class StoreRoutesTest {
 
   @Test
   void aRetryThatIsSerializedDifferentlyCountsOnce() throws Exception {
-    String[] key = {"Idempotency-Key", "abc"};
+    String[] key = once("abc");
     Answer first = requests.call("POST", "/v1/data/n", "{'type':'gcounter','op':'increment'}", key);
 
     assertThat(
@@ -417,7 +450,7 @@ class StoreRoutesTest {
             + "{'key':'r','type':'lwwregister','op':'set','value':'"
             + large
             + "'}]}";
-    String[] key = {"Idempotency-Key", "first"};
+    String[] key = once("first");
     assertThat(requests.call("POST", "/v1/data", both, key).status()).isEqualTo(200);
     for (long kept = 0; kept <= RecentRequests.MAX_BYTES; kept += large.length()) {
       String set = "{'type':'lwwregister','op':'set','value':'" + large + "'}";
@@ -431,7 +464,7 @@ class StoreRoutesTest {
 
   @Test
   void aRequestThatDidNothingMayBeMendedAndSentAgainWithItsKey() throws Exception {
-    String[] key = {"Idempotency-Key", "abc"};
+    String[] key = once("abc");
     Answer refused = requests.call("POST", "/v1/data/n", "{'type':'gcounter','op':'grow'}", key);
     assertThat(refused.status()).isEqualTo(400);
     assertThat(

@@ -195,7 +195,6 @@ class IdentityProvidersTest {
             + """
               converge {
                 documents.note {}
-                security.idempotency-per-caller = on
               }
               """;
     String local = block.replaceAll("(issuer|jwks) = \"https://[^/]+", "$1 = \"" + issuer.origin());

@@ -235,7 +235,7 @@ class RegionStoreTest {
   }
 
   private static String once(int worker, String method, String path, String body, String key) {
-    HttpResponse<String> response = http(worker).send(method, path, body, "Idempotency-Key", key);
+    HttpResponse<String> response = http(worker).once(method, path, body, key);
     return response.statusCode() + " " + response.body();
   }
 
@@ -426,7 +426,7 @@ class RegionStoreTest {
     assertThat(join(present)).isEqualTo(1);
     us.stop(1);
     String lateWrite = "/v1/data/" + late + "?write=all&timeout=";
-    assertThat(http(1).send("POST", lateWrite + "100ms", INCREMENT, "Idempotency-Key", "k").body())
+    assertThat(http(1).once("POST", lateWrite + "100ms", INCREMENT, "k").body())
         .contains("\"stands\":true");
     assertThat(once(2, "POST", lateWrite + "100ms", INCREMENT, "k")).contains("\"stands\":true");
     AtomicBoolean isDone = new AtomicBoolean();
@@ -455,8 +455,7 @@ class RegionStoreTest {
 
     us.launch(1);
     eu.start(2);
-    HttpResponse<String> retry =
-        http(1).send("POST", lateWrite + "60s", INCREMENT, "Idempotency-Key", "k");
+    HttpResponse<String> retry = http(1).once("POST", lateWrite + "60s", INCREMENT, "k");
     assertThat(retry.statusCode()).as(retry.body()).isEqualTo(200);
     DistributedData other = us.node(1).store();
     assertThat(count(other, late)).isEqualTo(1);
@@ -524,7 +523,7 @@ class RegionStoreTest {
     RegionStore host = (RegionStore) at(2);
     int keys = host.size();
     Supplier<HttpResponse<String>> write =
-        () -> http(1).send("POST", "/v1/data/" + key, INCREMENT, "Idempotency-Key", "stalled");
+        () -> http(1).once("POST", "/v1/data/" + key, INCREMENT, "stalled");
     try (Connection connection = database(eu);
         Statement statement = connection.createStatement()) {
       connection.setAutoCommit(false);

@@ -27,9 +27,9 @@ public final class CallerKeys {
   }
 
   /**
-   * Returns the name that the same request has under the other setting: the shared one for a
-   * caller's, and the reverse. So a retry counts once across a change of the setting. Null if the
-   * request has no other name.
+   * Returns a request's other name: the shared one for a caller's, and the reverse. Anonymous
+   * callers, embedded ones and earlier releases store shared names, whose retries must count once.
+   * Null if the request has no other name.
    */
   static @Nullable OriginId otherName(OriginId name, @Nullable String author) {
     String text = name.value();
