@@ -17,7 +17,8 @@ final class SetAsideMetrics {
     this.byEntity = byEntity;
     GaugeWithCallback.builder()
         .name("converge_events_set_aside")
-        .help("Events that did not fit the state after a concurrent write, and await a decision.")
+        .help(
+            "Events that did not fit the state after a concurrent write, or were recovered after a timer had fired, and await a decision.")
         .callback(series -> series.call(byEntity.get().values().stream().mapToDouble(n -> n).sum()))
         .register(registry);
   }

@@ -38,6 +38,8 @@ public record Escalation(
     SortedSet<Dot> sides,
     SortedSet<Dot> open,
     List<Dot> decidedBy) {
+  /** The beginning of the reason of a conflict {@linkplain #isWithTimer with a timer}. */
+  public static final String TIMER_FIRED = "timer-fired: ";
 
   /**
    * An accepted manual resolution.
@@ -97,9 +99,21 @@ public record Escalation(
    * with {@link #id}, and one decision applies or dismisses them all.
    */
   public boolean isSetAside() {
+    return !applied && isOneCommand() && !isWithTimer();
+  }
+
+  /**
+   * Returns whether the conflict is about a recovered command that was written before a timer
+   * fired, but is ordered after the firing. Its sides are then the command's events. They keep
+   * their outcome, so compensate with further commands, and then choose the state as it is.
+   */
+  public boolean isWithTimer() {
+    return reason.startsWith(TIMER_FIRED) && isOneCommand();
+  }
+
+  private boolean isOneCommand() {
     // A resolver is asked only about an event with a rival, which is of another replica or earlier.
-    return !applied
-        && !sides.isEmpty()
+    return !sides.isEmpty()
         && sides.first().equals(id)
         && sides.last().replica().equals(id.replica());
   }

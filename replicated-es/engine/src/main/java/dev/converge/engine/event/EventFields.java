@@ -37,6 +37,8 @@ import org.jspecify.annotations.Nullable;
  *       bytes each, and the replica's name in UTF-8</td></tr>
  *   <tr><td>10</td><td>the numbers of the {@linkplain #inCommand command's} events before and after
  *       this one, 2 bytes each</td></tr>
+ *   <tr><td>11</td><td>the mark of an event that is {@linkplain #isCheckedAgainstTimers checked
+ *       against timers}, 1 byte</td></tr>
  * </table>
  *
  * <p>Immutable and thread-safe.
@@ -59,6 +61,7 @@ public final class EventFields {
 
   private static final int PLACE_IN_COMMAND = 10;
 
+  private static final int TIMER_CHECK = 11;
   private static final int EXECUTION = 8;
   private static final byte CONDITIONAL = 1;
   private static final byte VOID = 2;
@@ -314,6 +317,25 @@ public final class EventFields {
   public boolean isVoid() {
     byte[] value = values.get(EXECUTION);
     return value != null && value[0] != CONDITIONAL;
+  }
+
+  /**
+   * Returns a copy that is {@linkplain #isCheckedAgainstTimers checked against timers}.
+   *
+   * <p>For Converge's own modules; not part of the API.
+   */
+  public EventFields checkedAgainstTimers() {
+    return with(TIMER_CHECK, new byte[] {1});
+  }
+
+  /**
+   * Returns whether this is a recovered event that is a conflict if a timer has fired since it was
+   * first written, or the ruling on such a conflict.
+   *
+   * <p>For Converge's own modules; not part of the API.
+   */
+  public boolean isCheckedAgainstTimers() {
+    return values.containsKey(TIMER_CHECK);
   }
 
   /** Validates and returns an author name; throws like {@link #by}. */

@@ -70,6 +70,9 @@ final class Entry<S, E> implements Comparable<Entry<S, E>> {
   /** True if the entry has no effect because events of its command are missing. */
   boolean isIncomplete;
 
+  /** Its conflict by the rule of {@link MissedFirings}; null if it has none. */
+  Decision.@Nullable Escalate<E> missedFiring;
+
   /** True if the entry is a valid resolution, even one that dismisses an event and is discarded. */
   boolean settles;
 
@@ -158,6 +161,16 @@ final class Entry<S, E> implements Comparable<Entry<S, E>> {
 
   boolean isSetAside() {
     return misfit != null;
+  }
+
+  /** Returns whether the sides of its conflict are the events of its command. */
+  boolean isConflictOfCommand() {
+    return isSetAside() || missedFiring != null;
+  }
+
+  /** Returns why it is handed to a person; it must be. */
+  Decision.Escalate<E> escalation() {
+    return missedFiring != null ? missedFiring : (Decision.Escalate<E>) decision();
   }
 
   /** Returns the last dot of a replica that the context's vector covers. */

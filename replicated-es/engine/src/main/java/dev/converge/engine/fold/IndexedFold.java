@@ -94,7 +94,8 @@ public final class IndexedFold<S, E> {
     this.resolutions = new Resolutions<>(conflicts, byDot::get);
     start.conflicts().forEach(resolutions::hold);
     this.judge =
-        new Judge<>(user, conflicts, resolutions, repeated, this::isConcurrent, this::lostChanged);
+        new Judge<>(
+            user, conflicts, resolutions, repeated, origins, this::isConcurrent, this::lostChanged);
     this.released = new Released<>(start);
     this.tail = new Tail<>(base, released.kept(), model.commutes(), conflicts, resolutions, judge);
     tail.settle();
@@ -161,6 +162,10 @@ public final class IndexedFold<S, E> {
       }
       origins.add(entry).forEach(tail::judgeLater);
     }
+    fresh.stream()
+        .filter(entry -> MissedFirings.isFiring(entry.event.originId()))
+        .findFirst()
+        .ifPresent(tail::checkAgainst);
     if (repeated.mayMatter()) {
       tail.see(repeated, fresh.get(0));
     }

@@ -18,6 +18,7 @@ final class Judge<S, E> {
   private final ConflictIndex<S, E> conflicts;
   private final Resolutions<S, E> resolutions;
   private final DuplicateEvents repeated;
+  private final OriginIndex<S, E> origins;
   private final boolean readsState;
   private final Predicate<Entry<S, E>> isConcurrent;
   private final Consumer<Entry<S, E>> onLostChanged;
@@ -34,6 +35,7 @@ final class Judge<S, E> {
       ConflictIndex<S, E> conflicts,
       Resolutions<S, E> resolutions,
       DuplicateEvents repeated,
+      OriginIndex<S, E> origins,
       Predicate<Entry<S, E>> isConcurrent,
       Consumer<Entry<S, E>> onLostChanged) {
     this.onLostChanged = onLostChanged;
@@ -42,6 +44,7 @@ final class Judge<S, E> {
     this.conflicts = conflicts;
     this.resolutions = resolutions;
     this.repeated = repeated;
+    this.origins = origins;
     this.readsState = user.resolver().readsState();
   }
 
@@ -147,6 +150,7 @@ final class Judge<S, E> {
     if (duplicateOf == null && entry.lookups != null) {
       Lookup.Again again = entry.lookups.check(entry, conflicts);
       if (again == Lookup.Again.SAME) {
+        list(entry);
         return;
       }
       hasRival = again == Lookup.Again.OTHER;
@@ -191,6 +195,16 @@ final class Judge<S, E> {
     if (entry.decide(decision, duplicateOf)) {
       conflicts.decided(entry);
     }
+    list(entry);
+  }
+
+  /** Lists a decided entry among the conflicts, or removes it from them. */
+  private void list(Entry<S, E> entry) {
+    entry.missedFiring =
+        MissedFirings.isChecked(entry.event) && entry.duplicateOf() == null && !entry.isIncomplete
+            ? MissedFirings.conflict(
+                user.model(), entry.seeing(), entry.decision(), origins.firings())
+            : null;
     resolutions.judged(entry);
   }
 

@@ -27,6 +27,7 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,6 +46,9 @@ public final class NaiveFold<S, E> {
 
   /** The events that are set aside. */
   private final Set<Dot> setAside = new HashSet<>();
+
+  /** The conflicts of recovered commands with timers. */
+  private final Map<Dot, Decision.Escalate<E>> missedFirings = new HashMap<>();
 
   /** The valid resolutions. */
   private final Set<Dot> settling = new HashSet<>();
@@ -132,6 +136,19 @@ public final class NaiveFold<S, E> {
       effects.subList(applied, effects.size()).clear();
       state = user.startAt(model.emptyState());
       effects.forEach(effect -> effect.accept(state));
+    }
+    Folded<E> first = history.get(start);
+    if (MissedFirings.isChecked(first.event()) && first.duplicateOf() == null && isComplete) {
+      Stream<CountedRequest> firings =
+          requests.entrySet().stream()
+              .filter(it -> MissedFirings.isFiring(it.getKey()))
+              .map(
+                  it ->
+                      new CountedRequest(it.getKey(), it.getValue().first(), it.getValue().time()));
+      missedFirings.compute(
+          first.dot(),
+          (dot, none) ->
+              MissedFirings.conflict(model, seeing(first.event()), first.decision(), firings));
     }
   }
 
@@ -292,6 +309,10 @@ public final class NaiveFold<S, E> {
   /** Returns the conflict with this id as it stands after all that is folded so far, or null. */
   private @Nullable Escalation escalation(Dot id) {
     for (Folded<E> conflict : history) {
+      Decision.Escalate<E> missed = conflict.dot().equals(id) ? missedFirings.get(id) : null;
+      if (missed != null) {
+        return Escalation.of(id, missed, Commands.rest(conflict.event()), decisionsOn(id));
+      }
       if (conflict.dot().equals(id) && conflict.decision() instanceof Decision.Escalate<E> why) {
         if (!setAside.contains(id)) {
           return Escalation.of(id, why, conflict.concurrentWith(), decisionsOn(id));

@@ -13,6 +13,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -33,6 +34,9 @@ final class OriginIndex<S, E> {
   private final long remembered;
   private final DuplicateEvents repeated;
   private final Map<OriginId, Uses<S, E>> byRequest = new HashMap<>();
+
+  /** The keys of {@link #byRequest} that may be firings of timers. */
+  private final Set<OriginId> firings = new HashSet<>();
 
   /** Counted requests that have left memory, in the total order. */
   private final ArrayDeque<CountedRequest> released = new ArrayDeque<>();
@@ -141,8 +145,7 @@ final class OriginIndex<S, E> {
     }
     Uses<S, E> uses = byRequest.get(id.request());
     if (uses == null) {
-      uses = new Uses<>();
-      byRequest.put(id.request(), uses);
+      uses = usesOf(id.request());
       recall(uses, id.request(), entry.event);
     }
     int at = -Collections.binarySearch(uses.entries, entry) - 1;
@@ -152,6 +155,28 @@ final class OriginIndex<S, E> {
       return List.of();
     }
     return recount(uses, entry);
+  }
+
+  private Uses<S, E> usesOf(OriginId request) {
+    if (MissedFirings.isFiring(request)) {
+      firings.add(request);
+    }
+    return byRequest.computeIfAbsent(request, it -> new Uses<>());
+  }
+
+  private void remove(OriginId request) {
+    byRequest.remove(request);
+    firings.remove(request);
+  }
+
+  /** Returns the first event of each firing of a timer that counts. */
+  Stream<CountedRequest> firings() {
+    return firings.stream()
+        .flatMap(
+            request -> {
+              Execution last = lastExecution(request);
+              return last == null ? Stream.empty() : Stream.of(last.first);
+            });
   }
 
   /** Works like {@link #add} for a present entry that has now lost, or no longer has. */
@@ -284,14 +309,14 @@ final class OriginIndex<S, E> {
     if (uses.entries.isEmpty()) {
       uses.last = null;
       if (uses.released == null) {
-        byRequest.remove(id.request());
+        remove(id.request());
       }
     }
   }
 
   /** Restores a previously released request; calls must follow the total order. */
   void remember(CountedRequest counted) {
-    leaves(byRequest.computeIfAbsent(counted.id().request(), o -> new Uses<>()), counted);
+    leaves(usesOf(counted.id().request()), counted);
   }
 
   private void leaves(Uses<S, E> uses, CountedRequest counted) {
@@ -359,7 +384,7 @@ final class OriginIndex<S, E> {
           && events.stream()
               .allMatch(dot -> isUnrepeatable.test(dot, one.time()) && !open.contains(dot))) {
         events.forEach(dot -> leaving.add(new CountedRequest(request, dot, one.time())));
-        byRequest.remove(request);
+        remove(request);
       } else {
         numbered.add(one);
       }
@@ -398,7 +423,7 @@ final class OriginIndex<S, E> {
       if (uses != null && uses.released != null && oldest.equals(uses.released.first)) {
         uses.released = null;
         if (uses.entries.isEmpty()) {
-          byRequest.remove(request);
+          remove(request);
         }
       }
     }

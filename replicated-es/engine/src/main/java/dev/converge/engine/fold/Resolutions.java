@@ -60,8 +60,9 @@ final class Resolutions<S, E> {
   /** Notes whether an entry, just judged, is handed to a person. */
   void judged(Entry<S, E> entry) {
     // A command that is set aside is one conflict, which has the name of its first event.
-    if (entry.decision() instanceof Decision.Escalate<E>
-        && !(entry.isSetAside() && entry.event.fields().eventsBefore() > 0)) {
+    if (entry.missedFiring != null
+        || (entry.decision() instanceof Decision.Escalate<E>
+            && !(entry.isSetAside() && entry.event.fields().eventsBefore() > 0))) {
       escalated.add(entry);
     } else if (!escalated.isEmpty()) {
       escalated.remove(entry);
@@ -176,7 +177,7 @@ final class Resolutions<S, E> {
 
   private List<Judged<E>> sides(Entry<S, E> conflict) {
     List<Entry<S, E>> sides = new ArrayList<>();
-    if (conflict.isSetAside()) {
+    if (conflict.isConflictOfCommand()) {
       otherSides(conflict).forEach(dot -> sides.add(Objects.requireNonNull(byDot.apply(dot))));
     } else {
       sides.addAll(conflicts.rivals(conflict.touched, null, conflict));
@@ -186,7 +187,9 @@ final class Resolutions<S, E> {
   }
 
   private List<Dot> otherSides(Entry<S, E> conflict) {
-    return conflict.isSetAside() ? Commands.rest(conflict.event) : conflicts.dots(conflict);
+    return conflict.isConflictOfCommand()
+        ? Commands.rest(conflict.event)
+        : conflicts.dots(conflict);
   }
 
   private @Nullable Escalation escalation(Dot id, @Nullable Entry<S, E> before) {
@@ -196,8 +199,7 @@ final class Resolutions<S, E> {
     }
     Entry<S, E> entry = byDot.apply(id);
     return entry != null && escalated.contains(entry)
-        ? Escalation.of(
-            id, (Decision.Escalate<E>) entry.decision(), otherSides(entry), standing(id, before))
+        ? Escalation.of(id, entry.escalation(), otherSides(entry), standing(id, before))
         : null;
   }
 
@@ -217,8 +219,7 @@ final class Resolutions<S, E> {
   void release(Entry<S, E> entry) {
     Dot dot = entry.event.dot();
     if (escalated.remove(entry)) {
-      Escalation escalation =
-          Escalation.of(dot, (Decision.Escalate<E>) entry.decision(), otherSides(entry), List.of());
+      Escalation escalation = Escalation.of(dot, entry.escalation(), otherSides(entry), List.of());
       held.put(dot, new HeldConflict<>(escalation, sides(entry)));
     }
     Resolution resolution = entry.resolution;

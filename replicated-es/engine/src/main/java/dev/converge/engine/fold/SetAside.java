@@ -73,7 +73,11 @@ public final class SetAside {
     Ruling ruling = event.fields().ruling();
     return ruling == null || ruling.applies() || !(onResolution instanceof Decision.Apply)
         ? onResolution
-        : Decision.discard("dismissed: the event " + ruling.event() + " stays without effect");
+        : Decision.discard(
+            ("dismissed: the event " + ruling.event())
+                + (event.fields().isCheckedAgainstTimers()
+                    ? " keeps its outcome"
+                    : " stays without effect"));
   }
 
   /**

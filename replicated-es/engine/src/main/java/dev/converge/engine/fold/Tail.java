@@ -117,6 +117,15 @@ final class Tail<S, E> {
     }
   }
 
+  /** Has the recovered entries after a new firing judged again. */
+  void checkAgainst(Entry<S, E> firing) {
+    for (int i = timeline.position(firing); i < timeline.size(); i++) {
+      if (MissedFirings.isChecked(timeline.get(i).event)) {
+        judgeLater(timeline.get(i));
+      }
+    }
+  }
+
   /** Marks an entry to be judged again. */
   void judgeLater(Entry<S, E> entry) {
     if (!entry.toJudge) {

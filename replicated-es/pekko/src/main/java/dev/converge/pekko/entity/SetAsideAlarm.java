@@ -7,8 +7,10 @@ public final class SetAsideAlarm {
   /** Describes the events of one entity, with the remedy. */
   public static String describe(int events) {
     return (events == 1 ? "1 event" : events + " events")
-        + " set aside: after a concurrent write, the event handler or the resolver threw an"
-        + " exception. Apply or dismiss each such command in the console or at /v1/conflicts. To prevent this,"
-        + " let the handler accept every event in every state, or declare the type linearizable()";
+        + " set aside or in conflict with a timer. Decide each such command in the console or at"
+        + " /v1/conflicts, which gives the reason. If the event handler or the resolver threw an"
+        + " exception after a concurrent write, let the handler accept every event in every state,"
+        + " or declare the type linearizable(). If a timer fired before an earlier write was"
+        + " recovered, compensate for the firing";
   }
 }

@@ -200,6 +200,9 @@ public final class EntityJson {
             .put("reason", escalation.explanation())
             .put("applied", escalation.applied())
             .put("setAside", escalation.isSetAside());
+    if (escalation.isWithTimer()) {
+      node.put("timerFired", true);
+    }
     ArrayNode sides = node.putArray("sides");
     for (Judged<E> side : conflict.sides()) {
       ObjectNode shown = sides.addObject();

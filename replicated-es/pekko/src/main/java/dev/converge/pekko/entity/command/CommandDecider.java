@@ -126,10 +126,16 @@ public final class CommandDecider<C, E, S> {
         effect = staleContexts.decide(command, author, by);
       } else if (onConflict != null) {
         OpenConflict<E> open = open(onConflict);
-        if (open.escalation().isSetAside()) {
+        boolean isWithTimer = open.escalation().isWithTimer();
+        if (isWithTimer || open.escalation().isSetAside()) {
           ReplicatedEvent<E> event = open.sides().get(0).event();
-          Ruling ruling = ruling(onConflict, event.fields().ruling());
-          marks = it -> it.withRevision(event.fields().revision()).withRuling(ruling);
+          Ruling ruling =
+              isWithTimer ? dismissal(onConflict) : ruling(onConflict, event.fields().ruling());
+          marks =
+              it ->
+                  (isWithTimer ? it.checkedAgainstTimers() : it)
+                      .withRevision(event.fields().revision())
+                      .withRuling(ruling);
           effect =
               new Effect.Persist<>(open.sides().stream().map(it -> it.event().payload()).toList());
         } else {
@@ -252,6 +258,15 @@ public final class CommandDecider<C, E, S> {
               .formatted(manual.conflict(), earlier.event()));
     }
     return new Ruling(manual.conflict(), manual.choice() instanceof Choice.Side);
+  }
+
+  private Ruling dismissal(Manual<C> manual) {
+    if (!(manual.choice() instanceof Choice.AsItIs)) {
+      throw new CommandRefusedException(
+          "event %s was recovered after a timer had fired, and neither can be undone; send commands that compensate, and then keep the state as it is"
+              .formatted(manual.conflict()));
+    }
+    return new Ruling(manual.conflict(), false);
   }
 
   /** Returns the event fields for a request. */

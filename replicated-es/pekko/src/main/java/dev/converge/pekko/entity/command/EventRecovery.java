@@ -50,6 +50,12 @@ public final class EventRecovery {
     List<E> events = former.stream().map(it -> decoded(live.kind().schema(), it)).toList();
     EventFields written = withOriginalTime(former.get(0));
     EventFields fields = written.inCommand(0, 1);
+    if (!live.kind().type().timers().isEmpty()
+        && live.maySetAside()
+        && !fields.isLinearizable()
+        && fields.ruling() == null) {
+      fields = fields.checkedAgainstTimers();
+    }
     CausalContext seen = past.seen().vector().covers(past.belowFloor()) ? past.seen() : null;
     // As for a stale command, a full context is allowed only where it cannot change the outcome.
     if (seen == null

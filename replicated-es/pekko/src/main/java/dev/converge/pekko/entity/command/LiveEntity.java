@@ -282,12 +282,15 @@ public final class LiveEntity<C, E, S> {
     return !kind.model().commutes() && !BuiltInTypes.contains(kind.type());
   }
 
-  /** Returns the events that are set aside and wait for a person. */
+  /** Returns the events that wait for a person, being set aside or in conflict with a timer. */
   public List<Dot> setAside() {
     List<Escalation> open = replica().openConflicts();
     return open.isEmpty()
         ? List.of()
-        : open.stream().filter(Escalation::isSetAside).flatMap(it -> it.sides().stream()).toList();
+        : open.stream()
+            .filter(it -> it.isSetAside() || it.isWithTimer())
+            .flatMap(it -> it.sides().stream())
+            .toList();
   }
 
   /** Returns the entity's current state as a response. */

@@ -30,7 +30,8 @@ function Decision({ subject, conflict, events, waiting, onDecided }) {
   const cluster = useCluster();
   const { run, busy, error } = useAction();
   const command = useCommand(subject);
-  const { sides, setAside } = conflict;
+  const { sides, setAside, timerFired } = conflict;
+  const isOneCommand = setAside || timerFired;
   const choices = choicesOf(conflict);
   const rivals = choices.map(({ content }) => content);
   const known = [...sides.filter(({ side }) => !events.some(({ dot }) => nameOf(dot) === side)), ...events];
@@ -57,11 +58,11 @@ function Decision({ subject, conflict, events, waiting, onDecided }) {
       h(
         'div',
         { class: 'side-body' },
-        h(Value, { value: rivals[position], rivals: setAside ? [] : rivals }),
+        h(Value, { value: rivals[position], rivals: isOneCommand ? [] : rivals }),
         h(Knowledge, { event: side, events: known }),
       ),
       cluster.mayWrite &&
-        !setAside &&
+        !isOneCommand &&
         h(
           'div',
           { class: 'row' },
@@ -80,10 +81,19 @@ function Decision({ subject, conflict, events, waiting, onDecided }) {
       `Reason: ${readable(cluster, conflict.reason)}. `,
       setAside
         ? 'The command has no effect until you apply it, with all the events below.'
-        : `Until the conflict is resolved, the later event is ${conflict.applied ? 'applied' : 'not applied'}.`,
+        : timerFired
+          ? `The command is ${conflict.applied ? 'applied' : 'not applied'}. Compensate for the firing, then dismiss this.`
+          : `Until the conflict is resolved, the later event is ${conflict.applied ? 'applied' : 'not applied'}.`,
     ),
     h('div', { class: 'sides' }, sides.map(card)),
     problem(error),
+    cluster.mayWrite &&
+      timerFired &&
+      h(
+        'div',
+        { class: 'alternatives' },
+        button('Dismiss the conflict', !busy, () => decide(() => 'as-it-is')),
+      ),
     cluster.mayWrite &&
       setAside &&
       h(
@@ -93,7 +103,7 @@ function Decision({ subject, conflict, events, waiting, onDecided }) {
         button('Dismiss the command', !busy, () => decide(() => 'as-it-is')),
       ),
     cluster.mayWrite &&
-      !setAside &&
+      !isOneCommand &&
       h(
         'div',
         { class: 'alternatives' },

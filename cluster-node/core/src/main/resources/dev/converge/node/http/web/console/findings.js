@@ -12,7 +12,10 @@ const CERTIFICATE_WARNING_MILLIS = 7 * 86_400_000;
 /** @type {Record<string, [what: string, manual: string]>} */
 const ALARMS = {
   damaged: ['is damaged', 'troubleshooting.html#an-entity-is-damaged'],
-  'set-aside': ['has an event that was set aside', 'entity-types.html#events-that-do-not-fit'],
+  'set-aside': [
+    'has an event that was set aside, or conflicts with a timer',
+    'entity-types.html#events-that-do-not-fit',
+  ],
   incompatible: ['cannot be rebuilt by the deployed code', 'changing-types.html#an-entity-responds-with-503'],
   differing: ['has different states for the same events', 'troubleshooting.html#replicas-diverge'],
   'too-late': ['received late events ordered before final ones', 'troubleshooting.html#replicas-diverge'],

@@ -73,6 +73,7 @@ export type Conflict = {
   reason: string;
   applied: boolean;
   setAside: boolean;
+  timerFired?: boolean;
   sides: Side[];
   context: string;
 };
