@@ -54,6 +54,7 @@ export class SqliteStore {
     try {
       await connection.inTurn(async () => {
         await this.#configure();
+        await this.#restrict();
         await connection.transact(() => this.#claim(device, owner));
       });
     } catch (error) {
@@ -76,6 +77,16 @@ export class SqliteStore {
     ];
     // The first four return their new value.
     for (const [at, pragma] of pragmas.entries()) await this.#connection[at < 4 ? 'all' : 'run'](`PRAGMA ${pragma}`);
+  }
+
+  /** Closes the files to other users on Node.js. The directory is the application's, and a phone's is private. */
+  async #restrict() {
+    const fs = globalThis.process?.getBuiltinModule?.('node:fs');
+    const [{ file }] = fs ? await this.#connection.all('PRAGMA database_list') : [{}];
+    for (const path of file ? [file, `${file}-wal`] : []) {
+      // SQLite gives a new log the mode of its database. Some volumes have fixed modes.
+      await fs.promises.chmod(path, 0o600).catch(() => {});
+    }
   }
 
   /** @param {string} device @param {string} [owner] */

@@ -3,7 +3,7 @@
 /** @import { Options } from '../client/types.js' */
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { chmodSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { EdgeClient } from '../client/index.js';
 import { SqliteStore } from '../sqlite/index.js';
@@ -39,6 +39,14 @@ test('writes, states and subscriptions outlive the client, and unsent writes are
   await world.until(second.sync());
   assert.deepEqual(world.cluster.item('a').state.tags, expected);
   await second.close();
+});
+
+test('only the owner can read the database and its log', { skip: process.platform === 'win32' }, async (t) => {
+  const file = newFile();
+  writeFileSync(file, '');
+  chmodSync(file, 0o644);
+  await (await open(t, file)).document('job', 'a').patch({ n: 1 });
+  for (const path of [file, `${file}-wal`]) assert.equal(statSync(path).mode & 0o777, 0o600, path);
 });
 
 test('every value that a node can send is read as it was stored', async () => {

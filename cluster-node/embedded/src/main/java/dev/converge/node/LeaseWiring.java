@@ -13,6 +13,7 @@ import dev.converge.pekko.journal.DatabaseAddress;
 import dev.converge.pekko.journal.JournalGroup;
 import dev.converge.pekko.partition.PartitionId;
 import dev.converge.pekko.partition.PartitionLayout;
+import dev.converge.pekko.platform.PrivateFiles;
 import dev.converge.pekko.threads.Scheduler;
 import java.nio.file.Files;
 import java.util.List;
@@ -37,6 +38,7 @@ record LeaseWiring(
           "%s cannot start: converge.region.shared-dir, %s, is not a writable directory; create or mount it"
               .formatted(settings.worker(), settings.sharedDir()));
     }
+    PrivateFiles.restrict(settings.sharedDir());
     RegionDatabases.require(setup.config(), settings, layout);
     PartitionLeases leases = new PartitionLeases(settings.worker(), layout, time, lifetime.ended());
     lifetime.add("leases", leases::close);

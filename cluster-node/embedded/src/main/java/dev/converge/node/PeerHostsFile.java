@@ -35,7 +35,7 @@ final class PeerHostsFile {
     }
     String text = FORMAT_VERSION + nowMillis + "\n" + String.join("\n", hosts) + "\n";
     try {
-      AtomicFiles.write(file, text.getBytes(UTF_8), false);
+      AtomicFiles.write(file, text.getBytes(UTF_8), true);
     } catch (IOException e) {
       LOG.warn("cannot write {}, so the next start depends on host names: {}", file, e.toString());
     }

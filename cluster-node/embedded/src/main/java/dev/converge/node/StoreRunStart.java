@@ -36,7 +36,7 @@ final class StoreRunStart {
     long last = last(file);
     long start = byClock > last ? byClock : last + LEAST_DISTANCE;
     try {
-      AtomicFiles.write(file, (FORMAT_VERSION + start + "\n").getBytes(US_ASCII), false);
+      AtomicFiles.write(file, (FORMAT_VERSION + start + "\n").getBytes(US_ASCII), true);
     } catch (IOException e) {
       LOG.warn("cannot write {}, so the next start depends on the clock: {}", file, e.toString());
     }

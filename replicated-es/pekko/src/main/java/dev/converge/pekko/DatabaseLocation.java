@@ -7,6 +7,7 @@ import dev.converge.pekko.journal.FormerIncarnationName;
 import dev.converge.pekko.journal.FormerSchemas;
 import dev.converge.pekko.journal.JournalException;
 import dev.converge.pekko.journal.JournalGroup;
+import dev.converge.pekko.platform.PrivateFiles;
 import java.io.IOException;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.DirectoryStream;
@@ -146,7 +147,7 @@ interface DatabaseLocation {
     private void moveUp(Path source, ReplicaId former) {
       Path directory = place(former);
       try {
-        Files.createDirectories(directory);
+        PrivateFiles.directory(directory);
         file(source, NAME).moveTo(file(directory, NAME));
       } catch (IOException e) {
         throw new JournalException(

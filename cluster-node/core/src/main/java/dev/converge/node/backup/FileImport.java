@@ -2,6 +2,7 @@ package dev.converge.node.backup;
 
 import dev.converge.node.files.DirectoryStore;
 import dev.converge.node.files.FileStore;
+import dev.converge.pekko.platform.PrivateFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,7 +23,7 @@ final class FileImport {
 
   void add(FilePiece piece) throws IOException {
     if (piece.offset() == 0) {
-      Files.write(partial, piece.bytes());
+      Files.write(PrivateFiles.file(partial), piece.bytes());
     } else if (partial.toFile().length() == piece.offset()) {
       Files.write(partial, piece.bytes(), StandardOpenOption.APPEND);
     } else {

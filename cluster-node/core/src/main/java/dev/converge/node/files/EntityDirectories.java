@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.converge.crdt.platform.Sha256;
 import dev.converge.pekko.EntityKey;
+import dev.converge.pekko.platform.PrivateFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryNotEmptyException;
@@ -53,8 +54,8 @@ final class EntityDirectories {
     Path folder = of(entity);
     Path name = folder.resolve(NAME_FILE);
     if (!Files.exists(name)) {
-      Files.createDirectories(folder);
-      publish(Files.writeString(temporaryIn(folder), entity.toString()), name);
+      PrivateFiles.directory(folder);
+      publish(Files.writeString(PrivateFiles.file(temporaryIn(folder)), entity.toString()), name);
     }
     return folder;
   }

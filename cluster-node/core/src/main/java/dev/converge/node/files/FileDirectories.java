@@ -1,5 +1,6 @@
 package dev.converge.node.files;
 
+import dev.converge.pekko.platform.PrivateFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -28,9 +29,7 @@ record FileDirectories(Path files, Path work, List<DirectoryStore> former) {
     Path files = configured.orElse(DirectoryStore.defaultDirectory(root));
     List<DirectoryStore> former = new ArrayList<>();
     try {
-      if (!Files.isDirectory(files)) {
-        Files.createDirectories(files);
-      }
+      PrivateFiles.directory(files);
       // A restore writes to the default directory, and a worker may have been a node before.
       for (Path parent : new LinkedHashSet<>(List.of(root, dataDir))) {
         Path standard = DirectoryStore.defaultDirectory(parent);
@@ -42,6 +41,8 @@ record FileDirectories(Path files, Path work, List<DirectoryStore> former) {
       throw new UncheckedIOException(
           "cannot create " + files + "; set converge.files.directory to a writable path", e);
     }
-    return new FileDirectories(files, root.resolve("files-work"), former);
+    Path work = root.resolve("files-work");
+    PrivateFiles.restrict(work);
+    return new FileDirectories(files, work, former);
   }
 }

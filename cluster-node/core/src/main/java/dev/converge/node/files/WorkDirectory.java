@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.converge.crdt.platform.Sha256;
 import dev.converge.pekko.EntityKey;
+import dev.converge.pekko.platform.PrivateFiles;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -44,7 +45,8 @@ final class WorkDirectory {
    */
   void write(FileKey key, String sender, long offset, byte[] bytes) throws IOException {
     folders.create(key.entity());
-    try (RandomAccessFile file = new RandomAccessFile(partial(key, sender).toFile(), "rw")) {
+    Path partial = PrivateFiles.file(partial(key, sender));
+    try (RandomAccessFile file = new RandomAccessFile(partial.toFile(), "rw")) {
       file.seek(offset);
       file.write(bytes);
     }
@@ -89,7 +91,7 @@ final class WorkDirectory {
 
   /** Marks a file as unused. The time is in the mark's name, so a crash cannot damage it. */
   void markUnused(FileKey key, long millis) throws IOException {
-    Files.createFile(folders.create(key.entity()).resolve(key.hash() + UNUSED + millis));
+    PrivateFiles.newFile(folders.create(key.entity()).resolve(key.hash() + UNUSED + millis));
   }
 
   void deleteAll(EntityKey entity) throws IOException {

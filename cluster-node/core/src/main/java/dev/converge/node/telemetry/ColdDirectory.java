@@ -1,8 +1,9 @@
 package dev.converge.node.telemetry;
 
 import dev.converge.crdt.platform.Sha256;
-import dev.converge.edge.platform.DurableFiles;
 import dev.converge.node.json.Json;
+import dev.converge.pekko.platform.DurableFiles;
+import dev.converge.pekko.platform.PrivateFiles;
 import dev.converge.telemetry.TelemetryType;
 import java.io.BufferedOutputStream;
 import java.io.BufferedReader;
@@ -71,7 +72,7 @@ final class ColdDirectory {
    */
   void archive(Manifest manifest, HotSegments hot) throws IOException {
     if (Files.notExists(manifestFile)) {
-      Files.createDirectories(folder);
+      PrivateFiles.directory(folder);
       DurableFiles.syncName(folder);
       DurableFiles.replace(manifestFile, manifest.encode());
     }
@@ -79,7 +80,8 @@ final class ColdDirectory {
     String name = String.format(Locale.ROOT, "%s-%06d%s", day, ++manifest.written, SUFFIX);
     LongSummaryStatistics times = new LongSummaryStatistics();
     long received = 0;
-    try (FileOutputStream file = new FileOutputStream(folder.resolve(name).toFile());
+    Path path = PrivateFiles.file(folder.resolve(name));
+    try (FileOutputStream file = new FileOutputStream(path.toFile());
         GZIPOutputStream gzip = new GZIPOutputStream(file, BUFFER)) {
       OutputStream out = new BufferedOutputStream(gzip, BUFFER);
       for (int i = 0; i < SEGMENTS && hot.hasNext() && !day(hot.nextReceived()).isAfter(day); i++) {
@@ -92,7 +94,7 @@ final class ColdDirectory {
       }
       out.flush();
       gzip.finish();
-      DurableFiles.syncContent(file.getFD(), folder.resolve(name));
+      DurableFiles.syncContent(file.getFD(), path);
     }
     manifest.files.add(
         new Manifest.ColdFile(

@@ -1,10 +1,10 @@
 package dev.converge.node.telemetry;
 
+import dev.converge.pekko.platform.PrivateFiles;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
@@ -31,9 +31,8 @@ interface ColdLock {
     // No device has a dot in its name.
     Path file = root.resolve("partition-" + partition + ".lock");
     return () -> {
-      Files.createDirectories(root);
-      FileChannel channel =
-          FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+      PrivateFiles.directory(root);
+      FileChannel channel = FileChannel.open(PrivateFiles.file(file), StandardOpenOption.WRITE);
       try {
         if (!tryLock(channel)) {
           throw new IOException(

@@ -10,6 +10,7 @@ import dev.converge.pekko.Partition;
 import dev.converge.pekko.PartitionUnavailableException;
 import dev.converge.pekko.Partitions;
 import dev.converge.pekko.journal.ReplicaLog;
+import dev.converge.pekko.platform.PrivateFiles;
 import dev.converge.pekko.threads.ThreadScheduler;
 import dev.converge.pekko.types.Keys;
 import dev.converge.pekko.wire.LogRow;
@@ -78,6 +79,7 @@ public final class TelemetryService implements AutoCloseable {
         partitions.onOpen(
             partition -> {
               Path root = cold.root(partition.id());
+              PrivateFiles.restrict(root);
               HotSegments.Journal journal = journalOf(partition.database(), cold);
               service.attach(
                   partition,

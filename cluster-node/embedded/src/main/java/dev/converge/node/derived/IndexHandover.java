@@ -1,5 +1,6 @@
 package dev.converge.node.derived;
 
+import dev.converge.pekko.platform.PrivateFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryIteratorException;
@@ -42,7 +43,7 @@ public final class IndexHandover {
     local.delete();
     try {
       if (Files.exists(shared.path())) {
-        Files.createDirectories(local.directory());
+        PrivateFiles.directory(local.directory());
         Files.move(shared.path(), local.path());
       }
     } catch (IOException e) {
@@ -91,8 +92,7 @@ public final class IndexHandover {
   }
 
   private void publish(BooleanSupplier isHost) throws IOException {
-    Path temporary =
-        Files.createDirectories(shared.directory()).resolve(UUID.randomUUID() + ".tmp");
+    Path temporary = PrivateFiles.directory(shared.directory()).resolve(UUID.randomUUID() + ".tmp");
     try {
       Files.move(local.path(), temporary);
       try (FileChannel file = FileChannel.open(temporary, StandardOpenOption.WRITE)) {

@@ -1,5 +1,6 @@
 package dev.converge.node.lifecycle;
 
+import dev.converge.pekko.platform.PrivateFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -8,7 +9,6 @@ import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Set;
@@ -45,7 +45,7 @@ public final class DataFolderLock implements AutoCloseable {
   }
 
   /**
-   * Creates {@code folder} if it is absent, and locks it without waiting.
+   * Creates {@code folder} if it is absent, closes it to other users, and locks it without waiting.
    *
    * @throws StartupException if another process, or another node in this one, has the lock, or if
    *     the folder cannot be created or written
@@ -53,7 +53,7 @@ public final class DataFolderLock implements AutoCloseable {
   public static DataFolderLock acquire(Path folder) throws StartupException {
     Path realFolder;
     try {
-      realFolder = Files.createDirectories(folder).toRealPath();
+      realFolder = PrivateFiles.directory(folder).toRealPath();
     } catch (FileAlreadyExistsException e) {
       throw new StartupException("The data directory " + folder + " is not a directory.", e);
     } catch (IOException e) {
@@ -75,8 +75,7 @@ public final class DataFolderLock implements AutoCloseable {
     try {
       channel =
           FileChannel.open(
-              folder.resolve(FILE),
-              StandardOpenOption.CREATE,
+              PrivateFiles.file(folder.resolve(FILE)),
               StandardOpenOption.READ,
               StandardOpenOption.WRITE);
       FileLock lock = tryLock(channel);

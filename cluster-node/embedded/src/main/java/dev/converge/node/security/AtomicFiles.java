@@ -1,6 +1,7 @@
 package dev.converge.node.security;
 
-import dev.converge.edge.platform.DurableFiles;
+import dev.converge.pekko.platform.DurableFiles;
+import dev.converge.pekko.platform.PrivateFiles;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -8,7 +9,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFileAttributes;
-import java.nio.file.attribute.PosixFilePermissions;
 
 /**
  * Replaces files atomically, so that a node reads either the old or the new content. A write that
@@ -36,9 +36,8 @@ public final class AtomicFiles {
     Path part = file.resolveSibling(file.getFileName() + ".part");
     Files.deleteIfExists(part);
     boolean isPosix = file.getFileSystem().supportedFileAttributeViews().contains("posix");
-    if (isPosix && (isSecret || keepsReaders)) {
-      Files.createFile(
-          part, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+    if (isSecret || keepsReaders) {
+      PrivateFiles.newFile(part);
     } else {
       Files.createFile(part);
     }

@@ -6,6 +6,7 @@ import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.pekko.SessionToken;
 import dev.converge.pekko.journal.TableCommits;
+import dev.converge.pekko.platform.PrivateFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -113,10 +114,10 @@ public final class CommitWitness {
     Path next = file.resolveSibling(UUID.randomUUID() + ".tmp");
     try {
       if (written.isEmpty() || isFailing) {
-        Files.createDirectories(next.getParent());
+        PrivateFiles.directory(next.getParent());
       }
       try {
-        Files.writeString(next, line + "\n", US_ASCII);
+        Files.writeString(PrivateFiles.file(next), line + "\n", US_ASCII);
         Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
       } catch (IOException e) {
         Files.deleteIfExists(next);

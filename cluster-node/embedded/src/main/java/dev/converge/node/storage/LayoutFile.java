@@ -1,11 +1,12 @@
 package dev.converge.node.storage;
 
-import dev.converge.edge.platform.DurableFiles;
 import dev.converge.pekko.journal.DatabaseFile;
 import dev.converge.pekko.journal.JournalException;
 import dev.converge.pekko.journal.JournalGroup;
 import dev.converge.pekko.partition.PartitionId;
 import dev.converge.pekko.partition.PartitionLayout;
+import dev.converge.pekko.platform.DurableFiles;
+import dev.converge.pekko.platform.PrivateFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,7 +32,7 @@ record LayoutFile(Path dataDir) implements LayoutLocation {
     try {
       // Empty directories without the file are not data, so a crash in between leaves no layout.
       for (int number = 0; number < layout.count(); number++) {
-        Files.createDirectories(NodeStorage.below(dataDir, layout.id(number)));
+        PrivateFiles.directory(NodeStorage.below(dataDir, layout.id(number)));
       }
       DurableFiles.syncName(NodeStorage.below(dataDir, layout.id(0)));
       DurableFiles.syncName(dataDir.resolve(NodeStorage.PARTITIONS));

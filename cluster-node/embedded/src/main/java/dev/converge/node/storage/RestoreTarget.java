@@ -5,8 +5,8 @@ import dev.converge.node.config.RegionSettings;
 import dev.converge.node.lifecycle.StartupException;
 import dev.converge.pekko.journal.JournalDatabase;
 import dev.converge.pekko.partition.PartitionLayout;
+import dev.converge.pekko.platform.PrivateFiles;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -66,7 +66,7 @@ public final class RestoreTarget {
       }
       RestoreMark.set(node, layout);
       Path files =
-          Files.createDirectories(region.map(RegionSettings::sharedDir).orElse(node.dataDir()));
+          PrivateFiles.directory(region.map(RegionSettings::sharedDir).orElse(node.dataDir()));
       R result;
       try (OfflineJournals journals =
           OfflineJournals.open(node, layout, NodeStorage::openUnfinished)) {

@@ -4,6 +4,7 @@ import dev.converge.node.backup.BackupContents;
 import dev.converge.node.backup.BackupException;
 import dev.converge.node.cli.common.Addresses;
 import dev.converge.node.cli.common.CommandFailedException;
+import dev.converge.pekko.platform.PrivateFiles;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -102,7 +103,7 @@ final class BackupCommand implements Callable<Integer> {
     // The file gets its final name only once it is intact.
     Path part = file.resolveSibling(file.getFileName() + ".part");
     BackupContents contents;
-    try (OutputStream copy = Files.newOutputStream(part)) {
+    try (OutputStream copy = Files.newOutputStream(PrivateFiles.file(part))) {
       contents = get(node, copy);
     } catch (NoSuchFileException e) {
       throw new CommandFailedException("Cannot create " + file + ": its directory does not exist.");

@@ -7,6 +7,7 @@ import dev.converge.node.cli.common.CommandFailedException;
 import dev.converge.node.cli.transfer.Endpoint;
 import dev.converge.node.cli.transfer.Exporter;
 import dev.converge.node.cli.transfer.FileFormat;
+import dev.converge.pekko.platform.PrivateFiles;
 import java.io.BufferedWriter;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -109,7 +110,7 @@ final class ExportCommand implements Callable<Integer> {
   private void writeFile(Exporter exporter, Path file) throws IOException {
     Path part = Path.of(file + ".part");
     try {
-      try (Writer writer = Files.newBufferedWriter(part, UTF_8)) {
+      try (Writer writer = Files.newBufferedWriter(PrivateFiles.file(part), UTF_8)) {
         exporter.writeTo(writer, chosenFormat(), hasBom);
       }
       Files.move(part, file);

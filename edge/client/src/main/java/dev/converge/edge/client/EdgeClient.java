@@ -1,5 +1,8 @@
 package dev.converge.edge.client;
 
+import dev.converge.pekko.platform.DurableFiles;
+import java.io.IOException;
+import dev.converge.pekko.platform.PrivateFiles;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.edge.client.core.DeviceState;
 import dev.converge.edge.client.core.EntityName;
@@ -197,8 +200,10 @@ public final class EdgeClient implements AutoCloseable {
     if (folder == null) {
       return new MemoryStore(device);
     }
-    if (!folder.isDirectory() && !folder.mkdirs()) {
-      throw new IllegalArgumentException("cannot create the directory " + folder);
+    try {
+      DurableFiles.syncName(PrivateFiles.directory(folder.toPath()));
+    } catch (IOException e) {
+      throw new IllegalArgumentException("cannot create the directory " + folder, e);
     }
     return SqliteStore.open(
         new SqliteStore.Options(

@@ -1,4 +1,4 @@
-/** File and certificate handling that devices and nodes share. Runs on Android. */
+/** Certificate handling that devices and nodes share. Runs on Android. */
 @NullMarked
 package dev.converge.edge.platform;
 

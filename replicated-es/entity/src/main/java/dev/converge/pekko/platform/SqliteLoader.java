@@ -102,7 +102,7 @@ public record SqliteLoader(@Nullable Source source, String name, Callable<?> ini
     byte[] bytes = read();
     String why = "";
     try {
-      Path library = write(Files.createDirectories(own), bytes);
+      Path library = write(PrivateFiles.directory(own), bytes);
       if (Files.isExecutable(library)) {
         return library;
       }

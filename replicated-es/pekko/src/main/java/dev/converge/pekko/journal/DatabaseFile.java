@@ -3,8 +3,8 @@ package dev.converge.pekko.journal;
 import dev.converge.pekko.journal.database.SetupException;
 import dev.converge.pekko.journal.database.SqliteBackend;
 import dev.converge.pekko.journal.history.JournalArchive;
+import dev.converge.pekko.platform.PrivateFiles;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -16,8 +16,8 @@ import java.util.List;
  */
 public record DatabaseFile(Path folder, String name) {
   /**
-   * Creates the directory and returns the database's address. When the file is opened, it migrates
-   * the data of an H2 file with the same name.
+   * Creates the directory, closes it to other users, and returns the database's address. When the
+   * file is opened, it migrates the data of an H2 file with the same name.
    *
    * @param isFlushed whether commits are flushed to disk
    * @throws JournalException if the directory cannot be created, its name is invalid in an address,
@@ -28,7 +28,7 @@ public record DatabaseFile(Path folder, String name) {
       throw new JournalException("the data directory path must not contain '?': " + folder, null);
     }
     try {
-      Files.createDirectories(folder);
+      PrivateFiles.directory(folder);
     } catch (IOException e) {
       throw new JournalException("cannot create the data directory " + folder + ": " + e, e);
     }

@@ -94,7 +94,7 @@ record ProgressFile(Path path) {
       json.set("rows", progress.counts().json());
     }
     try {
-      AtomicFiles.writeAsNew(path, Json.write(json), false);
+      AtomicFiles.writeAsNew(path, Json.write(json), true);
     } catch (IOException e) {
       throw new TransferException(
           "Cannot write " + path + " (" + e + "). Name a writable file with --progress.", e);

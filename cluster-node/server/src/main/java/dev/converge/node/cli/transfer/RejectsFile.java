@@ -2,7 +2,8 @@ package dev.converge.node.cli.transfer;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.converge.edge.platform.DurableFiles;
+import dev.converge.pekko.platform.DurableFiles;
+import dev.converge.pekko.platform.PrivateFiles;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -48,7 +49,7 @@ record RejectsFile(Path path, RowSource source) {
   long append(String rows) {
     try {
       boolean isNew = !Files.exists(path) || Files.size(path) == 0;
-      try (FileOutputStream out = new FileOutputStream(path.toFile(), true)) {
+      try (FileOutputStream out = new FileOutputStream(PrivateFiles.file(path).toFile(), true)) {
         out.write((isNew ? source.rejectsHeader() + rows : rows).getBytes(UTF_8));
         DurableFiles.syncContent(out.getFD(), path);
       }

@@ -1,6 +1,6 @@
 package dev.converge.edge.client.store;
 
-import dev.converge.edge.platform.DurableFiles;
+import dev.converge.pekko.platform.DurableFiles;
 import java.io.File;
 import java.nio.file.Files;
 

@@ -1,11 +1,12 @@
 package dev.converge.edge.client.store;
 
+import dev.converge.pekko.platform.PrivateFiles;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.crdt.platform.Sha256;
 import dev.converge.edge.client.core.EntityName;
-import dev.converge.edge.platform.DurableFiles;
+import dev.converge.pekko.platform.DurableFiles;
 import dev.converge.node.json.Json;
 import java.io.File;
 import java.io.IOException;
@@ -153,7 +154,7 @@ public final class FileStore {
     File directory = directory(entity);
     File owner = new File(directory, ENTITY);
     if (!owner.exists()) {
-      Files.createDirectories(directory.toPath());
+      PrivateFiles.directory(directory.toPath());
       DurableFiles.replace(
           owner.toPath(), Json.write(Json.array().add(entity.type()).add(entity.id())));
       DurableFiles.syncName(directory.toPath());

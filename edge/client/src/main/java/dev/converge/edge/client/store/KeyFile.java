@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.converge.crdt.platform.Hex;
 import dev.converge.edge.client.crypto.AesGcm;
-import dev.converge.edge.platform.DurableFiles;
+import dev.converge.pekko.platform.DurableFiles;
 import dev.converge.edge.protocol.Checksum;
 import java.io.File;
 import java.io.IOException;

@@ -1,5 +1,7 @@
 package dev.converge.edge.client.store;
 
+import java.io.IOException;
+import dev.converge.pekko.platform.PrivateFiles;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.edge.client.core.Batches;
 import dev.converge.edge.client.core.Contents;
@@ -67,6 +69,12 @@ public final class SqliteStore implements DeviceStore {
   }
 
   private SqliteStore(Options options, String device) {
+    try {
+      // SQLite gives its log the mode of the database.
+      PrivateFiles.restrictDatabase(PrivateFiles.file(options.file().toPath()));
+    } catch (IOException e) {
+      throw SqlFailure.OTHER.at(options.file(), e);
+    }
     this.database = options.driver().apply(options.file());
     try {
       this.cipher = Schema.prepare(database, options, device);

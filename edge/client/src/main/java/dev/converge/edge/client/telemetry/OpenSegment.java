@@ -1,7 +1,8 @@
 package dev.converge.edge.client.telemetry;
 
+import dev.converge.pekko.platform.PrivateFiles;
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.converge.edge.platform.DurableFiles;
+import dev.converge.pekko.platform.DurableFiles;
 import dev.converge.telemetry.Reading;
 import dev.converge.telemetry.Segment;
 import java.io.Closeable;
@@ -31,7 +32,7 @@ final class OpenSegment implements Closeable {
     recover(path, segments);
     this.path = path;
     this.syncs = syncs;
-    this.file = new RandomAccessFile(path.toFile(), "rw");
+    this.file = new RandomAccessFile(PrivateFiles.file(path).toFile(), "rw");
     file.setLength(0);
     DurableFiles.syncName(path);
   }

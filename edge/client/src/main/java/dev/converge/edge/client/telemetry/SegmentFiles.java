@@ -1,5 +1,6 @@
 package dev.converge.edge.client.telemetry;
 
+import dev.converge.pekko.platform.PrivateFiles;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Json;
@@ -127,7 +128,7 @@ final class SegmentFiles {
     if (audit.toFile().length() > MAX_AUDIT_BYTES) {
       Files.move(audit, folder.resolve("deleted.1.jsonl"), StandardCopyOption.REPLACE_EXISTING);
     }
-    try (OutputStream out = new FileOutputStream(audit.toFile(), true)) {
+    try (OutputStream out = new FileOutputStream(PrivateFiles.file(audit).toFile(), true)) {
       out.write((line + "\n").getBytes(StandardCharsets.UTF_8));
     }
   }

@@ -1,9 +1,10 @@
 package dev.converge.edge.client.telemetry;
 
+import dev.converge.pekko.platform.PrivateFiles;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.edge.client.store.StorageFullException;
-import dev.converge.edge.platform.DurableFiles;
+import dev.converge.pekko.platform.DurableFiles;
 import dev.converge.node.json.Json;
 import dev.converge.telemetry.Reading;
 import dev.converge.telemetry.TelemetrySummary;
@@ -46,7 +47,7 @@ final class TelemetryLog implements Closeable {
 
   TelemetryLog(Path folder, TelemetryOptions options, boolean syncs, List<SecretKey> keys)
       throws IOException {
-    this.folder = Files.createDirectories(folder);
+    this.folder = PrivateFiles.directory(folder);
     this.options = options;
     DurableFiles.syncName(folder);
     snapshotAt = steady();

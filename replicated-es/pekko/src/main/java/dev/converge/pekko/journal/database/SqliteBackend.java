@@ -3,6 +3,7 @@ package dev.converge.pekko.journal.database;
 import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 
 import com.zaxxer.hikari.HikariConfig;
+import dev.converge.pekko.platform.PrivateFiles;
 import dev.converge.pekko.sql.ColumnTypes;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -55,6 +56,11 @@ public final class SqliteBackend implements Backend {
 
   /** Opens a file directly, because {@code DriverManager} would load all other drivers too. */
   static Connection open(Path file, Properties settings) throws SQLException {
+    try {
+      PrivateFiles.file(file); // SQLite gives its log the same mode
+    } catch (IOException e) {
+      throw new SQLException(e.toString(), e);
+    }
     return flushingFully(JDBC.createConnection(url(file), settings));
   }
 
@@ -86,6 +92,7 @@ public final class SqliteBackend implements Backend {
   @Override
   public void prepare(String url, Schema schema) throws SetupException {
     H2Migration.prepare(file(url), schema);
+    PrivateFiles.restrictDatabase(file(url));
   }
 
   @Override

@@ -12,6 +12,7 @@ import dev.converge.pekko.journal.row.EntryColumns;
 import dev.converge.pekko.journal.row.ExportCodec;
 import dev.converge.pekko.journal.row.RowChecksum;
 import dev.converge.pekko.journal.row.RowKind;
+import dev.converge.pekko.platform.PrivateFiles;
 import dev.converge.pekko.wire.Erased;
 import dev.converge.pekko.wire.EventHead;
 import dev.converge.pekko.wire.LogEntry;
@@ -97,6 +98,8 @@ public final class JournalArchive implements AutoCloseable {
     this.former = Set.copyOf(former);
     this.maxFileBytes = maxFileBytes;
     this.wallMillis = wallMillis;
+    PrivateFiles.restrict(folder);
+    former.forEach(PrivateFiles::restrict);
   }
 
   /**
@@ -126,14 +129,14 @@ public final class JournalArchive implements AutoCloseable {
       return open;
     }
     close();
-    Files.createDirectories(folder);
+    PrivateFiles.directory(folder);
     day = today;
     Set<String> taken = files(folder).stream().map(JournalArchive::name).collect(toSet());
     for (int number = 1; ; number++) {
       String name = String.format(Locale.ROOT, "journal-%s-%04d.archive", today, number);
       if (!taken.contains(name)) {
         Path path = folder.resolve(name);
-        open = FileChannel.open(path, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
+        open = FileChannel.open(PrivateFiles.newFile(path), StandardOpenOption.WRITE);
         file = open;
         flushDirectoryOf(folder);
         flushDirectoryOf(path);
@@ -198,7 +201,7 @@ public final class JournalArchive implements AutoCloseable {
     }
     Path lock = old.resolveSibling("erasure.lock");
     try (FileChannel channel =
-        FileChannel.open(lock, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+        FileChannel.open(PrivateFiles.file(lock), StandardOpenOption.WRITE)) {
       // The holder may be a paused worker, and waiting for it would stop compaction.
       if (channel.tryLock() == null) {
         return false;
@@ -223,8 +226,7 @@ public final class JournalArchive implements AutoCloseable {
     try {
       try (FileChannel channel =
           FileChannel.open(
-              anew,
-              StandardOpenOption.CREATE,
+              PrivateFiles.file(anew),
               StandardOpenOption.TRUNCATE_EXISTING,
               StandardOpenOption.WRITE)) {
         List<LogRow> rows = new ArrayList<>();

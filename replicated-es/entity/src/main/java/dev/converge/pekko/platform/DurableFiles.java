@@ -1,4 +1,4 @@
-package dev.converge.edge.platform;
+package dev.converge.pekko.platform;
 
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -23,10 +23,10 @@ public final class DurableFiles {
     }
   }
 
-  /** Replaces a file: after a crash it has the old content or the new. */
+  /** Replaces a file by a private one: after a crash it has the old content or the new. */
   public static void replace(Path file, byte[] content) throws IOException {
     Path part = file.resolveSibling(file.getFileName() + ".part");
-    try (FileOutputStream out = new FileOutputStream(part.toFile())) {
+    try (FileOutputStream out = new FileOutputStream(PrivateFiles.file(part).toFile())) {
       out.write(content);
       syncContent(out.getFD(), part);
     }
