@@ -18,6 +18,7 @@ import dev.converge.node.config.NodeConfig.OnDeleteUpdate;
 import dev.converge.node.config.NodeConfig.Resolver;
 import dev.converge.node.json.Json;
 import dev.converge.node.testing.Loopback;
+import dev.converge.node.testing.Modes;
 import dev.converge.pekko.Effect;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.ReplicatedEntity;
@@ -98,6 +99,7 @@ class ImportExportTest {
 
   @BeforeAll
   static void start() throws Exception {
+    data.toFile().setReadable(true, false); // as an earlier release left it
     DocumentTypeConfig note =
         new DocumentTypeConfig(
             Resolver.FIELD_MERGE, OnDeleteUpdate.DELETE_WINS, OnCreateCreate.MERGE);
@@ -358,13 +360,38 @@ class ImportExportTest {
     run("import", "note", write("old.csv", "id,n\nsum1,1\nsum2,2\nsum3,3\n"));
     delete("sum3");
     String file = write("new.csv", "id,n\nsum1,1\nsum2,9\nsum3,3\nsum4,4\nsum4,5\n,6\n");
-    assertThat(run("import", "note", file))
+    assertThat(run("import", "note", file, "--last-row-wins"))
         .contains(
-            "Imported rows: 5, rejected: 1.",
-            "Created: 2, changed: 2, unchanged: 1, skipped: 0.",
-            "Line 6 overwrites line 5: both have the id 'sum4'.")
+            "Imported rows: 5, rejected: 1.", "Created: 2, changed: 2, unchanged: 1, skipped: 0.")
         .doesNotContain("unknown");
-    assertThat(run("import", "note", file)).contains("Imported rows: 0,", "skipped: 5.");
+    assertThat(state("note", "sum4").at("/fields/n").asText()).isEqualTo("5");
+    assertThat(run("import", "note", file, "--last-row-wins"))
+        .contains("Imported rows: 0,", "skipped: 5.");
+  }
+
+  @Test
+  void two_rows_with_one_id_stop_the_import_before_it_writes() throws IOException {
+    String file = write("twice.csv", "id,n\nonce,1\ntwice,2\ntwice,3\n");
+    for (String result :
+        List.of(run("import", "note", file), run("import", "note", file, "--dry-run"))) {
+      assertThat(result)
+          .startsWith("1 ")
+          .contains("Line 4 would overwrite line 3: both have the id 'twice'.", "--last-row-wins");
+    }
+    assertThat(state("note", "once").at("/fields/n").isMissingNode()).isTrue();
+    assertThat(Path.of(file + ".progress")).doesNotExist();
+  }
+
+  @Test
+  void other_users_can_read_neither_the_data_nor_its_copies() throws IOException {
+    String file = write("private.csv", "id,n\nprivate1,1\n,2\n");
+    assertThat(run("import", "note", file)).contains("rejected: 1");
+    Path backup = folder.resolve("private.backup");
+    assertThat(run("backup", "--out", backup.toString())).startsWith("0 ");
+    for (Path each :
+        List.of(data, backup, export("note", "private", "csv"), Path.of(file + ".rejected.csv"))) {
+      Modes.assertPrivate(each);
+    }
   }
 
   @Test

@@ -56,6 +56,13 @@ public final class ImportOptions {
   boolean keepId;
 
   @Option(
+      names = "--last-row-wins",
+      description =
+          "Let a row overwrite an earlier row with the same id, as in a log of changes. Default:"
+              + " such a file is refused before anything is written.")
+  boolean lastRowWins;
+
+  @Option(
       names = "--number",
       paramLabel = "COLUMN",
       split = ",",

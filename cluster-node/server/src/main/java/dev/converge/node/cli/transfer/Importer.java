@@ -56,11 +56,22 @@ public final class Importer {
     InputFile file = InputFile.of(path, options.encoding, notices);
     try (RowSource source = RowSource.of(file, options, type, notices)) {
       Importer importer = new Importer(endpoint, file, type, source, options);
+      importer.requireUniqueIds();
       importer.announceSideEffects();
-      importer.survey.repeated().examples().forEach(notices);
       return options.dryRun ? importer.preview() : importer.write();
     } catch (FormatException e) {
       throw new TransferException(String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  private void requireUniqueIds() {
+    if (survey.repeated().rows() > 0) {
+      survey.repeated().examples().forEach(terminal::notice);
+      throw new TransferException(
+          ("Nothing was written, because rows of " + file.path() + " would overwrite earlier rows")
+              + (" with the same id: " + number(survey.repeated().rows()) + ". To keep all rows,")
+              + " choose a column with unique values with --id, or pass --generate-ids. To apply"
+              + " them in order, pass --last-row-wins.");
     }
   }
 
@@ -81,7 +92,6 @@ public final class Importer {
     terminal.result(
         ("Dry run; nothing was written. Valid rows: " + number(survey.rows() - survey.invalid()))
             + (", invalid: " + number(survey.invalid()) + "."));
-    warnOfRepeatedIds();
     return survey.invalid() == 0;
   }
 
@@ -140,19 +150,10 @@ public final class Importer {
           "An earlier import of the same rows has applied the skipped ones, so this one did not."
               + " To apply all rows again, pass a new --label.");
     }
-    warnOfRepeatedIds();
     if (rejected > 0) {
       terminal.notice(
           ("The rejected rows are in " + rejects.path() + ", with line and reason.")
               + " Correct them there, and import that file.");
-    }
-  }
-
-  private void warnOfRepeatedIds() {
-    if (survey.repeated().rows() > 0) {
-      terminal.notice(
-          ("Warning: rows that overwrite an earlier row: " + number(survey.repeated().rows()) + ".")
-              + " To keep all rows, choose a column with unique values with --id, or pass --generate-ids.");
     }
   }
 

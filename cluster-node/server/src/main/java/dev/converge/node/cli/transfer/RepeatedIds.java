@@ -69,7 +69,7 @@ final class RepeatedIds implements Closeable {
         examples.add(
             String.format(
                 Locale.ROOT,
-                "%S%s %s overwrites %s %s: both have the id %s.",
+                "%S%s %s would overwrite %s %s: both have the id %s.",
                 unit.charAt(0),
                 unit.substring(1),
                 rows.getLong(3),

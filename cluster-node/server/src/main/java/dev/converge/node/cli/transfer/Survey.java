@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The result of reading all rows without sending them.
@@ -18,6 +19,7 @@ import java.util.List;
  * file with another encoding, delimiter or column order.
  *
  * @param isAllStates whether no valid row is a command
+ * @param repeated none if the options let the last row win
  * @param keyPrefix identifies the commands. It is short, because an entity keeps each key for 30
  *     days, and needs to differ only from other imports into that entity
  * @param fingerprint identifies the commands and their batches
@@ -39,7 +41,7 @@ record Survey(
   static Survey of(RowSource source, TargetType type, ImportOptions options, Terminal terminal)
       throws IOException {
     try (RepeatedIds ids = new RepeatedIds()) {
-      Tally tally = new Tally(type, ids, terminal);
+      Tally tally = new Tally(type, options.lastRowWins ? null : ids, terminal);
       update(tally.content, type.name());
       update(tally.content, options.label);
       update(tally.batching, Integer.toString(options.batchSize));
@@ -77,13 +79,13 @@ record Survey(
     private final List<String> commands = new ArrayList<>();
     private final List<String> problems = new ArrayList<>();
     private final TargetType type;
-    private final RepeatedIds ids;
+    private final @Nullable RepeatedIds ids;
     private final Terminal terminal;
     private long rows;
     private long invalid;
     private boolean isAllStates = true;
 
-    Tally(TargetType type, RepeatedIds ids, Terminal terminal) {
+    Tally(TargetType type, @Nullable RepeatedIds ids, Terminal terminal) {
       this.type = type;
       this.ids = ids;
       this.terminal = terminal;
@@ -101,7 +103,7 @@ record Survey(
         show(problems, step, problem);
       } else {
         isAllStates &= step.isState();
-        if (type.overwrites(step) && step.origin().id().isEmpty()) {
+        if (ids != null && type.overwrites(step) && step.origin().id().isEmpty()) {
           ids.add(step.id(), step.origin());
         }
         if (commands.size() < SHOWN) {

@@ -183,8 +183,8 @@ class SavedFilesTest {
     for (String command : List.of("replace", "patch")) {
       assertThat(Fixtures.read(NOTE, file, "--command", command).survey().repeated().examples())
           .containsExactly(
-              "Line 4 overwrites line 2: both have the id '1'.",
-              "Line 5 overwrites line 4: both have the id '1'.");
+              "Line 4 would overwrite line 2: both have the id '1'.",
+              "Line 5 would overwrite line 4: both have the id '1'.");
     }
     assertThat(Fixtures.read(new CartType(), file, "--command", "add").survey().repeated().rows())
         .isZero();
