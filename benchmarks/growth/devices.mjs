@@ -7,7 +7,9 @@ import { startTeams } from './teams.mjs';
 /** Opens the JavaScript client of the trial's checkout, in memory. */
 async function openClient(trial, options) {
   const { EdgeClient } = await import(path.resolve(trial.command, '../edge/js/client/index.js'));
+  const { MemoryStore } = await import(path.resolve(trial.command, '../edge/js/client/memory.js'));
   const client = await EdgeClient.open({
+    store: new MemoryStore(),
     gateways: [trial.nodes[0].url],
     transport: 'http',
     documents: ['doc', 'warm'],

@@ -19,7 +19,10 @@ export { Entity, SharedDocument, SharedList, SharedText, SharedValue } from './e
 /** @param {Options} options */
 async function storeOf({ name = 'converge', store, durability, lazy, locks }) {
   if (store) return store;
-  if (!globalThis.location && !globalThis.indexedDB) return new (await import('./memory.js')).MemoryStore();
+  demand(
+    globalThis.location ?? globalThis.indexedDB,
+    'store is required outside a browser; pass a SqliteStore, or in tests a MemoryStore',
+  );
   const why = 'IndexedDB and Web Locks are required; use HTTPS or localhost';
   demand((locks ?? globalThis.navigator?.locks) && globalThis.indexedDB, why, 'unsupported', Error);
   return new (lazy?.length ? (await import('./lazy.js')).LazyStore : Store)(name, durability);

@@ -1,4 +1,3 @@
-// The client loads this module only where there is no IndexedDB.
 /** @import { Change, Confirmed, Head, Json, OnClose, Options, Storage, Write } from './types.js' */
 import { demand } from './errors.js';
 import { MemoryLocks, newChannelClass } from './memory-tabs.js';
@@ -21,7 +20,7 @@ class Database {
 const databases = new WeakMap();
 
 /**
- * An in-memory database for Node.js and for tests. Only one client can use it at a time. Its contents outlive the
+ * An in-memory database for tests, and for clients that may lose their unsent writes. Only one client can use it at a time. Its contents outlive the
  * client, so the next client sees them as it would after a page reload.
  * @implements {Storage}
  */

@@ -44,14 +44,16 @@ export class Store {
   /** @type {IDBDatabase | undefined} */
   #database;
 
-  /** @param {string} name @param {Options['durability']} durability */
-  constructor(name, durability = 'relaxed') {
+  /** @param {string} name @param {Options['durability']} [durability] */
+  constructor(name, durability = 'strict') {
     this.name = name;
     this.durability = durability;
   }
 
   /** @param {string} device @param {string | undefined} owner @param {OnClose} onClose */
   async open(device, owner, onClose) {
+    // Otherwise the browser may evict the queue. It may ask its user, so nothing waits for the answer.
+    globalThis.navigator?.storage?.persist?.().catch(() => {});
     this.#database = await this.connect();
     this.#database.onversionchange = this.#database.onclose = onClose;
     await this.transact('readwrite', (head, metadata) => {
@@ -77,10 +79,13 @@ export class Store {
     for (const [key, state] of states ?? []) state ? data.put(state, key) : data.delete(key);
   }
 
-  /** @template T @param {IDBTransactionMode} mode @param {(head: Head, ...stores: IDBObjectStore[]) => T | Promise<T>} work */
-  async transact(mode, work) {
+  /**
+   * @template T @param {IDBTransactionMode} mode @param {(head: Head, ...stores: IDBObjectStore[]) => T | Promise<T>} work
+   * @param {unknown} [isOnlyCopy] whether it stores what cannot be downloaded again, and so needs a flush
+   */
+  async transact(mode, work, isOnlyCopy) {
     const transaction = /** @type {IDBDatabase} */ (this.#database).transaction(STORES, mode, {
-      durability: this.durability,
+      durability: isOnlyCopy ? this.durability : 'relaxed',
     });
     const done = new Promise((resolve, reject) => {
       transaction.oncomplete = resolve;
@@ -114,21 +119,25 @@ export class Store {
 
   /** @param {Change} change @param {string} [term] */
   commit({ added = [], writes, states, progress, files, purged }, term) {
-    return this.transact('readwrite', async (head, metadata, queue, data) => {
-      demand(head, 'the user has signed out', 'closed', Error);
-      demand(!term || term === head.term, 'another tab is the leader', 'superseded', Error);
-      for (const write of added) queue.put(Object.assign(write, { seq: ++head.seq }), head.seq);
-      for (const [seq, write] of writes ?? []) write ? queue.put(write, seq) : queue.delete(seq);
-      for (const [key, row] of files ?? []) row ? metadata.put(row, ['file', key]) : metadata.delete(['file', key]);
-      head.revision++;
-      metadata.put({ ...head, progress: progress ?? head.progress }, 'head');
-      await this.writeStates(data, states, metadata);
-      const keys = new Set(purged);
-      for (const entry of purged ? await readFiles(metadata) : []) {
-        if (isPurged(keys, entry)) metadata.delete(['file', entry[0]]);
-      }
-      return head.revision;
-    });
+    return this.transact(
+      'readwrite',
+      async (head, metadata, queue, data) => {
+        demand(head, 'the user has signed out', 'closed', Error);
+        demand(!term || term === head.term, 'another tab is the leader', 'superseded', Error);
+        for (const write of added) queue.put(Object.assign(write, { seq: ++head.seq }), head.seq);
+        for (const [seq, write] of writes ?? []) write ? queue.put(write, seq) : queue.delete(seq);
+        for (const [key, row] of files ?? []) row ? metadata.put(row, ['file', key]) : metadata.delete(['file', key]);
+        head.revision++;
+        metadata.put({ ...head, progress: progress ?? head.progress }, 'head');
+        await this.writeStates(data, states, metadata);
+        const keys = new Set(purged);
+        for (const entry of purged ? await readFiles(metadata) : []) {
+          if (isPurged(keys, entry)) metadata.delete(['file', entry[0]]);
+        }
+        return head.revision;
+      },
+      added.length || writes?.size || files?.size,
+    );
   }
 
   /** @param {string} prefix */
@@ -139,11 +148,15 @@ export class Store {
   /** @param {boolean} force */
   async wipe(force) {
     // One transaction, so that another tab's write is either reported here or rejected there.
-    const unsent = await this.transact('readwrite', async (_, metadata, queue, data) => {
-      const writes = unsentOf(await result(queue.getAll()), force);
-      for (const store of [metadata, queue, data]) store.clear();
-      return writes;
-    });
+    const unsent = await this.transact(
+      'readwrite',
+      async (_, metadata, queue, data) => {
+        const writes = unsentOf(await result(queue.getAll()), force);
+        for (const store of [metadata, queue, data]) store.clear();
+        return writes;
+      },
+      true,
+    );
     // This closes all tabs. A frozen one may delay the deletion, but the database is empty already.
     await new Promise((done) =>
       Object.assign(indexedDB.deleteDatabase(this.name), { onsuccess: done, onblocked: done, onerror: done }),

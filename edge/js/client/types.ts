@@ -119,7 +119,7 @@ export interface Options {
   name?: string;
   /** The signed-in user. `open` rejects with `wrong-user` if the database belongs to a different user. */
   user?: string;
-  /** A `SqliteStore` or `MemoryStore` to use instead of IndexedDB. Outside a browser, the default is a new `MemoryStore`. */
+  /** A `SqliteStore` or `MemoryStore` to use instead of IndexedDB. Required outside a browser. */
   store?: Storage;
   /** Replaces Web Crypto and the compression streams, which React Native lacks. */
   platform?: Platform;
@@ -168,7 +168,7 @@ export interface Options {
   preload?: readonly string[];
   /** The models of custom entity types, by type name. */
   types?: Record<string, Model>;
-  /** With `strict`, writes survive a power failure. With the default, `relaxed`, they survive a browser crash. */
+  /** With the default, `strict`, writes survive a power failure. With `relaxed`, they survive only a browser crash. */
   durability?: 'relaxed' | 'strict';
   /** The priority of writes, by type. The default is `normal`, and `priority` on a handle overrides it. */
   priorities?: Record<string, Priority>;

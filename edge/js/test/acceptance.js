@@ -35,7 +35,7 @@ const newStore = () => newDurableStore() ?? new MemoryStore();
 /** @param {TestContext} t @param {Options} options */
 async function openClient(t, options) {
   const settings = { debounce: 0, firstBackoff: 20, longestBackoff: 300 };
-  const runtime = { store: newDurableStore(), platform };
+  const runtime = { store: newStore(), platform };
   const client = await EdgeClient.open({ gateways: [NODE], documents: ['profile'], settings, ...runtime, ...options });
   t.after(() => client.close());
   return client;

@@ -6,6 +6,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as v from 'valibot';
 import { EdgeClient as Client } from '../client/index.js';
+import { MemoryStore } from '../client/memory.js';
 import { Sealing } from '../client/sealed.js';
 import { tokenOf } from './model-cluster.js';
 import { PAUSED, statesOf, tabOf } from './query-history.js';
@@ -14,7 +15,7 @@ import { addTag, addTags, Disk, tagsOf, World } from './world.js';
 
 /** @param {TestContext} t @param {Json} [options] @returns {Promise<EdgeClient>} */
 async function offline(t, options) {
-  const client = await Client.open(/** @type {Options} */ ({ ...PAUSED, ...options }));
+  const client = await Client.open(/** @type {Options} */ ({ ...PAUSED, store: new MemoryStore(), ...options }));
   t.after(() => client.close());
   return client;
 }

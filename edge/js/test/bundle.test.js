@@ -48,11 +48,17 @@ test('the bundle renames no export of a module that is loaded on demand, which i
 
 test('the client loads its optional modules, which share its classes', async () => {
   const { EdgeClient } = await import(new URL('index.js', BUNDLE).href);
+  const { MemoryStore } = await import(new URL('memory.js', BUNDLE).href);
   const schema = {
     '~standard': { version: 1, vendor: 'test', validate: (/** @type {unknown} */ value) => ({ value }) },
   };
   const options = { documents: { job: schema }, indexes: { job: [['fields.n']] }, files: true };
-  const client = await EdgeClient.open({ gateways: ['http://unused.invalid'], paused: true, ...options });
+  const client = await EdgeClient.open({
+    gateways: ['http://unused.invalid'],
+    paused: true,
+    store: new MemoryStore(),
+    ...options,
+  });
   const job = client.document('job', 'a');
   await job.patch({ n: 1 });
   const photo = await job.attach('photos', new Blob(['bytes']));

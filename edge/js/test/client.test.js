@@ -12,7 +12,13 @@ import { ScriptedDevice } from './scripted-device.js';
 
 /** @param {Options} [options] */
 const open = (options) =>
-  EdgeClient.open({ gateways: ['http://unused.invalid'], documents: ['job'], paused: true, ...options });
+  EdgeClient.open({
+    gateways: ['http://unused.invalid'],
+    documents: ['job'],
+    paused: true,
+    store: new MemoryStore(),
+    ...options,
+  });
 
 /** Stores documents with the ids 0, 1, 2 …, and returns a query for their ids. @param {unknown[]} values */
 async function withValues(...values) {
@@ -27,6 +33,7 @@ async function withValues(...values) {
 
 test('the client opens on Node.js, and says what it lacks there', async () => {
   await assert.rejects(EdgeClient.open(), { code: 'invalid-argument', message: /gateways/ });
+  await assert.rejects(open({ store: undefined }), { code: 'invalid-argument', message: /store is required/ });
   const store = new MemoryStore();
   const first = await open({ store });
   await assert.rejects(open({ store }), { code: 'in-use' });

@@ -16,7 +16,9 @@ const TICKETS = { type: 'escrow', id: 'tickets' };
 
 /** @param {TestContext} t @param {Json} [options] @returns {Promise<EdgeClient>} */
 async function open(t, options) {
-  const client = /** @type {EdgeClient} */ (await EdgeClient.open({ ...OPTIONS, ...options }));
+  const client = /** @type {EdgeClient} */ (
+    await EdgeClient.open({ ...OPTIONS, store: new MemoryStore(), ...options })
+  );
   t.after(() => client.close());
   return client;
 }

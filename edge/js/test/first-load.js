@@ -4,10 +4,12 @@
 import { setTimeout } from 'node:timers/promises';
 import { WebSocket } from 'ws';
 import { EdgeClient } from '../client/index.js';
+import { MemoryStore } from '../client/memory.js';
 
 const [gateway = '', transport, prefix, count] = process.argv.slice(2);
 const start = performance.now();
 const client = await EdgeClient.open({
+  store: new MemoryStore(),
   gateways: [gateway],
   transport: transport === 'http' ? 'http' : 'websocket',
   WebSocket: /** @type {import('../client/types.js').Json} */ (WebSocket),

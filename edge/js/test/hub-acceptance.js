@@ -7,6 +7,7 @@ import { test } from 'node:test';
 import { setTimeout } from 'node:timers/promises';
 import { WebSocket } from 'ws';
 import { EdgeClient } from '../client/index.js';
+import { MemoryStore } from '../client/memory.js';
 import { tabs } from '../client/tab.js';
 import { atNode, eventually, NODE } from './node.js';
 import { startProxy } from './proxy.js';
@@ -28,7 +29,13 @@ test('terminals work together without the uplink, and the cluster gets their wri
   const site = await startHub(openSqlite(), { gateways: [uplink.origin], settings });
   const link = await startProxy(site.origin);
   const [one, two] = [await openTerminal(site.origin), await openTerminal(link.origin)];
-  const office = await EdgeClient.open({ gateways: [NODE], documents: ['profile'], settings, WebSocket });
+  const office = await EdgeClient.open({
+    store: new MemoryStore(),
+    gateways: [NODE],
+    documents: ['profile'],
+    settings,
+    WebSocket,
+  });
   t.after(() => Promise.all([one, two, site, office].map((it) => it.close())));
   const fieldsAt = (/** @type {Json} */ client) => client.document('profile', id).view().value.fields;
 
@@ -70,7 +77,10 @@ for (const command of ['replace', 'patch'])
     const options = { gateways: [NODE], documents, settings, WebSocket, paused: true };
     const site = await startHub(openSqlite(), options);
     const tills = [await openTerminal(site.origin, { documents }), await openTerminal(site.origin, { documents })];
-    const devices = [await EdgeClient.open(options), await EdgeClient.open(options)];
+    const devices = [
+      await EdgeClient.open({ ...options, store: new MemoryStore() }),
+      await EdgeClient.open({ ...options, store: new MemoryStore() }),
+    ];
     t.after(() => Promise.all([...tills, ...devices, site].map((it) => it.close())));
 
     /** Each client makes two writes before it hears of the other's. @param {Json[]} clients @param {Json[]} uploaders @param {string} id @param {number} round */
@@ -105,7 +115,13 @@ test(`after 14 days and ${KILLS} kills, every acknowledged write is applied once
   const ids = [0, 1, 2].map((it) => `north/${run}/${it}`);
   const foreign = `south/${run}`;
   await atNode('profile', foreign, { command: 'patch', fields: { secret: 'of the other site' } });
-  const office = await EdgeClient.open({ gateways: [NODE], documents: ['profile'], settings, WebSocket });
+  const office = await EdgeClient.open({
+    store: new MemoryStore(),
+    gateways: [NODE],
+    documents: ['profile'],
+    settings,
+    WebSocket,
+  });
   t.after(() => office.close());
   await office.want({ type: 'profile', prefix: foreign });
   const finalTime = async () => (await office.sync()) && Number(tabs.get(office)?.mirror.progress.finalTo);

@@ -378,7 +378,7 @@ test('wrong options and tokens are reported at once', async (t) => {
   assert.throws(() => terminal(origin, { token: TOKEN }), /must be a URL such as wss:/);
   assert.throws(() => hub(/** @type {Json} */ ('till.db')), /needs a store/);
   assert.throws(() => serveTerminals(client, /** @type {Json} */ ({ server })), /'authenticate' must be/);
-  const plain = await closing(t, EdgeClient.open(OFFLINE));
+  const plain = await closing(t, EdgeClient.open({ ...OFFLINE, store: new MemoryStore() }));
   assert.throws(() => serveTerminals(plain, { server, authenticate: Boolean }), /opened with \.\.\.hub/);
   const options = terminal(origin.replace('http', 'ws'), { token: TOKEN, WebSocket });
   await (await EdgeClient.open(options)).close();

@@ -5,6 +5,7 @@ import assert from 'node:assert/strict';
 import { WebSocket } from 'ws';
 import * as Y from 'yjs';
 import { EdgeClient } from '../client/index.js';
+import { MemoryStore } from '../client/memory.js';
 import { YjsProvider, ydoc } from '../yjs/index.js';
 import { eventually } from './node.js';
 import { openTerminal, startHub } from './site.js';
@@ -21,7 +22,7 @@ const online = { ...models, gateways: [String(gateway)], token, WebSocket };
 
 const site = await startHub(openSqlite(file), online);
 const terminals = [await openTerminal(site.origin, models), await openTerminal(site.origin, models)];
-const office = await EdgeClient.open(online);
+const office = await EdgeClient.open({ ...online, store: new MemoryStore() });
 /** @param {EdgeClient} client */
 const edit = (client) => new YjsProvider(client, 'site', new Y.Doc());
 /** @param {EdgeClient} client */

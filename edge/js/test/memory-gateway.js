@@ -2,7 +2,9 @@
 /** @import { TestContext } from 'node:test' */
 /** @import { Command, Filter, Frame, Json, JsonObject, Options } from '../client/types.js' */
 /** @typedef {{ hello: Frame, rooms: Map<string, Frame>, news: Map<string, Frame> }} Session */
+
 import { EdgeClient } from '../client/index.js';
+import { MemoryStore } from '../client/memory.js';
 import { modelsOf } from '../client/models.js';
 
 const MODELS = modelsOf({ documents: ['job'] });
@@ -43,7 +45,12 @@ export class MemoryGateway {
   /** Opens a client that is closed with the test. @param {Options} [options] @returns {Promise<EdgeClient>} */
   async open(options) {
     const defaults = { gateways: ['http://gateway.invalid'], documents: ['job'], settings: { debounce: 0 } };
-    const client = await EdgeClient.open({ ...defaults, transport: 'http', .../** @type {object} */ (options) });
+    const client = await EdgeClient.open({
+      ...defaults,
+      transport: 'http',
+      store: globalThis.indexedDB ? undefined : new MemoryStore(),
+      .../** @type {object} */ (options),
+    });
     this.#t.after(() => client.close());
     return client;
   }

@@ -29,6 +29,28 @@ const STORES = {
   SQLite: () => openSqlite(),
 };
 
+test('by default, a browser flushes the queue but not downloads, and asks to keep its data', async (t) => {
+  const persist = t.mock.fn(async () => true);
+  Object.defineProperty(navigator, 'storage', { value: { persist }, configurable: true });
+  t.after(() => Reflect.deleteProperty(navigator, 'storage'));
+  const { locks, BroadcastChannel } = new MemoryDevice().options();
+  const name = randomUUID();
+  const client = await open({ name, locks, BroadcastChannel });
+  t.after(() => client.close());
+  assert.equal(persist.mock.callCount(), 1);
+  await client.pause();
+
+  const { mock } = t.mock.method(IDBDatabase.prototype, 'transaction');
+  const flushes = () => mock.calls.filter((call) => call.arguments[2]?.durability === 'strict').length;
+  await client.document('job', 'a').patch({ n: 1 });
+  assert.equal(flushes(), 1);
+  const store = new Store(name);
+  await store.open('phone', undefined, () => {});
+  t.after(() => store.close());
+  await store.commit({ states: new Map([['job|a', JOB]]) });
+  assert.equal(flushes(), 1);
+});
+
 for (const [kind, newStore] of Object.entries(STORES)) {
   const opened = async () => {
     const store = newStore();

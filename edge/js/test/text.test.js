@@ -5,6 +5,7 @@ import { test } from 'node:test';
 import { arrange, idOf, readId, readRuns } from '../client/fugue.js';
 import { arrangeLikeBefore, mergeInto } from '../client/increments.js';
 import { EdgeClient } from '../client/index.js';
+import { MemoryStore } from '../client/memory.js';
 import { piecesOf, sequenceModel, splice } from '../client/sequences.js';
 import { splicesBetween } from '../client/splices.js';
 import { eventually } from './node.js';
@@ -166,7 +167,7 @@ test('a predicted state is frozen, and a copy of it has its runs', () => {
 });
 
 test('watch tells which of several equal characters or elements has changed', async (t) => {
-  const client = await EdgeClient.open({ gateways: ['http://unused.invalid'], paused: true });
+  const client = await EdgeClient.open({ gateways: ['http://unused.invalid'], paused: true, store: new MemoryStore() });
   t.after(() => client.close());
   const [text, list] = [client.text('t'), client.list('l')];
   await Promise.all([text.splice(0, 0, 'aaaa'), list.push(1, 1, 1)]);

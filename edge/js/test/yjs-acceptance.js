@@ -24,7 +24,13 @@ const IS_CLUSTER = GATEWAYS.length > 1;
 /** @param {TestContext} t @param {Options} [options] */
 async function openClient(t, options) {
   const settings = { debounce: 0, firstBackoff: 20, longestBackoff: 300, keepSynced: 0 };
-  const client = await EdgeClient.open({ gateways: [NODE], types: { ydoc }, settings, ...options });
+  const client = await EdgeClient.open({
+    gateways: [NODE],
+    types: { ydoc },
+    settings,
+    store: new MemoryStore(),
+    ...options,
+  });
   t.after(() => client.close());
   return client;
 }

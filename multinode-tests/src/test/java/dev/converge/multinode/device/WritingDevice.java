@@ -26,7 +26,7 @@ final class WritingDevice {
             .gateway(gateways.toArray(String[]::new))
             .settings(QUICK)
             .httpOnly(); // faults act on requests
-    return EdgeClient.open(name.equals("b") ? config.survivingPowerLoss() : config);
+    return EdgeClient.open(name.equals("b") ? config : config.riskingWritesOnPowerLoss());
   }
 
   static void add(EdgeClient device, String cart, String item) {

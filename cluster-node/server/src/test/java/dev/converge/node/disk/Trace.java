@@ -80,7 +80,7 @@ final class Trace {
   private final Path folder;
   private final List<Call> calls = new ArrayList<>();
 
-  /** Of each descriptor, where the last seek went; the scrubber seeks before every write. */
+  /** Of each descriptor, where it was opened or last moved; one write may follow. */
   private final Map<String, Long> offsets = new HashMap<>();
 
   private Trace(Path folder) {
@@ -89,15 +89,22 @@ final class Trace {
 
   /** Runs a main class under strace, and returns the trace's file, which is in {@code folder}. */
   static Path record(Path folder, Class<?> main, Object... arguments) throws Exception {
-    Path trace = folder.resolve("trace");
-    List<String> command = new ArrayList<>(command(trace));
-    command.addAll(
+    return record(
+        folder,
         List.of(
             Path.of(System.getProperty("java.home"), "bin", "java").toString(),
             "-Xmx256m",
             "-XX:+UseSerialGC",
             "-XX:TieredStopAtLevel=1",
-            main.getName()));
+            main.getName()),
+        arguments);
+  }
+
+  /** Runs any program in that way. */
+  static Path record(Path folder, List<String> program, Object... arguments) throws Exception {
+    Path trace = folder.resolve("trace");
+    List<String> command = new ArrayList<>(command(trace));
+    command.addAll(program);
     Stream.of(arguments).map(String::valueOf).forEach(command::add);
     Path output = folder.resolve("output");
     ProcessBuilder builder =
@@ -182,7 +189,7 @@ final class Trace {
     String call = line.group(1);
     String arguments = line.group(2);
     switch (call) {
-      case "openat" -> open(arguments, line.group(4));
+      case "openat" -> open(arguments, line.group(3), line.group(4));
       case "unlink", "unlinkat" -> {
         String name = name(quoted(arguments, 0));
         if (name != null) {
@@ -199,13 +206,14 @@ final class Trace {
     return arguments.substring(0, arguments.indexOf('>'));
   }
 
-  private void open(String arguments, @Nullable String opened) {
+  private void open(String arguments, String descriptor, @Nullable String opened) {
     String name = opened == null ? null : name(opened);
     if (name != null && arguments.contains("O_CREAT")) {
       calls.add(disk -> disk.create(name));
     }
     if (name != null && arguments.contains("O_TRUNC")) {
       calls.add(disk -> disk.truncate(name, 0));
+      offsets.put(descriptor + "<" + opened, 0L);
     }
   }
 
@@ -236,7 +244,7 @@ final class Trace {
     switch (call) {
       case "write" -> {
         byte[] data = data(arguments);
-        Long at = name.endsWith(".db") ? offsets.remove(descriptor(arguments)) : null;
+        Long at = name.equals(DiskWriter.SAID) ? null : offsets.remove(descriptor(arguments));
         if (at == null) {
           say(new String(data, StandardCharsets.US_ASCII), name);
         } else {

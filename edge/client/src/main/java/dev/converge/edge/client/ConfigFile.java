@@ -66,8 +66,8 @@ final class ConfigFile {
       }
       config = config.storageKey(keys.remove(0), keys.toArray(new SecretKey[0]));
     }
-    if (storage.flag("survivesPowerLoss", false)) {
-      config = config.survivingPowerLoss();
+    if (!storage.flag("survivesPowerLoss", true)) {
+      config = config.riskingWritesOnPowerLoss();
     }
     if (transport.has("credential")) {
       config = config.credential(transport.text("credential"));

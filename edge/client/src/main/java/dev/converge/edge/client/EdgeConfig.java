@@ -36,8 +36,8 @@ import org.jspecify.annotations.Nullable;
  *     brokers; the client may use any of them
  * @param credential the bearer token that is sent to gateways, or null
  * @param authorities a PEM file with the trusted CA certificates; null uses the JVM's trust store
- * @param survivesPowerLoss whether each write is flushed to disk (fsync) before it returns. If
- *     false, a write survives a process crash but may be lost in a power failure
+ * @param survivesPowerLoss whether each write and reading is flushed to disk (fsync) before it
+ *     returns, as it is by default. If false, it survives only a process crash
  * @param types the entity types that the device uses, which must match those of the cluster
  * @param levels the default consistency level of reads, by entity type; other types use {@link
  *     ReadLevel#session}
@@ -169,7 +169,7 @@ public record EdgeConfig(
         List.of(),
         null,
         null,
-        false,
+        true,
         List.of(new CounterType(), new CartType()),
         Map.of(),
         "converge-edge-client",
@@ -236,11 +236,11 @@ public record EdgeConfig(
   }
 
   /**
-   * Returns a copy that flushes each write to disk (fsync). Writes are slower, but survive a power
-   * failure.
+   * Returns a copy that does not flush writes and readings to disk (fsync) before it confirms them.
+   * That is faster and wears flash memory less, but a power failure can lose the newest ones.
    */
-  public EdgeConfig survivingPowerLoss() {
-    return with(next -> next.survivesPowerLoss = true);
+  public EdgeConfig riskingWritesOnPowerLoss() {
+    return with(next -> next.survivesPowerLoss = false);
   }
 
   /** Returns a copy that includes the cluster's document type with the given name. */

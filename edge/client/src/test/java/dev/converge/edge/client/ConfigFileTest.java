@@ -33,7 +33,7 @@ class ConfigFileTest {
     assertThat(config.gateways()).containsExactly("http://node-1:8551");
     assertThat(config.folder()).isEqualTo(new File(folder.toFile(), "device"));
     assertThat(config.settings()).isEqualTo(Settings.DEFAULT);
-    assertThat(config.survivesPowerLoss()).isFalse();
+    assertThat(config.survivesPowerLoss()).isTrue();
   }
 
   @Test
@@ -67,7 +67,7 @@ class ConfigFileTest {
         read(
             """
             {'device': 'till-7',
-             'storage': {'folder': '%1$svar/till', 'survivesPowerLoss': true, 'keepSynced': '2d'},
+             'storage': {'folder': '%1$svar/till', 'survivesPowerLoss': false, 'keepSynced': '2d'},
              'transport': {'gateways': ['http://a', 'http://b'], 'credential': 'secret',
                'authorities': '%1$setc/ca.crt',
                'backoff': {'initial': '250ms', 'max': '5m', 'jitter': 0.5}, 'every': '2m',
@@ -80,7 +80,7 @@ class ConfigFileTest {
                 .formatted(root));
     assertThat(config.device()).isEqualTo("till-7");
     assertThat(config.folder()).isEqualTo(new File(root, "var/till"));
-    assertThat(config.survivesPowerLoss()).isTrue();
+    assertThat(config.survivesPowerLoss()).isFalse();
     assertThat(config.credential()).isEqualTo("secret");
     assertThat(config.authorities()).isEqualTo(new File(root, "etc/ca.crt"));
     assertThat(config.toString()).contains("till-7").doesNotContain("secret");

@@ -44,7 +44,7 @@ class KilledDeviceTest {
     ScriptedGateway nobody = new ScriptedGateway(item -> Verdict.none(item.name()));
     nobody.isThere = false;
     EdgeConfig config = EdgeConfig.in(folder.toFile()).documents("note");
-    return EdgeClient.open(survivesPowerLoss ? config.survivingPowerLoss() : config, nobody);
+    return EdgeClient.open(survivesPowerLoss ? config : config.riskingWritesOnPowerLoss(), nobody);
   }
 
   @Test

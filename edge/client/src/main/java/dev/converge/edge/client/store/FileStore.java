@@ -1,13 +1,13 @@
 package dev.converge.edge.client.store;
 
-import dev.converge.pekko.platform.PrivateFiles;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.crdt.platform.Sha256;
 import dev.converge.edge.client.core.EntityName;
-import dev.converge.pekko.platform.DurableFiles;
 import dev.converge.node.json.Json;
+import dev.converge.pekko.platform.DurableFiles;
+import dev.converge.pekko.platform.PrivateFiles;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -5,8 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.converge.crdt.platform.Hex;
 import dev.converge.edge.client.crypto.AesGcm;
-import dev.converge.pekko.platform.DurableFiles;
 import dev.converge.edge.protocol.Checksum;
+import dev.converge.pekko.platform.DurableFiles;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,7 +1,5 @@
 package dev.converge.edge.client.store;
 
-import java.io.IOException;
-import dev.converge.pekko.platform.PrivateFiles;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.edge.client.core.Batches;
 import dev.converge.edge.client.core.Contents;
@@ -11,7 +9,9 @@ import dev.converge.edge.client.core.Queued;
 import dev.converge.edge.client.core.value.TrackedEntity;
 import dev.converge.edge.protocol.EntityState;
 import dev.converge.pekko.SessionToken;
+import dev.converge.pekko.platform.PrivateFiles;
 import java.io.File;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A file of SQLite, which one process uses at a time. What is stored survives the death of the
- * process; also a loss of power, where that is asked for.
+ * process. The queue also survives a loss of power, unless the options give that up.
  */
 public final class SqliteStore implements DeviceStore {
   static final String DEVICE = "device";
@@ -40,6 +40,7 @@ public final class SqliteStore implements DeviceStore {
   final SqlDatabase database;
   final StorageCipher cipher;
   private final Readers readers;
+  private final boolean flushes;
   private @Nullable Damage damage;
   private boolean needsScrub;
 
@@ -75,6 +76,7 @@ public final class SqliteStore implements DeviceStore {
     } catch (IOException e) {
       throw SqlFailure.OTHER.at(options.file(), e);
     }
+    this.flushes = options.survivesPowerLoss();
     this.database = options.driver().apply(options.file());
     try {
       this.cipher = Schema.prepare(database, options, device);
@@ -164,7 +166,25 @@ public final class SqliteStore implements DeviceStore {
 
   @Override
   public void save(Effect.Save what, @Nullable JsonNode command) {
-    database.transaction(() -> write(what, command));
+    // Downloads can be repeated, and the log keeps them in order with the changes of the queue.
+    boolean skipsFlush = flushes && !changesQueue(what);
+    if (skipsFlush) {
+      database.value("PRAGMA synchronous = NORMAL");
+    }
+    try {
+      database.transaction(() -> write(what, command));
+    } finally {
+      if (skipsFlush) {
+        database.value("PRAGMA synchronous = FULL");
+      }
+    }
+  }
+
+  private static boolean changesQueue(Effect.Save what) {
+    return what.made() != null
+        || !what.batch().isEmpty()
+        || !what.writes().isEmpty()
+        || !what.forgotten().isEmpty();
   }
 
   private void write(Effect.Save what, @Nullable JsonNode command) {

@@ -137,8 +137,8 @@ public final class EdgeTelemetry implements AutoCloseable {
   }
 
   /**
-   * Appends a reading. When this method returns, the reading survives a process crash. With {@link
-   * EdgeConfig#survivingPowerLoss}, it also survives a power failure.
+   * Appends a reading. When this method returns, the reading survives a power failure. With {@link
+   * EdgeConfig#riskingWritesOnPowerLoss}, it survives only a process crash.
    *
    * @return the reading with its id, sequence number and timestamp
    * @throws IllegalArgumentException if the reading exceeds a limit of {@link Reading}

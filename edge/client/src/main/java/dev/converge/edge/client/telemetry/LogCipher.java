@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.edge.client.store.StorageCipher;
-import dev.converge.pekko.platform.DurableFiles;
 import dev.converge.node.json.Json;
+import dev.converge.pekko.platform.DurableFiles;
 import dev.converge.telemetry.Segment;
 import java.io.File;
 import java.io.IOException;

@@ -1,8 +1,8 @@
 package dev.converge.edge.client.telemetry;
 
-import dev.converge.pekko.platform.PrivateFiles;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.pekko.platform.DurableFiles;
+import dev.converge.pekko.platform.PrivateFiles;
 import dev.converge.telemetry.Reading;
 import dev.converge.telemetry.Segment;
 import java.io.Closeable;

@@ -1,9 +1,9 @@
 package dev.converge.edge.client.telemetry;
 
-import dev.converge.pekko.platform.PrivateFiles;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Json;
+import dev.converge.pekko.platform.PrivateFiles;
 import dev.converge.telemetry.Reading;
 import dev.converge.telemetry.Segment;
 import java.io.FileOutputStream;

@@ -1,11 +1,11 @@
 package dev.converge.edge.client.telemetry;
 
-import dev.converge.pekko.platform.PrivateFiles;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.edge.client.store.StorageFullException;
-import dev.converge.pekko.platform.DurableFiles;
 import dev.converge.node.json.Json;
+import dev.converge.pekko.platform.DurableFiles;
+import dev.converge.pekko.platform.PrivateFiles;
 import dev.converge.telemetry.Reading;
 import dev.converge.telemetry.TelemetrySummary;
 import java.io.Closeable;
