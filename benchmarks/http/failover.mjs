@@ -1,11 +1,10 @@
-// How long linearizable commands stop when one of three nodes fails, with the production template's suspend-after,
+// How long linearizable commands stop when one of three nodes fails, with the default settings,
 // beside etcd's puts when its leader is killed. Then overloads the nodes, and counts their suspensions.
 // Needs etcd (Debian: etcd-server). Linux only.
 //
 //   node benchmarks/http/failover.mjs [TURNS [OVERLOAD_SECONDS]]    3 and 600 by default
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
-import fs from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
 import { base64, leaderOf, startEtcd } from '../distance/etcd.mjs';
 import { request, run, stopAll } from '../documents/servers.mjs';
@@ -13,8 +12,6 @@ import { fieldsOf } from '../documents/workload.mjs';
 import { startNodes } from '../partitions/nodes.mjs';
 
 const [turns = 3, overloadSeconds = 600] = process.argv.slice(2).map(Number);
-const template = fs.readFileSync(new URL('../../config/production/node.conf', import.meta.url), 'utf8');
-const [, SUSPEND_AFTER] = /suspend-after = (\S+)/.exec(template);
 const PROBE_MILLIS = 50;
 const CONNECTIONS = 300;
 const BUSY_LOOPS = 4;
@@ -111,7 +108,6 @@ await run(async () => {
     partitions: 1,
     nodes: 3,
     database: { durability: 'power' },
-    replicas: { 'suspend-after': SUSPEND_AFTER },
     documents: { stock: { resolver: 'linearizable' }, note: { resolver: 'last-writer-wins' } },
     faults: { enabled: true },
   });

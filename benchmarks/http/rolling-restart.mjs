@@ -97,8 +97,6 @@ await run(async () => {
     partitions: 1,
     nodes: 3,
     node: { 'warm-up': warmUp, 'drain-time': setting('drain-time') },
-    database: { durability: setting('durability') },
-    replicas: { 'suspend-after': setting('suspend-after') },
   });
   const balancer = new Balancer(nodes);
   await balancer.peak(Number(loadSeconds));

@@ -142,7 +142,7 @@ test('finality is reported once it has lagged for a while', () => {
 });
 
 test('a node that cannot commit shows its cause once, and shared warnings appear once', () => {
-  const warnings = ['converge.security.jwt.require-scopes is off', "entity type 'log': it cannot be copied"];
+  const warnings = ['converge.link.previous-secret is set', "entity type 'log': it cannot be copied"];
   const nodes = [
     node('a', { ready: false, notReady: 'disk-full', alarms: [{ kind: 'disk-full', detail: '0 MiB' }], warnings }),
     node('b', { ready: false, notReady: 'draining', alarms: [{ kind: 'disk-low', detail: '5 MiB' }], warnings }),
@@ -153,7 +153,7 @@ test('a node that cannot commit shows its cause once, and shared warnings appear
       'bad: a rejects writes: its disk is full: 0 MiB',
       'warn: The disk of b is almost full: 5 MiB',
       'warn: b is not ready: It is draining.',
-      'warn: Check the configuration of a and b: converge.security.jwt.require-scopes is off.',
+      'warn: Check the configuration of a and b: converge.link.previous-secret is set.',
       "warn: Check the entity types of a and b: entity type 'log': it cannot be copied.",
     ],
   );

@@ -90,6 +90,6 @@ spec:
               - secret: { name: converge-tokens }
               - secret:
                   name: converge-database
-                  items: [{ key: password, path: database-password }]
+                  items: [{ key: password, path: database-password }, { key: ca.crt, path: database-ca.crt }]
         - name: tmp
           emptyDir: {}

@@ -16,12 +16,7 @@ public final class ThreeNodes {
   private static final Key<CausalGCounter> VISITS = Key.of("visits", StoreType.GCOUNTER);
 
   public static void main(String[] args) {
-    // With suspend-after, final writes and linearizable types continue while one node is down.
-    try (var cluster =
-        ClusterTestKit.builder(3)
-            .settings("converge.replicas.suspend-after = 10s")
-            .configure(node -> node.host(Tally.TYPE))
-            .start()) {
+    try (var cluster = ClusterTestKit.start(3, Tally.TYPE)) {
       cluster.partition(3);
 
       // Each node has an actor for the same entity.

@@ -7,12 +7,7 @@ import java.util.Map;
 /** Runs three nodes in one JVM and books the same hour on both sides of a network partition. */
 public final class ThreeNodes {
   public static void main(String[] args) {
-    // With suspend-after, final writes and linearizable types continue while one node is down.
-    try (var cluster =
-        ClusterTestKit.builder(3)
-            .settings("converge.replicas.suspend-after = 10s")
-            .configure(node -> node.host(Room.TYPE))
-            .start()) {
+    try (var cluster = ClusterTestKit.start(3, Room.TYPE)) {
       cluster.partition(3);
       var bob = book(cluster.node(3), new Room.Booked("10:00", "bob", 5));
       System.out.println("node-3, isolated: " + bob);

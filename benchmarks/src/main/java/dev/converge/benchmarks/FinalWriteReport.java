@@ -3,6 +3,7 @@ package dev.converge.benchmarks;
 import com.typesafe.config.ConfigFactory;
 import dev.converge.node.ConvergeNode;
 import dev.converge.node.cli.local.FreePorts;
+import dev.converge.node.config.AccessConfig;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.config.NodeConfig.Peer;
@@ -62,6 +63,7 @@ public final class FinalWriteReport {
       for (Peer self : peers) {
         NodeConfig config =
             NodeConfig.builder(self.name())
+                .access(AccessConfig.ANONYMOUS_OPERATORS)
                 .dataDir(folder.resolve(self.name()))
                 .http(self.http())
                 .remote(self.remote())
@@ -69,7 +71,13 @@ public final class FinalWriteReport {
                 .build();
         nodes.add(
             ConvergeNode.builder(config)
-                .settings(ConfigFactory.parseMap(Map.of("converge.partitions.count", partitions)))
+                .settings(
+                    ConfigFactory.parseMap(
+                        Map.of(
+                            "converge.partitions.count",
+                            partitions,
+                            "converge.link.secret",
+                            "the-benchmark-cluster")))
                 .start());
       }
       long deadline = System.nanoTime() + Duration.ofMinutes(2).toNanos();

@@ -122,7 +122,13 @@ public final class TimerReport {
             .build();
     return ConvergeNode.builder(config)
         .host(TimedAlarm.TYPE)
-        .settings(ConfigFactory.parseMap(Map.of("converge.partitions.count", partitions)))
+        .settings(
+            ConfigFactory.parseMap(
+                Map.of(
+                    "converge.partitions.count",
+                    partitions,
+                    "converge.link.secret",
+                    "the-benchmark-cluster")))
         .clock(this::now)
         .start();
   }

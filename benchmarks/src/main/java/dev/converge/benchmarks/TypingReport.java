@@ -11,6 +11,7 @@ import dev.converge.edge.protocol.WriteItem;
 import dev.converge.edge.protocol.WriteName;
 import dev.converge.node.ConvergeNode;
 import dev.converge.node.cli.local.FreePorts;
+import dev.converge.node.config.AccessConfig;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.json.Json;
@@ -61,6 +62,7 @@ public final class TypingReport {
     ConvergeNode node =
         ConvergeNode.start(
             NodeConfig.builder("node-1")
+                .access(AccessConfig.ANONYMOUS_OPERATORS)
                 .dataDir(folder)
                 .http(new Endpoint("127.0.0.1", port))
                 .remote(new Endpoint("127.0.0.1", port + 1))

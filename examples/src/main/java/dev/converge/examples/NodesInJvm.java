@@ -36,8 +36,9 @@ public final class NodesInJvm implements AutoCloseable {
       UnaryOperator<NodeBuilder> setup,
       UnaryOperator<NodeConfigBuilder> settings) {
     this.data = data;
-    this.setup = setup;
-    this.configs = configs(data, count, settings);
+    NodeGroup group = new NodeGroup(count);
+    this.setup = node -> setup.apply(node.settings(group.secret()));
+    this.configs = configs(data, group, settings);
   }
 
   /** Starts {@code count} nodes that also host the given custom entity types. */
@@ -93,13 +94,11 @@ public final class NodesInJvm implements AutoCloseable {
   }
 
   private static List<NodeConfig> configs(
-      Path data, int count, UnaryOperator<NodeConfigBuilder> settings) {
-    NodeGroup group = new NodeGroup(count);
+      Path data, NodeGroup group, UnaryOperator<NodeConfigBuilder> settings) {
     List<NodeConfig> configs = new ArrayList<>();
-    for (int i = 0; i < count; i++) {
-      String name = group.peers().get(i).name();
-      NodeConfigBuilder own = settings.apply(NodeConfig.builder(name)).dataDir(data.resolve(name));
-      configs.add(group.place(i, own).build());
+    for (int i = 0; i < group.peers().size(); i++) {
+      Path own = data.resolve(group.peers().get(i).name());
+      configs.add(settings.apply(group.config(i)).dataDir(own).build());
     }
     return configs;
   }

@@ -36,6 +36,10 @@ public final class PekkoNode implements TestNode {
         Map.of(
             "converge.first-nodes",
             context.names().size(),
+            "converge.link.secret",
+            "the-test-cluster",
+            "converge.security.without-token",
+            "operate",
             "converge.node.name",
             context.name(),
             "converge.node.data-dir",

@@ -111,20 +111,12 @@ final class ActorSettings {
   /**
    * Returns the settings of a worker's Pekko cluster. Workers trust each other's calls, so without
    * TLS it listens on loopback only.
-   *
-   * @throws IllegalArgumentException if {@code converge.actors.host} asks for more
    */
   static Config ofWorker(NodeConfig config, NetworkConfig network, Config raw) {
     String host = network.actorsHost();
     if (config.tls().isPresent()) {
       return ofCluster(config, network, raw, host.isEmpty() ? config.remote().host() : host)
           .withFallback(handover(raw));
-    }
-    if (!host.isEmpty() && !new Endpoint(host, 0).isLoopback()) {
-      throw new IllegalArgumentException(
-          "converge.actors.host is "
-              + host
-              + ", but only TLS authenticates workers on different hosts; set converge.security.tls");
     }
     String loopback = host.isEmpty() ? "127.0.0.1" : host;
     return ofCluster(config, network, raw, loopback)
@@ -148,7 +140,10 @@ final class ActorSettings {
   private static Config ofCluster(
       NodeConfig config, NetworkConfig network, Config raw, String host) {
     Endpoint remote = config.remote();
-    String bindHost = host.equals(remote.host()) ? LinkAddresses.bindHost(config, raw) : host;
+    String bindHost =
+        config.tls().isPresent() && host.equals(remote.host())
+            ? LinkAddresses.bindHost(config, raw)
+            : host;
     List<Integer> taken = List.of(config.http().port(), remote.port());
     int port = taken.contains(network.actorsPort()) ? 0 : network.actorsPort();
     // The node's pekko.remote settings describe the link's port.
@@ -164,11 +159,21 @@ final class ActorSettings {
         .withFallback(ConfigFactory.parseString(PLUGIN_DEFAULTS));
   }
 
+  /**
+   * Returns the settings of an application's Pekko cluster.
+   *
+   * @throws IllegalStateException if it would be open to the network, and the application has not
+   *     chosen that address itself
+   */
   static Config ofProgram(NodeConfig config, Config settings) {
+    String hostname = "pekko.remote.artery.canonical.hostname";
+    if (config.tls().isEmpty() && !config.remote().isLoopback() && !settings.hasPath(hostname)) {
+      throw new IllegalStateException(
+          "actors cannot listen on %s, because only TLS authenticates actor systems; set converge.security.tls"
+              .formatted(config.remote().host()));
+    }
     return settings
-        .withFallback(
-            ConfigFactory.parseMap(
-                Map.of("pekko.remote.artery.canonical.hostname", config.remote().host())))
+        .withFallback(ConfigFactory.parseMap(Map.of(hostname, config.remote().host())))
         .withFallback(remotingTls(config));
   }
 

@@ -2,6 +2,7 @@ package dev.converge.node;
 
 import com.typesafe.config.Config;
 import dev.converge.node.actors.ActorCluster;
+import dev.converge.node.cluster.Exposure;
 import dev.converge.node.cluster.Faults;
 import dev.converge.node.config.LoadedConfig;
 import dev.converge.node.config.NodeConfig;
@@ -315,9 +316,14 @@ public final class ConvergeNode implements RunningNode, AutoCloseable {
    *
    * @param name the other node's configured name
    * @param remote the other node's remote address
-   * @throws IllegalStateException if this node has not opened its remote port yet, and cannot
+   * @throws IllegalStateException if this node has neither TLS nor {@code converge.link.secret}, or
+   *     cannot open its remote port
    */
   public void introduce(String name, Endpoint remote) {
+    if (!Exposure.authenticatesPeers(config, wiring.setup().raw())) {
+      throw new IllegalStateException(
+          "%s cannot tell %s from a stranger; %s".formatted(this.name, name, Exposure.ADD_SECRET));
+    }
     wiring.replication().connections().listen();
     wiring.services().cluster().introduce(name, remote.toString());
   }

@@ -5,7 +5,9 @@ import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeSettings;
+import dev.converge.node.config.PartitionSettings;
 import dev.converge.node.config.RegionSettings;
+import dev.converge.node.config.RetirementSettings;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.lifecycle.StartupException;
 import dev.converge.pekko.EntityType;
@@ -133,12 +135,14 @@ public final class NodeBuilder {
   }
 
   /**
-   * Starts the node.
+   * Starts a node that never restarts, so that references to its parts stay valid. With one
+   * partition it could not return from a suspension, so {@code converge.replicas.suspend-after} is
+   * then off by default. In a cluster, prefer {@link #startRestarting}.
    *
    * @throws StartupException if the node cannot start; anything already started is stopped
    */
   public ConvergeNode start() throws StartupException {
-    return ConvergeNode.start(setup());
+    return ConvergeNode.start(setup(false));
   }
 
   /**
@@ -148,10 +152,10 @@ public final class NodeBuilder {
    * @throws StartupException if the node cannot start; anything already started is stopped
    */
   public RestartingNode startRestarting() throws StartupException {
-    return RestartingNode.start(setup());
+    return RestartingNode.start(setup(true));
   }
 
-  NodeSetup setup() throws StartupException {
+  NodeSetup setup(boolean restarts) throws StartupException {
     List<EntityType<?, ?, ?>> unserved = new ArrayList<>(hosted);
     served.forEach(type -> unserved.remove(type.type()));
     ClassicActorSystemProvider system = serializers;
@@ -161,9 +165,13 @@ public final class NodeBuilder {
     }
     try {
       Optional<RegionSettings> region = RegionSettings.from(settings, config);
+      Config raw = NodeSettings.complete(settings);
+      // One of several partitions restarts within its node, and so do those of a worker.
+      boolean canReturn =
+          restarts || region.isPresent() || PartitionSettings.from(raw).isPartitioned();
       return new NodeSetup(
           region.map(it -> it.applyTo(config)).orElse(config),
-          NodeSettings.complete(settings),
+          canReturn ? RetirementSettings.withSuspension(raw, region.isPresent()) : raw,
           unserved,
           List.copyOf(served),
           wallMillis,

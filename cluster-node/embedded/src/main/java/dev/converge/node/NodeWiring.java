@@ -1,10 +1,12 @@
 package dev.converge.node;
 
 import com.typesafe.config.Config;
+import dev.converge.node.cluster.Exposure;
 import dev.converge.node.config.NetworkConfig;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.PartitionSettings;
 import dev.converge.node.config.RetirementSettings;
+import dev.converge.node.config.TimeFactor;
 import dev.converge.node.lifecycle.DataFolderLock;
 import dev.converge.node.lifecycle.OptionalLibrary;
 import dev.converge.node.lifecycle.StartupException;
@@ -14,6 +16,7 @@ import dev.converge.node.tracing.Telemetry;
 import dev.converge.pekko.partition.PartitionLayout;
 import dev.converge.pekko.threads.Scheduler;
 import io.opentelemetry.api.OpenTelemetry;
+import java.util.List;
 
 /**
  * The parts of a node, which start in the order of the components, with {@link NodeFeatures}
@@ -41,6 +44,11 @@ record NodeWiring(
     OptionalLibrary.requireFor(config, raw);
     NetworkConfig network = NetworkConfig.from(raw);
     PartitionLayout layout = PartitionSettings.from(raw, config);
+    List<String> exposed = Exposure.problems(config, raw, setup.hasHttp());
+    if (!exposed.isEmpty()) {
+      throw new StartupException(
+          setup.name() + " cannot start: " + String.join(". Also, ", exposed));
+    }
     features.check();
     RetirementSettings.check(raw); // an invalid value must stop the node, not one partition
     DataFolderLock lock = DataFolderLock.acquire(config.dataDir());
@@ -74,6 +82,7 @@ record NodeWiring(
             replication.connections(),
             services.cluster(),
             features,
+            TimeFactor.from(raw),
             Scheduler.on(storage.executor()));
     return new NodeWiring(
         setup,

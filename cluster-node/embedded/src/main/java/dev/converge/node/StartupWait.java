@@ -2,6 +2,7 @@ package dev.converge.node;
 
 import dev.converge.node.cluster.ClusterRuntime;
 import dev.converge.node.config.NodeConfig;
+import dev.converge.node.config.TimeFactor;
 import dev.converge.node.lifecycle.StartupException;
 import dev.converge.pekko.Partitions;
 import dev.converge.pekko.connection.LayoutMismatch;
@@ -18,6 +19,7 @@ import java.util.function.BooleanSupplier;
 /** Delays the start of a node for a few seconds, so that a started node accepts writes. */
 final class StartupWait {
   private static final Duration WRITE_GRACE = Duration.ofSeconds(4);
+  private static final Duration PEER_GRACE = Duration.ofSeconds(3);
   private static final Duration JOIN_GRACE = Duration.ofSeconds(15);
   private static final Duration POLL = Duration.ofMillis(20);
 
@@ -26,6 +28,7 @@ final class StartupWait {
   private final PeerConnections connections;
   private final ClusterRuntime cluster;
   private final NodeFeatures features;
+  private final Duration peerGrace;
   private final Scheduler scheduler;
 
   StartupWait(
@@ -34,27 +37,37 @@ final class StartupWait {
       PeerConnections connections,
       ClusterRuntime cluster,
       NodeFeatures features,
+      TimeFactor factor,
       Scheduler scheduler) {
     this.config = config;
     this.partitions = partitions;
     this.connections = connections;
     this.cluster = cluster;
     this.features = features;
+    this.peerGrace = factor.timeout(PEER_GRACE);
     this.scheduler = scheduler;
   }
 
   /**
-   * Waits until writes are accepted, since a new database first asks the peers whether they expect
-   * it. A node that has to join takes longer, and reports that. A peer with another layout shows
-   * itself during the same wait.
+   * Waits until writes are accepted. A node that has to join takes longer, and reports that. One
+   * that needs peers which do not respond starts without them, because the program may be about to
+   * start those. A peer with another layout shows itself during the same wait.
    */
   void awaitWrites() {
+    long peersUntil = scheduler.nanoTime() + peerGrace.toNanos();
     await(
         WRITE_GRACE,
         () ->
-            !refusesWrites()
-                && !isForming(config, partitions, connections)
-                && !(config.peers().isEmpty() && features.isLagging()));
+            isWaitingForPeers()
+                ? scheduler.nanoTime() - peersUntil >= 0
+                : !refusesWrites()
+                    && !isForming(config, partitions, connections)
+                    && !(config.peers().isEmpty() && features.isLagging()));
+  }
+
+  private boolean isWaitingForPeers() {
+    return partitions.open().stream().anyMatch(partition -> partition.replicas().set() == null)
+        && !isForming(config, partitions, connections);
   }
 
   /** Waits until a worker has joined its region or has failed. */

@@ -18,7 +18,6 @@ import dev.converge.pekko.partition.PartitionId;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
 /** Starts a node's key-value store. */
 final class StoreWiring {
@@ -66,15 +65,12 @@ final class StoreWiring {
     lifetime.add("store", store::close);
     store.retiredWhere(members::isRetired);
     store.suspendedWhere(members::isSuspended);
-    if (config.database().kind() == DatabaseConfig.Kind.POSTGRESQL && database != null) {
-      store
-          .condition()
-          .refuseReadsWhile(
-              () ->
-                  storage.partitions().open().stream()
-                      .anyMatch(it -> it.replicas().isCheckingForLostCommits()));
-    }
     Partitions partitions = storage.partitions();
+    boolean isOnServer =
+        config.database().kind() == DatabaseConfig.Kind.POSTGRESQL && database != null;
+    store
+        .condition()
+        .follow(() -> partitions.open().stream().map(Partition::replicas).toList(), isOnServer);
     store
         .condition()
         .withholdQuorumsWhile(
@@ -86,8 +82,7 @@ final class StoreWiring {
               if (replication.connections().duplicate().isPresent()) {
                 return Cause.DUPLICATE_NAME.summary();
               }
-              String wrongClock = replication.clock().limit().refusal();
-              return wrongClock != null ? wrongClock : lacksRequiredSet(partitions);
+              return replication.clock().limit().refusal();
             });
     SameSetTransport transport =
         new SameSetTransport(
@@ -96,13 +91,6 @@ final class StoreWiring {
     store.connect(transport, members::names);
     store.ended().thenAccept(lifetime.ended()::complete);
     return store;
-  }
-
-  private static @Nullable String lacksRequiredSet(Partitions partitions) {
-    List<Partition> open = partitions.open();
-    return !open.isEmpty() && open.stream().allMatch(it -> it.replicas().lacksRequiredSet())
-        ? "this node does not belong to a replica set yet, and converge.replicas.require-membership is on; use another node"
-        : null;
   }
 
   private static RegionStore startInRegion(

@@ -1,7 +1,9 @@
 package dev.converge.embedding;
 
+import com.typesafe.config.ConfigFactory;
 import dev.converge.engine.fold.EventContext;
 import dev.converge.node.ConvergeNode;
+import dev.converge.node.config.AccessConfig;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.config.NodeConfig.Peer;
@@ -103,12 +105,17 @@ final class TwoNodes {
       throws StartupException {
     NodeConfig config =
         NodeConfig.builder(self.name())
+            .access(AccessConfig.ANONYMOUS_OPERATORS)
             .dataDir(directory.resolve(self.name()))
             .http(self.http())
             .remote(self.remote())
             .peers(List.of(other))
             .build();
-    return ConvergeNode.builder(config).host(type).serve(type).start();
+    return ConvergeNode.builder(config)
+        .settings(ConfigFactory.parseString("converge.link.secret = the-two-test-nodes"))
+        .host(type)
+        .serve(type)
+        .start();
   }
 
   private static void awaitReady(ConvergeNode node) {

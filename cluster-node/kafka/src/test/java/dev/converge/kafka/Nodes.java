@@ -18,6 +18,9 @@ import java.util.stream.IntStream;
 
 /** A cluster of server processes on loopback. Nodes are numbered from 1. */
 final class Nodes implements AutoCloseable {
+  private static final String OPEN =
+      "link.secret = the-test-cluster, security.without-token = operate";
+
   private final Path directory;
   private final int port;
   private final String scheme;
@@ -63,8 +66,9 @@ final class Nodes implements AutoCloseable {
     for (int node : numbers().toArray()) {
       Files.writeString(
           directory.resolve(node + ".conf"),
-          "converge {\n node { name = node-%s, data-dir = data-%s }\n %s\n peers = [%s]\n %s\n}"
-              .formatted(node, node, addresses(node), peers, settings));
+          "converge {\n node { name = node-%s, data-dir = data-%s }\n %s\n peers = [%s]\n %s\n %s\n}"
+              .formatted(
+                  node, node, addresses(node), peers, scheme.equals("http") ? OPEN : "", settings));
     }
   }
 

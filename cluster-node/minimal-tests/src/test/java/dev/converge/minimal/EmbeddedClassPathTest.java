@@ -3,6 +3,7 @@ package dev.converge.minimal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigUtil;
 import dev.converge.node.ConvergeNode;
 import dev.converge.node.NodeBuilder;
@@ -213,6 +214,7 @@ class EmbeddedClassPathTest {
                 .faultsEnabled(true)
                 .peers(all)
                 .build())
+        .settings(ConfigFactory.parseString("converge.link.secret = the-two-test-nodes"))
         .host(SUM)
         .start();
   }

@@ -16,7 +16,6 @@ import dev.converge.edge.protocol.FrameCodec;
 import dev.converge.edge.protocol.Limits;
 import dev.converge.edge.protocol.WriteItem;
 import dev.converge.node.config.AccessConfig;
-import dev.converge.node.config.AccessConfig.Exposed;
 import dev.converge.node.config.AccessConfig.WithoutToken;
 import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.config.TlsConfig;
@@ -133,7 +132,7 @@ class AccessOverHttpTest {
                 .config(0)
                 .dataDir(folder.resolve("data"))
                 .tls(files("node-1"))
-                .access(new AccessConfig(Optional.of(tokens), WithoutToken.AUTO, Exposed.REFUSE))
+                .access(new AccessConfig(Optional.of(tokens), WithoutToken.NONE))
                 .build(),
             ConfigFactory.parseMap(Map.of("converge.link.secret", SECRET + "all-nodes")));
     anybody = client(CaCertificates.trusting(folder.resolve("ca.crt")));

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import com.nimbusds.jwt.JWTClaimsSet;
 import com.typesafe.config.ConfigFactory;
 import dev.converge.node.config.AccessConfig;
-import dev.converge.node.config.AccessConfig.Exposed;
 import dev.converge.node.config.AccessConfig.WithoutToken;
 import dev.converge.node.config.DatabaseConfig;
 import dev.converge.node.config.NodeConfig;
@@ -69,7 +68,6 @@ class BrowserClientTest {
               access.tokensFile(),
               Optional.of(issuer.config()),
               access.withoutToken(),
-              access.exposed(),
               access.audit());
       JWTClaimsSet narrow =
           issuer.claims().subject("eve").claim("converge_types", "profile:north/").build();
@@ -79,9 +77,13 @@ class BrowserClientTest {
                 "CONVERGE_URL", "http://" + config.http(),
                 "CONVERGE_RUNTIME", runtime,
                 "CONTROL_URL", node.controlUrl(),
-                "JWT_OF_EVE", issuer.token("eve", "write"),
+                "JWT_OF_EVE",
+                    issuer.sign(
+                        issuer.claims().subject("eve").claim("converge_types", "*").build()),
                 "JWT_OF_EVE_FOR_NORTH", issuer.sign(narrow),
-                "JWT_OF_MAX", issuer.token("max", "write")),
+                "JWT_OF_MAX",
+                    issuer.sign(
+                        issuer.claims().subject("max").claim("converge_types", "*").build())),
             "acceptance.js");
       }
     }
@@ -139,7 +141,7 @@ class BrowserClientTest {
             Resolver.FIELD_MERGE, OnDeleteUpdate.DELETE_WINS, OnCreateCreate.FIRST_WINS);
     return Loopback.config(Loopback.peer("node-1"), folder.resolve("node"))
         .documents(Map.of("profile", rules(Resolver.FIELD_MERGE), "bill", firstWins))
-        .access(new AccessConfig(Optional.of(tokens), WithoutToken.OPERATE, Exposed.REFUSE))
+        .access(new AccessConfig(Optional.of(tokens), WithoutToken.OPERATE))
         .build();
   }
 

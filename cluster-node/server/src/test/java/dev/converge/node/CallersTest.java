@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.SignedJWT;
 import dev.converge.edge.client.EdgeClient;
 import dev.converge.edge.protocol.Frame;
@@ -60,7 +61,11 @@ class CallersTest {
 
   @BeforeAll
   static void start() throws Exception {
-    cluster = new SecuredCluster(folder, "converge.security.jwt.device-lifetime = 365d", "");
+    cluster =
+        new SecuredCluster(
+            folder,
+            "converge.security.jwt { device-lifetime = 365d, unrestricted = [operate] }",
+            "");
   }
 
   @AfterAll
@@ -69,7 +74,11 @@ class CallersTest {
   }
 
   private static String user(String sub) throws Exception {
-    return cluster.issuer.token(sub, "write");
+    return cluster.issuer.sign(scoped().subject(sub).build());
+  }
+
+  private static JWTClaimsSet.Builder scoped() {
+    return cluster.issuer.claims().claim("converge_types", "*").claim("converge_keys", "*");
   }
 
   private static HttpResponse<String> enrol(String token, String body) throws Exception {
@@ -89,6 +98,7 @@ class CallersTest {
   @Test
   void aUserNamedLikeAFleetKeyDoesNotEnrol() throws Exception {
     assertThat(enrol(user("fleet"), "{'device':'a'}").statusCode()).isEqualTo(403);
+    assertThat(enrol(user("revoked"), "{'device':'a'}").statusCode()).isEqualTo(403);
     assertThat(enrol(user("jwt:factory"), "{'device':'a'}").statusCode()).isEqualTo(403);
     assertThat(enrol(user("factory"), "{'device':'a'}").statusCode()).isEqualTo(201);
   }
@@ -150,7 +160,7 @@ class CallersTest {
   void aStreamEndsWhenItsJwtExpires() throws Exception {
     Instant end = Instant.now().plusSeconds(6).truncatedTo(ChronoUnit.SECONDS);
     Date expiry = Date.from(end.minusSeconds(60)); // clock tolerance
-    String token = cluster.issuer.sign(cluster.issuer.claims().expirationTime(expiry).build());
+    String token = cluster.issuer.sign(scoped().expirationTime(expiry).build());
     HttpResponse<Void> events =
         Requests.client(cluster.trust)
             .send(
@@ -191,7 +201,7 @@ class CallersTest {
           .untilAsserted(() -> assertThat(device.sync().get().error()).contains("has expired"));
 
       List<String> groups = Stream.generate(() -> UUID.randomUUID() + "").limit(200).toList();
-      token.set(cluster.issuer.sign(cluster.issuer.claims().claim("groups", groups).build()));
+      token.set(cluster.issuer.sign(scoped().claim("groups", groups).build()));
       assertThat(token.get()).hasSizeGreaterThan(10_000);
       await().atMost(LIMIT).untilAsserted(() -> assertThat(device.sync().get().error()).isNull());
       awaitValue(NODE, transport, 1);

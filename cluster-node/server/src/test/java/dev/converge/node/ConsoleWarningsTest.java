@@ -27,9 +27,10 @@ class ConsoleWarningsTest {
     Files.writeString(folder.resolve("tokens"), Token.of(operator, "token-of-ops").line());
     try (Issuer issuer = new Issuer()) {
       String settings =
-          Loopback.settings(self, folder.resolve("data"))
+          Loopback.closed(self, folder.resolve("data"))
               + """
                 converge {
+                  link.previous-secret = none
                   security.tokens-file = %s
                   security.jwt { issuer = "%s", audience = converge }
                 }
@@ -44,7 +45,7 @@ class ConsoleWarningsTest {
         page.see("#name", "ops (operate)");
         page.go("#/health");
         page.see("#findings", "Check the configuration of " + node.name());
-        page.see("#findings", "require-scopes is off");
+        page.see("#findings", "previous-secret is set");
         page.checkAccessibility();
       }
     }

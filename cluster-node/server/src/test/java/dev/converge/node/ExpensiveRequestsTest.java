@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.typesafe.config.ConfigFactory;
+import dev.converge.node.config.AccessConfig;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.DocumentTypeConfig;
 import dev.converge.node.config.NodeConfig.OnCreateCreate;
@@ -58,7 +59,7 @@ class ExpensiveRequestsTest {
             Resolver.LAST_WRITER_WINS, OnDeleteUpdate.DELETE_WINS, OnCreateCreate.MERGE);
     NodeConfig config =
         group
-            .place(0, NodeConfig.builder("a"))
+            .place(0, NodeConfig.builder("a").access(AccessConfig.ANONYMOUS_OPERATORS))
             .peers(List.of())
             .dataDir(folder)
             .documents(Map.of("note", note))

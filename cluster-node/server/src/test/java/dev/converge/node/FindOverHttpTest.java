@@ -68,7 +68,7 @@ class FindOverHttpTest {
             token("ops", Role.OPERATE, Scopes.ALL),
             token("eu", Role.READ, new Scopes(List.of(), List.of("order:eu/", "sale:eu/")))));
     String settings =
-        Loopback.settings(self, folder.resolve("node-1"))
+        Loopback.closed(self, folder.resolve("node-1"))
             + """
               converge {
                 peers = []

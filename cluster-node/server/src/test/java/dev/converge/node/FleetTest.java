@@ -17,7 +17,6 @@ import dev.converge.edge.protocol.FrameCodec;
 import dev.converge.edge.protocol.Verdict;
 import dev.converge.edge.protocol.WriteItem;
 import dev.converge.node.config.AccessConfig;
-import dev.converge.node.config.AccessConfig.Exposed;
 import dev.converge.node.config.AccessConfig.WithoutToken;
 import dev.converge.node.config.EdgeConfig;
 import dev.converge.node.config.NodeConfig.DocumentTypeConfig;
@@ -96,7 +95,7 @@ class FleetTest {
                             Resolver.FIELD_MERGE,
                             OnDeleteUpdate.UPDATE_WINS,
                             OnCreateCreate.MERGE)))
-                .access(new AccessConfig(Optional.of(tokens), WithoutToken.WRITE, Exposed.REFUSE))
+                .access(new AccessConfig(Optional.of(tokens), WithoutToken.WRITE))
                 .edge(
                     new EdgeConfig(
                         true, 500, 256 << 10, CONNECTIONS, 0, BYTES_A_DAY, List.of("fleet")))

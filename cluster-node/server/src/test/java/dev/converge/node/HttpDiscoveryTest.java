@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.typesafe.config.ConfigFactory;
 import dev.converge.node.cli.local.FreePorts;
+import dev.converge.node.config.AccessConfig;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.config.NodeConfig.Peer;
@@ -40,6 +41,7 @@ class HttpDiscoveryTest {
     try {
       return ConvergeNode.start(
           NodeConfig.builder("node-" + number)
+              .access(AccessConfig.ANONYMOUS_OPERATORS)
               .dataDir(folder.resolve("node-" + number))
               .http(at(number))
               .remote(at(2 + number))

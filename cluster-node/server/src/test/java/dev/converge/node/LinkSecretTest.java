@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.typesafe.config.ConfigFactory;
 import dev.converge.node.cli.local.FreePorts;
+import dev.converge.node.config.AccessConfig;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.config.NodeConfig.Peer;
@@ -61,6 +62,7 @@ class LinkSecretTest {
             .toList();
     NodeConfig config =
         NodeConfig.builder("node-" + number)
+            .access(AccessConfig.ANONYMOUS_OPERATORS)
             .dataDir(folder.resolve("node-" + number))
             .http(at(number))
             .remote(at(3 + number))

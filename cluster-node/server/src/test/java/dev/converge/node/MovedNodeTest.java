@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.converge.node.cli.local.FreePorts;
+import dev.converge.node.config.AccessConfig;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.config.NodeConfig.Peer;
@@ -49,6 +50,7 @@ class MovedNodeTest {
   private void start(Peer self, Config settings) throws StartupException {
     NodeConfig config =
         NodeConfig.builder(self.name())
+            .access(AccessConfig.ANONYMOUS_OPERATORS)
             .dataDir(folder.resolve(self.name() + self.remote().port()))
             .http(self.http())
             .remote(self.remote())

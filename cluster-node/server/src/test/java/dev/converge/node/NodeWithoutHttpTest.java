@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.converge.crdt.CausalPNCounter;
 import dev.converge.node.cli.local.FreePorts;
+import dev.converge.node.config.AccessConfig;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.config.NodeConfig.Peer;
@@ -54,6 +55,7 @@ class NodeWithoutHttpTest {
   private ConvergeNode start(String name, int at, Peer... peers) throws StartupException {
     NodeConfig config =
         NodeConfig.builder(name)
+            .access(AccessConfig.ANONYMOUS_OPERATORS)
             .dataDir(folder.resolve(name))
             .remote(remote(at))
             .peers(List.of(peers))

@@ -77,6 +77,7 @@ class PublicCertificateTest {
         """
         converge {
           node { name = node-%s, data-dir = "DIR/data-%1$s" }
+          security.without-token = operate
           http.port = %s
           remote.port = %s
           peers = [{ name = node-%s, http { host = localhost, port = %s }, remote { host = 127.0.0.1, port = %s } }]

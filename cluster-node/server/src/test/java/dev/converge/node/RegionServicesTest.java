@@ -452,7 +452,7 @@ class RegionServicesTest {
 
   @Test
   void aRelativeArchiveIsBelowTheSharedDirectory() throws Exception {
-    NodeSetup setup = ConvergeNode.builder(ConfigLoader.load(eu.configFile(1))).setup();
+    NodeSetup setup = ConvergeNode.builder(ConfigLoader.load(eu.configFile(1))).setup(true);
 
     assertThat(setup.archive(eu.layout().id(3)))
         .contains(eu.sharedDir().resolve("archive/partitions/3"));

@@ -83,7 +83,7 @@ final class RuledNode implements AutoCloseable {
     Principal operator = new Principal("ops", Role.OPERATE, Scopes.ALL, Optional.empty());
     Files.write(folder.resolve("tokens"), List.of(Token.of(operator, OPERATOR).line()));
     String settings =
-        Loopback.settings(self, folder.resolve("data"))
+        Loopback.closed(self, folder.resolve("data"))
             + """
               converge {
                 files.enabled = on

@@ -95,12 +95,12 @@ final class SecuredCluster implements AutoCloseable {
 
   private LoadedConfig config(int node, int count, String more) throws Exception {
     String text =
-        Loopback.settings(peers.get(node), folder.resolve("node-" + node))
+        Loopback.closed(peers.get(node), folder.resolve("node-" + node))
             + """
               converge {
                 peers = [%s]
                 link.secret = %sall-the-nodes
-                edge { enrollers = [fleet, "jwt:factory"], mqtt.url = "%s" }
+                edge { enrollers = [fleet, revoked, "jwt:factory"], mqtt.url = "%s" }
                 security {
                   tokens-file = "DIR/tokens"
                   jwt { issuer = "%s", audience = converge }

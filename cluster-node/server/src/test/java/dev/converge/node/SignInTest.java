@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
 import dev.converge.node.config.AccessConfig;
-import dev.converge.node.config.AccessConfig.Exposed;
 import dev.converge.node.config.AccessConfig.WithoutToken;
 import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.security.access.Principal;
@@ -48,7 +47,7 @@ class SignInTest {
             group
                 .config(0)
                 .dataDir(folder.resolve("data"))
-                .access(new AccessConfig(Optional.of(tokens), WithoutToken.AUTO, Exposed.REFUSE))
+                .access(new AccessConfig(Optional.of(tokens), WithoutToken.NONE))
                 .build(),
             ConfigFactory.empty());
   }

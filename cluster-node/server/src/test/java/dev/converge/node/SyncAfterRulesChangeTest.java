@@ -29,7 +29,7 @@ class SyncAfterRulesChangeTest {
 
   private ConvergeNode start(Path folder, Issuer issuer, String rules) throws Exception {
     String settings =
-        Loopback.settings(self, folder.resolve("data"))
+        Loopback.closed(self, folder.resolve("data"))
             + """
               converge {
                 security.jwt { issuer = "%s", audience = converge }

@@ -99,7 +99,7 @@ class SpringSettingsTest {
 
   @Test
   void mistakesAreReportedWithTheirPlace() {
-    assertThatThrownBy(() -> load("converge:\n  http.prot: 1\n  securty.exposed: refuse", Map.of()))
+    assertThatThrownBy(() -> load("converge:\n  http.prot: 1\n  securty.audit: none", Map.of()))
         .hasMessageContainingAll(
             "did you mean converge.http.port?",
             "application.yaml] - 2:",

@@ -33,12 +33,7 @@ public final class BankAccount implements ExampleMain {
   @Override
   public Integer call() {
     say("Starting three nodes in this JVM.");
-    // With suspension, linearizable commands continue while one node is down.
-    try (var cluster =
-        ClusterTestKit.builder(3)
-            .settings("converge.replicas.suspend-after = 10s")
-            .configure(node -> node.host(Account.AVAILABLE).host(Account.LINEARIZABLE))
-            .start()) {
+    try (var cluster = ClusterTestKit.start(3, Account.AVAILABLE, Account.LINEARIZABLE)) {
       say("With concurrentWriters(), every node decides by itself:");
       long available = play(cluster, Account.AVAILABLE, LIMIT);
       say("   It stayed writable, and gave up its invariant.");

@@ -67,6 +67,7 @@ public final class PekkoCluster implements ExampleMain {
           remote.artery.canonical { hostname = "127.0.0.1", port = %s }
           cluster.seed-nodes = [ "pekko://shop@127.0.0.1:%s" ] }
         converge { first-nodes = 3, node { name = node-%s, data-dir = %s }
+          link.secret = the-same-on-all-members
           http { host = "127.0.0.1", port = %s }, remote { host = "127.0.0.1", port = %s } }
         """
             .formatted(

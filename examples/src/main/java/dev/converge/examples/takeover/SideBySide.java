@@ -54,6 +54,7 @@ public final class SideBySide implements ExampleMain {
         remote.artery.canonical { hostname = "127.0.0.1", port = %s }
         cluster { seed-nodes = [ "pekko://shop@127.0.0.1:%s" ], jmx.enabled = off } }
       converge { first-nodes = 3, node { name = node-%s, data-dir = %s }, remote.port = %s }
+      converge.link.secret = the-same-on-all-members
       """;
 
   @Spec private CommandSpec spec = CommandSpec.create();

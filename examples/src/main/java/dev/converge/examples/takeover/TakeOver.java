@@ -102,6 +102,7 @@ public final class TakeOver implements ExampleMain {
           node { name = node-1, data-dir = %s }
           http.port = %s
           remote.port = %s
+          security.without-token = operate
         }
         """
             .formatted(ConfigUtil.quoteString(folder.resolve("data").toString()), port, port + 1));

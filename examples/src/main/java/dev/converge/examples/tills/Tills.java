@@ -82,6 +82,8 @@ public final class Tills implements ExampleMain {
             "node-1",
             "node.data-dir",
             data.resolve("node").toString(),
+            "security.without-token",
+            "operate",
             "http.host",
             LOOPBACK,
             "http.port",

@@ -6,6 +6,7 @@ import com.typesafe.config.ConfigFactory;
 import dev.converge.examples.Run;
 import dev.converge.node.ConvergeNode;
 import dev.converge.node.cli.local.FreePorts;
+import dev.converge.node.config.AccessConfig;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.DocumentTypeConfig;
 import dev.converge.node.config.NodeConfig.Endpoint;
@@ -27,6 +28,7 @@ class EdgeFleetTest {
     ConvergeNode node =
         ConvergeNode.start(
             NodeConfig.builder("node-1")
+                .access(AccessConfig.ANONYMOUS_OPERATORS)
                 .dataDir(folder)
                 .http(new Endpoint("127.0.0.1", port))
                 .remote(new Endpoint("127.0.0.1", port + 1))

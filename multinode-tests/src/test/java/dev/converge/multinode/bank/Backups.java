@@ -67,6 +67,7 @@ final class Backups {
         pekko.fail-mixed-versions = off
         converge {
           node { name = %s, data-dir = "%s", drain-time = 0s }
+          security.without-token = operate, link.secret = the-test-cluster
           http.port = %s
           remote.port = %s
         }

@@ -193,7 +193,7 @@ final class Mistakes {
     List<String> settings =
         List.of(
             "entities.promise-interval = 3s",
-            "replicas.require-membership = off",
+            "database.durability = process",
             "replicas.suspend-after = 20s");
     group.terminate(node);
     Files.writeString(

@@ -124,6 +124,7 @@ final class Deployment implements AutoCloseable {
         """
         converge {
           node { name = %s, data-dir = %s, drain-time = 0s }
+          security.without-token = operate, link.secret = the-test-cluster
           http.port = %s
           remote.port = %s
           database { kind = postgresql, user = %s, password = %s }

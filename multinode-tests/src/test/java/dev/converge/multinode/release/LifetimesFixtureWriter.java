@@ -29,9 +29,9 @@ public final class LifetimesFixtureWriter extends ClusterFixtureWriter {
       converge {
         entities.offline-horizon = 1m
         lifetimes {
-          draft.expire-after = 10m
-          basket { expire-after = 10m, purge-after = 1m }
-          cart { expire-after = 10m, purge-after = 1m }
+          draft.expire-after = 10minutes
+          basket { expire-after = 10minutes, purge-after = 1minutes }
+          cart { expire-after = 10minutes, purge-after = 1minutes }
         }
       }
       """;

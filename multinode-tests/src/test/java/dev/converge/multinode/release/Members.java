@@ -12,6 +12,7 @@ import dev.converge.multinode.suite.JsonHttp;
 import dev.converge.node.ConvergeNode;
 import dev.converge.node.NodeBuilder;
 import dev.converge.node.cli.local.FreePorts;
+import dev.converge.node.config.AccessConfig;
 import dev.converge.node.config.DatabaseConfig;
 import dev.converge.node.config.DatabaseConfig.Durability;
 import dev.converge.node.config.DatabaseConfig.Kind;
@@ -69,6 +70,9 @@ final class Members {
   /** The fixtures get older each day, and their histories are compared from the first event on. */
   static final Duration FOR_EVER = Duration.ofDays(36_500);
 
+  /** A line of settings with which the nodes of both releases admit each other. */
+  static final String SECRET = "\nconverge.link.secret = the-test-cluster\n";
+
   private final Path folder;
   private final List<NodeConfig> configs = new ArrayList<>();
   private String more = "";
@@ -91,6 +95,7 @@ final class Members {
     for (Peer self : all) {
       configs.add(
           NodeConfig.builder(self.name())
+              .access(AccessConfig.ANONYMOUS_OPERATORS)
               .dataDir(folder.resolve(self.name()))
               .http(self.http())
               .remote(self.remote())
@@ -247,7 +252,7 @@ final class Members {
     // been offline for longer each day.
     String settings = "pekko.fail-mixed-versions = off, converge.entities.offline-horizon = 36500d";
     return ConvergeNode.builder(config(node))
-        .settings(ConfigFactory.parseString(settings + more))
+        .settings(ConfigFactory.parseString(settings + SECRET + more))
         .clock(() -> System.currentTimeMillis() + clockOffset.get());
   }
 

@@ -7,6 +7,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.converge.node.ConvergeNode;
 import dev.converge.node.cli.local.FreePorts;
+import dev.converge.node.config.AccessConfig;
 import dev.converge.node.config.HttpAccess;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.DocumentTypeConfig;
@@ -43,6 +44,7 @@ class ReleasedDevicesTest {
 
   private NodeConfig node() {
     return NodeConfig.builder("node-1")
+        .access(AccessConfig.ANONYMOUS_OPERATORS)
         .dataDir(folder.resolve("node"))
         .http(new Endpoint("127.0.0.1", port))
         .remote(new Endpoint("127.0.0.1", port + 1))

@@ -51,7 +51,12 @@ public final class ReleasedNode implements AutoCloseable {
     Path file = config.dataDir().resolveSibling(config.name() + ".conf");
     Path output = config.dataDir().resolveSibling(config.name() + ".log");
     Config said = ConfigFactory.parseString(String.join("\n", settings));
-    Files.writeString(file, said.withFallback(written(config)).root().render());
+    Files.writeString(
+        file,
+        said.withFallback(written(config))
+            .withFallback(ConfigFactory.parseString(Members.SECRET))
+            .root()
+            .render());
     Process process =
         release.java(
             output,

@@ -125,6 +125,7 @@ final class Workers implements AutoCloseable {
           region { name = %s, shared-dir = "%s" }
           database { kind = postgresql, user = postgres, url = "%s" }
           entities.plugins = "%s"
+          link.secret = the-test-cluster
           http.port = %s, remote.port = %s, actors.port = %s
         }
         """

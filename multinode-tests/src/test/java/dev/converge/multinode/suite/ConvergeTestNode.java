@@ -84,6 +84,7 @@ public final class ConvergeTestNode implements TestNode {
     text.append(", data-dir = \"").append(context.dataFolder()).append("\" }\n");
     text.append("  http ").append(endpoint(context.servicePort(name))).append('\n');
     text.append("  remote ").append(endpoint(context.remotePort(name))).append('\n');
+    text.append("  security.without-token = operate, link.secret = the-test-cluster\n");
     text.append("  faults.enabled = on\n  peers = [\n");
     boolean isAlone = Files.exists(withoutPeers(context.dataFolder()));
     for (String peer : isAlone ? List.<String>of() : context.names()) {

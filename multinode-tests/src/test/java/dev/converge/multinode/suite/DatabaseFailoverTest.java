@@ -8,6 +8,7 @@ import com.typesafe.config.ConfigFactory;
 import dev.converge.node.ConvergeNode;
 import dev.converge.node.RestartingNode;
 import dev.converge.node.cli.local.FreePorts;
+import dev.converge.node.config.AccessConfig;
 import dev.converge.node.config.DatabaseConfig;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.Endpoint;
@@ -39,7 +40,9 @@ class DatabaseFailoverTest {
   private static final int LOST = 10;
 
   /** The JVM of this test has the test kit of another release beside it. */
-  private static final Config RAW = ConfigFactory.parseString("pekko.fail-mixed-versions = off");
+  private static final Config RAW =
+      ConfigFactory.parseString(
+          "pekko.fail-mixed-versions = off, converge.link.secret = the-test-cluster");
 
   @TempDir static Path folder;
   private static String url = "";
@@ -69,6 +72,7 @@ class DatabaseFailoverTest {
       run("CREATE SCHEMA " + schema);
       configs.add(
           NodeConfig.builder(self.name())
+              .access(AccessConfig.ANONYMOUS_OPERATORS)
               .dataDir(folder.resolve(schema))
               .http(self.http())
               .remote(self.remote())
@@ -206,6 +210,7 @@ class DatabaseFailoverTest {
     int port = FreePorts.row(2, new Random());
     NodeConfig moved =
         NodeConfig.builder(config.name())
+            .access(AccessConfig.ANONYMOUS_OPERATORS)
             .dataDir(folder.resolve("moved"))
             .http(new Endpoint("127.0.0.1", port))
             .remote(new Endpoint("127.0.0.1", port + 1))

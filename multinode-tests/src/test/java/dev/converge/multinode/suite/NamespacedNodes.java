@@ -1,7 +1,13 @@
 package dev.converge.multinode.suite;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.joining;
 
+import dev.converge.node.security.AtomicFiles;
+import dev.converge.node.security.access.Principal;
+import dev.converge.node.security.access.Role;
+import dev.converge.node.security.access.Scopes;
+import dev.converge.node.security.access.Token;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
@@ -11,11 +17,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.opentest4j.TestAbortedException;
 
 /** Node processes, numbered from 1, each in a network namespace of its own. */
 final class NamespacedNodes implements AutoCloseable {
+  private static final String SECRET = "the-secret-and-token-of-the-test-cluster";
+
   private final Path folder;
   private final int count;
   private final String settings;
@@ -44,6 +53,9 @@ final class NamespacedNodes implements AutoCloseable {
 
   /** Starts a node with an empty data directory. */
   void start(int node) throws IOException {
+    Principal operator = new Principal("test", Role.OPERATE, Scopes.ALL, Optional.empty());
+    AtomicFiles.write(
+        folder.resolve("tokens.conf"), Token.of(operator, SECRET).line().getBytes(UTF_8), true);
     Path config = folder.resolve("node-" + node + ".conf");
     Files.writeString(
         config, config(node, Files.createTempDirectory(folder, "data-" + node + "-")));
@@ -72,8 +84,9 @@ final class NamespacedNodes implements AutoCloseable {
             .collect(joining(", "));
     return String.format(
         "converge { node { name = node-%s, data-dir = \"%s\" }, %s, peers = [ %s ]%n%s }%n"
+            + "converge { link.secret = %s, security { tls = off, tokens-file = \"%s\" } }%n"
             + "pekko.fail-mixed-versions = off%n",
-        node, data, endpoints(node), peers, settings);
+        node, data, endpoints(node), peers, settings, SECRET, folder.resolve("tokens.conf"));
   }
 
   private static String endpoints(int node) {
@@ -92,6 +105,7 @@ final class NamespacedNodes implements AutoCloseable {
   String request(int node, String path, Duration limit, String... options) throws IOException {
     List<String> command =
         network.inside(node, "curl", "-sS", "--fail-with-body", "-m", "" + limit.toSeconds());
+    command.addAll(List.of("--oauth2-bearer", SECRET));
     command.addAll(List.of(options));
     command.add("http://" + Namespaces.address(node) + ":8551" + path);
     return Namespaces.run(command);

@@ -31,6 +31,7 @@ public final class WorkerTestNode implements TestNode {
         """
         converge {
           node { name = %s, data-dir = "%s", drain-time = 0s }
+          security.without-token = operate, link.secret = the-test-cluster
           http.port = %s
           documents {
             note { resolver = last-writer-wins }

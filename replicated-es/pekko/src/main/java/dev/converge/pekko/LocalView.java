@@ -9,6 +9,7 @@ import dev.converge.pekko.entity.SessionWait;
 import dev.converge.pekko.entity.StateReader;
 import dev.converge.pekko.entity.hooks.HookControl;
 import dev.converge.pekko.entity.hooks.HookProgress;
+import dev.converge.pekko.threads.Failures;
 import dev.converge.pekko.types.Keys;
 import java.time.Duration;
 import java.time.Instant;
@@ -48,7 +49,11 @@ record LocalView(PartitionEntities entities) implements PartitionView {
 
   @Override
   public CompletionStage<List<String>> conflicted() {
-    return completedFuture(List.copyOf(entities.hosting().conflicted()));
+    return Failures.attempt(
+        () -> {
+          LocalRef.requireConfirmed(entities.log());
+          return completedFuture(List.copyOf(entities.hosting().conflicted()));
+        });
   }
 
   @Override

@@ -15,7 +15,6 @@ import dev.converge.node.config.TimerSettings;
 import dev.converge.node.config.WebhookSettings;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.files.FileService;
-import dev.converge.node.http.auth.Exposure;
 import dev.converge.node.http.server.HttpApi;
 import dev.converge.node.index.IndexDefinition;
 import dev.converge.node.index.IndexService;
@@ -92,9 +91,7 @@ public final class FeatureWiring implements NodeFeatures {
   @Override
   public void check() throws StartupException {
     NodeConfig config = setup.config();
-    if (setup.hasHttp()) {
-      Exposure.check(config);
-    } else if (config.edge().enabled() && config.edge().mqtt().isPresent()) {
+    if (!setup.hasHttp() && config.edge().enabled() && config.edge().mqtt().isPresent()) {
       throw new StartupException(
           config.name() + " cannot start: converge.edge.mqtt needs the HTTP API, which is omitted");
     }

@@ -71,7 +71,8 @@ public final class ClusterTestKit implements AutoCloseable {
 
     /**
      * Adds settings in the format of {@code node.conf}, such as document types. They override those
-     * added earlier. The kit sets the names, addresses, peers and data directories itself.
+     * added earlier. The kit sets the names, addresses, peers and data directories itself. Unless
+     * the settings say otherwise, commits do not wait for the disk, and callers need no token.
      */
     public Builder settings(String hocon) {
       return settings(ConfigFactory.parseString(hocon));
@@ -125,7 +126,7 @@ public final class ClusterTestKit implements AutoCloseable {
 
   private ClusterTestKit(Builder builder) {
     this.group = new NodeGroup(builder.size);
-    this.settings = builder.settings;
+    this.settings = group.withDefaults(builder.settings);
     this.setup = List.copyOf(builder.setup);
     try {
       this.directory = Files.createTempDirectory("converge-test-");

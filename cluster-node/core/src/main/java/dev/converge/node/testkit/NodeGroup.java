@@ -1,13 +1,21 @@
 package dev.converge.node.testkit;
 
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
 import dev.converge.node.ConvergeNode;
 import dev.converge.node.RestartingNode;
+import dev.converge.node.config.AccessConfig;
+import dev.converge.node.config.DatabaseConfig;
+import dev.converge.node.config.DatabaseConfig.Durability;
+import dev.converge.node.config.DatabaseConfig.Kind;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.config.NodeConfig.Peer;
 import dev.converge.node.config.NodeConfigBuilder;
+import dev.converge.node.config.NodeSettings;
 import dev.converge.node.lifecycle.PortBlocks;
 import dev.converge.node.lifecycle.RunningNode;
+import dev.converge.pekko.connection.Secret;
 import dev.converge.pekko.threads.Daemon;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -39,6 +47,7 @@ public final class NodeGroup {
   /** Each node takes two ports of one block. */
   private static final int MAX_SIZE = 50;
 
+  private final Config secret = ConfigFactory.parseMap(Map.of(Secret.PATH, Secret.generate()));
   private final List<Peer> peers = new ArrayList<>();
   private final Map<Integer, RunningNode> running = new ConcurrentSkipListMap<>();
 
@@ -73,9 +82,35 @@ public final class NodeGroup {
     return List.copyOf(peers);
   }
 
-  /** Returns a configuration with a node's name, addresses and peers, and with fault injection. */
+  /**
+   * Returns a configuration with a node's name, addresses and peers. It has fault injection, needs
+   * no token, and does not wait for the disk.
+   */
   public NodeConfigBuilder config(int index) {
-    return place(index, NodeConfig.builder(peers.get(index).name()));
+    return place(index, NodeConfig.builder(peers.get(index).name()))
+        .access(AccessConfig.ANONYMOUS_OPERATORS)
+        .database(new DatabaseConfig(Kind.SQLITE, "", "", "", Durability.PROCESS));
+  }
+
+  /**
+   * Adds to a test's settings what {@link #config} and {@link #secret} have. Callers need a token
+   * only if the settings name a source of tokens.
+   */
+  public Config withDefaults(Config settings) {
+    return settings
+        .withFallback(secret)
+        .withFallback(
+            ConfigFactory.parseMap(
+                Map.of(
+                    "converge.database.durability",
+                    "process",
+                    "converge.security.without-token",
+                    NodeSettings.nameTokens(settings) ? "none" : "operate")));
+  }
+
+  /** Returns the setting with which these nodes admit each other, and no others. */
+  public Config secret() {
+    return secret;
   }
 
   /** Adds a node's addresses and peers, and fault injection, to a configuration. */

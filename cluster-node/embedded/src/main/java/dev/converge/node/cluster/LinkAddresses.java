@@ -23,7 +23,7 @@ public final class LinkAddresses {
     String translated = text(raw, "bind.port");
     int bindPort = translated.isEmpty() ? remote.port() : Integer.parseInt(translated);
     return new ConnectionSettings(
-        Secret.of(raw),
+        Secret.of(raw, config.tls().isPresent()),
         remote.host(),
         remote.port(),
         bindHost(config, raw),

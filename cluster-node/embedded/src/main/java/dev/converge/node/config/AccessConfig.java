@@ -9,28 +9,27 @@ import java.util.Optional;
  * @param tokensFile the tokens file; empty if there is none
  * @param jwt the identity provider whose JSON Web Tokens are accepted; empty to accept none
  * @param withoutToken the permissions of callers without a token
- * @param exposed what the node does if it accepts commands from the network without a token
  * @param audit which requests are written to the audit log
  */
 public record AccessConfig(
     Optional<Path> tokensFile,
     Optional<JwtConfig> jwt,
     WithoutToken withoutToken,
-    Exposed exposed,
     AuditLevel audit) {
   /** The defaults of {@code reference-converge.conf}. */
-  public static final AccessConfig DEFAULT =
-      new AccessConfig(Optional.empty(), WithoutToken.AUTO, Exposed.WARN);
+  public static final AccessConfig DEFAULT = new AccessConfig(Optional.empty(), WithoutToken.NONE);
+
+  /** Makes every caller an operator. A node accepts this only if its HTTP API is on loopback. */
+  public static final AccessConfig ANONYMOUS_OPERATORS =
+      new AccessConfig(Optional.empty(), WithoutToken.OPERATE);
 
   /** Creates settings without JWT authentication, and with the default audit level. */
-  public AccessConfig(Optional<Path> tokensFile, WithoutToken withoutToken, Exposed exposed) {
-    this(tokensFile, Optional.empty(), withoutToken, exposed, AuditLevel.OPERATE);
+  public AccessConfig(Optional<Path> tokensFile, WithoutToken withoutToken) {
+    this(tokensFile, Optional.empty(), withoutToken, AuditLevel.OPERATE);
   }
 
   /** The permissions of callers without a token. */
   public enum WithoutToken {
-    /** Full access if no token authentication is configured, and no access otherwise. */
-    AUTO,
     /** No access. */
     NONE,
     /** The permissions of the role {@code read}. */
@@ -39,14 +38,6 @@ public record AccessConfig(
     WRITE,
     /** Full access. */
     OPERATE
-  }
-
-  /** What a node does if it accepts commands from the network without a token. */
-  public enum Exposed {
-    /** Logs a warning and starts. */
-    WARN,
-    /** Fails to start. */
-    REFUSE
   }
 
   /** The requests to record in the audit log. All levels except {@link #NONE} include denials. */
@@ -67,25 +58,18 @@ public record AccessConfig(
   }
 
   /** Reads it from {@code converge.security}. */
-  static AccessConfig of(Section security, boolean hasRules) {
+  static AccessConfig of(Section security) {
     Section jwtSection = security.section("jwt");
-    Optional<JwtConfig> jwt = JwtConfig.of(jwtSection, hasRules);
+    Optional<JwtConfig> jwt = JwtConfig.of(jwtSection);
     jwtSection.finish();
-    // Only validated here: the HTTP API reads it from the actor system's settings.
-    if (!security.flag("idempotency-per-caller")
-        && (jwt.isPresent() || security.has("tokens-file"))) {
-      security.warning(
-          "idempotency-per-caller",
-          "is off, so callers that write to the same entity share its idempotency keys; set it to"
-              + " on once all nodes are upgraded");
-    }
+    security.removed("exposed", "a node never accepts anonymous writes from the network");
+    security.removed("idempotency-per-caller", "idempotency keys always belong to their caller");
     return new AccessConfig(
         security.has("tokens-file")
             ? Optional.of(security.path("tokens-file", "must be the path of a file"))
             : Optional.empty(),
         jwt,
         security.choice("without-token", WithoutToken.values()),
-        security.choice("exposed", Exposed.values()),
         security.choice("audit", AuditLevel.values()));
   }
 }

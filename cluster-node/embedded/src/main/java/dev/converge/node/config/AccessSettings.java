@@ -158,14 +158,10 @@ public record AccessSettings(
 
   /** Checks that a user cannot escape the rules by omitting the token. */
   static void checkCallers(Section security, AccessConfig callers) {
-    if (callers.jwt().isEmpty()) {
-      security.warning(
-          "jwt", "has no issuer, so converge.access applies to no caller; set issuer and audience");
-    } else if (callers.withoutToken() != WithoutToken.AUTO
-        && callers.withoutToken() != WithoutToken.NONE) {
+    if (callers.jwt().isPresent() && callers.withoutToken() != WithoutToken.NONE) {
       security.problem(
           "without-token",
-          "must be auto or none with converge.access, because rules do not restrict anonymous"
+          "must be none with converge.access, because rules do not restrict anonymous"
               + " callers");
     }
   }

@@ -113,8 +113,6 @@ public final class ConfigLoader {
             jwt -> {
               built.put("converge.security.jwt.issuer", jwt.issuer().toString());
               built.put("converge.security.jwt.audience", jwt.audience());
-              built.put("converge.security.jwt.keys", jwt.keys());
-              built.put("converge.security.jwt.types", jwt.types());
             });
     List<Problem> warnings = new ArrayList<>();
     try {
@@ -252,17 +250,21 @@ public final class ConfigLoader {
       actors.warning("port", "is also the HTTP or remote port, so a free port is used");
     }
     actors.finish();
-    link.text(
-        "secret",
-        text -> text.isEmpty() || text.length() >= 16,
-        "must have at least 16 characters",
-        "");
+    if (link.has("secret")) {
+      link.text(
+          "secret",
+          text -> text.isEmpty() || text.length() >= 16,
+          "must have at least 16 characters",
+          "");
+    }
     String previous =
-        link.text(
-            "previous-secret",
-            text -> text.isEmpty() || text.equals("none") || text.length() >= 16,
-            "must have at least 16 characters, or be none",
-            "");
+        link.has("previous-secret")
+            ? link.text(
+                "previous-secret",
+                text -> text.isEmpty() || text.equals("none") || text.length() >= 16,
+                "must have at least 16 characters, or be none",
+                "")
+            : "";
     if (!previous.isEmpty()) {
       link.warning(
           "previous-secret",
@@ -300,8 +302,8 @@ public final class ConfigLoader {
     PartitionLayout layout = PartitionSettings.read(partitions);
     TimerSettings.read(converge.section("timers"));
     FileSettings.read(converge.section("files"));
-    boolean resumes = RetirementSettings.read(converge.section("replicas"));
-    WebhookSettings.read(converge.section("webhooks"), resumes || peers.isEmpty());
+    RetirementSettings.read(converge.section("replicas"));
+    WebhookSettings.read(converge.section("webhooks"));
     Section store = converge.section("store");
     boolean isStoreDurable = store.flag("durability");
     List<Expiry> storeExpiry = StorageKeys.expiry(store);
@@ -312,10 +314,9 @@ public final class ConfigLoader {
     EdgeConfig edge = EdgeConfig.of(edgeSection);
     edgeSection.finish();
     Section security = converge.section("security");
-    Section tlsSection = security.section("tls");
-    Optional<TlsConfig> tls = TlsConfig.of(tlsSection);
-    tlsSection.finish();
-    AccessConfig whoMayWhat = AccessConfig.of(security, hasRules);
+    Optional<TlsConfig> tls =
+        security.isOff("tls") ? Optional.empty() : TlsConfig.of(security.section("tls"));
+    AccessConfig whoMayWhat = AccessConfig.of(security);
     if (hasRules) {
       AccessSettings.checkCallers(security, whoMayWhat);
     }
@@ -465,14 +466,11 @@ public final class ConfigLoader {
             field -> field.matches("\\*|[^.*]+"),
             "must be \"*\" or top-level field names without '.' and '*'");
     for (String field : fields) {
-      if (field.matches("\\[.*]")) {
-        rules.warning(
+      if (field.matches("(?s).*[\\s,;\\[\\]].*")) {
+        rules.problem(
             "sealed",
-            "names the single field \"" + field + "\"; write a list without quotes around it");
-      } else if (field.matches(".*[\\s,].*")) {
-        rules.warning(
-            "sealed",
-            "names the single field \"" + field + "\"; list several fields as [name, chart]");
+            "names the single field \"%s\"; write a list with commas and without quotes around it, as in [name, chart], or \"*\" for all fields"
+                .formatted(field));
       }
     }
     return Set.copyOf(fields);

@@ -17,7 +17,7 @@ public record DatabaseConfig(
     Kind kind, String url, String user, String password, Durability durability) {
   /** Embedded SQLite, the default of {@code reference-converge.conf}. */
   public static final DatabaseConfig DEFAULT =
-      new DatabaseConfig(Kind.SQLITE, "", "", "", Durability.PROCESS);
+      new DatabaseConfig(Kind.SQLITE, "", "", "", Durability.POWER);
 
   public enum Kind {
     /** Embedded SQLite, with files in the data directory. Existing H2 data is migrated. */

@@ -19,26 +19,33 @@ import java.util.Set;
  */
 public record JwtConfig(
     URI issuer, String audience, Optional<URI> jwks, String roles, String keys, String types) {
-  private static final String URL = "must be a URL such as https://id.example/realms/shop";
+  private static final String URL =
+      "must be a URL such as https://id.example/realms/shop (http is accepted only on loopback,"
+          + " because anyone on the path could replace the signing keys)";
+
+  /**
+   * Checks the URLs.
+   *
+   * @throws IllegalArgumentException if one is on a network and does not use TLS
+   */
+  public JwtConfig {
+    if (!isTrusted(issuer) || !isTrusted(jwks.orElse(issuer))) {
+      throw new IllegalArgumentException("each of a JWT's issuer and jwks " + URL);
+    }
+  }
 
   /** Reads {@code converge.security.jwt}; empty where it names no issuer. */
-  static Optional<JwtConfig> of(Section jwt, boolean hasRules) {
+  static Optional<JwtConfig> of(Section jwt) {
     String roles = claim(jwt, "roles");
     String keys = claim(jwt, "keys");
     String types = claim(jwt, "types");
     // Only validated here: the access guard reads these from the actor system's settings.
-    boolean requiresScopes = jwt.flag("require-scopes");
-    boolean hasTemplates = checkTemplates(jwt, "user-keys", false);
-    hasTemplates |= checkTemplates(jwt, "user-types", true);
+    checkTemplates(jwt, "user-keys", false);
+    checkTemplates(jwt, "user-types", true);
+    jwt.removed("require-scopes", "a token never gets more than its scopes and the access rules");
     checkRules(jwt);
     if (!jwt.has("issuer") && !jwt.has("audience") && !jwt.has("jwks")) {
       return Optional.empty();
-    }
-    if (!requiresScopes && !hasTemplates && !hasRules) {
-      jwt.warning(
-          "require-scopes",
-          "is off, so a token without the claims %s and %s has access to all data; set it to on"
-              .formatted(types, keys));
     }
     return Optional.of(
         new JwtConfig(
@@ -54,11 +61,9 @@ public record JwtConfig(
             types));
   }
 
-  /** Checks a list of scope templates, and returns whether it has any. */
-  private static boolean checkTemplates(Section jwt, String key, boolean areTypes) {
+  private static void checkTemplates(Section jwt, String key, boolean areTypes) {
     List<String> templates = jwt.texts(key, text -> true, "must be a list of scopes");
     ScopeTemplates.problem(templates, areTypes).ifPresent(problem -> jwt.problem(key, problem));
-    return !templates.isEmpty();
   }
 
   private static void checkRules(Section jwt) {
@@ -107,10 +112,17 @@ public record JwtConfig(
 
   private static boolean isAddress(String text) {
     try {
-      URI address = URI.create(text);
-      return address.getHost() != null && text.matches("https?://.*");
+      return isTrusted(URI.create(text));
     } catch (IllegalArgumentException e) {
       return false;
     }
+  }
+
+  /** Returns whether signing keys may be fetched from a URL: with TLS, or from this machine. */
+  public static boolean isTrusted(URI url) {
+    return url.getHost() != null
+        && ("https".equals(url.getScheme())
+            || ("http".equals(url.getScheme())
+                && new NodeConfig.Endpoint(url.getHost(), 0).isLoopback()));
   }
 }

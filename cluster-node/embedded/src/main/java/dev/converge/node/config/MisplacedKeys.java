@@ -9,10 +9,11 @@ import java.util.function.Consumer;
 
 /** Finds settings that a node's file has outside {@code converge}, where they have no effect. */
 final class MisplacedKeys {
-  /** Without these a node would accept every caller, so it must not start. */
+  /** Without these a node would expose or lose data, so it must not start. */
   private static final String GUARDS =
-      "security\\.(tokens-file|without-token|exposed|jwt\\..+|tls\\..+)"
-          + "|access\\.[^.]+\\.(readers|like)";
+      "security\\.(tokens-file|without-token|jwt\\..+|tls\\..+)"
+          + "|(access|documents|entities\\.levels)\\.[^.]+\\..+"
+          + "|entities\\.(archive|retention|offline-horizon)|database\\.kind";
 
   private MisplacedKeys() {}
 

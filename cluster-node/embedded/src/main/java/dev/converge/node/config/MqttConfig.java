@@ -38,15 +38,9 @@ public record MqttConfig(
             : Optional.empty();
     boolean anonymous = section.flag("anonymous");
     // MqttGateway reads it from the raw settings, since this record cannot gain components.
-    if (section.has("group")) {
-      if (!text(section, "group", "must be a string").matches("[\\w.-]{1,128}")) {
-        section.problem("group", "must have 1 to 128 characters of [A-Za-z0-9._-]");
-      }
-    } else if (!user.isEmpty()) {
-      section.warning(
-          "group",
-          "is not set, so any account at the broker may be able to divert the first packets of"
-              + " devices; set it to the same secret on all nodes");
+    if (section.has("group")
+        && !text(section, "group", "must be a string").matches("[\\w.-]{1,128}")) {
+      section.problem("group", "must have 1 to 128 characters of [A-Za-z0-9._-]");
     }
     section.finish();
     if (user.isEmpty() && !password.isEmpty()) {

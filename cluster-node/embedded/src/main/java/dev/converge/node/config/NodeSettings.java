@@ -31,6 +31,7 @@ public final class NodeSettings {
           "files",
           "indexes",
           "lifetimes",
+          "link",
           "memory",
           "partitions",
           "replicas",
@@ -45,12 +46,21 @@ public final class NodeSettings {
     if (own.hasPath(IS_ISOLATED)) {
       return own;
     }
-    Config application = PekkoManifests.loadConfig().withoutPath("converge.security.tls");
+    Config application = PekkoManifests.loadConfig();
+    if (!TlsConfig.isTurnedOff(application)) {
+      application = application.withoutPath(TlsConfig.PATH);
+    }
     Config all = own;
     for (String section : INHERITED) {
       all = all.withFallback(application.withOnlyPath("converge." + section));
     }
     return all;
+  }
+
+  /** Returns whether settings, which need not be resolved, name a source of tokens. */
+  public static boolean nameTokens(Config settings) {
+    return settings.entrySet().stream()
+        .anyMatch(it -> it.getKey().matches("converge\\.security\\.(tokens-file|jwt\\.issuer)"));
   }
 
   /** Returns the last fallback of a node's actor system, which includes Pekko's defaults. */

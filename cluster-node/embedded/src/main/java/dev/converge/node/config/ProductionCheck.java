@@ -1,12 +1,11 @@
 package dev.converge.node.config;
 
-import dev.converge.node.config.AccessConfig.WithoutToken;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
 /**
- * The settings of {@code docs/production.md}, whose defaults suit development. Pure.
+ * The settings of {@code docs/production.md}, which only a deployment can know. Pure.
  *
  * <p>For Converge's own modules; not part of the API.
  */
@@ -30,14 +29,7 @@ public final class ProductionCheck {
     NodeConfig node = loaded.node();
     Optional<RegionSettings> region = RegionSettings.from(loaded.raw(), node);
     int replicas = 1 + region.map(it -> it.contacts().size()).orElse(node.peers().size());
-    WithoutToken anonymous = node.access().withoutToken();
     return List.of(
-        // PostgreSQL flushes every commit, whatever this setting says.
-        new Rule(
-            node.database().durability() == DatabaseConfig.Durability.POWER
-                || node.database().kind() == DatabaseConfig.Kind.POSTGRESQL,
-            "database.durability = power",
-            "a power loss or a crash of the machine can lose acknowledged writes"),
         new Rule(
             node.isStoreDurable(),
             "store.durability = on",
@@ -47,14 +39,6 @@ public final class ProductionCheck {
             region.isPresent() || replicas >= 3,
             "peers to at least three nodes",
             "no majority remains when one node fails"),
-        // Two replicas cannot suspend each other.
-        new Rule(
-            replicas < 3
-                || !RetirementSettings.suspendAfter(loaded.raw()).isZero()
-                || !RetirementSettings.retireAfter(loaded.raw()).isZero(),
-            "replicas.suspend-after, for example to 2s",
-            "one dead node stops finality, and with it hooks, the feed and final writes, until an"
-                + " operator retires it"),
         new Rule(
             node.tls().isPresent(),
             "security.tls",
@@ -63,14 +47,6 @@ public final class ProductionCheck {
             node.access().hasTokens(),
             "security.tokens-file or converge.security.jwt.issuer",
             "the node cannot tell its callers apart"),
-        new Rule(
-            anonymous != WithoutToken.WRITE && anonymous != WithoutToken.OPERATE,
-            "security.without-token = none",
-            "anyone who can reach the node can change its data"),
-        new Rule(
-            loaded.raw().getBoolean("converge.security.idempotency-per-caller"),
-            "security.idempotency-per-caller = on",
-            "one caller's idempotency key can suppress another caller's write"),
         new Rule(
             !node.faultsEnabled(),
             "faults.enabled = off",

@@ -1,7 +1,9 @@
 package dev.converge.node.config;
 
 import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
 import java.time.Duration;
+import java.util.Map;
 import java.util.function.Function;
 
 /**
@@ -15,7 +17,6 @@ public final class RetirementSettings {
   private static final String SUSPEND = "suspend-after";
   private static final String RELEASE = "release-after";
   private static final String LEAD = "max-clock-lead";
-  private static final String MEMBERSHIP = "require-membership";
   private static final Duration DEFAULT_LEAD = Duration.ofMinutes(30);
   private static final String OFF = "off";
 
@@ -24,6 +25,11 @@ public final class RetirementSettings {
 
   /** Two heartbeat intervals. A member that is only silent gets five seconds all the same. */
   private static final Duration LEAST_TO_SUSPEND = Duration.ofSeconds(2);
+
+  private static final String NODE_SILENCE = "2s";
+
+  /** Longer than the failover of a worker and of its database. */
+  private static final String REGION_SILENCE = "1m";
 
   private RetirementSettings() {}
 
@@ -51,9 +57,14 @@ public final class RetirementSettings {
     return value(raw, LEAD, DEFAULT_LEAD, section -> read(section, LEAD));
   }
 
-  /** Works like {@link #retireAfter} for whether a node outside a replica set refuses writes. */
-  public static boolean requiresMembership(Config raw) {
-    return value(raw, MEMBERSHIP, false, section -> section.flag(MEMBERSHIP));
+  /**
+   * Adds the default of {@code suspend-after} to the settings of a node that can return from a
+   * suspension by itself.
+   */
+  public static Config withSuspension(Config raw, boolean isWorker) {
+    return raw.withFallback(
+        ConfigFactory.parseMap(
+            Map.of(SECTION + "." + SUSPEND, isWorker ? REGION_SILENCE : NODE_SILENCE)));
   }
 
   /**
@@ -66,7 +77,6 @@ public final class RetirementSettings {
     suspendAfter(raw);
     releaseAfter(raw);
     maxClockLead(raw);
-    requiresMembership(raw);
   }
 
   private static Duration silence(Config raw, String key) {
@@ -77,10 +87,10 @@ public final class RetirementSettings {
     return raw.hasPath(SECTION + "." + key) ? Section.read(raw, "replicas", absent, read) : absent;
   }
 
-  /** Checks the section, and returns whether finality resumes without an operator. */
-  static boolean read(Section section) {
+  /** Checks the section. */
+  static void read(Section section) {
     Duration retire = read(section, RETIRE);
-    Duration suspend = read(section, SUSPEND);
+    Duration suspend = section.has(SUSPEND) ? read(section, SUSPEND) : Duration.ZERO;
     if (!retire.isZero() && retire.compareTo(suspend) < 0) {
       section.warning(
           RETIRE,
@@ -88,9 +98,8 @@ public final class RetirementSettings {
     }
     read(section, RELEASE);
     read(section, LEAD);
-    section.flag(MEMBERSHIP);
+    section.removed("require-membership", "a node with peers always waits until it is a member");
     section.finish();
-    return !retire.plus(suspend).isZero();
   }
 
   private static Duration read(Section section, String key) {

@@ -179,29 +179,31 @@ final class Section {
         });
   }
 
-  /** Reads a duration within bounds, and warns if it has no unit. */
+  /** Reads a duration within bounds. Except for zero, it needs a unit. */
   Duration duration(String key, Duration least, Duration most, String description) {
     if (lacksUnit(key)) {
-      warning(key, "has no unit, so it is read as milliseconds; add ms, s, m, h or d");
+      problem(key, "has no unit; add ms, s, m (minutes), h or d");
+      return least;
     }
     return boundedDuration(key, least, most, description);
   }
 
   /**
-   * Reads the time after which data is deleted, and warns if it has no unit.
+   * Reads the time after which data is deleted.
    *
-   * @param plausible a shorter time other than zero gets a warning
+   * @param plausible a shorter time may not have the unit {@code m}, which people also write for
+   *     months
    */
   Duration lifetime(
       String key, Duration least, Duration plausible, Duration most, String description) {
-    Duration time = boundedDuration(key, least, most, description);
-    if (lacksUnit(key)) {
-      warning(
+    Duration time = duration(key, least, most, description);
+    ConfigValue value = value(key);
+    String text = value == null ? "" : String.valueOf(value.unwrapped()).strip();
+    if (!time.isZero() && time.compareTo(plausible) < 0 && text.matches("[0-9.]+\\s*m")) {
+      problem(
           key,
-          ("has no unit, so it deletes data after " + time.toMillis() + " milliseconds;")
-              + " add ms, s, m (minutes), h or d");
-    } else if (!time.isZero() && time.compareTo(plausible) < 0) {
-      warning(key, "deletes data after only " + time.toMillis() / 1000.0 + " s; m means minutes");
+          "would delete data after %s minutes, because m means minutes; write %sinutes, or days for months, as in 180d"
+              .formatted(time.toMinutes(), text));
     }
     return time;
   }

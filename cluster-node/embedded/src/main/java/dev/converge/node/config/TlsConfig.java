@@ -23,6 +23,8 @@ import java.util.stream.Stream;
  */
 public record TlsConfig(
     Path certificate, Path key, Path authorities, Duration reload, Set<String> nodes) {
+  static final String PATH = "converge.security.tls";
+
   public TlsConfig {
     nodes = Set.copyOf(nodes);
   }
@@ -52,7 +54,9 @@ public record TlsConfig(
     if (hasHttpFiles) {
       Stream.of("http-certificate", "http-key").forEach(key -> file(tls, key));
     }
-    if (!hasHttpFiles && !tls.has("certificate") && !tls.has("key") && !tls.has("authorities")) {
+    boolean hasFiles = Stream.of("certificate", "key", "authorities").filter(tls::has).count() > 0;
+    tls.finish();
+    if (!hasHttpFiles && !hasFiles) {
       return Optional.empty();
     }
     return Optional.of(
@@ -62,6 +66,11 @@ public record TlsConfig(
             file(tls, "authorities"),
             reload,
             Set.copyOf(nodes)));
+  }
+
+  /** Returns whether a node's settings state that it does without TLS, as behind a proxy. */
+  public static boolean isTurnedOff(Config settings) {
+    return settings.hasPath(PATH) && String.valueOf(settings.getAnyRef(PATH)).matches("off|false");
   }
 
   private static Path file(Section tls, String key) {

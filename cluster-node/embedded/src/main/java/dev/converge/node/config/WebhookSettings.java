@@ -41,15 +41,10 @@ public record WebhookSettings(
    * @throws IllegalArgumentException if one is invalid
    */
   public static List<WebhookSettings> from(Config raw) {
-    return Section.read(raw, "webhooks", List.of(), section -> read(section, true));
+    return Section.read(raw, "webhooks", List.of(), WebhookSettings::read);
   }
 
-  /**
-   * Reads the section.
-   *
-   * @param canAdvance false if one unreachable node would stop finality until an operator acts
-   */
-  static List<WebhookSettings> read(Section section, boolean canAdvance) {
+  static List<WebhookSettings> read(Section section) {
     List<WebhookSettings> webhooks = new ArrayList<>();
     for (String name : section.names()) {
       if (!section.has(name)) {
@@ -59,14 +54,7 @@ public record WebhookSettings(
       if (!name.matches("[A-Za-z0-9_-]{1,56}")) {
         section.problem(name, "must have a name of 1 to 56 characters of [A-Za-z0-9_-]");
       }
-      WebhookSettings webhook = read(name, section.section(name));
-      if (webhook.awaitsFinality() && !canAdvance) {
-        section.warning(
-            name,
-            "sends final events, and so stops while any node is unreachable; set"
-                + " converge.replicas.suspend-after to limit that wait");
-      }
-      webhooks.add(webhook);
+      webhooks.add(read(name, section.section(name)));
     }
     return List.copyOf(webhooks);
   }

@@ -13,8 +13,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.apache.pekko.actor.AbstractActorWithTimers;
+import org.apache.pekko.actor.ActorIdentity;
+import org.apache.pekko.actor.ActorSelection;
 import org.apache.pekko.actor.Address;
+import org.apache.pekko.actor.AddressFromURIString;
 import org.apache.pekko.actor.ExtendedActorSystem;
+import org.apache.pekko.actor.Identify;
 import org.apache.pekko.actor.Props;
 import org.apache.pekko.cluster.Cluster;
 import org.apache.pekko.cluster.ClusterEvent;
@@ -43,6 +47,9 @@ final class Members extends AbstractActorWithTimers {
 
   /** Members that have not said where their nodes are. */
   private final Set<Address> silent = new HashSet<>();
+
+  /** Those of the silent members that do not run Converge yet. */
+  private final Set<Address> withoutNode = new HashSet<>();
 
   private boolean isUp;
   private boolean isStarted;
@@ -87,6 +94,7 @@ final class Members extends AbstractActorWithTimers {
         .match(MemberRemoved.class, event -> silent.remove(event.member().address()))
         .match(Tick.class, tick -> look())
         .match(String.class, this::hear)
+        .match(ActorIdentity.class, this::identified)
         .match(ConvergeNode.class, this::runs)
         .build();
   }
@@ -101,13 +109,24 @@ final class Members extends AbstractActorWithTimers {
 
   private void look() {
     for (Address address : silent) {
-      getContext()
-          .actorSelection(getSelf().path().toStringWithAddress(address))
-          .tell(self.text(), getSelf());
+      ActorSelection other =
+          getContext().actorSelection(getSelf().path().toStringWithAddress(address));
+      other.tell(self.text(), getSelf());
+      if (!isStarted) {
+        other.tell(new Identify(address.toString()), getSelf());
+      }
     }
-    if (isUp && !isStarted && (hasData || known.size() + 1 >= firstNodes)) {
+    // An empty node that misses a running one would found a second replica set.
+    boolean knowsAll = withoutNode.containsAll(silent) && known.size() + 1 >= firstNodes;
+    if (isUp && !isStarted && (hasData || knowsAll)) {
       isStarted = true;
       start.accept(List.copyOf(known.values()));
+    }
+  }
+
+  private void identified(ActorIdentity identity) {
+    if (identity.getActorRef().isEmpty()) {
+      withoutNode.add(AddressFromURIString.parse(identity.correlationId().toString()));
     }
   }
 
@@ -119,7 +138,7 @@ final class Members extends AbstractActorWithTimers {
       getSender().tell(self.text(), getSelf());
     }
     if (isNew && node != null) {
-      node.introduce(member.name(), member.remote());
+      introduce(node, member);
     }
   }
 
@@ -130,6 +149,14 @@ final class Members extends AbstractActorWithTimers {
   private void runs(ConvergeNode running) {
     node = running;
     running.faults().follow(isBlackholed);
-    known.values().forEach(member -> running.introduce(member.name(), member.remote()));
+    known.values().forEach(member -> introduce(running, member));
+  }
+
+  private void introduce(ConvergeNode running, Member member) {
+    try {
+      running.introduce(member.name(), member.remote());
+    } catch (IllegalStateException e) {
+      getContext().getSystem().log().error("Converge does not replicate: {}", e.getMessage());
+    }
   }
 }

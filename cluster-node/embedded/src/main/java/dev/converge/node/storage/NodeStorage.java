@@ -213,7 +213,7 @@ public final class NodeStorage {
             .suspendingAfter(RetirementSettings.suspendAfter(raw))
             .releasingAfter(RetirementSettings.releaseAfter(raw))
             .withMaxClockLead(RetirementSettings.maxClockLead(raw))
-            .requiringSet(RetirementSettings.requiresMembership(raw))
+            .requiringSet(true)
             .promisingEvery(config.entities().promiseInterval())
             .flushed(isFlushed(config))
             .onBoot(BootId.readOrAssume())

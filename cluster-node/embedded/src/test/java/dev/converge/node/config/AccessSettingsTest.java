@@ -50,7 +50,6 @@ class AccessSettingsTest {
     assertThat(settings.rules()).containsOnlyKeys("cart", "text");
     assertThat(settings.maxLag()).contains(Duration.ofMinutes(5));
     assertThat(AccessSettings.types(load(JWT + text).raw())).containsExactly("cart", "text");
-    assertThat(warnings.toString()).doesNotContain("require-scopes");
   }
 
   @ParameterizedTest
@@ -66,7 +65,7 @@ class AccessSettingsTest {
           access.text.like = text                                  | which has no readers of its own
           access { cart.readers = r, text { like = cart, create = c } } | not both
           access.max-lag = soon                                    | must be off or a duration
-          access.cart.readers = r, security.without-token = read   | without-token must be auto or none
+          access.cart.readers = r, security.without-token = read   | without-token must be none
           documents.job.schema = [a]                               | must be a JSON Schema object or the path
           """)
   void aMistakeIsReported(String text, String message) {
@@ -93,13 +92,6 @@ class AccessSettingsTest {
     assertThat(settings(text).rules()).containsKey("member");
     assertThatThrownBy(() -> load(text + "documents.member." + weaker))
         .hasMessageContaining("converge.access.member.grants requires");
-  }
-
-  @Test
-  void rulesWithoutAnIdentityProviderCauseAWarning() throws Exception {
-    load("access.cart.readers = r");
-
-    assertThat(warnings.toString()).contains("converge.access applies to no caller");
   }
 
   @Test

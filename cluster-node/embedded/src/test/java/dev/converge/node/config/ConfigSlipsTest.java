@@ -35,8 +35,26 @@ class ConfigSlipsTest {
           security.tokens-file = tokens.conf                   | did you mean converge.security.tokens-file?
           security.tls.key = a.key                             | did you mean converge.security.tls.key?
           Converge.security.tokens-file = tokens.conf          | did you mean converge.security.tokens-file?
+          converge.edge.telemetry.forget = 400                 | has no unit
+          converge.edge.telemetry.forget = "400"               | has no unit
+          converge.edge.telemetry.forget = 6m                  | write 6minutes, or days for months
+          documents.patient.sealed = [name]                    | did you mean converge.documents.patient.sealed?
+          entities.levels.order.write = majority               | did you mean converge.entities.levels.order.write?
+          converge.entities.retention = 30                     | has no unit
+          converge.entities.ask-timeout = 5000                 | has no unit
+          converge.store.expiry = [{ prefix = a, after = 1800 }] | has no unit
+          converge.documents.chart.sealed = "name, chart"      | the single field "name, chart"
+          converge.documents.chart.sealed = "[name]"           | without quotes
+          converge.documents.chart.sealed = [name chart]       | the single field "name chart"
+          converge.security.jwt { issuer = "http://192.0.2.1", audience = a } | only on loopback
+          converge.security.jwt { issuer = "https://id.example", jwks = "http://192.0.2.1", audience = a } | only on loopback
+          converge.security.without-token = auto               | must be one of none, read, write, operate
+          converge.security.exposed = warn                     | delete converge.security.exposed
+          converge.security.idempotency-per-caller = on        | delete converge.security.idempotency-per-caller
+          converge.security.jwt.require-scopes = on            | delete converge.security.jwt.require-scopes
+          converge.replicas.require-membership = on            | delete converge.replicas.require-membership
           """)
-  void aSlipThatExposesDataIsRefused(String line, String why) {
+  void aSlipThatExposesOrDeletesDataIsRefused(String line, String why) {
     assertThatThrownBy(() -> load(line))
         .isInstanceOf(InvalidConfigException.class)
         .hasMessageContainingAll("node.conf:2", why);
@@ -47,22 +65,12 @@ class ConfigSlipsTest {
       delimiter = '|',
       textBlock =
           """
-          converge.edge.telemetry.forget = 6m              | m means minutes
-          converge.edge.telemetry.forget = 400             | deletes data after 400 milliseconds
-          converge.edge.telemetry.forget = "400"           | deletes data after 400 milliseconds
-          converge.entities.retention = 30                 | deletes data after 30 milliseconds
-          converge.store.expiry = [{ prefix = a, after = 900 }] | deletes data after 900 milliseconds
-          converge.documents.chart.sealed = "[name, chart]" | without quotes
           Converge.edge.enabled = off                      | Converge.edge.enabled has no effect outside the converge section; did you mean converge.edge.enabled?
-          security.tokens-file = old, converge.security { tokens-file = a, idempotency-per-caller = on } | did you mean converge.security.tokens-file?
+          security.tokens-file = old, converge.security { tokens-file = a } | did you mean converge.security.tokens-file?
           security.tls.dir = c, converge.security.tls { certificate = ${security.tls.dir}/a, key = b, authorities = c } | security.tls.dir has no effect
-          converge.entities.ask-timeout = 5000             | read as milliseconds
           http.port = 9000                                 | did you mean converge.http.port?
-          converge.documents.chart.sealed = [name chart]   | the single field "name chart"
-          converge.security { jwt { issuer = "https://id.example", audience = a }, idempotency-per-caller = on } | access to all data
-          converge.security.tokens-file = a                | share its idempotency keys
           """)
-  void aSlipThatAReleasedFileMayHaveGetsAWarning(String line, String why) throws Exception {
+  void aHarmlessSlipGetsAWarning(String line, String why) throws Exception {
     load(line);
     assertThat(warnings).singleElement().asString().contains(why);
   }
@@ -72,18 +80,13 @@ class ConfigSlipsTest {
       strings = {
         "converge.edge.telemetry.forget = 0",
         "converge.edge.telemetry.forget = 400d",
-        "security.tokens-file = a, converge.security { tokens-file = ${security.tokens-file}, idempotency-per-caller = on }",
+        "converge.edge.telemetry.forget = 6minutes",
+        "security.tokens-file = a, converge.security { tokens-file = ${security.tokens-file} }",
         "shop.port = 1"
       })
   void anUnambiguousSettingGetsNoWarning(String line) throws Exception {
     load(line);
     assertThat(warnings).isEmpty();
-  }
-
-  @Test
-  void aRetentionWithoutAUnitIsInMilliseconds() throws Exception {
-    assertThat(load("converge.entities.retention = 604800000").entities().retention())
-        .isEqualTo(Duration.ofDays(7));
   }
 
   @Test

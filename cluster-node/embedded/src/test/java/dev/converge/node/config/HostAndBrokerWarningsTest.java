@@ -32,10 +32,8 @@ class HostAndBrokerWarningsTest {
   }
 
   @Test
-  void aBrokerWithAccountsNeedsASecretGroup() throws Exception {
+  void anInvalidGroupIsRefusedWithoutBeingShown() throws Exception {
     String broker = "edge.mqtt { url = \"mqtt://my_broker\", user = gateway }";
-    assertThat(warnings(broker)).contains("converge.edge.mqtt.group");
-    assertThat(warnings(broker + ", edge.mqtt.group = hidden")).doesNotContain("group");
     assertThatThrownBy(() -> warnings(broker + ", edge.mqtt.group = \"hid/den\""))
         .hasMessageContaining("converge.edge.mqtt.group")
         .hasMessageNotContaining("hid/den");

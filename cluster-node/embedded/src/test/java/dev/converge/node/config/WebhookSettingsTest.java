@@ -57,18 +57,6 @@ class WebhookSettingsTest {
     assertThat(warnings).singleElement().asString().contains("retire-after", "below suspend-after");
   }
 
-  @Test
-  void finalWebhooksOfAClusterSuggestSuspendAfter() throws Exception {
-    String peer =
-        "converge.peers = [{name = node-2, http {host = h2, port = 8552}, remote {host = h2, port = 25552}}]\n";
-    load(peer + "converge.replicas.retire-after = 1m");
-    load(peer + "converge.replicas.suspend-after = 10s");
-    load(peer + "converge.webhooks.billing.when = stored");
-    assertThat(warnings).isEmpty();
-    load(peer);
-    assertThat(warnings).singleElement().asString().contains("billing", "suspend-after");
-  }
-
   @ParameterizedTest
   @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
   void aSecretFileMayHaveAByteOrderMarkAPrefixAndSeveralLines(String encoding) throws Exception {

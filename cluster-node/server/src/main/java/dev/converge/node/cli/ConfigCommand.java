@@ -1,6 +1,7 @@
 package dev.converge.node.cli;
 
 import com.typesafe.config.Config;
+import dev.converge.node.cluster.Exposure;
 import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.config.IndexSettings;
 import dev.converge.node.config.InvalidConfigException;
@@ -85,6 +86,12 @@ final class ConfigCommand implements Callable<Integer> {
     PrintWriter out = spec.commandLine().getOut();
     Stream.concat(warnings.stream(), typeWarnings.stream())
         .forEach(warning -> out.println("Warning: " + warning));
+    List<String> exposed = Exposure.problems(node, NodeSettings.complete(loaded.raw()), true);
+    if (!exposed.isEmpty()) {
+      exposed.forEach(it -> out.println("Error: " + node.name() + " cannot start: " + it + "."));
+      out.flush();
+      return 1;
+    }
     reportLifetimes(loaded, out);
     DatabaseCheck check =
         new DatabaseCheck(

@@ -84,10 +84,12 @@ class CommandLineTest {
     Files.writeString(file, "converge { node.name = a, http.port = 9001 }");
     assertThat(run("config", "--check", file.toString())).isZero();
     assertThat(out.toString()).contains("is valid: a, HTTP on 127.0.0.1:9001");
-    String jwt = "security.jwt { issuer = \"https://id.example\", audience = a }";
-    Files.writeString(file, "converge { node.name = a, " + jwt + " }");
+    Files.writeString(file, "converge { node.name = a, http.host = 0.0.0.0 }");
+    assertThat(run("config", "--check", file.toString())).isEqualTo(1);
+    assertThat(out.toString()).contains("Error: a cannot start", "converge.security.tls = off");
+    Files.writeString(file, "converge { node.name = a, link.previous-secret = none }");
     assertThat(run("config", "--check", file.toString())).isZero();
-    assertThat(out.toString()).contains("jwt.require-scopes is off", "is valid, with warnings");
+    assertThat(out.toString()).contains("previous-secret is set", "is valid, with warnings");
     Files.writeString(file, "converge.node.name = a\nconverge.http.prot = 9001");
     assertThat(run("config", "--check", file.toString())).isEqualTo(1);
     assertThat(err.toString()).contains("a.conf:2: converge.http.prot", "converge.http.port?");
@@ -96,7 +98,8 @@ class CommandLineTest {
   @Test
   void checkingAConfigurationCompilesItsRulesAndSchemas() throws Exception {
     Path file = folder.resolve("a.conf");
-    String start = "converge.node.name = a\nconverge.access.text.readers = ";
+    String start =
+        "converge { node.name = a, security.jwt { issuer = \"https://id.example\", audience = a } }\nconverge.access.text.readers = ";
     Files.writeString(file, start + "\"['user:' + id]\"");
     assertThat(run("config", "--check", file.toString())).isZero();
     assertThat(out.toString()).containsPattern("access rules [0-9a-f]{16}");

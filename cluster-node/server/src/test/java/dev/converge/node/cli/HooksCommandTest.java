@@ -7,6 +7,7 @@ import dev.converge.engine.fold.EventContext;
 import dev.converge.node.ConvergeNode;
 import dev.converge.node.NodeBuilder;
 import dev.converge.node.backup.BackupContents;
+import dev.converge.node.config.AccessConfig;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.features.OfflineRestore;
 import dev.converge.node.testing.Waits;
@@ -67,7 +68,7 @@ class HooksCommandTest {
 
   private NodeConfig config(String data) {
     return group
-        .place(0, NodeConfig.builder("a"))
+        .place(0, NodeConfig.builder("a").access(AccessConfig.ANONYMOUS_OPERATORS))
         .peers(List.of())
         .dataDir(folder.resolve(data))
         .build();

@@ -23,6 +23,7 @@ class LifetimeCheckTest {
       """
       converge {
         node.name = a
+        security.jwt { issuer = "https://id.example", audience = a }
         documents { basket { sealed = [secret] }, job {}, task {}, note {} }
         access {
           job.readers = "['all']"
@@ -65,7 +66,7 @@ class LifetimeCheckTest {
       delimiter = '|',
       textBlock =
           """
-          1 | lifetimes.basket.expire-after = 30      | a duration from 1m
+          1 | lifetimes.basket.expire-after = 30      | has no unit
           1 | lifetimes.basket.expires-after = 30d    | did you mean
           1 | lifetimes.basket.expire-at = secret     | names a sealed field
           1 | lifetimes.cart.expire-at = until        | applies only to the types in
@@ -73,7 +74,7 @@ class LifetimeCheckTest {
           1 | lifetimes.job.purge-after = 30d         | cannot be purged, because converge.access.task
           1 | lifetimes.note.expire-after = 30d       | cannot expire, because converge.access.text
           0 | lifetimes.note.purge-after = 30d        | cannot be restored
-          0 | lifetimes.basket.expire-after = 30m     | m means minutes
+          1 | lifetimes.basket.expire-after = 30m     | m means minutes
           0 | lifetimes.baskets {}                    | hosts no entity type of that name
           """)
   void aMistakeIsReportedWithItsCause(int exitCode, String settings, String message)

@@ -54,31 +54,15 @@ class ProductionTest {
         .doesNotContain("Warning");
   }
 
-  @Test
-  void postgresqlNeedsNoDurabilitySetting() throws IOException {
-    Path file = folder.resolve("node.conf");
-    Files.writeString(
-        file,
-        Files.readString(EXAMPLE).replace("database.durability = power", "")
-            + "converge.database { kind = postgresql, user = converge,"
-            + " url = \"jdbc:postgresql://pg-a/converge\" }");
-    assertThat(succeed("config", "--check", file, "--production", "--offline"))
-        .contains("has the settings for production");
-  }
-
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
       textBlock =
           """
-          database.durability = process         | database.durability = power
           store.durability = off                | store.durability = on
           peers = []                            | peers to at least three
-          replicas.suspend-after = off          | replicas.suspend-after
-          security.tls { certificate = null, key = null, authorities = null } | security.tls
+          security.tls = off, converge.link.secret = sixteen-characters | security.tls
           security.tokens-file = null           | security.tokens-file
-          security.without-token = write        | security.without-token
-          security.idempotency-per-caller = off | security.idempotency-per-caller
           faults.enabled = on                   | faults.enabled = off
           node.drain-time = 0s                  | node.drain-time
           """)

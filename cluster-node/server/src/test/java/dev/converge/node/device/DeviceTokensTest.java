@@ -71,7 +71,7 @@ class DeviceTokensTest {
             .map(who -> Token.of(who, "token-of-" + who.name()).line())
             .toList());
     String settings =
-        Loopback.settings(SELF, home.resolve("node"))
+        Loopback.closed(SELF, home.resolve("node"))
             + """
               converge {
                 documents.job.resolver = field-merge

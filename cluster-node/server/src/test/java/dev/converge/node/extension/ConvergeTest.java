@@ -11,6 +11,7 @@ import dev.converge.node.store.Consistency;
 import dev.converge.node.store.Key;
 import dev.converge.node.store.StoreType;
 import dev.converge.node.testing.Loopback;
+import dev.converge.node.testing.Requests;
 import dev.converge.node.testkit.NodeGroup;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -34,6 +35,8 @@ class ConvergeTest {
   private final List<Peer> peers = new NodeGroup(3).peers();
   private final List<ActorSystem> systems = new ArrayList<>();
 
+  private int firstNodes = 2;
+
   private ConvergeNode start(int number) throws Exception {
     String settings =
         Loopback.settings(peers.get(number - 1), folder.resolve("node-" + number))
@@ -42,14 +45,14 @@ class ConvergeTest {
                 remote.artery { transport = tcp, canonical { hostname = "127.0.0.1", port = %s } }
                 cluster { seed-nodes = [ "pekko://app@127.0.0.1:%s" ], jmx.enabled = off
                   gossip-interval = 200ms, leader-actions-interval = 200ms } }
-              converge.first-nodes = 2
+              converge.first-nodes = %s
               """
-                .formatted(pekkoPorts.get(number - 1), pekkoPorts.get(0));
+                .formatted(pekkoPorts.get(number - 1), pekkoPorts.get(0), firstNodes);
     ActorSystem system =
         ActorSystem.create(
             "app", ConfigFactory.parseString(settings).withFallback(ConfigFactory.load()));
     systems.add(system);
-    if (number == 1) {
+    if (number < firstNodes) {
       Converge.get(system); // waits for the second
       return start(2);
     }
@@ -89,6 +92,25 @@ class ConvergeTest {
     ConvergeNode third = start(3);
     await().atMost(LIMIT).until(() -> count(third) == 3);
     assertThat(third.name()).isEqualTo("node-3");
+  }
+
+  @Test
+  void anEmptyMemberJoinsTheRunningNodeInsteadOfFoundingAReplicaSet() throws Exception {
+    firstNodes = 1;
+    String path = "/v1/entities/counter/a";
+    start(1);
+    Requests.text(peers.get(0).http(), "POST", path, "{'command':'increment','by':3}");
+
+    start(2);
+
+    var firstAnswer =
+        await()
+            .atMost(LIMIT)
+            .pollDelay(Duration.ZERO)
+            .until(
+                () -> Requests.text(peers.get(1).http(), "GET", path, ""),
+                it -> it.statusCode() == 200);
+    assertThat(firstAnswer.body()).contains("\"value\":3");
   }
 
   @Test

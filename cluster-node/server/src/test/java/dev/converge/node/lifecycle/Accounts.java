@@ -46,8 +46,7 @@ final class Accounts implements AutoCloseable {
     return new AccessConfig(
         Optional.of(tokensFile),
         Optional.of(issuer.config()),
-        AccessConfig.WithoutToken.AUTO,
-        AccessConfig.Exposed.WARN,
+        AccessConfig.WithoutToken.NONE,
         AccessConfig.AuditLevel.NONE);
   }
 

@@ -314,7 +314,6 @@ class AlarmCausesTest {
   @Test
   void aNewNodeFindsNoPeer() throws Exception {
     create(2);
-    cluster.settings("converge.replicas.require-membership = on");
     cluster.launch(0);
 
     assertAlerts(0, "joining");

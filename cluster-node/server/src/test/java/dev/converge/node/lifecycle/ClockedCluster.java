@@ -186,7 +186,7 @@ public final class ClockedCluster implements AutoCloseable {
         .peers(withoutPeers.contains(node) ? List.of() : peers)
         .documents(documents)
         .storeExpiry(expiry)
-        .access(accounts.map(Accounts::config).orElse(AccessConfig.DEFAULT))
+        .access(accounts.map(Accounts::config).orElse(AccessConfig.ANONYMOUS_OPERATORS))
         .build();
   }
 

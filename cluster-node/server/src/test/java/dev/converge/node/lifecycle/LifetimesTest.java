@@ -148,7 +148,8 @@ class LifetimesTest {
   @Test
   void nothingExpiresWhileOneNodeHasAShorterSetting() {
     Deployment intended = deployment("note { expire-after = 30d }, offer { expire-after = 1h }");
-    Deployment mistyped = deployment("note { expire-after = 30m }, offer { expire-after = 1h }");
+    Deployment mistyped =
+        deployment("note { expire-after = 30minutes }, offer { expire-after = 1h }");
     start(2, intended);
     cluster.stop(1);
     cluster.start(mistyped, 1);
@@ -175,7 +176,7 @@ class LifetimesTest {
 
   @Test
   void aClockThatJumpsAheadAtOneNodeExpiresNothing() {
-    Deployment right = deployment("note " + MONTH + ", offer { expire-after = 1m }");
+    Deployment right = deployment("note " + MONTH + ", offer { expire-after = 1minutes }");
     AtomicLong ahead = new AtomicLong();
     cluster = new ClockedCluster(folder, 3, clock, Lifecycle.SQLITE);
     cluster.start(right, 0, 1, 2);

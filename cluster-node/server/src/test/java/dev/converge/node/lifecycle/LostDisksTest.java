@@ -147,7 +147,6 @@ class LostDisksTest {
 
   @Test
   void withTheProductionSettingANodeOutsideAnyReplicaSetIsNotReady() {
-    cluster.settings("converge.replicas.require-membership = on");
     cluster.launch(2);
     assertThat(operator.awaitAlarm(2, "joining")).contains("node-1 has not been reached yet");
     cluster.get(2, "/health/ready").expect(503);

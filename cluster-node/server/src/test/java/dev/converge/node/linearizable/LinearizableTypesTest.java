@@ -411,19 +411,9 @@ class LinearizableTypesTest {
   }
 
   @Test
-  void aTypeGetsAWarningWithItsFirstCommandUnlessMembersAreSuspended() {
-    done(account(1, "plain", "warned").run(add("warned", 1), PATIENT));
-    assertThat(cluster.node(1).entities().warnings())
-        .anySatisfy(
-            it -> assertThat(it).contains("'plain'", "while any node is down", "suspend-after"))
-        .noneMatch(it -> it.contains("'lease'"));
-
+  void commandsContinueWithoutAStoppedNodeByDefault() {
     EntityType<Add, Event, State> type = TYPES.get("plain");
-    try (var own =
-        ClusterTestKit.builder(3)
-            .settings("converge.replicas.suspend-after = 2s")
-            .configure(node -> node.host(type))
-            .start()) {
+    try (var own = ClusterTestKit.start(3, type)) {
       var account = own.node(1).entities().get(type, "a");
       done(account.run(add("before the stop", 1), PATIENT));
       own.stop(3);

@@ -12,6 +12,7 @@ import dev.converge.node.cli.local.FreePorts;
 import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.config.InvalidConfigException;
 import dev.converge.node.lifecycle.StartupException;
+import dev.converge.node.testing.Loopback;
 import dev.converge.pekko.Partitions;
 import dev.converge.pekko.partition.PartitionLayout;
 import java.io.IOException;
@@ -160,7 +161,9 @@ public final class TestRegion implements AutoCloseable {
                 ConfigUtil.quoteString(sharedDir().toString()));
     try {
       Files.createDirectories(sharedDir());
-      return Files.writeString(directory.resolve("worker-" + worker + ".conf"), text + settings);
+      return Files.writeString(
+          directory.resolve("worker-" + worker + ".conf"),
+          text + Loopback.openUnlessSecured(settings) + settings);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

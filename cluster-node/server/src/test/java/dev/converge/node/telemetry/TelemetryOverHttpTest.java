@@ -83,11 +83,7 @@ class TelemetryOverHttpTest {
     url = "http://" + self.http();
     NodeConfig config =
         Loopback.config(self, folder.resolve("node"))
-            .access(
-                new AccessConfig(
-                    Optional.of(tokens),
-                    AccessConfig.WithoutToken.AUTO,
-                    AccessConfig.Exposed.REFUSE))
+            .access(new AccessConfig(Optional.of(tokens), AccessConfig.WithoutToken.NONE))
             .edge(
                 dev.converge.node.config.EdgeConfig.DEFAULT.withTelemetry(
                     new TelemetryConfig(Duration.ZERO, Optional.empty(), Duration.ZERO)))

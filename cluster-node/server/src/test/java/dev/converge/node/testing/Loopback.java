@@ -2,6 +2,7 @@ package dev.converge.node.testing;
 
 import com.typesafe.config.ConfigUtil;
 import dev.converge.node.cli.local.FreePorts;
+import dev.converge.node.config.AccessConfig;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.config.NodeConfig.Peer;
@@ -26,13 +27,31 @@ public final class Loopback {
     return new Peer(name, new Endpoint("127.0.0.1", port()), new Endpoint("127.0.0.1", port()));
   }
 
-  /** Returns a configuration with a node's name, addresses and data directory. */
+  /**
+   * Returns a configuration with a node's name, addresses and data directory, which needs no token.
+   */
   public static NodeConfigBuilder config(Peer self, Path data) {
-    return NodeConfig.builder(self.name()).dataDir(data).http(self.http()).remote(self.remote());
+    return NodeConfig.builder(self.name())
+        .dataDir(data)
+        .http(self.http())
+        .remote(self.remote())
+        .access(AccessConfig.ANONYMOUS_OPERATORS);
   }
 
   /** Returns the same as {@link #config} in HOCON, as a line that further settings can follow. */
   public static String settings(Peer self, Path data) {
+    return closed(self, data) + openUnlessSecured("");
+  }
+
+  /** Returns a line that makes every caller an operator, unless the settings ask for tokens. */
+  public static String openUnlessSecured(String settings) {
+    return settings.contains("tokens-file") || settings.contains("issuer")
+        ? ""
+        : "converge.security.without-token = operate\n";
+  }
+
+  /** Works like {@link #settings}, but leaves the access without a token at its default. */
+  public static String closed(Peer self, Path data) {
     return "converge { node { name = %s, data-dir = %s }, http.port = %s, remote.port = %s }\n"
         .formatted(
             self.name(),

@@ -73,7 +73,10 @@ public final class NodeFixture implements AfterAllCallback {
 
   /** Writes the configuration file next to a data directory, and loads it as the server does. */
   public LoadedConfig config(Path data) throws Exception {
-    String own = Loopback.settings(self, data) + "converge.entities.ask-timeout = 60s\n";
+    String own =
+        Loopback.closed(self, data)
+            + Loopback.openUnlessSecured(settings)
+            + "converge { entities.ask-timeout = 60s, database.durability = process }\n";
     return ConfigLoader.load(Files.writeString(Path.of(data + ".conf"), own + settings));
   }
 

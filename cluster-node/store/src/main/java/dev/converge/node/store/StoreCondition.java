@@ -1,6 +1,8 @@
 package dev.converge.node.store;
 
 import dev.converge.pekko.journal.CommitFailure;
+import dev.converge.pekko.membership.Replicas;
+import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -11,7 +13,8 @@ public final class StoreCondition {
   private final Supplier<@Nullable CommitFailure> failure;
   private final boolean isSuspendable;
   private volatile @Nullable String suspension;
-  private volatile BooleanSupplier mayLackCommits = () -> false;
+  private volatile Supplier<List<Replicas>> replicas = List::of;
+  private volatile boolean isOnServer;
   private volatile BooleanSupplier isSplit = () -> false;
   private volatile Supplier<@Nullable String> refusal = () -> null;
 
@@ -40,9 +43,16 @@ public final class StoreCondition {
     suspension = isSuspendable ? reason : null;
   }
 
-  /** Refuses reads while the database server may have lost acknowledged commits. */
-  public void refuseReadsWhile(BooleanSupplier isChecking) {
-    mayLackCommits = isChecking;
+  /**
+   * Refuses requests until one of the node's replicas belongs to a replica set, because an empty
+   * store would report that its keys do not exist.
+   *
+   * @param isOnServer whether to refuse reads also while the database server of the replicas may
+   *     have lost acknowledged commits
+   */
+  public void follow(Supplier<List<Replicas>> replicas, boolean isOnServer) {
+    this.isOnServer = isOnServer;
+    this.replicas = replicas;
   }
 
   /** Refuses writes while a supplier gives a reason, such as a wrong clock. */
@@ -61,9 +71,18 @@ public final class StoreCondition {
   }
 
   void checkRead() {
-    if (mayLackCommits.getAsBoolean()) {
+    List<Replicas> open = replicas.get();
+    requireMembership(open);
+    if (isOnServer && open.stream().anyMatch(Replicas::isCheckingForLostCommits)) {
       throw new StoreDatabaseException(
           "the store's database may have lost commits, and is not recovered yet; retry, or use another node");
+    }
+  }
+
+  private static void requireMembership(List<Replicas> open) {
+    if (!open.isEmpty() && open.stream().allMatch(it -> it.set() == null)) {
+      throw new StoreDatabaseException(
+          "this node does not belong to a replica set yet; use another node, or start all nodes of a new cluster");
     }
   }
 
@@ -78,6 +97,7 @@ public final class StoreCondition {
 
   /** Throws if nothing can be saved. The database's own error is for operators, not for callers. */
   void checkRemoval() {
+    requireMembership(replicas.get());
     String why = refusal.get();
     if (why != null) {
       throw new StoreDatabaseException(why);

@@ -114,7 +114,7 @@ public final class StoreShare {
             StoreDatabase.in(tables),
             settings.expiry(),
             new Resources(buckets, threads, isHeapFull, opening));
-    store.condition().refuseReadsWhile(() -> partition.replicas().isCheckingForLostCommits());
+    store.condition().follow(() -> List.of(partition.replicas()), true);
     store.local().onKeyChange(changes::add);
     sealing = threads.database("the store of " + partition.id(), new CompletableFuture<>());
     isSealStored = run.isSealed();

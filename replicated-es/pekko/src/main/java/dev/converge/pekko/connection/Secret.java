@@ -6,6 +6,7 @@ import com.typesafe.config.Config;
 import java.security.InvalidKeyException;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -19,9 +20,12 @@ import org.jspecify.annotations.Nullable;
  * HMAC-SHA-256 over both sides' handshake messages. Thread-safe.
  */
 public final class Secret {
+  /** The setting. */
+  public static final String PATH = "converge.link.secret";
+
   private static final String ALGORITHM = "HmacSHA256";
 
-  /** The secret of those who have none: whoever reaches the port is a peer. */
+  /** The secret of nodes that TLS authenticates. It is public, and so proves nothing. */
   public static final Secret NONE = new Secret("converge");
 
   private final SecretKeySpec key;
@@ -41,14 +45,32 @@ public final class Secret {
     this.previous = previous;
   }
 
-  /** Reads {@code converge.link.secret} and {@code previous-secret}, which may be absent. */
-  public static Secret of(Config settings) {
-    String current = text(settings, "converge.link.secret");
+  /**
+   * Reads {@code converge.link.secret} and {@code previous-secret}, which may be absent. A node
+   * with neither a secret nor TLS gets one that no other node has.
+   */
+  public static Secret of(Config settings, boolean hasTls) {
+    String current = text(settings, PATH);
     String previous = text(settings, "converge.link.previous-secret");
+    if (current.isEmpty() && !hasTls) {
+      return new Secret(generate());
+    }
     Secret secret = current.isEmpty() ? NONE : new Secret(current);
     return previous.isEmpty()
         ? secret
         : secret.withPrevious(previous.equals("none") ? NONE : new Secret(previous));
+  }
+
+  /** Returns whether a node's settings have a secret. */
+  public static boolean isSet(Config settings) {
+    return !text(settings, PATH).isEmpty();
+  }
+
+  /** Returns a random value for {@code converge.link.secret}. */
+  public static String generate() {
+    byte[] random = new byte[32];
+    new SecureRandom().nextBytes(random);
+    return HexFormat.of().formatHex(random);
   }
 
   private static String text(Config settings, String path) {

@@ -1,13 +1,10 @@
 package dev.converge.pekko.entity;
 
-import dev.converge.engine.membership.ReplicaSet;
 import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.entity.command.Attempt;
 import dev.converge.pekko.entity.command.WaitingLimit;
-import dev.converge.pekko.entity.memory.EntityKind;
-import dev.converge.pekko.replication.ReplicaState;
 import dev.converge.pekko.threads.Scheduler;
 import dev.converge.pekko.types.Keys;
 import java.time.Duration;
@@ -17,8 +14,6 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -46,8 +41,6 @@ final class Sequencer {
 
   /** Changed under the lock. */
   private final Map<String, Lane> lanes = new ConcurrentHashMap<>();
-
-  private final Set<String> warned = ConcurrentHashMap.newKeySet();
 
   /** The commands of one entity. The sequencer guards the private fields. */
   static final class Lane {
@@ -119,7 +112,6 @@ final class Sequencer {
 
   /** Queues a command. */
   void submit(String key, QueuedCommand command) {
-    warnOfOutages(Keys.typeOf(key));
     Turn turn;
     try {
       synchronized (this) {
@@ -136,20 +128,6 @@ final class Sequencer {
     }
     if (turn != null) {
       turn.attempt();
-    }
-  }
-
-  /** Waits for a type's first command, because every node has the type {@code lease}. */
-  private void warnOfOutages(String type) {
-    ReplicaState replicas = runtime.parts().replicas();
-    ReplicaSet set = replicas.suspendsMembers() || warned.contains(type) ? null : replicas.set();
-    if (set != null && set.voters().size() > 1 && warned.add(type)) {
-      EntityKind.warn(
-          Objects.requireNonNull(runtime.types().get(type)),
-          runtime.handlerChecks(type),
-          "it is linearizable, so while any node is down, even for an orderly restart, its commands"
-              + " time out on all nodes; run at least three nodes, and set"
-              + " converge.replicas.suspend-after = 2s on each");
     }
   }
 

@@ -136,7 +136,7 @@ final class BootstrapDriver {
   /** Returns the reason why writes are refused; null if they are accepted. */
   @Nullable String refusesWrites() {
     if (context.settings.requiresSet()) {
-      return status() + " (converge.replicas.require-membership is on)";
+      return status();
     }
     boolean isEmpty = context.log.held().get(context.self()) == 0;
     return isEmpty && !graceIsOver && !bootstrap.isKnownToBeFirst()

@@ -100,7 +100,8 @@ final class Incarnation {
    */
   private static final Duration UNTIL_OTHERS_NOTICE = Duration.ofSeconds(8);
 
-  private static final String JOINING = "this replica is joining, and does not have its data yet";
+  private static final String JOINING =
+      "this replica is joining, and does not have its data yet; use another node, or start all nodes of a new cluster";
   private static final String BEHIND =
       "this replica's database may have lost commits, and is not recovered yet";
 
@@ -204,7 +205,7 @@ final class Incarnation {
       refuseReads(JOINING, true);
     } else if (stored.isPresent() && found.compareTo(DiskCheck.Finding.OLDER) >= 0) {
       refuseReads(BEHIND, false);
-    } else if (!formerLogs.isEmpty()) {
+    } else if (!formerLogs.isEmpty() || (stored.isEmpty() && context.settings.requiresSet())) {
       refuseReads(JOINING, true);
     }
     new RequestHandlers(context, peers, () -> member).register();

@@ -189,11 +189,6 @@ public final class Replicas implements ReplicaState {
     return incarnation.refusesWrites();
   }
 
-  /** Returns whether the settings require a replica set for any write, and there is none. */
-  public boolean lacksRequiredSet() {
-    return context.settings.requiresSet() && set() == null;
-  }
-
   /** Refuses commands for a reason that lies outside the membership; null ends that. */
   public void suspendWrites(@Nullable String reason) {
     externalRefusal = reason;
@@ -226,11 +221,6 @@ public final class Replicas implements ReplicaState {
   @Override
   public @Nullable ReplicaSet set() {
     return incarnation.set();
-  }
-
-  @Override
-  public boolean suspendsMembers() {
-    return !context.settings.suspendAfter().isZero();
   }
 
   @Override

@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  * @param retireAfter the silence after which a majority retires a member; zero for never
  * @param suspendAfter the silence after which a majority suspends a member; zero for never
  * @param maxClockLead how far the wall clock may be ahead of the peers' clocks; zero for no limit
- * @param requiresSet whether writes are refused until this node belongs to a replica set
+ * @param requiresSet whether requests are refused until this node belongs to a replica set. Only
+ *     tests turn it off, to produce the journals of releases that wrote before they had one
  * @param releaseAfter the silence after which a majority releases a suspended member; zero for
  *     never
  * @param keptDecisions how many changes of the replica set are kept after its checkpoint

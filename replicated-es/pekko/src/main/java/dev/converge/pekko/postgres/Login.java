@@ -25,6 +25,13 @@ final class Login {
   private static final String STEP = "loginTimeout";
   private static final Pattern HOSTS = Pattern.compile("//([^/]*,[^/]*)");
 
+  private static final Pattern ON_LOOPBACK =
+      Pattern.compile(
+          "jdbc:postgresql:(//((localhost|127(\\.\\d+){3}|\\[::1])(:\\d+)?,?)*(/.*)?|[^/].*|/)");
+  private static final String TLS_REMEDY =
+      " A server on the network must have a verified certificate; add sslrootcert=CA_FILE to the"
+          + " URL, or sslmode=disable if the network encrypts the traffic.";
+
   /** The driver waits twice for a silent host: with TLS, and then without. */
   private static final String STEP_SECONDS = "5";
 
@@ -76,6 +83,9 @@ final class Login {
     String step = chosen.orElse(isOfMany ? STEP_SECONDS_AMONG_HOSTS : STEP_SECONDS);
     Properties properties = new Properties();
     properties.putAll(defaults);
+    if (verifiesByDefault()) {
+      properties.setProperty("sslmode", "verify-full");
+    }
     properties.setProperty("user", user);
     properties.setProperty("password", PasswordFile.resolve(password));
     properties.setProperty("ApplicationName", "converge");
@@ -98,10 +108,19 @@ final class Login {
     } catch (SQLException e) {
       // The driver quotes a URL that it cannot parse, including a password in it.
       String message = String.valueOf(e.getMessage());
+      if (verifiesByDefault() && message.matches("(?s).*(SSL|hostname|certificate).*")) {
+        throw new SQLException(message.replace(url, shown()) + TLS_REMEDY, e.getSQLState());
+      }
       throw message.contains(url)
           ? new SQLException(message.replace(url, shown()), e.getSQLState())
           : e;
     }
+  }
+
+  /** The driver's own default checks no certificate, and falls back to clear text. */
+  boolean verifiesByDefault() {
+    return option("sslmode").or(() -> option("ssl")).isEmpty()
+        && !ON_LOOPBACK.matcher(shown()).matches();
   }
 
   private static String order(String hosts, String preferred) {

@@ -72,11 +72,6 @@ public interface ReplicaState {
     return false;
   }
 
-  /** Returns whether this replica has the setting with which members are suspended. */
-  default boolean suspendsMembers() {
-    return false;
-  }
-
   /** Returns the members that are not suspended; null while no set is formed. */
   default @Nullable ReplicaSet activeSet() {
     return set();

@@ -118,7 +118,9 @@ public final class AdminApi implements RouteGroup {
     Optional<RegionStates> region = placement.region();
     AccessGuard access = context.access();
     new ReplicaRoutes(
-            placement.replicas(), setup.names(), Secret.of(context.system().settings().config()))
+            placement.replicas(),
+            setup.names(),
+            Secret.of(context.system().settings().config(), context.config().tls().isPresent()))
         .addTo(router);
     placement.backup().addTo(router);
     new NodeRoutes(

@@ -137,9 +137,8 @@ public final class AccessGuard {
   }
 
   /** Returns the role of callers without credentials; empty if they may do nothing. */
-  static Optional<Role> withoutToken(AccessConfig config) {
+  private static Optional<Role> withoutToken(AccessConfig config) {
     return switch (config.withoutToken()) {
-      case AUTO -> config.hasTokens() ? Optional.empty() : Optional.of(Role.OPERATE);
       case NONE -> Optional.empty();
       case READ -> Optional.of(Role.READ);
       case WRITE -> Optional.of(Role.WRITE);
@@ -403,8 +402,12 @@ public final class AccessGuard {
             () ->
                 CompletableFuture.failedFuture(
                     unknown(
-                        "authentication required: send 'authorization: Bearer TOKEN'; create a"
-                            + " token with ./converge token create",
+                        credentials.isPresent()
+                            ? "authentication required: send 'authorization: Bearer TOKEN'; create a"
+                                + " token with ./converge token create"
+                            : "authentication required, but this node has no tokens; run ./converge"
+                                + " token create and set converge.security.tokens-file, or on"
+                                + " loopback set converge.security.without-token = operate",
                         "")));
   }
 

@@ -1,7 +1,6 @@
 package dev.converge.node.http.auth;
 
 import com.typesafe.config.Config;
-import dev.converge.node.config.AccessConfig;
 import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.security.access.Credentials;
@@ -10,7 +9,6 @@ import dev.converge.node.security.access.TokensFile;
 import dev.converge.node.security.jwt.JwtCredentials;
 import dev.converge.node.security.jwt.JwtRules;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -42,7 +40,6 @@ final class ConfiguredCallers {
     if (!settings.hasPath("converge.node.name")) {
       configWarnings.forEach(warning -> LOG.warn("{}", warning));
     }
-    enrollerWarnings().forEach(warning -> LOG.warn("{}", warning));
   }
 
   /** Creates the credentials of all callers but devices; empty if the node asks for none. */
@@ -55,7 +52,10 @@ final class ConfiguredCallers {
   }
 
   private boolean needsPrefix(String user) {
-    return isInFile(user) || node.edge().enrollers().contains(ProviderUsers.PREFIX + user);
+    List<String> enrollers = node.edge().enrollers();
+    return isInFile(user)
+        || enrollers.contains(user)
+        || enrollers.contains(ProviderUsers.PREFIX + user);
   }
 
   private boolean isInFile(String name) {
@@ -77,30 +77,6 @@ final class ConfiguredCallers {
 
   /** Returns the settings that are valid but unsafe or probably unintended, a sentence each. */
   List<String> warnings() {
-    List<String> warnings = new ArrayList<>(configWarnings);
-    AccessConfig access = node.access();
-    if (Exposure.isOpen(node)) {
-      warnings.add(
-          "converge.http.host is reachable from other machines, and the node accepts writes"
-              + " without a token; set converge.security.tokens-file");
-    }
-    if (access.jwt().filter(jwt -> jwt.issuer().getScheme().equals("http")).isPresent()) {
-      warnings.add(
-          "converge.security.jwt.issuer does not use TLS, so an on-path attacker"
-              + " could replace the signing keys and forge tokens; use https");
-    }
-    warnings.addAll(enrollerWarnings());
-    return warnings;
-  }
-
-  private List<String> enrollerWarnings() {
-    return node.edge().enrollers().stream()
-        .filter(name -> node.access().jwt().isPresent())
-        .filter(name -> !name.startsWith(ProviderUsers.PREFIX) && !isInFile(name))
-        .map(
-            name ->
-                "converge.edge.enrollers lists '%s', which is not in the tokens file, so a JWT with that sub may enroll devices; remove it, or write \"jwt:%s\""
-                    .formatted(name, name))
-        .toList();
+    return configWarnings;
   }
 }

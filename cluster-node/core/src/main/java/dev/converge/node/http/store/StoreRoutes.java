@@ -25,6 +25,7 @@ import dev.converge.node.store.Consistency;
 import dev.converge.node.store.DistributedData;
 import dev.converge.node.store.Entry;
 import dev.converge.node.store.NodeStore;
+import dev.converge.node.store.StoreDatabaseException;
 import dev.converge.node.store.StoreType;
 import dev.converge.node.store.region.RegionStore;
 import java.time.Duration;
@@ -161,10 +162,14 @@ public final class StoreRoutes {
           .thenCompose(Function.identity());
     }
     List<Entry> entries = new ArrayList<>();
-    for (String part : prefixes) {
-      if (entries.size() < limit) {
-        entries.addAll(store.keys(part, call.query("after", ""), limit - entries.size()));
+    try {
+      for (String part : prefixes) {
+        if (entries.size() < limit) {
+          entries.addAll(store.keys(part, call.query("after", ""), limit - entries.size()));
+        }
       }
+    } catch (StoreDatabaseException e) {
+      throw StoreProblems.of(e);
     }
     Optional<String> end =
         entries.size() < limit ? Optional.empty() : Optional.of(entries.get(limit - 1).key());

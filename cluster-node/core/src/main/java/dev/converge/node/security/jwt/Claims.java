@@ -73,10 +73,13 @@ final class Claims {
     if (!Collections.disjoint(rules.unrestricted, roles)) {
       return new Principal(name, role.get(), Scopes.ALL, Optional.of(until));
     }
+    Optional<List<String>> keys = scope(claims, config.keys(), rules.userKeys);
+    Optional<List<String>> types = scope(claims, config.types(), rules.userTypes);
+    // Without any scope, a token gets only what the access rules grant.
     Scopes scopes =
-        Scopes.said(
-            scope(claims, config.keys(), rules.userKeys),
-            scope(claims, config.types(), rules.userTypes));
+        keys.isEmpty() && types.isEmpty() && rules.ruledTypes.isEmpty()
+            ? new Scopes(List.of(), List.of())
+            : Scopes.said(keys, types);
     if (rules.ruledTypes.isEmpty()) {
       return new Principal(name, role.get(), scopes, Optional.of(until));
     }
@@ -155,11 +158,11 @@ final class Claims {
     }
   }
 
-  /** Returns the prefixes of a claim and of the templates; empty if neither restricts the token. */
+  /** Returns the prefixes of a claim and of the templates; empty if there are neither. */
   private Optional<List<String>> scope(
       Map<String, Object> claims, String path, List<String> templates) throws RefusedException {
     Optional<List<String>> said = texts(claims, path, null);
-    if (!rules.requiresScopes && templates.isEmpty()) {
+    if (said.isEmpty() && templates.isEmpty()) {
       return said;
     }
     List<String> prefixes = new ArrayList<>();

@@ -95,15 +95,7 @@ public final class JwtCredentials implements Credentials {
 
   /** Creates credentials for an issuer, whose keys are fetched when the first token arrives. */
   public JwtCredentials(JwtConfig config) {
-    this(config, false);
-  }
-
-  /** Creates credentials; with {@code requiresScopes}, a token without scope claims has no data. */
-  public JwtCredentials(JwtConfig config, boolean requiresScopes) {
-    this(
-        config,
-        JwtRules.of(
-            ConfigFactory.parseString("converge.security.jwt.require-scopes = " + requiresScopes)));
+    this(config, JwtRules.of(ConfigFactory.empty()));
   }
 
   /**

@@ -25,7 +25,6 @@ import java.util.Set;
 public final class JwtRules {
   private static final String PATH = "converge.security.jwt";
 
-  final boolean requiresScopes;
   final String audienceClaim;
   final List<String> userKeys;
   final List<String> userTypes;
@@ -64,7 +63,6 @@ public final class JwtRules {
             : Optional.empty();
     emailClaim = jwt.hasPath("email") ? Optional.of(jwt.getString("email")) : Optional.empty();
     verifiedClaim = jwt.getString("email-verified");
-    requiresScopes = jwt.getBoolean("require-scopes");
     audienceClaim = jwt.getString("audience-claim");
     userKeys = templates(jwt, "user-keys", false);
     userTypes = templates(jwt, "user-types", true);

@@ -1,6 +1,8 @@
 package dev.converge.node.cli.local;
 
+import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigUtil;
+import dev.converge.node.config.NodeSettings;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
@@ -144,6 +146,8 @@ public record LocalLayout(
             "# Written by \"converge local\" on every start. Do not edit: changes are"
                 + " overwritten.\n")
         .append("include required(classpath(\"local-cluster.conf\"))\n")
+        .append("include file(" + quoted(LocalSecurity.secretFile(data)) + ")\n")
+        .append(asksForTokens() ? "" : "converge.security.without-token = operate\n")
         .append(topology.defaultsText())
         .append(signInPort.isPresent() ? DevUsers.DEFAULTS : "");
     settings.ifPresent(
@@ -165,10 +169,6 @@ public record LocalLayout(
     if (isSecure) {
       Path certificates = LocalSecurity.certificates(data);
       text.append("  security.tokens-file = ").append(quoted(LocalSecurity.tokensFile(data)));
-      if (signInPort.isEmpty()) {
-        // Development tokens have no scopes.
-        text.append("\n  security.jwt.require-scopes = on");
-      }
       text.append("\n  security.jwt.device-lifetime = 365d");
       text.append("\n  security.tls {\n    certificate = ")
           .append(quoted(certificates.resolve(topology.replicaName(n) + ".crt")))
@@ -181,6 +181,15 @@ public record LocalLayout(
     text.append("}\n");
     signInPort.ifPresent(port -> text.append(DevUsers.settings(httpUrl(port), data)));
     return text.append(topology.configText(this, n)).toString();
+  }
+
+  private boolean asksForTokens() {
+    return isSecure
+        || signInPort.isPresent()
+        || settings
+            .map(file -> ConfigFactory.parseFile(file.toFile()))
+            .filter(NodeSettings::nameTokens)
+            .isPresent();
   }
 
   static String quoted(Path path) {

@@ -11,6 +11,7 @@ import dev.converge.node.security.access.Role;
 import dev.converge.node.security.access.Scopes;
 import dev.converge.node.security.access.Token;
 import dev.converge.node.security.access.TokenLines;
+import dev.converge.pekko.connection.Secret;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -41,6 +42,19 @@ record LocalSecurity(String token, SSLContext trust) {
 
   static Path tokenFile(Path data) {
     return data.resolve("token");
+  }
+
+  /** Returns the path of the settings with which the nodes admit each other. */
+  static Path secretFile(Path data) {
+    return data.resolve("secret.conf");
+  }
+
+  /** Creates that file, unless it exists. */
+  static void createSecret(Path data) throws IOException {
+    if (!Files.exists(secretFile(data))) {
+      String line = Secret.PATH + " = \"" + Secret.generate() + "\"\n";
+      AtomicFiles.write(secretFile(data), line.getBytes(StandardCharsets.UTF_8), true);
+    }
   }
 
   /** Returns the path of the nodes' tokens file. */

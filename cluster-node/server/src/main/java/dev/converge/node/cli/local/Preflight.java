@@ -199,6 +199,7 @@ final class Preflight {
       if (layout.topology() instanceof LocalRegions regions) {
         Files.createDirectories(LocalRegions.sharedDir(layout.data(), regions.replicaName(n)));
       }
+      LocalSecurity.createSecret(layout.data());
       Files.writeString(file, layout.configText(n));
       ConfigLoader.load(file);
     } catch (IOException e) {

@@ -1,5 +1,7 @@
 package dev.converge.node.cli.local;
 
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
 import dev.converge.node.config.AccessConfig;
 import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.config.InvalidConfigException;
@@ -10,6 +12,7 @@ import dev.converge.node.config.NodeSettings;
 import dev.converge.node.lifecycle.NodeRunner;
 import dev.converge.node.lifecycle.RunningNode;
 import dev.converge.node.lifecycle.StartupException;
+import dev.converge.pekko.connection.Secret;
 import dev.converge.pekko.threads.Daemon;
 import java.io.IOException;
 import java.io.InputStream;
@@ -21,6 +24,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
@@ -47,6 +51,7 @@ public final class TrainingCluster implements AutoCloseable {
 
   private static final Executor THREADS = task -> Daemon.thread("training", task).start();
 
+  private final Config secret = ConfigFactory.parseMap(Map.of(Secret.PATH, Secret.generate()));
   private final Path directory;
   private final String token;
   private final int port = FreePorts.row(4, new Random());
@@ -98,10 +103,9 @@ public final class TrainingCluster implements AutoCloseable {
               .access(
                   new AccessConfig(
                       Optional.of(LocalSecurity.tokensFile(directory)),
-                      AccessConfig.WithoutToken.NONE,
-                      AccessConfig.Exposed.REFUSE))
+                      AccessConfig.WithoutToken.NONE))
               .build();
-      nodes.add(runner.start(config, NodeSettings.ISOLATED));
+      nodes.add(runner.start(config, secret.withFallback(NodeSettings.ISOLATED)));
     } catch (StartupException | InvalidConfigException e) {
       throw new CompletionException(e);
     }

@@ -97,11 +97,11 @@ class DevUsersTest {
   }
 
   @Test
-  void aSecureClusterRequiresNoScopesOfDevelopmentUsers() {
+  void aSecureClusterWithDevelopmentUsersHasNoAnonymousOperators() {
     Config security =
         ConfigFactory.parseString(layout(port).configText(1)).getConfig("converge.security");
     assertThat(security.hasPath("tls.key")).isTrue();
-    assertThat(security.hasPath("jwt.require-scopes")).isFalse();
+    assertThat(security.hasPath("without-token")).isFalse();
   }
 
   private LocalLayout layout(int signIn) {

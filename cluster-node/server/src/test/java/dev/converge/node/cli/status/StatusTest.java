@@ -10,6 +10,7 @@ import dev.converge.node.cli.status.NodeView.Replica;
 import dev.converge.node.cli.status.NodeView.Replicas;
 import dev.converge.node.cli.status.NodeView.Responding;
 import dev.converge.node.cli.status.NodeView.Unreachable;
+import dev.converge.node.config.AccessConfig;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.config.NodeConfig.Peer;
@@ -91,6 +92,7 @@ class StatusTest {
     Endpoint remote = new Endpoint("127.0.0.1", 1);
     NodeConfig config =
         NodeConfig.builder("node-1")
+            .access(AccessConfig.ANONYMOUS_OPERATORS)
             .dataDir(folder)
             .http(http)
             .remote(remote)

@@ -191,7 +191,7 @@ class IdentityProvidersTest {
     String page = Files.readString(Path.of("../../docs/identity-providers.md"));
     String block = page.split("\n## " + name + "\n", -1)[1].split("```(hocon)?", -1)[1];
     String rest =
-        Loopback.settings(self, folder.resolve("data"))
+        Loopback.closed(self, folder.resolve("data"))
             + """
               converge {
                 documents.note {}

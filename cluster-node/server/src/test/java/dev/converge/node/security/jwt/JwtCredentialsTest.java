@@ -66,7 +66,7 @@ class JwtCredentialsTest {
         principal(credentials, issuer.sign(issuer.claims().expirationTime(Date.from(end)).build()));
     assertThat(all.name()).isEqualTo("alice");
     assertThat(all.role()).isEqualTo(Role.WRITE);
-    assertThat(all.scopes()).isEqualTo(Scopes.ALL);
+    assertThat(all.scopes()).isEqualTo(new Scopes(List.of(), List.of()));
     assertThat(all.until().orElseThrow()).isBetween(end.minusSeconds(1), end.plusSeconds(61));
     Principal some =
         principal(
@@ -98,12 +98,11 @@ class JwtCredentialsTest {
   }
 
   @Test
-  void withRequiredScopesOnlyAStarGrantsEverything() throws Exception {
-    JwtCredentials strict = new JwtCredentials(issuer.config(), true);
-    assertThat(principal(strict, issuer.token("alice", "write")).scopes())
+  void onlyAStarGrantsEverything() throws Exception {
+    assertThat(principal(credentials, issuer.token("alice", "write")).scopes())
         .isEqualTo(new Scopes(List.of(), List.of()));
-    assertThat(scopes(strict, List.of("")).hasEntity("note", "a")).isFalse();
-    assertThat(scopes(strict, "*").hasEntity("note", "a")).isTrue();
+    assertThat(scopes(credentials, List.of("")).hasEntity("note", "a")).isFalse();
+    assertThat(scopes(credentials, "*").hasEntity("note", "a")).isTrue();
   }
 
   private JwtCredentials with(String settings) {
