@@ -82,11 +82,6 @@ final class SimulatedNode {
     public long trustedMillis() {
       return 0;
     }
-
-    @Override
-    public String requestName() {
-      throw new UnsupportedOperationException();
-    }
   }
 
   Effect<EscrowEvent> decide(EscrowCommand command, String device, boolean isKeyed) {

@@ -15,12 +15,11 @@ import dev.converge.node.json.Json;
 import dev.converge.pekko.CommandAuthor;
 import dev.converge.pekko.Effect;
 import dev.converge.pekko.ReplicatedEntity;
-import dev.converge.pekko.types.AuthorOnNode;
 import dev.converge.pekko.types.DeltaEntity;
+import dev.converge.pekko.types.NamedRequest;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Set;
-import java.util.UUID;
 import java.util.stream.Collectors;
 
 /** A text or a list as an entity: events are deltas of the CRDT, and the state is their merge. */
@@ -98,10 +97,9 @@ final class SequenceEntity<S extends Crdt<S>, C>
     return kind.delta(inserted.merge(kind.delete(seen, splice.index(), splice.delete())));
   }
 
-  /** Returns an author name for one request. Outside a node, each command is a new request. */
+  /** Returns an author name for one request. */
   private static String derivedName(CommandAuthor<?> author) {
-    String request =
-        author instanceof AuthorOnNode node ? node.requestName() : UUID.randomUUID().toString();
+    String request = author instanceof NamedRequest named ? named.requestName() : "";
     byte[] hash = Sha256.of(request.getBytes(StandardCharsets.UTF_8));
     return "_" + Long.toUnsignedString(ByteBuffer.wrap(hash).getLong(), 36);
   }

@@ -9,10 +9,4 @@ public interface AuthorOnNode {
 
   /** Returns the events of the handler's state, including the discarded ones. */
   VersionVector version();
-
-  /**
-   * Returns a name that no other request to this entity has, if both write an event. A retry with
-   * the same request id has the same name at every node.
-   */
-  String requestName();
 }

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
 import dev.converge.crdt.sequence.Text;
 import dev.converge.node.json.Fields;
 import dev.converge.node.json.Json;
+import dev.converge.pekko.EntityTestKit;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Objects;
@@ -59,9 +60,9 @@ class CrdtEntitiesTest {
 
   @Test
   void equal_insertions_without_an_author_are_both_kept() {
-    a.run(1, "{'command':'splice','index':0,'text':'x'}");
-    b.run(2, "{'command':'splice','index':0,'text':'x'}");
-    assertThat(a.meet(b, "text")).isEqualTo("'xx'");
+    var kit = EntityTestKit.of(new TextType().type(), "a", "b");
+    kit.all().forEach(it -> it.run(new SequenceCommand.Splice(0, 0, Json.text("x"), null)));
+    assertThat(kit.deliverAll().at("a").state().length()).isEqualTo(2);
   }
 
   @Test

@@ -4,12 +4,14 @@ import dev.converge.crdt.clock.VersionVector;
 import dev.converge.pekko.CommandAuthor;
 import dev.converge.pekko.CommandUser;
 import dev.converge.pekko.types.AuthorOnNode;
+import dev.converge.pekko.types.NamedRequest;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The author of a request, as the command handler sees it. Subclasses supply the seen state. */
-abstract class RequestAuthor<S> implements CommandAuthor<S>, SideEffects<S>, AuthorOnNode {
+abstract class RequestAuthor<S>
+    implements CommandAuthor<S>, SideEffects<S>, AuthorOnNode, NamedRequest {
   private final CommandRequest request;
   private final long parked;
   private final LiveEntity<?, ?, S> live;
